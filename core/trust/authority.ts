@@ -7,7 +7,7 @@ import { x509 } from "./_x509.ts";
 
 const dayMs = 24 * 60 * 60 * 1_000;
 
-/** How long an authority lasts. Nothing renews it by itself: `doctor` warns a year before. */
+/** How long an authority lasts. Only a person rotates it: `doctor` warns a year before. */
 export const authorityLifeMs = 10 * 365 * dayMs;
 /** How long the certificates of hosts and administrators last; they are renewed at two thirds of it. */
 export const certificateLifeMs = 90 * dayMs;

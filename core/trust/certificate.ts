@@ -51,11 +51,13 @@ export function openCertificate(certificate: string | Uint8Array): X509Certifica
 
 /** Returns what an opened certificate says. */
 export function factsOf(it: X509Certificate): CertificateFacts {
-  const organisation = partOf(it.subject, "O");
+  // An ACME server may leave the subject empty, and the runtime then has none.
+  const { subject = "", issuer = "" } = it;
+  const organisation = partOf(subject, "O");
   return {
     role: roles.includes(organisation) ? organisation as Role : undefined,
-    name: partOf(it.subject, "CN"),
-    issuer: it.issuer.split("\n").join(", "),
+    name: partOf(subject, "CN"),
+    issuer: issuer.split("\n").join(", "),
     serial: it.serialNumber.toLowerCase(),
     notBeforeMs: Date.parse(it.validFrom),
     notAfterMs: Date.parse(it.validTo),

@@ -11,6 +11,7 @@
  *     const request = await createRequest(pair, { role: "host", name: "alpha" });
  *     const certificate = await authority.issue(request, { names: ["10.0.0.1"], nowMs });
  */
+export { type AccountKey, dnsValueOf, openAccountKey, requestForNames } from "./acme_keys.ts";
 export {
   type Authority,
   authorityLifeMs,
@@ -50,6 +51,7 @@ export { formatToken, hashSecret, type JoinToken, newSecret, parseToken } from "
 export { issueTimeMs, type Revocation, revokedProblem } from "./revocation.ts";
 export { type Renewal, renewalOf } from "./renewal.ts";
 export {
+  certifySealKey,
   createSealKey,
   openSealed,
   seal,

@@ -2,7 +2,7 @@ import { fail } from "../base/mod.ts";
 import type { Random } from "../ports/mod.ts";
 import type { Authority } from "./authority.ts";
 import { decodeBase64, encodeBase64 } from "./_base64.ts";
-import { openCertificate } from "./certificate.ts";
+import { openCertificate, readCertificate } from "./certificate.ts";
 
 /**
  * Secrets that some hosts alone can open, so that they can lie where everybody reads.
@@ -52,12 +52,25 @@ export async function createSealKey(
   };
 }
 
+/** Returns the same key, certified by another authority: what is sealed to it can still be opened. */
+export async function certifySealKey(
+  authority: Authority,
+  { privateKey, certificate }: SealKey,
+  nowMs: number,
+): Promise<SealKey> {
+  const { kty, crv, x, y } = JSON.parse(privateKey);
+  const key = await crypto.subtle.importKey("jwk", { kty, crv, x, y }, curve, true, []);
+  const subject = { role: "seal", name: readCertificate(certificate).name } as const;
+  const lifeMs = authority.facts.notAfterMs - nowMs;
+  return { privateKey, certificate: await authority.issueFor(key, subject, { nowMs, lifeMs }) };
+}
+
 /** Returns a value sealed to the hosts of the certificates; each is verified. `name` is what the secret is called. */
 export async function seal(
   value: Uint8Array,
   options: {
     readonly name: string;
-    readonly authority: Authority;
+    readonly authority: Pick<Authority, "verify">;
     /** PEM. */
     readonly certificates: readonly string[];
     readonly random: Random;

@@ -2,6 +2,7 @@
 export const cliCodes = {
   CLI_USAGE: "The command line is invalid",
   CLI_FILE: "A file named on the command line cannot be used",
+  CLI_FOLDER_CONFLICT: "The service belongs to another folder",
   CLI_TIMEOUT: "The change was not complete within --timeout",
   CLI_NOT_READY: "The change of the service failed",
   CLI_INTERRUPTED: "The command was interrupted",

@@ -18,6 +18,7 @@ export const planCodes = {
   PLAN_POLICY_UNKNOWN: "A policy has an unsupported type",
   PLAN_NEVER_RUN: "A template has an operation or workflow that Khutulun does not run",
   PLAN_NOT_MADE: "Nothing is done for a node of the Simple Profile, or for a part of it",
+  PLAN_CERTIFICATE: "A certificate cannot be issued as its template has it",
   PLAN_SCHEDULE: "The schedule of a job is invalid",
   PLAN_CLOCK_CHANGE: "A job does not run on the day on which summer time begins",
   PLAN_DEPENDENCY_CYCLE: "Instances wait for each other in a circle",

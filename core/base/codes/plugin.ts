@@ -1,6 +1,7 @@
 /** Codes of the room `plugin/`, and of those who run plugins. */
 export const pluginCodes = {
   PLUGIN_ANSWER: "The answer of a plugin is invalid",
+  PLUGIN_AWAY: "The program that serves a plugin does not answer on this host",
   PLUGIN_CASE: "A test case of a plugin is invalid, or its host is not as recorded",
   PLUGIN_CONTRACT: "A plugin was written for another version of the contract",
   PLUGIN_CYCLE: "A plugin calls one that is waiting for it",
