@@ -44,7 +44,7 @@ const explanations: Partial<Record<FileErrorCode, Explanation>> = {
   ENOTCONN: unreachable,
   ESTALE: {
     code: "STATE_IO",
-    why: "The NFS server no longer knows the file (deleted, or the export has changed)",
+    why: "The file server no longer knows the file (deleted, or the export has changed)",
     fix: "Try again; if that does not help, mount the file system again",
   },
 };

@@ -3,6 +3,7 @@ import { jsonToClout } from "../clout/mod.ts";
 import { type StoreContext, uniqueName } from "./_context.ts";
 import { removeTree } from "./_directories.ts";
 import { guarded, isFileError } from "./_file_problems.ts";
+import { rescueKept } from "./_rescue.ts";
 import type { GraphSpec, StateDocument } from "./documents.ts";
 import type { SeenGenerations } from "./generations.ts";
 import type { Layout } from "./layout.ts";
@@ -117,6 +118,7 @@ export class ServiceRemoval {
     const { files } = this.#context;
     try {
       if (await this.#isGone(aside)) {
+        await rescueKept(this.#context, this.#layout, `${aside}/kept`);
         const gone = `${above}/${gonePrefix}${uniqueName(this.#context)}`;
         await files.rename(aside, gone);
         await removeTree(this.#context, gone);

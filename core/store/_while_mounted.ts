@@ -16,6 +16,12 @@ import { Layout } from "./layout.ts";
 const seenMsMax = 500;
 
 /**
+ * The pauses before a name with a stale handle is asked for again. On glusterfs, what another host has removed is stale until the
+ * kernel forgets its name: after one second by default (`entry-timeout` in mount.glusterfs(8)).
+ */
+const stalePausesMs = [0, 1_100, 1_100];
+
+/**
  * Returns the context of a store that is used only while the state of this cluster is in its directory.
  *
  * When a file system is unmounted, its mount point is an ordinary directory of the host's own disk: all documents are missing
@@ -91,6 +97,21 @@ class MountedState {
     this.#seenMs = beganMs;
   }
 
+  /** Reads, and tries again after "Stale file handle". Fails at once if `cluster.yaml` is stale too: then the whole mount is. */
+  async readFresh<T>(read: () => Promise<T>): Promise<T> {
+    for (const pauseMs of stalePausesMs) {
+      try {
+        return await read();
+      } catch (error) {
+        if (!isFileError(error, "ESTALE")) throw error;
+        if (pauseMs === 0) continue;
+        await this.check();
+        await this.#context.clock.sleep(pauseMs);
+      }
+    }
+    return await read();
+  }
+
   /** Returns the file that names the cluster as it was last seen, for `replace()` to compare. */
   async witness(): Promise<NonNullable<ReplaceOptions["witness"]>> {
     if (!this.#known) await this.check();
@@ -135,9 +156,9 @@ function sizeOf(content: string | Uint8Array): number {
 
 function filesWhile(mounted: MountedState, files: Files): Files {
   /** What is not found is missing only where the state is there; a mount point may hold directories of its own. */
-  const look = async <T>(work: Promise<T>): Promise<T> => {
+  const look = async <T>(read: () => Promise<T>): Promise<T> => {
     try {
-      const found = await work;
+      const found = await mounted.readFresh(read);
       const isNothing = found === undefined || (Array.isArray(found) && found.length === 0);
       if (isNothing) await mounted.check();
       return found;
@@ -156,17 +177,17 @@ function filesWhile(mounted: MountedState, files: Files): Files {
     }
   };
   return {
-    readText: (path) => look(files.readText(path)),
-    readBytes: (path) => look(files.readBytes(path)),
-    readPart: (...args) => look(files.readPart(...args)),
-    list: (path) => look(files.list(path)),
-    stat: (path) => look(files.stat(path)),
+    readText: (path) => look(() => files.readText(path)),
+    readBytes: (path) => look(() => files.readBytes(path)),
+    readPart: (...args) => look(() => files.readPart(...args)),
+    list: (path) => look(() => files.list(path)),
+    stat: (path) => look(() => files.stat(path)),
     statMany: async (paths) => {
-      const found = await files.statMany(paths);
+      const found = await mounted.readFresh(() => files.statMany(paths));
       if (found.some(Number.isNaN)) await mounted.check();
       return found;
     },
-    realPath: (path) => look(files.realPath(path)),
+    realPath: (path) => look(() => files.realPath(path)),
     writeNew: async (path, ...args) => {
       await change(() => files.writeNew(path, ...args));
       await mounted.checkMade(() => files.remove(path));

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryState, problemCodeOf } from "../../tests/support/memory_store.ts";
+import { FileError, type Files } from "../ports/mod.ts";
 import { Layout } from "./layout.ts";
 import { openStore } from "./open_store.ts";
 import type { Store } from "./store.ts";
@@ -86,4 +87,35 @@ Deno.test("a cluster.yaml that a person has damaged does not stop heartbeats", a
   await state.clock.advance(1_000);
   state.disk.append("/state/cluster.yaml", new TextEncoder().encode("\n: ["), 0o644, true);
   await state.clock.run(store.beat("a", 1));
+});
+
+Deno.test("what another host has removed is missing, though its handle is stale for a second", async () => {
+  const state = await MemoryState.seeded();
+  const { options } = state.life();
+  let staleUntilMs = 0;
+  const files = new Proxy(options.files, {
+    get: (real, operation: keyof Files) => (path: string, ...others: unknown[]) =>
+      String(path).includes("/shop/") && state.clock.monotonicMs() < staleUntilMs
+        ? Promise.reject(new FileError("ESTALE", operation, path))
+        : Reflect.apply(real[operation], real, [path, ...others]),
+  });
+  const store = await state.clock.run(openStore({ ...options, files }));
+
+  staleUntilMs = state.clock.monotonicMs() + 1_000;
+  assert.equal(await state.clock.run(store.observed(ref, "b").read()), undefined);
+  staleUntilMs = state.clock.monotonicMs() + 1_000;
+  assert.equal(await state.clock.run(store.graph(ref).newest()), undefined);
+  staleUntilMs = Infinity;
+  assert.equal(await state.clock.run(problemCodeOf(store.observed(ref, "b").read())), "STATE_IO");
+});
+
+Deno.test("a store whose whole file system is stale says so without waiting", async () => {
+  const state = await MemoryState.seeded();
+  const rules = [{ subject: /^\/state/, skip: 20, fault: { fail: "ESTALE" as const } }];
+  const store = await state.clock.run(openStore(state.life({ rules }).options));
+  const read = () => state.clock.run(problemCodeOf(store.observed(ref, "b").read()));
+  for (let count = 0; count < 20; count++) await read();
+  const beganMs = state.clock.monotonicMs();
+  assert.equal(await read(), "STATE_IO");
+  assert.equal(state.clock.monotonicMs(), beganMs);
 });

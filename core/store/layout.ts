@@ -10,11 +10,13 @@ import type { PackageRef } from "./documents.ts";
  *     secrets/<ns>/<name>.<generation>
  *     trusted/<ns>/<service>/nodes.<generation>
  *     audit/<host>.jsonl
+ *     upkeep/<topic>/<name>.<generation>
  *     sent/sha256-<digest>
+ *     rescued/<item>~<unique>/…
  *     namespaces/<ns>/profile|template|plugin/<name>/<digest>/…
  *     namespaces/<ns>/service/<name>/service.<generation>, clout.<generation>, observed/<host>.yaml,
  *         reported/<host>.yaml, jobs/<host>.yaml, job.<generation>, kept/<item>/…, runs/<id>.<generation>,
- *         runs/<id>/<host>.yaml, left/<host>.yaml
+ *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
  *         absence.<generation>
  *     hosts/<host>/claims/<kind>/<key>
@@ -24,6 +26,10 @@ export class Layout {
 
   get cluster(): string {
     return `${this.root}/cluster.yaml`;
+  }
+
+  get rescued(): string {
+    return `${this.root}/rescued`;
   }
 
   get secrets(): string {
@@ -49,6 +55,11 @@ export class Layout {
 
   get audit(): string {
     return `${this.root}/audit`;
+  }
+
+  /** Where the cluster keeps what it needs to look after itself, by topic. */
+  upkeep(topic: string): string {
+    return `${this.root}/upkeep/${topic}`;
   }
 
   /** Large files on their way to a package. */

@@ -99,3 +99,4 @@ export type {
 } from "./store.ts";
 export { sha256 } from "./sha256.ts";
 export { isSure } from "./_stamp.ts";
+export type * from "./upkeep_documents.ts";

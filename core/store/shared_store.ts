@@ -1,3 +1,4 @@
+import { rescueKept } from "./_rescue.ts";
 import { isAskedByPerson } from "./asked_by_person.ts";
 import {
   compareStrings,
@@ -61,6 +62,7 @@ import type {
   RunStore,
   Store,
 } from "./store.ts";
+import { UpkeepFiles } from "./upkeep_files.ts";
 
 const graphCodec: SpecCodec<GraphSpec> = {
   kind: "clout",
@@ -97,6 +99,7 @@ export class SharedStore implements Store {
   readonly packages: Packages;
   readonly audit: AuditLog;
   readonly runs: RunStore;
+  readonly upkeep: UpkeepFiles;
   readonly #context: StoreContext;
   readonly #layout: Layout;
   readonly #seen: SeenGenerations = new RecentlyUsed({ entriesMax: seenMax });
@@ -118,7 +121,9 @@ export class SharedStore implements Store {
       (ref) => this.#generations(this.#layout.service(ref), "clout", graphCodec),
     );
     this.audit = new HostAuditLog(context);
-    this.runs = new RunFiles(context, this.#layout, { seen: this.#seen, cache: this.#cache });
+    const known = { seen: this.#seen, cache: this.#cache };
+    this.runs = new RunFiles(context, this.#layout, known);
+    this.upkeep = new UpkeepFiles(context, this.#layout, known);
   }
 
   cluster(): Promise<ClusterSpec> {
@@ -226,7 +231,16 @@ export class SharedStore implements Store {
 
   removeKept(ref: ServiceRef, name: string): Promise<void> {
     const path = `${this.kept(ref)}/${name}`;
-    return guarded(this.#context, `delete "${path}"`, () => removeTree(this.#context, path));
+    return guarded(this.#context, `delete "${path}"`, async () => {
+      await rescueKept(this.#context, this.#layout, this.kept(ref), [name]);
+      await removeTree(this.#context, path);
+    });
+  }
+
+  async rescued(): Promise<string[]> {
+    const { rescued } = this.#layout;
+    const names = await this.#fileNames(rescued);
+    return names.map((name) => `${rescued}/${name}`);
   }
 
   hosts(): Promise<string[]> {

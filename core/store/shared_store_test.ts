@@ -283,3 +283,21 @@ Deno.test("host(), wanted() and listeners() are kept by host", async () => {
     assert.equal(await store.listeners("a").read(), undefined);
   })());
 });
+
+Deno.test("what an item keeps is deleted with it or its service, unless it is marked", async () => {
+  const state = await MemoryState.seeded();
+  await state.clock.run((async () => {
+    const { options } = state.life();
+    const store = await openStore(options);
+    await store.graph(ref).write({ serviceGeneration: 1, instances: [], clout }, 0);
+    for (const path of ["a/.keep", "a/state", "b/.keep", "b/state", "c/state", "d/state"]) {
+      await options.files.makeDirectory(`${store.kept(ref)}/${path[0]}`, { parents: true });
+      await options.files.writeNew(`${store.kept(ref)}/${path}`, path[0]);
+    }
+    for (const name of ["a", "c"]) await store.removeKept(ref, name);
+    await store.removeService(ref, await store.graph(ref).listed());
+    const texts = (await store.rescued()).map((each) => options.files.readText(`${each}/state`));
+    assert.deepEqual((await Promise.all(texts)).sort(), ["a", "b"]);
+  })());
+  assert.deepEqual(Object.keys(state.disk.texts("/state/namespaces")), []);
+});

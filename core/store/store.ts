@@ -29,6 +29,7 @@ import type { HandEdit } from "./hand_edits.ts";
 import type { PackageFile } from "./package_digest.ts";
 import type { LeftSpec, ResultsSpec, RunSpec } from "./run_documents.ts";
 import type { FilePart } from "./sent_files.ts";
+import type { UpkeepFiles } from "./upkeep_files.ts";
 
 /**
  * A document with generations: `<name>.<generation>`, made by link(2), which one writer wins.
@@ -113,6 +114,8 @@ export interface Store {
   kept(ref: ServiceRef): string;
   /** Deletes what an item has kept there, by the item's name. */
   removeKept(ref: ServiceRef, name: string): Promise<void>;
+  /** Returns the paths of what items had marked as not to be lost when they were removed. */
+  rescued(): Promise<string[]>;
 
   /** Documents that were changed by another way than through here: those that are in force now, and their copies. */
   handEdits(): Promise<HandEdit[]>;
@@ -120,6 +123,7 @@ export interface Store {
   readonly events: EventLog;
   readonly packages: Packages;
   readonly runs: RunStore;
+  readonly upkeep: UpkeepFiles;
 
   hosts(): Promise<string[]>;
   host(host: string): OwnDocument<HostSpec>;

@@ -1,0 +1,114 @@
+import type { JsonObject, ServiceRef } from "../base/mod.ts";
+import type { StoreContext } from "./_context.ts";
+import { listNames } from "./_directories.ts";
+import type { DocumentCache } from "./_document_cache.ts";
+import { plainCodec, type SpecCodec } from "./_document_text.ts";
+import { documentsIn, removeDocument } from "./_documents_in.ts";
+import { guarded } from "./_file_problems.ts";
+import { LinkedGenerations, type SeenGenerations } from "./generations.ts";
+import { encodeName, type Layout } from "./layout.ts";
+import type { Generations } from "./store.ts";
+import type {
+  AlertsSpec,
+  BackupsSpec,
+  FailuresSpec,
+  FolderSpec,
+  KeySpec,
+  RebootSpec,
+  ReceiversSpec,
+  RotationSpec,
+} from "./upkeep_documents.ts";
+
+/** What a cluster keeps to look after itself. Agents of earlier versions read none of it. */
+export class UpkeepFiles {
+  readonly #context: StoreContext;
+  readonly #layout: Layout;
+  readonly #known: { readonly seen: SeenGenerations; readonly cache: DocumentCache };
+
+  constructor(
+    context: StoreContext,
+    layout: Layout,
+    known: { readonly seen: SeenGenerations; readonly cache: DocumentCache },
+  ) {
+    this.#context = context;
+    this.#layout = layout;
+    this.#known = known;
+  }
+
+  /** Names of the folders that were applied. */
+  folders(): Promise<string[]> {
+    return this.#namesIn(this.#layout.upkeep("folders"));
+  }
+
+  folder(name: string): Generations<FolderSpec> {
+    return this.#generations(this.#layout.upkeep("folders"), name, "folder");
+  }
+
+  receivers(): Generations<ReceiversSpec> {
+    return this.#generations(this.#layout.upkeep("receivers"), "receivers");
+  }
+
+  alerts(): Generations<AlertsSpec> {
+    return this.#generations(this.#layout.upkeep("alerts"), "alerts");
+  }
+
+  /** Names of the keys for certificates. */
+  keys(): Promise<string[]> {
+    return this.#namesIn(this.#layout.upkeep("keys"));
+  }
+
+  key(name: string): Generations<KeySpec> {
+    return this.#generations(this.#layout.upkeep("keys"), name, "key");
+  }
+
+  /** No error where there is none. */
+  removeKey(name: string): Promise<void> {
+    const directory = this.#layout.upkeep("keys");
+    return guarded(this.#context, `remove key "${name}"`, async () => {
+      this.#known.seen.delete(`${directory}/${encodeName(name)}`);
+      await removeDocument(this.#context, directory, encodeName(name));
+    });
+  }
+
+  rotation(): Generations<RotationSpec> {
+    return this.#generations(this.#layout.upkeep("rotation"), "rotation");
+  }
+
+  reboot(): Generations<RebootSpec> {
+    return this.#generations(this.#layout.upkeep("reboot"), "reboot");
+  }
+
+  failures(): Generations<FailuresSpec> {
+    return this.#generations(this.#layout.upkeep("failures"), "failures");
+  }
+
+  /** Goes with its service; a write is a conflict where that is gone. */
+  backups(ref: ServiceRef): Pick<Generations<BackupsSpec>, "newest" | "write"> {
+    const backups = this.#generations<BackupsSpec>(this.#layout.service(ref), "backups");
+    return {
+      newest: () => backups.newest(),
+      write: (spec, base, given) => backups.write(spec, base, { ...given, isPart: true }),
+    };
+  }
+
+  #generations<Spec>(directory: string, name: string, kind = name): Generations<Spec> {
+    const codec = codecOf<Spec>(kind);
+    return new LinkedGenerations(this.#context, directory, encodeName(name), codec, this.#known);
+  }
+
+  #namesIn(directory: string): Promise<string[]> {
+    return guarded(
+      this.#context,
+      `list "${directory}"`,
+      async () => documentsIn(await listNames(this.#context, directory)),
+    );
+  }
+}
+
+/** Fields that are undefined are left out. */
+function codecOf<Spec>(kind: string): SpecCodec<Spec> {
+  return {
+    ...plainCodec<Spec>(kind),
+    encode: (spec) => JSON.parse(JSON.stringify(spec)) as JsonObject,
+  };
+}
