@@ -30,7 +30,7 @@ const longMs = 60 * 60 * 1_000;
 const shortMs = 30_000;
 
 /** What is kept beside names, content, owner, mode and times, when packing and when unpacking. */
-const keepAll = ["--acls", "--xattrs", "--xattrs-include=*", "--numeric-owner"] as const;
+export const keepAll = ["--acls", "--xattrs", "--xattrs-include=*", "--numeric-owner"] as const;
 
 /** As much as a pipe holds: each part costs time, whatever its size. */
 const blocking = "--blocking-factor=128";

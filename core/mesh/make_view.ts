@@ -1,5 +1,11 @@
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
-import { followsOf, type Instance, partsOfInstanceId, standsFor } from "../plan/mod.ts";
+import {
+  followsOf,
+  type Instance,
+  isCertificate,
+  partsOfInstanceId,
+  standsFor,
+} from "../plan/mod.ts";
 import { type CopiesElsewhere, ledElsewhere } from "./elsewhere.ts";
 import { type PlacedService, portMeant, portsOf, type Related, showsCopies } from "./reached.ts";
 import type { Steadiness } from "./steadiness.ts";
@@ -81,7 +87,7 @@ export function viewOfAll(service: KnownService): ServiceView {
 export function copiesOfAll(service: ObservedService): Pick<ServiceView, "to" | "all"> {
   const { clout, instances } = service;
   const nodes = [...clout.vertexes.values()].filter((each) =>
-    followsOf(each) === undefined && !each.substitution && !standsFor(each)
+    followsOf(each) === undefined && !each.substitution && !standsFor(each) && !isCertificate(each)
   );
   const names = new Set(nodes.map(({ name }) => name));
   const ends = instances.filter((each) => names.has(nodeOf(each))).map((target) => ({ target }));

@@ -1,5 +1,6 @@
 import { type Problem, problem } from "../base/mod.ts";
 import { type Clout, CloutIndex, type Vertex } from "../clout/mod.ts";
+import { isCertificate } from "./certificates.ts";
 import { copiesOnHosts, type KnownCopies } from "./each_host.ts";
 import { standsFor } from "./elsewhere.ts";
 import { followsOf } from "./follows.ts";
@@ -58,6 +59,7 @@ export function instantiate(
   for (const vertex of index.clout.vertexes.values()) {
     if (vertex.substitution) continue; // Realised by the nodes that stand in for it.
     if (standsFor(vertex)) continue; // Another service has its instances.
+    if (isCertificate(vertex)) continue;
     const follows = followsOf(vertex);
     if (follows === "instance") followers.push(vertex);
     else if (follows === "host") hostFollowers.push({ vertex, users: usersOf(index, vertex) });

@@ -5,7 +5,9 @@
  * planned is a value that can be printed, compared, saved and refused; carrying it out is the business of `agent/`.
  */
 export { markAway } from "./away.ts";
-export { type Calendar, parseCalendar } from "./calendar.ts";
+export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./backups.ts";
+export { type CertificateWish, certificateWishOf, isCertificate } from "./certificates.ts";
+export { type Calendar, parseCalendar, zoneNamed } from "./calendar.ts";
 export { countTimes, nextTime } from "./calendar_times.ts";
 export { type ControlRule, readControls } from "./control.ts";
 export { arrangeHostPlan } from "./arrange_host_plan.ts";
@@ -79,7 +81,7 @@ export type {
   Step,
   WriteEffect,
 } from "./step.ts";
-export { isBringing, stepText } from "./step.ts";
+export { isBringing, isLasting, stepText } from "./step.ts";
 export type {
   HostPlan,
   InstanceChange,
@@ -106,5 +108,6 @@ export { changesToldBySteps } from "./told_by_steps.ts";
 export { commonCommand, joinSteps, splitTogether } from "./together.ts";
 export { readUpdateRules, type TurnPeer, type UpdateRule, whyNotYet } from "./turns.ts";
 export { isAbout, isRefusal, type PlacementNeeds } from "./units.ts";
-export { hostZone } from "./time_zone.ts";
+export { hostZone, toLocal } from "./time_zone.ts";
 export { isWorkload } from "./workload.ts";
+export { withStorage } from "./storage.ts";

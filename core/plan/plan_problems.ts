@@ -1,4 +1,6 @@
 import type { Problem } from "../base/mod.ts";
+import { backupProblems } from "./backups.ts";
+import { certificateProblems } from "./certificates.ts";
 import { tooManyConnections } from "./connection_limits.ts";
 import { contradictions } from "./contradictions.ts";
 import { controlProblems } from "./control.ts";
@@ -39,6 +41,8 @@ export function graphProblems(
     ...policies.problems,
     ...readRunningRules(clout).problems,
     ...controlProblems(clout),
+    ...backupProblems(clout),
+    ...certificateProblems(clout),
     ...neverRun(clout),
     ...notMade(clout),
     ...beyondLimits(clout),

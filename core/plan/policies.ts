@@ -60,6 +60,7 @@ export interface SelectorPolicy extends NamedPolicy {
 
 /** Policies of the profile that others carry out: `agent/`, and the plugins through it. */
 const carriedOutElsewhere = [
+  "Backup",
   "Control",
   "HealthCheck",
   "Isolation",

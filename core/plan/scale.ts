@@ -1,5 +1,6 @@
 import { compareStrings, didYouMean, type Problem, problem } from "../base/mod.ts";
 import { type Clout, CloutIndex, type Vertex } from "../clout/mod.ts";
+import { isCertificate } from "./certificates.ts";
 import { standsFor } from "./elsewhere.ts";
 import { followsOf } from "./follows.ts";
 import { insideEdges } from "./inside.ts";
@@ -31,7 +32,7 @@ export function scalableNodes(
   const index = new CloutIndex(clout);
   const policies = readPolicies(index);
   const own = [...clout.vertexes.values()].filter((each) =>
-    !each.substitution && !standsFor(each) && followsOf(each) === undefined
+    !each.substitution && !standsFor(each) && !isCertificate(each) && followsOf(each) === undefined
   );
   return [...new Set(own.map(({ name }) => name))].sort(compareStrings).map((node) => {
     const redundancy = policies.redundancy.get(node);

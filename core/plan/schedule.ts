@@ -55,7 +55,7 @@ function wrongJob(vertex: Vertex, schedule: string): Problem | undefined {
   const calendar = parseCalendar(schedule);
   if (calendar === undefined) {
     return wrong(vertex, `Node "${vertex.id}" has no valid schedule: "${schedule}"`, {
-      ...fixOf(schedule),
+      ...scheduleFix(schedule),
     });
   }
   // Any year does for that, and no clock is asked.
@@ -65,7 +65,8 @@ function wrongJob(vertex: Vertex, schedule: string): Problem | undefined {
   });
 }
 
-function fixOf(schedule: string): { readonly why: string; readonly fix: string } {
+/** Says what to write in place of a schedule that is none. */
+export function scheduleFix(schedule: string): { readonly why: string; readonly fix: string } {
   const known = fromCrontab(schedule);
   if (known !== undefined) {
     return {

@@ -136,10 +136,14 @@ export class Names {
       });
       return;
     }
-    const near = nearest(
+    // A type that derives from the missing one shows that the name is meant: its import is missing.
+    const isDerived = (each: string) =>
+      this.find(toscaFile, section, each)?.entry.value?.derived_from?.value === name.value;
+    const nearOne = nearest(
       name.value,
       [...this.visibleNames(toscaFile, section, name.value), ...builtIn].filter(isFit),
     );
+    const near = nearOne !== undefined && isDerived(nearOne) ? undefined : nearOne;
     const other = (Object.keys(sections) as Section[]).find((each) =>
       each !== section && this.find(toscaFile, each, name.value)
     );

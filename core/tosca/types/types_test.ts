@@ -51,8 +51,8 @@ Deno.test("listTypes() lists the types of each profile under their own names", a
   const types = await listTypes(await sources());
   const named = (kind: string, profile: string) =>
     types.filter((each) => each.kind === kind && each.profile === profile).map(({ name }) => name);
-  const first = named("node", "org.khutulun:1.0").slice(0, 4);
-  assert.deepEqual(first, ["Process", "Unit", "Port", "Directory"]);
+  const first = named("node", "org.khutulun:1.0").slice(0, 5);
+  assert.deepEqual(first, ["Certificate", "Process", "Unit", "Port", "Directory"]);
   assert.deepEqual(named("node", "org.acme:2.1"), ["Plant", "Lamp"]);
   const lamp = types.find(({ name }) => name === "Lamp");
   assert.deepEqual([lamp?.description, lamp?.derivedFrom], [

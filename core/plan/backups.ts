@@ -1,0 +1,168 @@
+import { didYouMean, type Problem, problem, type ProblemParts } from "../base/mod.ts";
+import { type Clout, CloutIndex, type Policy, type Value } from "../clout/mod.ts";
+import { parseCalendar } from "./calendar.ts";
+import { isDirectoryNode, mayHoldData } from "./held_data.ts";
+import { whereOf } from "./policies.ts";
+import { scheduleFix } from "./schedule.ts";
+import { storageOf } from "./storage.ts";
+
+export type BackupTool = "restic" | "borg" | "tar";
+
+/** What a Backup policy says. */
+export interface BackupRule {
+  readonly policy: string;
+  /** Node templates. */
+  readonly templates: readonly string[];
+  readonly to: string;
+  readonly schedule: string;
+  readonly keep: number;
+  /** Absent where what is at `to` decides. */
+  readonly tool?: BackupTool;
+  /** The name of a secret. */
+  readonly password?: string;
+  readonly environment: Readonly<Record<string, string>>;
+  /** Names of secrets, by variable. */
+  readonly secretValues: Readonly<Record<string, string>>;
+  /** Commands; their words may be known only on the host. */
+  readonly before?: Value;
+  readonly after?: Value;
+  readonly check?: Value;
+  readonly node?: string;
+  readonly stops: boolean;
+}
+
+const backupType = "org.khutulun:1.0::Backup";
+
+/** Properties that have to be known before anything runs. */
+const fixed = ["to", "schedule", "tool", "password", "node"] as const;
+
+export function hasBackups(clout: Clout): boolean {
+  return policiesOf(clout).length > 0;
+}
+
+export function readBackups(clout: Clout): readonly BackupRule[] {
+  const policies = policiesOf(clout);
+  if (policies.length === 0) return [];
+  const index = new CloutIndex(clout);
+  return policies.map((policy) => ruleOf(policy, index));
+}
+
+/** Returns what is wrong with the Backup policies of a graph. */
+export function backupProblems(clout: Clout): readonly Problem[] {
+  const policies = policiesOf(clout);
+  if (policies.length === 0) return [];
+  const index = new CloutIndex(clout);
+  const rules = policies.map((policy) => ruleOf(policy, index));
+  return policies.flatMap((policy, at) => {
+    const wrong = whyUnknown(policy) ?? whyNoPlace(rules[at]) ??
+      whyNoTargets(rules[at], index) ?? whyTwice(rules[at], rules.slice(0, at));
+    if (wrong === undefined) return [];
+    const what = `Policy "${policy.name}" cannot make backups`;
+    return [problem("PLAN_POLICY", { what, where: whereOf(policy), ...wrong })];
+  });
+}
+
+type Wrong = Pick<ProblemParts, "why" | "fix"> | undefined;
+
+function whyUnknown({ properties }: Policy): Wrong {
+  const unknown = fixed.find((name) => typeof (properties.get(name) ?? "") !== "string");
+  if (unknown === undefined) return undefined;
+  return {
+    why: `Its "${unknown}" is not known before the service runs`,
+    fix: "Write it out, or take it from an input",
+  };
+}
+
+function whyNoPlace({ to, schedule, tool, password }: BackupRule): Wrong {
+  if (schedule !== "by-hand" && parseCalendar(schedule) === undefined) {
+    return { why: `"${schedule}" is not a schedule`, fix: scheduleFix(schedule).fix };
+  }
+  if (!to.startsWith("/") && (tool === "tar" || toolOfAddress(to) === undefined)) {
+    return {
+      why: `"${to}" is not an absolute path${tool === "tar" ? "" : ", nor a repository"}`,
+      fix: "Write a folder such as /mnt/backup. For other ways: khutulun type show Backup",
+    };
+  }
+  if (tool === "restic" && password === undefined) {
+    return { why: "restic needs a password", fix: 'Name a secret in "password"' };
+  }
+  if (tool === "tar" && password !== undefined) {
+    return { why: "tar does not encrypt", fix: 'Leave out "password", or use restic or borg' };
+  }
+}
+
+function whyNoTargets({ templates, node }: BackupRule, index: CloutIndex): Wrong {
+  const all = [...index.clout.vertexes.values()];
+  const directories = [...new Set(all.filter(mayHoldData).map(({ name }) => name))];
+  const fix = directories.length > 0
+    ? `Write targets: [ ${directories.join(", ")} ]`
+    : "Give the service a Directory for its data";
+  if (templates.length === 0) return { why: "It has no targets", fix };
+  const targets = templates.flatMap((name) => index.ofTemplate(name));
+  const wrong = targets.find((each) => !mayHoldData(each));
+  if (wrong) {
+    const why = isDirectoryNode(wrong) ? "is scratch or shared" : "is not a Directory";
+    return { why: `"${wrong.name}" ${why}: it has no data of its host`, fix };
+  }
+  const ids = new Set(targets.map(({ id }) => id));
+  const users = all.filter(({ edges }) => edges.some(({ target }) => ids.has(target)))
+    .map(({ name }) => name);
+  if (node === undefined || users.includes(node)) return undefined;
+  return {
+    why: `Node "${node}" uses none of its targets`,
+    fix: didYouMean(node, users) ?? 'Leave out "node"',
+  };
+}
+
+/** Each would delete the backups of the other. */
+function whyTwice({ to, templates }: BackupRule, earlier: readonly BackupRule[]): Wrong {
+  const other = earlier.find((each) =>
+    each.to === to && each.templates.some((name) => templates.includes(name))
+  );
+  return other && {
+    why: `Policy "${other.policy}" backs up the same directory to "${to}"`,
+    fix: "Give each a place of its own",
+  };
+}
+
+function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
+  const get = (name: string) => policy.properties.get(name) ?? undefined;
+  const text = (name: string) => typeof get(name) === "string" ? get(name) as string : undefined;
+  const to = (text("to") ?? "").replace(/(?<=^\/.*[^/])\/+$/, "");
+  return {
+    policy: policy.name,
+    templates: index.templatesOf(policy).map((name) => directoryMeant(name, index)),
+    to,
+    schedule: text("schedule") ?? "by-hand",
+    keep: Number(get("keep")) || Infinity,
+    tool: text("tool") as BackupTool | undefined ?? toolOfAddress(to),
+    password: text("password"),
+    environment: textsOf(get("environment")),
+    secretValues: textsOf(get("secret_values")),
+    before: get("before"),
+    after: get("after"),
+    check: get("check"),
+    node: text("node"),
+    stops: typeof get("stop") === "boolean" ? get("stop") as boolean : get("before") === undefined,
+  };
+}
+
+/** A machine stands for the directory with its disk or tree. */
+function directoryMeant(template: string, index: CloutIndex): string {
+  const [vertex] = index.ofTemplate(template);
+  return index.clout.vertexes.get((vertex && storageOf(vertex)) ?? "")?.name ?? template;
+}
+
+function toolOfAddress(to: string): BackupTool | undefined {
+  if (/^(sftp|rest|s3|b2|azure|gs|swift|rclone):/.test(to)) return "restic";
+  return /^(ssh:\/\/|[\w.-]+@[\w.-]+:)/.test(to) ? "borg" : undefined;
+}
+
+function textsOf(value: Value | undefined): Record<string, string> {
+  const entries = value instanceof Map ? [...value] : [];
+  return Object.fromEntries(entries.filter(([, each]) => typeof each === "string"));
+}
+
+function policiesOf({ service }: Clout): readonly Policy[] {
+  return service.policies.filter(({ types }) => types.includes(backupType));
+}

@@ -1,0 +1,116 @@
+import { parseIp, type Problem, problem, type ProblemParts } from "../base/mod.ts";
+import { type Clout, hasType, type Value, type Vertex } from "../clout/mod.ts";
+import { durationMs } from "./duration_ms.ts";
+
+/** What a Certificate node asks for. */
+export interface CertificateWish {
+  /** In lower case, each once. */
+  readonly names: readonly string[];
+  /** Absent where the cluster's own authority issues it. */
+  readonly acme?: {
+    readonly directory: string;
+    readonly agrees: boolean;
+    readonly email?: string;
+    readonly port: number;
+    readonly dnsCommand?: readonly string[];
+    /** Names of secrets, by variable. */
+    readonly secretValues: Readonly<Record<string, string>>;
+  };
+  readonly lifeMs?: number;
+}
+
+const certificateType = "org.khutulun:1.0::Certificate";
+const dnsName = /^(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
+
+/** Whether a node is a certificate. It has no instances: the hosts of its users have its files. */
+export function isCertificate(vertex: Pick<Vertex, "types">): boolean {
+  return hasType(vertex, certificateType);
+}
+
+export function certificateWishOf({ properties }: Vertex): CertificateWish {
+  const get = (name: string) => properties.get(name) ?? undefined;
+  const [directory, email, secrets] = [get("acme"), get("email"), get("secret_values")];
+  const [dnsCommand, lifeMs] = [textsOf(get("dns_command")), durationMs(get("lifetime"))];
+  const acme = typeof directory === "string" && {
+    directory,
+    agrees: get("agree_to_terms") === true,
+    ...(typeof email === "string" && { email }),
+    port: Number(get("challenge_port") ?? 80),
+    ...(dnsCommand && { dnsCommand }),
+    secretValues: Object.fromEntries(secrets instanceof Map ? secrets : []),
+  };
+  return {
+    names: [...new Set(textsOf(get("names"))?.map((name) => name.toLowerCase()))],
+    ...(acme && { acme }),
+    ...(lifeMs !== undefined && { lifeMs }),
+  };
+}
+
+/** Returns what is wrong with the certificates of a graph. */
+export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
+  const all = [...vertexes.values()];
+  return all.filter(isCertificate).flatMap((vertex) => {
+    const where = { subject: vertex.id, ...(vertex.source && { position: vertex.source }) };
+    const what = `Certificate "${vertex.id}" cannot be issued`;
+    const wrong = whyUnknown(vertex) ?? whyWrong(vertex, certificateWishOf(vertex));
+    if (wrong) return [problem("PLAN_CERTIFICATE", { what, where, ...wrong })];
+    if (all.some(({ edges }) => edges.some(({ target }) => target === vertex.id))) return [];
+    return [problem("PLAN_CERTIFICATE", {
+      severity: "warning",
+      what: `Certificate "${vertex.id}" is not issued: no node uses it`,
+      where,
+      fix: `Give a program the requirement: certificate: ${vertex.name}`,
+    })];
+  });
+}
+
+type Wrong = Pick<ProblemParts, "why" | "fix"> | undefined;
+
+function whyUnknown({ properties }: Vertex): Wrong {
+  const isKnown = (name: string) => {
+    const value = properties.get(name) ?? "";
+    return typeof value !== "object" || textsOf(value) !== undefined;
+  };
+  const unknown = ["names", "acme", "email", "challenge_port", "dns_command"]
+    .find((name) => !isKnown(name));
+  return unknown === undefined ? undefined : {
+    why: `Its "${unknown}" is empty, or not known before the service runs`,
+    fix: "Write it out, or take it from an input",
+  };
+}
+
+function whyWrong({ properties }: Vertex, { names, acme, lifeMs }: CertificateWish): Wrong {
+  const wrong = names.find((name) => !dnsName.test(name) && (acme || parseIp(name).length === 0));
+  if (wrong !== undefined) {
+    return {
+      why: `"${wrong}" is not a DNS name`,
+      fix: "Write a name such as shop.example.org; one with other letters as xn--…",
+    };
+  }
+  const has = (name: string) => (properties.get(name) ?? undefined) !== undefined;
+  if (acme === undefined) {
+    const needless = ["email", "challenge_port", "dns_command"].find(has);
+    return needless === undefined
+      ? undefined
+      : { why: `"${needless}" is for an ACME server`, fix: 'Name that in "acme"' };
+  }
+  if (!/^https?:$/.test(URL.parse(acme.directory)?.protocol ?? "")) {
+    const fix = "Write one such as https://acme-v02.api.letsencrypt.org/directory";
+    return { why: `"${acme.directory}" is not an address`, fix };
+  }
+  if (lifeMs !== undefined) {
+    return { why: "The ACME server decides how long it is valid", fix: 'Leave out "lifetime"' };
+  }
+  if (acme.dnsCommand && has("challenge_port")) {
+    return { why: "Its names are proved by DNS", fix: 'Leave out "challenge_port"' };
+  }
+  if (!acme.dnsCommand && names.some((name) => name.startsWith("*"))) {
+    return { why: "A name with * can only be proved by DNS", fix: 'Add a "dns_command"' };
+  }
+}
+
+function textsOf(value: Value | undefined): string[] | undefined {
+  const isTexts = Array.isArray(value) && value.length > 0 &&
+    value.every((each) => typeof each === "string");
+  return isTexts ? [...value as string[]] : undefined;
+}
