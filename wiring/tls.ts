@@ -85,9 +85,16 @@ async function listenAsBefore(
  */
 function followTrust(trust: HostTrust, server: TlsServer, clock: Clock): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
-  const recheck = () =>
-    server.recheck((peer) => callerOf(peer, trust, clock.nowMs()).role !== "none");
+  let accepted = trust.authorities.length;
+  // Which authority a connection was let in by is not known any more.
+  let isOneDropped = false;
+  const recheck = () => {
+    server.recheck((peer) => !isOneDropped && callerOf(peer, trust, clock.nowMs()).role !== "none");
+    isOneDropped = false;
+  };
   const stopFollowing = trust.onChange(() => {
+    isOneDropped ||= trust.authorities.length < accepted;
+    accepted = trust.authorities.length;
     server.renew(trust.credentials);
     clearTimeout(timer);
     timer = setTimeout(recheck, revokedGraceMs);
@@ -123,6 +130,7 @@ export function tlsPeers(trust: HostTrust, cluster: string): Peers {
         copyData: (id, request) => Promise.resolve(copyThrough(client(), id, request)),
         owned: (query) => answerOf(client().call("owned", { query })),
         memoryUsed: () => answerOf(client().call("memoryUsed", {})),
+        upkeep: (body) => answerOf(client().call("upkeep", { body })),
         ring: async () => (await answerOf(client().call("ring", {}))).ring,
         offerRing: async (ring) =>
           (await answerOf(client().call("offerRing", { body: { ring } }))).ring,

@@ -8,7 +8,10 @@ export const networkHttp: HttpClient = {
     try {
       const { method, headers, body } = asked;
       const answer = await fetch(asked.url, { method, headers, body, redirect: "manual", signal });
-      return await readBounded(answer, asked.bodyBytesMax);
+      const read = await readBounded(answer, asked.bodyBytesMax);
+      if ("failure" in read || asked.answerHeaders === undefined) return read;
+      const told = asked.answerHeaders.map((name) => [name, answer.headers.get(name) ?? undefined]);
+      return { ...read, headers: Object.fromEntries(told) };
     } catch (error) {
       if (signal.aborted) {
         return { failure: `no answer within ${formatDurationMs(asked.timeoutMs)}` };

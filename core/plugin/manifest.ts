@@ -1,3 +1,4 @@
+import type { ServiceRef } from "../base/mod.ts";
 import type { ContractVersion } from "./contract.ts";
 
 /**
@@ -38,6 +39,8 @@ export interface Manifest {
   readonly reaches: readonly string[];
   /** Whose instances it may look up: those of the items' own service, or of all services of the namespace. */
   readonly sees?: "service" | "namespace";
+  /** The program that answers in place of `plugin.wasm`: the instance of this node on the host that asks. Since contract 2. */
+  readonly servedBy?: { readonly ref: ServiceRef; readonly node: string };
   readonly limits: { readonly deadlineMs: number; readonly memoryBytesMax: number };
 }
 

@@ -1,4 +1,10 @@
-import { type Outcome, parseDurationMs, type Problem, problem } from "../base/mod.ts";
+import {
+  defaultNamespace,
+  type Outcome,
+  parseDurationMs,
+  type Problem,
+  problem,
+} from "../base/mod.ts";
 import {
   type JsonMap,
   optional,
@@ -64,6 +70,8 @@ export function readManifest(value: unknown, file: string): Outcome<Manifest | u
     calls: texts("calls"),
     reaches: texts("reaches"),
     sees: collect(() => optional(map.sees, "sees", readSight), undefined),
+    ...(map.served_by !== undefined &&
+      { servedBy: collect(() => readServer(map.served_by, contract), undefined) }),
     limits: collect(() => readLimits(map.limits), defaultLimits),
   };
   return { value: problems.length > 0 ? undefined : manifest, problems };
@@ -83,6 +91,7 @@ const examples = {
   calls: "calls: [systemd]",
   reaches: `reaches: ["registry.example.org:443"]`,
   sees: "sees: service",
+  served_by: "served_by: { service: notes, node: plugin }",
   limits: "limits: { deadline: 5 s, memory: 16 MiB }",
 } as const;
 
@@ -140,6 +149,19 @@ function checkedPattern(pattern: string, path: string, contract: ContractVersion
 
 function readSight(value: unknown, path: string): "service" | "namespace" {
   return readOneOf(value, path, ["service", "namespace"]);
+}
+
+function readServer(value: unknown, contract: number): Manifest["servedBy"] {
+  if (contract === 1) throw new ShapeError("served_by", 'needs "contract: 2"');
+  const map = readMap(value, "served_by", ["namespace", "service", "node"]);
+  const label = (each: unknown, path: string) => {
+    const text = readText(each, path);
+    if (/^[a-z0-9][a-z0-9-]{0,62}$/.test(text)) return text;
+    throw new ShapeError(path, `must be lower-case letters, digits and "-", found "${text}"`);
+  };
+  const namespace = optional(map.namespace, "served_by.namespace", label) ?? defaultNamespace;
+  const ref = { namespace, service: label(map.service, "served_by.service") };
+  return { ref, node: readText(map.node, "served_by.node") };
 }
 
 function readLimits(value: unknown): Manifest["limits"] {

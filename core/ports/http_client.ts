@@ -6,11 +6,17 @@ export interface HttpRequest {
   readonly body?: string;
   readonly timeoutMs: number;
   readonly bodyBytesMax: number;
+  /** Headers that the answer is to tell, in lower case. */
+  readonly answerHeaders?: readonly string[];
 }
 
 /** The answer, whatever its status, or half a sentence on why there is none. */
 export type HttpAnswer =
-  | { readonly status: number; readonly body: string }
+  | {
+    readonly status: number;
+    readonly body: string;
+    readonly headers?: Readonly<Record<string, string | undefined>>;
+  }
   | { readonly failure: string };
 
 /** A file from a server, or half a sentence on why there is none. */

@@ -6,6 +6,8 @@ export interface PluginModule {
   readonly digest: string;
   /** Reads the bytes; called once a digest. */
   readonly load: () => Promise<Uint8Array>;
+  /** Where a program serves the plugin and there are no bytes: returns the path of its Unix socket, or throws `PLUGIN_AWAY`. */
+  readonly socket?: () => Promise<string>;
 }
 
 /** Answers one host function call of a guest: JSON in, JSON out. A thrown `ProblemError` ends the guest's call. */

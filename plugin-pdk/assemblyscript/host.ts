@@ -31,9 +31,10 @@ export class ExecResult {
   }
 }
 
-/** Runs an observing command and returns how it ended. */
-export function exec(argv: string[]): ExecResult {
+/** Runs an observing command and returns how it ended; it has 10 seconds unless told. */
+export function exec(argv: string[], timeoutMs: i32 = 0): ExecResult {
   const input = Json.object().set("argv", Json.texts(argv));
+  if (timeoutMs > 0) input.set("timeoutMs", Json.number(timeoutMs));
   const output = parseJson(takeText(hostExec(storeText(input.toString()))));
   return new ExecResult(
     output.integerOr("exit", -1) as i32,

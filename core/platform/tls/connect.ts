@@ -106,12 +106,12 @@ function refuseServer({ host, port }: Endpoint, serverName: string, error: NotSe
 }
 
 function tlsOptions({ serverName, credentials, connectTimeoutMs }: TlsClientOptions, at: Endpoint) {
-  const { authority, certificate, privateKey } = credentials;
+  const { authority, others = [], certificate, privateKey } = credentials;
   return {
     host: at.host,
     port: at.port,
     servername: serverName,
-    ca: [authority],
+    ca: [authority, ...others],
     ...(certificate !== undefined && { cert: certificate, key: privateKey }),
     minVersion: "TLSv1.3" as const,
     timeoutMs: connectTimeoutMs ?? connectTimeoutMsDefault,

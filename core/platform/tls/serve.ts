@@ -16,6 +16,8 @@ export interface TlsCredentials {
   readonly certificate: string;
   readonly privateKey: string;
   readonly authority: string;
+  /** Authorities that are trusted too. */
+  readonly others?: readonly string[];
 }
 
 export interface TlsServerOptions {
@@ -84,12 +86,12 @@ export async function serveByTls(options: TlsServerOptions): Promise<TlsServer> 
   };
 }
 
-function contextOf({ certificate, privateKey, authority }: TlsCredentials) {
+function contextOf({ certificate, privateKey, authority, others = [] }: TlsCredentials) {
   return {
     // The authority's own goes along, for a host that joins by its fingerprint.
     cert: `${certificate.trim()}\n${authority}`,
     key: privateKey,
-    ca: [authority],
+    ca: [authority, ...others],
     minVersion: "TLSv1.3" as const,
   };
 }

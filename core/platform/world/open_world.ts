@@ -27,6 +27,7 @@ import { networkHttp } from "../http_client.ts";
 import { NetworkProbes } from "../probes.ts";
 import { SystemProcesses } from "../processes.ts";
 import { systemRandom } from "../random.ts";
+import { ServedPlugins } from "../served_plugins.ts";
 import { networkTransports } from "../transport.ts";
 import {
   chooseManager,
@@ -86,7 +87,7 @@ export async function openWorld(options: WorldOptions): Promise<HostWorld> {
   const environment = manager.kind === "none" ? {} : manager.environment;
   const processes = new SystemProcesses(systemClock, environment);
   const isolated = new IsolatedFiles();
-  const pluginRuntime = new ExtismRuntime();
+  const pluginRuntime = new ServedPlugins(new ExtismRuntime());
   const renderer = new JinjaRenderer();
   const machine = await machineId();
   return {

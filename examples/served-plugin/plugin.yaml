@@ -1,0 +1,10 @@
+name: banners
+version: 0.1.0
+contract: 2
+description: Keeps the text of each Banner in a file
+served_by: { service: banners, node: plugin }
+realises:
+  nodes: ["org.example.banners:1.0::Banner"]
+writes:
+  - "{data}/{name}.txt"
+limits: { deadline: 5 s }

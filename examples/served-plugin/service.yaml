@@ -1,0 +1,25 @@
+tosca_definitions_version: tosca_2_0
+
+description: A plugin in Python, on each host.
+
+imports:
+  - profile: org.khutulun:1.0
+
+service_template:
+  node_templates:
+    socket:
+      type: Directory
+      properties: { content: scratch, mode: "0700" }
+    plugin:
+      type: Process
+      properties:
+        command: [python3, { $get_artifact: [SELF, program] }]
+        working_directory: { $get_attribute: [SELF, RELATIONSHIP, directory, TARGET, path] }
+        restart: always
+      artifacts:
+        program: { type: File, file: plugin.py }
+      requirements:
+        - directory: socket
+
+  policies:
+    - everywhere: { type: Placement, targets: [plugin], properties: { each_host: true } }
