@@ -12,6 +12,8 @@ import { walkFiles } from "./walk.ts";
 const root = new URL("..", import.meta.url).pathname;
 const ownPath = new URL(import.meta.url).pathname;
 const kit = "plugin-pdk/assemblyscript";
+/** What several included plugins have in common. */
+const shared = "plugins-wasm/_shared";
 
 /** What one build did. */
 export interface BuiltPlugin {
@@ -22,22 +24,27 @@ export interface BuiltPlugin {
 
 /** Builds every plugin of `plugins-wasm/`; throws with the compiler's own messages where one does not compile. */
 export async function buildPlugins(target = `${root}build/plugins`): Promise<BuiltPlugin[]> {
-  const names = [...Deno.readDirSync(`${root}plugins-wasm`)].filter((each) => each.isDirectory)
-    .map((each) => each.name).sort();
   const built: BuiltPlugin[] = [];
-  for (const name of names) built.push(await buildPlugin(name, target));
+  for (const name of includedNames()) built.push(await buildPlugin(name, target));
   return built;
+}
+
+export function includedNames(): string[] {
+  return [...Deno.readDirSync(`${root}plugins-wasm`)]
+    .filter(({ isDirectory, name }) => isDirectory && !name.startsWith("_"))
+    .map((each) => each.name).sort();
 }
 
 async function buildPlugin(name: string, target: string): Promise<BuiltPlugin> {
   const folder = `${target}/${name}`;
-  const digest = await digestOf(readSources([kit, `plugins-wasm/${name}`]));
+  const sources = readSources([kit, shared, `plugins-wasm/${name}`]);
+  const digest = await digestOf(sources);
   const known = await Deno.readTextFile(`${folder}/.digest`).catch(() => undefined);
   if (known === digest) {
     return { name, isCompiled: false, wasmBytes: Deno.statSync(`${folder}/plugin.wasm`).size };
   }
   const entry = `plugins-wasm/${name}/plugin.ts`;
-  const wasm = await compilePlugin(entry, readSources([kit, `plugins-wasm/${name}`]));
+  const wasm = await compilePlugin(entry, sources);
   await Deno.mkdir(folder, { recursive: true });
   const manifest = await Deno.readFile(`${root}plugins-wasm/${name}/plugin.yaml`);
   await replace(`${folder}/plugin.wasm`, wasm);

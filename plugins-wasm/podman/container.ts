@@ -1,5 +1,5 @@
 import { Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
-import { durationMs } from "./duration";
+import { durationMs } from "../_shared/duration";
 import { addNetworks } from "./network";
 import { Options } from "./options";
 import { addPod } from "./pod";

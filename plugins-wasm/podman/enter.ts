@@ -1,4 +1,5 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { ending, start } from "../_shared/leave";
 import { podmanName } from "./container";
 
 /**
@@ -6,18 +7,6 @@ import { podmanName } from "./container";
  * asks the user's manager for a group of its own, which does not end with the unit, and whose log is not the unit's.
  */
 const inItsUnit = ["env", "DBUS_SESSION_BUS_ADDRESS=unix:path=/dev/null"];
-
-/** What systemd gives each start of a unit. A program has it in its container, too, as has all that it starts. */
-const start = "INVOCATION_ID";
-
-/**
- * Ends what has this start's mark in a container, as systemd ends what is in a control group: it asks, and kills when the time
- * is over, which a TERM says.
- */
-const ending =
-  `left() { grep -lszx container=podman /dev/null $(grep -lszx "${start}=$${start}" /proc/[0-9]*/environ) | cut -d / -f 3; }; ` +
-  'signal=TERM; [ "$SERVICE_RESULT" = timeout ] && signal=KILL; trap signal=KILL TERM; ' +
-  'while pids=$(left); [ "$pids" ]; do kill -s $signal $pids; [ $signal = KILL ] || signal=0; sleep 0.1; done';
 
 /** Returns what comes before a command that a person has run in a container. */
 export function entering(item: Item, hasTerminal: bool): string[] {

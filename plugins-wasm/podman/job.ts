@@ -1,5 +1,5 @@
 import { Item, retrying } from "../../plugin-pdk/assemblyscript/mod";
-import { durationMs } from "./duration";
+import { durationMs } from "../_shared/duration";
 import { quoteAll } from "./options";
 
 const retryMsUsual: i64 = 10_000;

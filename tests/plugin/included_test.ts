@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readCases } from "../../core/author/mod.ts";
 import { habitsOf } from "../../core/author/habits.ts";
 import type { Item } from "../../core/plugin/mod.ts";
+import { includedNames } from "../../scripts/build_plugins.ts";
 import type { PluginHost } from "../support/plugin_host.ts";
 import { item } from "../support/plugin_requests.ts";
 import { withPodman } from "../support/podman_host.ts";
@@ -13,7 +14,16 @@ const digest = `sha256:${"0".repeat(64)}`;
 
 const items: Record<string, Partial<Item>> = {
   directory: { properties: { mode: "0750", keep: false } },
+  distrobox: {
+    types: type("Box"),
+    properties: { image: "example.org/f:1", user: "ann", ...restarts },
+  },
   firewall: { types: type("Port"), claims: { port: "5432" }, properties: { open_to: ["cluster"] } },
+  libvirt: {
+    types: type("VirtualMachine"),
+    properties: { memory: "1073741824 B", cpus: 1, image: "/srv/it.qcow2", ...restarts },
+  },
+  nspawn: { types: type("SystemContainer"), properties: { image: "/srv/it.tar", ...restarts } },
   package: { types: type("Package"), properties: { names: { debian: "jq" } } },
   podman: { types: type("Container"), properties: { image: "example.org/db:1", ...restarts } },
   process: { types: type("Process"), properties: { command: ["/bin/sleep", "9"], ...restarts } },
@@ -38,6 +48,7 @@ const items: Record<string, Partial<Item>> = {
     },
   },
   tcp: { types: type("Port"), claims: { port: "9001" } },
+  tofu: { types: type("Module"), properties: { state_key: "state-key" } },
   unit: { types: type("Unit"), properties: { unit: "nginx.service" } },
 };
 
@@ -45,9 +56,7 @@ const nothing = () => ({ exit: 1 });
 const commands = { nft: nothing, "dpkg-query": nothing, "apt-mark": () => ({}), ss: () => ({}) };
 
 Deno.test("each included plugin has an item here", () => {
-  const folders = [...Deno.readDirSync(new URL("../../plugins-wasm", import.meta.url))];
-  const names = folders.filter((each) => each.isDirectory).map((each) => each.name);
-  assert.deepEqual(Object.keys(items), names.sort());
+  assert.deepEqual(Object.keys(items), includedNames());
 });
 
 async function assertHabits(host: PluginHost, plugin: string, given: Item): Promise<void> {

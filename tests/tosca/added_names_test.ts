@@ -251,10 +251,10 @@ Deno.test("with the released profile a directory's own property is none of the p
   const tree = await readTree(`${root}/profiles`);
   const folder = "org.khutulun/1.0";
   const entry = new TextDecoder().decode(tree.get(`${folder}/profile.yaml`));
-  // This file has come since, and derives from what has come with it.
-  const without = new TextEncoder().encode(entry.replace("- workloads.yaml\n", ""));
-  tree.set(`${folder}/profile.yaml`, without).set(`${folder}/nodes.yaml`, released)
-    .delete(`${folder}/workloads.yaml`);
+  // These files have come since, and derive from what has come with them.
+  const without = new TextEncoder().encode(entry.replaceAll(/- (workloads|machines)\.yaml\n/g, ""));
+  tree.set(`${folder}/profile.yaml`, without).set(`${folder}/nodes.yaml`, released);
+  for (const name of ["workloads", "machines"]) tree.delete(`${folder}/${name}.yaml`);
   const service = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
 node_types:

@@ -24,7 +24,9 @@ class Trial {
     const offers = this.#offersAmong(found);
     for (const each of offers) if (this.#isAtSlip(each)) await this.#checkFix(each, known);
     const others = offers.filter((each) => !this.#isAtSlip(each));
-    if (others.length > 0) await this.#checkOthers(others, known);
+    // Where an added type has given way to a name, it takes that back after a slip: not every use shows the slip then.
+    const isShadowing = this.service.files.has("added.yaml");
+    if (others.length > 0 && !isShadowing) await this.#checkOthers(others, known);
     return offers.length;
   }
 

@@ -5,14 +5,19 @@ import { walkFiles } from "../../scripts/walk.ts";
 import { corpusFiles, readTree } from "./corpus.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
-const profiles = findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" });
+const profiles = [
+  ...findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" }),
+  // Its users register it.
+  ...findProfiles(await readTree(`${root}/examples/served-plugin`), { prefix: "examples/" }),
+];
 /** What a script of an example makes, and what is not committed. */
 const made = ["busybox.tar"];
 /** This page has a template with mistakes. */
 const mistaken = "docs/tosca.md";
 
 Deno.test("every example is valid, and has its files", async () => {
-  const entries = [...walkFiles(root, ["examples"], ".yaml")];
+  const entries = [...walkFiles(root, ["examples"], ".yaml")]
+    .filter((path) => !path.endsWith("/plugin.yaml"));
   for (const path of entries) {
     const at = path.lastIndexOf("/");
     const files = corpusFiles(`${root}/${path.slice(0, at)}`);

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: What runs, and what it needs on its host.
 
 metadata:
-  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Unit ]
+  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Unit ]
 
 imports:
 - data.yaml
@@ -11,6 +11,7 @@ imports:
 - relationships.yaml
 - mesh.yaml
 - operations.yaml
+- certificates.yaml
 
 artifact_types:
 
@@ -451,4 +452,10 @@ node_types:
         description: What is ready before it starts.
         capability: Feature
         relationship: Dependency
+        count_range: [ 0, UNBOUNDED ]
+    - certificate:
+        description: Certificates that it shows to its clients.
+        capability: Presentable
+        node: Certificate
+        relationship: Presents
         count_range: [ 0, UNBOUNDED ]

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: How many, where, and when they count as ready.
 
 metadata:
-  khutulun.added: [ HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Reaction, Update.min_uptime ]
+  khutulun.added: [ Backup, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Reaction, Update.min_uptime ]
 
 imports:
 - data.yaml
@@ -217,3 +217,70 @@ policy_types:
         type: string
         default: keep
         validation: { $valid_values: [ $value, [ keep, stop ] ] }
+
+  Backup:
+    description: >-
+      Backs up the data of its targets, which are Directories or machines, from the host that has it. Their programs are stopped while it is read,
+      unless there is a command `before`.
+    properties:
+      to:
+        description: >-
+          A folder that every host has, such as a mount of a NAS; it is not created. Or a repository of restic, such as
+          sftp:backup@nas:/srv/restic or s3:https://HOST/BUCKET; or one of borg, such as ssh://backup@nas/srv/borg.
+        type: string
+      schedule:
+        description: When, as systemd has times (systemd.time(7)); or `by-hand`, when `khutulun data backup` asks for it.
+        type: string
+        default: "*-*-* 01:30"
+      keep:
+        description: How many backups of each directory are kept. Older ones are deleted after a new one has succeeded.
+        type: integer
+        default: 7
+        validation: { $and: [ { $greater_or_equal: [ $value, 1 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
+      tool:
+        description: >-
+          Where left out: the tool of the repository that is there. For a new one with a `password` restic, or borg on a host without
+          restic; else tar.
+        type: string
+        required: false
+        validation: { $valid_values: [ $value, [ restic, borg, tar ] ] }
+      password:
+        description: The name of a secret by which restic or borg encrypts. Keep a copy outside the cluster.
+        type: string
+        required: false
+      environment:
+        description: Variables for restic or borg, such as AWS_ACCESS_KEY_ID or BORG_RSH.
+        type: map
+        entry_schema: string
+        default: {}
+      secret_values:
+        description: "Variables for them whose values are secrets: the name of a variable to the name of a secret."
+        type: map
+        entry_schema: string
+        default: {}
+      before:
+        description: >-
+          A command that makes the files consistent, such as a dump into the directory. It runs as by `khutulun service exec`. If it
+          fails, no backup is made.
+        type: list
+        entry_schema: string
+        required: false
+      after:
+        description: A command that runs in the same way once the files are read, also if that or `before` has failed.
+        type: list
+        entry_schema: string
+        required: false
+      node:
+        description: The node in which these commands run; the first one that uses the directory where left out.
+        type: string
+        required: false
+      stop:
+        description: Whether programs that use the directory are stopped while it is read; where left out, only without `before`.
+        type: boolean
+        required: false
+      check:
+        description: >-
+          A command that has to accept a trial restore. It runs on the host, in the restored folder; %s is the path of that.
+        type: list
+        entry_schema: string
+        required: false

@@ -12,8 +12,10 @@ imports:
 - relationships.yaml
 - mesh.yaml
 - operations.yaml
+- certificates.yaml
 - nodes.yaml
 - workloads.yaml
+- machines.yaml
 - policies.yaml
 
 functions:

@@ -1,0 +1,87 @@
+import { Host, Item, listDirectory, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { digestOf } from "./texts";
+
+/** The files by which an item is run on its host: the script `run`, and what that reads. None of them is data. */
+export class Folder {
+  readonly path: string;
+  private readonly names: string[];
+  private readonly wanted: Map<string, string> = new Map();
+  private readonly differing: string[] = [];
+
+  /** Looks at the host: nothing has been changed by then. */
+  constructor(private readonly item: Item, host: Host, ending: string) {
+    const path = folderPath(item, host, ending);
+    const listed = listDirectory(path);
+    this.path = path;
+    this.names = listed === null ? [] : listed;
+  }
+
+  get resource(): string {
+    return `other:folder:${this.path}`;
+  }
+
+  get isThere(): bool {
+    return this.names.length > 0;
+  }
+
+  has(name: string): bool {
+    return this.names.includes(name);
+  }
+
+  /** Returns the text of a file; empty where there is none. */
+  read(name: string): string {
+    const file = this.has(name) ? readFile(`${this.path}/${name}`) : null;
+    return file === null ? "" : file.text;
+  }
+
+  /** Says what a file is to have, and looks whether it has. */
+  want(name: string, text: string): void {
+    this.wanted.set(name, text);
+    if (!this.has(name) || this.read(name) != text) this.differing.push(name);
+  }
+
+  /** Whether what the script reads is to change. A script that was mended is no reason for a restart. */
+  get isChanged(): bool {
+    return !this.has("run") || this.differing.length > (this.differing.includes("run") ? 1 : 0);
+  }
+
+  /** Tells what the script is to read from anything else. */
+  get digest(): string {
+    const names = this.wanted.keys();
+    let all = "";
+    for (let i = 0; i < names.length; i++) if (names[i] != "run") all += this.wanted.get(names[i]);
+    return digestOf(all);
+  }
+
+  /** Appends the steps that write what differs; returns their keys. */
+  write(): string[] {
+    const keys: string[] = [];
+    for (let i = 0; i < this.differing.length; i++) {
+      const name = this.differing[i];
+      const path = `${this.path}/${name}`;
+      keys.push(`write ${path}`);
+      new Step(keys[i], this.item.id, `write "${name}" of ${this.item.id}`).owning(this.resource)
+        .write(path, "0600", this.wanted.get(name));
+    }
+    return keys;
+  }
+
+  /** Returns the command that runs the script. */
+  run(words: string[]): string[] {
+    return runCommand(this.path, words);
+  }
+
+  remove(after: string[]): void {
+    new Step(`remove ${this.path}`, this.item.id, `remove the scripts of ${this.item.id}`)
+      .needingAll(after).remove(this.path, true);
+  }
+}
+
+export function folderPath(item: Item, host: Host, ending: string): string {
+  return `${host.data}/${item.name}.${ending}`;
+}
+
+/** The shell runs it: SELinux lets systemd run no file of such a folder. */
+export function runCommand(folder: string, words: string[]): string[] {
+  return ["/bin/sh", `${folder}/run`].concat(words);
+}

@@ -1,0 +1,94 @@
+import { exec, Host, Item, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { Folder } from "./folder";
+import { checkPath, pathOf, relationsOf } from "./needs";
+import { Settings, stopScript } from "./texts";
+
+/**
+ * Makes a disk or a tree, whole or not at all, by the script's own `fill FOLDER`. What is there is never replaced unless it is
+ * scratch: data may have been restored since this was planned.
+ */
+export const storageScript = `${stopScript}
+make_storage() {
+  exec 9>"$place.lock"
+  flock 9
+  if [ -e "$place" ]; then
+    [ "$content" = scratch ] && [ "$(cat "$place/image")" != "$image_id" ] || return 0
+  fi
+  [ -z "$image" ] || [ -r "$image" ] || fail "The image \\"$image\\" is not on this host"
+  trap 'rm -rf --one-file-system "$place.new"' EXIT
+  trap 'exit 1' TERM
+  rm -rf --one-file-system "$place.new"
+  mkdir -m 0700 "$place.new"
+  fill "$place.new"
+  echo "$image_id" >"$place.new/image"
+  sync --file-system "$place.new"
+  if [ -e "$place" ]; then
+    stop_unit
+    rm -rf --one-file-system "$place"
+  fi
+  mv -T "$place.new" "$place"
+  sync --file-system "$place"
+}
+`;
+
+/** The disk or tree of a machine, in the directory that its requirement `storage` leads to. */
+export class Storage {
+  /** Its folder. */
+  readonly place: string;
+  /** The file that it is made from; empty for none. */
+  readonly image: string;
+  /** Whether that came with the template, and goes with it. */
+  readonly isBrought: bool;
+  private readonly imageId: string;
+  private readonly isScratch: bool;
+  private isDue: bool = false;
+
+  /** @param kind `disk` or `tree`. */
+  constructor(private readonly item: Item, private readonly kind: string) {
+    const relations = relationsOf(item, "storage");
+    const path = item.properties.textOr("image", "");
+    const artifact = item.artifacts.find("image");
+    if (path.length > 0) checkPath(item, "image", path);
+    if (path.length > 0 && artifact !== null) {
+      panic(`${item.id}: it has an image as a property and as an artifact`, "Leave one out");
+    }
+    this.place = `${relations.length > 0 ? pathOf(relations[0]) : ""}/${item.id}.${kind}`;
+    this.image = artifact === null ? path : artifact.at("path").asText();
+    this.imageId = artifact === null ? path : artifact.at("digest").asText();
+    this.isBrought = artifact !== null;
+    this.isScratch = item.properties.textOr("content", "") == "scratch";
+  }
+
+  /** Looks at the host; returns what people should know. */
+  look(): string[] {
+    const made = exec(["cat", "--", `${this.place}/image`]);
+    const isOther = made.isOk && made.stdout != `${this.imageId}\n`;
+    this.isDue = !made.isOk || isOther && this.isScratch;
+    if (this.isDue) {
+      const isPath = this.image.length > 0 && !this.isBrought;
+      const isMissing = isPath && exec(["test", "-r", this.image]).exit == 1;
+      return isMissing ? [`Its image "${this.image}" is not on this host`] : [];
+    }
+    if (!isOther) return [];
+    return [
+      `Its ${this.kind} is data, and stays as it was made from another image. For a new one, rename the node`,
+    ];
+  }
+
+  settings(host: Host): Settings {
+    return new Settings().set("manager", host.systemd).set("unit", `${this.item.name}.service`)
+      .set("place", this.place).set("content", this.isScratch ? "scratch" : "data")
+      .set("image", this.image).set("image_id", this.imageId);
+  }
+
+  /** Appends the step that makes it, where that is due; returns its key. */
+  make(folder: Folder, after: string[]): string[] {
+    if (!this.isDue && !folder.has("start_owed")) return [];
+    const key = `make ${this.place}`;
+    new Step(key, this.item.id, `make the ${this.kind} of ${this.item.id} in "${this.place}"`)
+      .needingAll(after).gated("start").lasting()
+      .fix("Put a whole image there, or make room; the agent tries again automatically")
+      .exec(folder.run(["make"]));
+    return [key];
+  }
+}

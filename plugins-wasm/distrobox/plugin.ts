@@ -1,0 +1,196 @@
+/** Boxes: a container that Distrobox makes for a user, and a unit that keeps it running for the processes in it. */
+import {
+  Answer,
+  exec,
+  Host,
+  Item,
+  Json,
+  listDirectory,
+  panic,
+  serve,
+  Step,
+} from "../../plugin-pdk/assemblyscript/mod";
+import { durationMs } from "../_shared/duration";
+import { Folder, folderPath, runCommand } from "../_shared/folder";
+import { ending } from "../_shared/leave";
+import {
+  checkPath,
+  directoriesOf,
+  refuseAny,
+  refuseInsidePorts,
+  refuseProgramParts,
+} from "../_shared/needs";
+import { bytesOf } from "../_shared/size";
+import { digestOf, isPlain, machineName, Settings } from "../_shared/texts";
+import { Machine, UnitPlugin } from "../_shared/unit_plugin";
+import { script } from "./script";
+
+const kind = "a box";
+
+class Distrobox extends UnitPlugin {
+  describe(): string {
+    return "Makes boxes with Distrobox";
+  }
+
+  placeOne(item: Item, host: Host, answer: Answer): void {
+    refuseProgramParts(item, kind);
+    refuseInsidePorts(item, kind);
+    refuseAny(
+      item,
+      kind,
+      ["secret_values"],
+      'Use "secrets": Distrobox shows variables to all users',
+    );
+    const isRoot = host.systemd == "system";
+    if (isRoot != item.properties.has("user") || userOf(item) == "root") {
+      panic(
+        isRoot
+          ? `${item.id}: ${kind} belongs to a user other than root`
+          : `${item.id}: user can be chosen in system mode only`,
+        isRoot ? 'Name one in its property "user"' : "Leave it out",
+      );
+    }
+    optionsOf(item);
+    answer.needsCommands(["distrobox", "podman"])
+      .attribute("machine", Json.text(machineName(item.name)))
+      .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.ending), ["join"])))
+      .attribute("leave", Json.texts(["/bin/sh", "-c", ending]));
+  }
+
+  open(item: Item, host: Host, folder: Folder): Machine {
+    return new Box(item, host, folder);
+  }
+
+  enter(item: Item, host: Host, options: Json): string[] {
+    const verb = options.booleanOr("terminal", false) ? "terminal" : "enter";
+    const words = [verb].concat(options.at("argv").asTexts());
+    return runCommand(folderPath(item, host, this.ending), words);
+  }
+}
+
+class Box extends Machine {
+  private version: string = "";
+  private isDue: bool = false;
+  private uid: string = "";
+
+  look(): void {}
+
+  wantFiles(): void {
+    const item = this.item;
+    const user = userOf(item);
+    if (user.length > 0) this.uid = lingeringUid(item, user);
+    const image = item.properties.at("image").asText();
+    const options = optionsOf(item);
+    const settings = new Settings().set("manager", this.host.systemd)
+      .set("unit", `${item.name}.service`).set("box", machineName(item.name))
+      .set("user", user).set("image", image)
+      .set("packages", item.properties.textsOr("packages", []).join(" "))
+      .set("stop_seconds", ((durationMs(item, "stop_timeout", 0) + 999) / 1_000).toString())
+      .words("options", options).words("variables", variablesOf(item));
+    this.folder.want("run", script);
+    this.folder.want("settings", settings.text);
+    this.version = digestOf([user, image].concat(options).join("\n"));
+    this.isDue = this.folder.read("made").trim() != this.version || this.folder.has("start_owed") ||
+      exec(this.folder.run(["exists"])).exit == 1;
+  }
+
+  make(after: string[]): string[] {
+    if (!this.isDue) return [];
+    const key = `make ${this.folder.path}`;
+    const image = this.item.properties.at("image").asText();
+    new Step(key, this.item.id, `make the box of ${this.item.id} from "${image}"`)
+      .needingAll(after).gated("start").lasting()
+      .fix(
+        "Correct its image or packages, then deploy again; the agent also tries again automatically",
+      )
+      .exec(this.folder.run(["make", this.version]));
+    return [key];
+  }
+
+  unitLines(): string[] {
+    // Podman needs the user's manager, and the directory that comes with it.
+    const manager = `user@${this.uid}.service`;
+    const lines: string[] = this.uid.length > 0 ? [`Wants=${manager}`, `After=${manager}`] : [];
+    return lines.concat([
+      "[Service]",
+      "Type=notify",
+      "NotifyAccess=all",
+      "TimeoutStartSec=10min",
+      this.running("ExecStart", "start"),
+      // Podman's helpers in the unit are needed until the box has stopped.
+      "KillMode=process",
+      this.running("ExecStopPost", "stop"),
+    ]);
+  }
+}
+
+function userOf(item: Item): string {
+  return item.properties.textOr("user", "");
+}
+
+/** Returns the id of a user whose containers may run without a login; empty where the host cannot be asked. */
+function lingeringUid(item: Item, user: string): string {
+  const found = exec(["id", "-u", "--", user]);
+  if (found.exit > 0) panic(`${item.id}: this host has no user "${user}"`, "Add the user there");
+  const lingering = listDirectory("/var/lib/systemd/linger");
+  const uid = found.stdout.trim();
+  if (uid.length == 0 || lingering !== null && lingering.includes(user)) return uid;
+  panic(
+    `${item.id}: the containers of "${user}" would end with the last login`,
+    `Run on this host, as root: loginctl enable-linger ${user}`,
+  );
+  return "";
+}
+
+/** Returns what `distrobox create` is told besides name and image. */
+function optionsOf(item: Item): string[] {
+  let options: string[] = [];
+  const properties = item.properties;
+  const packages = properties.textsOr("packages", []);
+  if (packages.length > 0) options = ["--additional-packages", plainWords(item, packages)];
+  const home = properties.textOr("home", "");
+  if (home.length > 0) {
+    checkPath(item, "home", home);
+    options = options.concat(["--home", plainWords(item, [home])]);
+  }
+  const directories = directoriesOf(item);
+  for (let i = 0; i < directories.length; i++) {
+    const each = directories[i];
+    const volume = `${each.path}:${each.inside}:${each.isReadOnly ? "ro" : "rw"}`;
+    options = options.concat(["--volume", plainWords(item, [volume])]);
+  }
+  // A box is in no control group of its unit.
+  const flags = properties.textsOr("podman_arguments", []);
+  const memory = properties.find("memory_limit");
+  if (memory !== null) flags.push(`--memory=${bytesOf(memory) as i64}`);
+  if (properties.has("cpu_limit")) flags.push(`--cpus=${properties.at("cpu_limit").toString()}`);
+  plainWords(item, [properties.textOr("image", "")]);
+  return flags.length > 0
+    ? options.concat(["--additional-flags", plainWords(item, flags)])
+    : options;
+}
+
+/** Distrobox has a shell read what it is given. */
+function plainWords(item: Item, words: string[]): string {
+  for (let i = 0; i < words.length; i++) {
+    if (isPlain(words[i], "_./:=,@+-")) continue;
+    panic(`${item.id}: Distrobox cannot take "${words[i]}": it has a blank or a special character`);
+  }
+  return words.join(" ");
+}
+
+/** Returns the variables with the paths of secrets: a box has the files of its host below /run/host. */
+function variablesOf(item: Item): string[] {
+  const names = item.properties.objectOr("secrets").keys();
+  const variables = [`CONTAINER_ID=${machineName(item.name)}`];
+  for (let i = 0; i < names.length; i++) {
+    variables.push(
+      `${names[i]}=/run/host${item.properties.at("environment").at(names[i]).asText()}`,
+    );
+  }
+  return variables;
+}
+
+export function call(): i32 {
+  return serve(new Distrobox("box", "container"));
+}

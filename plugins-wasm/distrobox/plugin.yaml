@@ -1,0 +1,19 @@
+name: distrobox
+version: 0.1.0
+contract: 2
+description: Makes boxes with Distrobox, in which processes of a user run as if on another distribution
+realises:
+  nodes: ["org.khutulun:1.0::Box"]
+commands:
+  - observe: [id, -u, --, "*"]
+  - observe: [/bin/sh, "/\\/.+\\.box\\/run/", exists]
+  - change: [/bin/sh, "/\\/.+\\.box\\/run/", "/make|remove/", "**"]
+  - attach: [/bin/sh, "/\\/.+\\.box\\/run/", "/enter|terminal/", "**"]
+  - attach: [journalctl, "**"]
+reads:
+  - /var/lib/systemd/linger
+writes:
+  - "{data}/{name}.box"
+  - "{data}/{name}.box/*"
+calls: [process]
+limits: { deadline: 30 s, memory: 128 MiB }

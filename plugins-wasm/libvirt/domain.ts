@@ -1,0 +1,190 @@
+import { Host, Item, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { checkPath, directoriesOf, portOf, relationsOf } from "../_shared/needs";
+import { bytesOf } from "../_shared/size";
+import { digestOf, machineName } from "../_shared/texts";
+
+/** Where systemd in a guest finds credentials (systemd.system-credentials(7)); QEMU takes names of 55 bytes. */
+const credentials = "opt/io.systemd.credentials/";
+const firmwareNameMax = 55;
+
+const tagLengthMax = 36;
+
+/** Without an address of its own a guest has that of its host, and cannot reach what runs there. No network has this one (RFC 7335). */
+const guestAddress = "<ip family='ipv4' address='192.0.0.2' prefix='27'/>";
+
+/** What is found on the host for a domain. */
+export class Ground {
+  hasKvm: bool = false;
+  hasDisk: bool = false;
+  hasSeed: bool = false;
+  /** The folder of its disk. */
+  place: string = "";
+  /** The folder of what is made at each start. */
+  runtime: string = "";
+  console: string = "";
+}
+
+/** Returns the same for a machine on each host and in each life: libvirt refuses a second definition with another. */
+export function uuidOf(item: Item): string {
+  const it = digestOf(`uuid ${item.name}`) + digestOf(`${item.name} uuid`);
+  return `${it.substr(0, 8)}-${it.substr(8, 4)}-8${it.substr(13, 3)}-a${it.substr(17, 3)}-${
+    it.substr(20)
+  }`;
+}
+
+/** Returns where a file is that a property names on the host, or that is the artifact of that name; empty for none. */
+function fileOf(item: Item, name: string): string {
+  const artifact = item.artifacts.find(name);
+  if (artifact !== null) return artifact.at("hostPath").asText();
+  const path = item.properties.textOr(name, "");
+  if (path.length > 0) checkPath(item, name, path);
+  return path;
+}
+
+/** Returns the definition of an item's domain (libvirt.org/formatdomain.html). */
+export function domainXml(item: Item, host: Host, it: Ground): string {
+  const isArm = host.facts.textOr("architecture", "") == "aarch64";
+  const lines = [
+    `<name>${machineName(item.name)}</name>`,
+    `<uuid>${uuidOf(item)}</uuid>`,
+    `<title>${xml(`${item.id} of ${item.service}`)}</title>`,
+    `<description>${
+      xml(item.name)
+    }.service defines it again at each start: edits are lost.</description>`,
+    `<memory unit='b'>${bytesOf(item.properties.at("memory")) as i64}</memory>`,
+    `<vcpu>${Math.ceil(item.properties.at("cpus").asNumber()) as i64}</vcpu>`,
+    `<cpu mode='${it.hasKvm ? "host-passthrough" : "maximum"}'/>`,
+    "<features><acpi/></features>",
+  ];
+  if (directoriesOf(item).length > 0) {
+    lines.push("<memoryBacking><source type='memfd'/><access mode='shared'/></memoryBacking>");
+  }
+  const devices = disks(item, it, isArm).concat(network(item)).concat(filesystems(item)).concat([
+    `<serial type='pty'><log file='${xml(it.console)}'/></serial>`,
+    "<rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>",
+  ]);
+  const all = lines.concat(system(item, it, isArm)).concat(secrets(item, it))
+    .concat(element("devices", "", devices));
+  return `${element("domain", ` type='${it.hasKvm ? "kvm" : "qemu"}'`, all).join("\n")}\n`;
+}
+
+function system(item: Item, it: Ground, isArm: bool): string[] {
+  const isUefi = isArm || item.properties.textOr("firmware", "") == "uefi";
+  const lines = [`<type machine='${isArm ? "virt" : "q35"}'>hvm</type>`];
+  if (isUefi) {
+    lines.push("<firmware><feature enabled='no' name='secure-boot'/></firmware>");
+    lines.push(`<nvram>${xml(it.place)}/nvram</nvram>`);
+  }
+  const names = ["kernel", "initrd"];
+  for (let i = 0; i < names.length; i++) {
+    const path = fileOf(item, names[i]);
+    if (path.length > 0) lines.push(`<${names[i]}>${xml(path)}</${names[i]}>`);
+  }
+  const words = item.properties.textOr("kernel_arguments", "");
+  if (words.length > 0) lines.push(`<cmdline>${xml(words)}</cmdline>`);
+  lines.push("<boot dev='hd'/><boot dev='cdrom'/>");
+  return element("os", isUefi ? " firmware='efi'" : "", lines);
+}
+
+function secrets(item: Item, it: Ground): string[] {
+  const names = item.properties.objectOr("secrets").keys();
+  const entries: string[] = [];
+  for (let i = 0; i < names.length; i++) {
+    if (credentials.length + names[i].length > firmwareNameMax) {
+      const lengthMax = firmwareNameMax - credentials.length;
+      panic(`${item.id}: secrets has "${names[i]}", which is longer than ${lengthMax} characters`);
+    }
+    const secret = item.properties.at("secrets").at(names[i]).asText();
+    const path = `${it.runtime}/secret.${secret}`;
+    entries.push(`<entry name='${credentials}${xml(names[i])}' file='${xml(path)}'/>`);
+  }
+  return entries.length == 0 ? entries : element("sysinfo", " type='fwcfg'", entries);
+}
+
+function disks(item: Item, it: Ground, isArm: bool): string[] {
+  let lines: string[] = [];
+  if (it.hasDisk) {
+    lines = element("disk", " type='file'", [
+      "<driver name='qemu' type='qcow2' discard='unmap' error_policy='enospace'/>",
+      `<source file='${xml(it.place)}/disk.qcow2'/>`,
+      "<target dev='vda' bus='virtio'/>",
+    ]);
+  }
+  // Not a CD: kernels of cloud images may have no driver for one.
+  if (it.hasSeed) lines = lines.concat(readOnly("disk", `${it.runtime}/seed.iso`, "vdb", "virtio"));
+  const iso = fileOf(item, "iso");
+  if (iso.length == 0) return lines;
+  // An installer wants a screen.
+  return lines.concat(readOnly("cdrom", iso, "sda", isArm ? "scsi" : "sata"))
+    .concat(["<graphics type='vnc'><listen type='socket'/></graphics>"]);
+}
+
+function readOnly(device: string, path: string, target: string, bus: string): string[] {
+  return element("disk", ` type='file' device='${device}'`, [
+    "<driver name='qemu' type='raw'/>",
+    `<source file='${xml(path)}'/>`,
+    `<target dev='${target}' bus='${bus}'/>`,
+    "<readonly/>",
+  ]);
+}
+
+function network(item: Item): string[] {
+  const it = digestOf(`${item.name} mac`);
+  const lines = [
+    `<mac address='52:54:${it.substr(8, 2)}:${it.substr(10, 2)}:${it.substr(12, 2)}:${
+      it.substr(14, 2)
+    }'/>`,
+    "<model type='virtio'/>",
+  ];
+  const bridge = item.properties.textOr("bridge", "");
+  if (bridge.length > 0) {
+    return element(
+      "interface",
+      " type='bridge'",
+      lines.concat([`<source bridge='${xml(bridge)}'/>`]),
+    );
+  }
+  const ports = relationsOf(item, "port");
+  if (ports.length > 0) lines.push(`<backend type='passt'/>${guestAddress}`);
+  for (let i = 0; i < ports.length; i++) {
+    const port = portOf(ports[i]);
+    const protocol = xml(ports[i].other.at("properties").textOr("protocol", "tcp"));
+    const range = `<range start='${port}' to='${ports[i].properties.integerOr("inside", port)}'/>`;
+    lines.push(`<portForward proto='${protocol}'>${range}</portForward>`);
+  }
+  return element("interface", " type='user'", lines);
+}
+
+function filesystems(item: Item): string[] {
+  const directories = directoriesOf(item);
+  let lines: string[] = [];
+  for (let i = 0; i < directories.length; i++) {
+    const each = directories[i];
+    if (each.node.length > tagLengthMax) {
+      panic(
+        `${item.id}: the name of directory "${each.node}" is longer than ${tagLengthMax} characters`,
+      );
+    }
+    const parts = [
+      "<driver type='virtiofs'/>",
+      // The host and other guests see it too.
+      "<binary><cache mode='none'/></binary>",
+      `<source dir='${xml(each.path)}'/>`,
+      `<target dir='${xml(each.node)}'/>`,
+    ];
+    if (each.isReadOnly) parts.push("<readonly/>");
+    lines = lines.concat(element("filesystem", " type='mount'", parts));
+  }
+  return lines;
+}
+
+function element(name: string, attributes: string, lines: string[]): string[] {
+  const all = [`<${name}${attributes}>`];
+  for (let i = 0; i < lines.length; i++) all.push(`  ${lines[i]}`);
+  return all.concat([`</${name}>`]);
+}
+
+function xml(text: string): string {
+  return text.split("&").join("&amp;").split("<").join("&lt;").split(">").join("&gt;")
+    .split("'").join("&apos;");
+}

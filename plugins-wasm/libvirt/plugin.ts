@@ -1,0 +1,194 @@
+/** Virtual machines: a disk that is data, a domain of libvirt, and a unit in place of libvirt's autostart. */
+import {
+  Answer,
+  exec,
+  Host,
+  Item,
+  Json,
+  panic,
+  readFile,
+  serve,
+} from "../../plugin-pdk/assemblyscript/mod";
+import { durationMs } from "../_shared/duration";
+import { Folder } from "../_shared/folder";
+import { refuseAny, refuseProgramParts, relationsOf, secretNames } from "../_shared/needs";
+import { bytesOf } from "../_shared/size";
+import { Storage } from "../_shared/storage";
+import { machineName } from "../_shared/texts";
+import { Machine, UnitPlugin } from "../_shared/unit_plugin";
+import { domainXml, Ground } from "./domain";
+import { script } from "./script";
+import { hasSeed, wantSeed } from "./seed";
+
+const kind = "a virtual machine";
+
+/** The first release of libvirt whose passt forwards ports, as 9002. */
+const portsFrom: f64 = 9_002;
+
+const sectorBytes: f64 = 512;
+
+class Libvirt extends UnitPlugin {
+  describe(): string {
+    return "Runs virtual machines with libvirt";
+  }
+
+  placeOne(item: Item, host: Host, answer: Answer): void {
+    refuseProgramParts(item, kind);
+    refuseAny(item, kind, ["memory_limit", "cpu_limit"], 'Its "memory" and "cpus" are its limits');
+    refuseAny(item, kind, ["secret_values"], 'Use "secrets": the guest has them as credentials');
+    new Storage(item, "disk");
+    const sources = ["image", "iso", "kernel"];
+    let isBootable = false;
+    for (let i = 0; i < sources.length; i++) {
+      isBootable = isBootable || item.properties.has(sources[i]) || item.artifacts.has(sources[i]);
+    }
+    if (!isBootable && !item.properties.has("disk")) {
+      panic(`${item.id}: it has nothing to boot from`, 'Give it an "image", "iso" or "kernel"');
+    }
+    const commands = ["virsh", "qemu-img"];
+    if (hasSeed(item)) commands.push("genisoimage");
+    if (relationsOf(item, "port").length > 0) commands.push("passt");
+    if (item.properties.has("bridge")) {
+      refuseAny(
+        item,
+        `${kind} on a bridge`,
+        ["port"],
+        "Leave the port out: it has its own address",
+      );
+    }
+    answer.needsCommands(commands).attribute("machine", Json.text(machineName(item.name)))
+      .attribute("fronts", Json.texts(["passt", "passt.avx2"]));
+  }
+
+  open(item: Item, host: Host, folder: Folder): Machine {
+    return new VirtualMachine(item, host, folder);
+  }
+
+  enter(item: Item, host: Host, options: Json): string[] {
+    const argv = options.at("argv").asTexts();
+    if (options.booleanOr("check", false)) return argv;
+    if (argv.length != 1 || argv[0] != "console" || !options.booleanOr("terminal", false)) {
+      panic(
+        `${item.id}: it is ${kind}, which runs no commands of its host`,
+        `Use ssh, or its console: khutulun service exec -it ${item.service} ${item.id} -- console`,
+      );
+    }
+    return ["virsh", `--connect=${uriOf(host)}`, "console", machineName(item.name)];
+  }
+}
+
+class VirtualMachine extends Machine {
+  private readonly storage: Storage;
+  private readonly ground: Ground = new Ground();
+
+  constructor(item: Item, host: Host, folder: Folder) {
+    super(item, host, folder);
+    this.storage = new Storage(item, "disk");
+  }
+
+  look(): void {
+    const it = this.ground;
+    const isUsers = this.host.systemd == "user";
+    it.place = this.storage.place;
+    it.hasKvm = exec(["test", "-w", "/dev/kvm"]).isOk;
+    it.hasDisk = this.storage.image.length > 0 || this.item.properties.has("disk");
+    it.hasSeed = hasSeed(this.item);
+    // QEMU's own user may not pass the agent's directory, and SELinux has logs in libvirt's.
+    it.runtime = `${isUsers ? this.host.runtime : "/run"}/${this.item.name}`;
+    it.console = isUsers
+      ? `${it.runtime}/console`
+      : `/var/log/libvirt/qemu/${machineName(this.item.name)}.console`;
+    this.notices = this.storage.look();
+    if (!it.hasKvm) {
+      this.notices.push("It is emulated, and many times slower: the agent cannot use /dev/kvm");
+    }
+    const file = readFile(`${it.runtime}/trouble`);
+    if (file !== null) this.takeTrouble(file.text.trim());
+  }
+
+  /** @param state As the script tells it. */
+  private takeTrouble(state: string): void {
+    if (state == "out of reach") {
+      this.notices.push(
+        "libvirt does not answer. The guest runs on, but could not be started again",
+      );
+    } else if (state == "paused") {
+      this.trouble = "It is paused";
+      this.troubleFix = `virsh --connect=${uriOf(this.host)} resume ${machineName(this.item.name)}`;
+    } else if (state == "paused by its disk") {
+      this.trouble = `It is paused, as there is no room for its disk in "${this.storage.place}"`;
+      this.troubleFix =
+        "Make room there: the guest then continues automatically, and has lost nothing";
+    }
+  }
+
+  wantFiles(): void {
+    const item = this.item;
+    const folder = this.folder;
+    this.refuseOldLibvirt();
+    const prepare: string[][] = [];
+    if (this.ground.hasSeed) prepare.push(["seed"].concat(wantSeed(item, folder)));
+    const secrets = secretNames(item);
+    for (let i = 0; i < secrets.length; i++) {
+      prepare.push([
+        "secret",
+        `${this.host.runtime}/secrets/${item.name}/${secrets[i]}`,
+        secrets[i],
+      ]);
+    }
+    const disk = item.properties.find("disk");
+    const bytes = disk === null ? 0 : Math.ceil(bytesOf(disk) / sectorBytes) * sectorBytes;
+    const image = item.artifacts.objectOr("image").textOr("fileName", this.storage.image);
+    const settings = this.storage.settings(this.host).set("machine", machineName(item.name))
+      .set("image_name", image).set("is_layer", this.storage.isBrought ? "no" : "yes")
+      .set("size", bytes > 0 ? (bytes as i64).toString() : "")
+      .set("stop_seconds", ((durationMs(item, "stop_timeout", 0) + 999) / 1_000).toString())
+      .set("runtime", this.ground.runtime).set("console", this.ground.console)
+      .commands("prepare", prepare);
+    folder.want("run", script);
+    folder.want("settings", settings.text);
+    folder.want("domain.xml", domainXml(item, this.host, this.ground));
+  }
+
+  private refuseOldLibvirt(): void {
+    if (relationsOf(this.item, "port").length == 0) return;
+    if (this.folder.read("domain.xml").includes("<portForward")) return;
+    const version = exec(["virsh", "--version"]).stdout.trim();
+    const parts = version.split(".");
+    if (parts.length < 2 || parseInt(parts[0]) * 1_000 + parseInt(parts[1]) >= portsFrom) return;
+    panic(
+      `${this.item.id}: libvirt ${version} cannot give a machine ports of its host; 9.2 and newer can`,
+      'Give it a "bridge" in place of ports, or keep it away from this host with a Placement policy',
+    );
+  }
+
+  make(after: string[]): string[] {
+    return this.storage.make(this.folder, after);
+  }
+
+  unitLines(): string[] {
+    // When the host shuts down, the guest does so before all that would end it.
+    const order = this.host.systemd == "user" ? ["After=khutulun-libvirt.service"] : [
+      "Wants=virt-guest-shutdown.target",
+      "After=virt-guest-shutdown.target libvirt-guests.service",
+      "After=libvirtd.service virtqemud.service virtlogd.service",
+    ];
+    return order.concat([
+      "[Service]",
+      "Type=notify",
+      "NotifyAccess=all",
+      "TimeoutStartSec=10min",
+      this.running("ExecStart", "start"),
+      this.running("ExecStop", "stop"),
+      this.running("ExecStopPost", "clear"),
+    ]);
+  }
+}
+
+function uriOf(host: Host): string {
+  return host.systemd == "user" ? "qemu:///session" : "qemu:///system";
+}
+
+export function call(): i32 {
+  return serve(new Libvirt("libvirt", "domain"));
+}

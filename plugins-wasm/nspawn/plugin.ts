@@ -1,0 +1,179 @@
+/** System containers: a tree that is data, and a unit like the distribution's `systemd-nspawn@.service`. */
+import {
+  Answer,
+  Host,
+  Item,
+  Json,
+  panic,
+  quoteArgument,
+  serve,
+} from "../../plugin-pdk/assemblyscript/mod";
+import { Folder, folderPath, runCommand } from "../_shared/folder";
+import {
+  directoriesOf,
+  portOf,
+  refuseInsidePorts,
+  refuseProgramParts,
+  relationsOf,
+  secretNames,
+} from "../_shared/needs";
+import { Storage } from "../_shared/storage";
+import { isPlain, machineName } from "../_shared/texts";
+import { commandLine, Machine, UnitPlugin } from "../_shared/unit_plugin";
+import { script } from "./script";
+
+const kind = "a system container";
+
+/** What systemd-nspawn ends with when the system in it reboots. */
+const rebootExit = 133;
+
+class Nspawn extends UnitPlugin {
+  describe(): string {
+    return "Runs system containers with systemd-nspawn";
+  }
+
+  placeOne(item: Item, host: Host, answer: Answer): void {
+    if (host.systemd != "system") panic(`${item.id}: ${kind} needs an agent that runs as root`);
+    refuseProgramParts(item, kind);
+    refuseInsidePorts(item, kind);
+    new Storage(item, "tree");
+    if (!item.properties.has("image") && !item.artifacts.has("image")) {
+      panic(`${item.id}: it has no image`, 'Give it the property or the artifact "image"');
+    }
+    const ports = relationsOf(item, "port");
+    for (let i = 0; i < ports.length; i++) {
+      const port = portOf(ports[i]);
+      if (port == 0 || port >= 1024 || !hasPrivateUsers(item)) continue;
+      panic(
+        `${item.id}: with users of its own, ${kind} cannot listen on port ${port} of its host`,
+        "Take a port from 1024 on, or set private_users to false",
+      );
+    }
+    answer.needsCommands(["systemd-nspawn", "machinectl", "nsenter"])
+      .attribute("machine", Json.text(machineName(item.name)))
+      .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.ending), ["join"])));
+  }
+
+  open(item: Item, host: Host, folder: Folder): Machine {
+    return new SystemContainer(item, host, folder);
+  }
+
+  enter(item: Item, host: Host, options: Json): string[] {
+    const words = ["enter"].concat(options.at("argv").asTexts());
+    return runCommand(folderPath(item, host, this.ending), words);
+  }
+}
+
+class SystemContainer extends Machine {
+  private readonly storage: Storage;
+
+  constructor(item: Item, host: Host, folder: Folder) {
+    super(item, host, folder);
+    this.storage = new Storage(item, "tree");
+  }
+
+  look(): void {
+    this.notices = this.storage.look();
+  }
+
+  wantFiles(): void {
+    const item = this.item;
+    const path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    const settings = this.storage.settings(this.host).set("machine", machineName(item.name))
+      .set("unit_word", quoteArgument(`${item.name}.service`))
+      .set("hostname", machineName(item.id))
+      .words("variables", [path, "HOME=/root"].concat(variablesOf(item)));
+    this.folder.want("run", script);
+    this.folder.want("settings", settings.text);
+  }
+
+  make(after: string[]): string[] {
+    return this.storage.make(this.folder, after);
+  }
+
+  unitLines(): string[] {
+    return [
+      "[Service]",
+      "Type=notify",
+      this.running("ExecStartPre", "link"),
+      commandLine("ExecStart", this.command()),
+      "KillMode=mixed",
+      `RestartForceExitStatus=${rebootExit}`,
+      `SuccessExitStatus=${rebootExit}`,
+      "Slice=machine.slice",
+      "Delegate=yes",
+      "TasksMax=16384",
+    ];
+  }
+
+  private command(): string[] {
+    const item = this.item;
+    const argv = ["systemd-nspawn", "--quiet", "--keep-unit", "--settings=no"];
+    argv.push(`--machine=${machineName(item.name)}`);
+    argv.push(`--hostname=${machineName(item.id)}`);
+    argv.push(`--directory=${this.storage.place}/root`);
+    argv.push("--link-journal=no");
+    if (hasPrivateUsers(item)) argv.push("-U");
+    const variables = variablesOf(item).concat(item.properties.objectOr("secret_values").keys());
+    for (let i = 0; i < variables.length; i++) argv.push(`--setenv=${variables[i]}`);
+    const command = item.properties.textsOr("command", []);
+    return argv.concat(this.binds()).concat(item.properties.textsOr("nspawn_arguments", []))
+      .concat(command.length == 0 ? ["--boot"] : ["--as-pid2", "--kill-signal=SIGTERM", "--"])
+      .concat(command);
+  }
+
+  private binds(): string[] {
+    const item = this.item;
+    const binds: string[] = [];
+    const directories = directoriesOf(item);
+    for (let i = 0; i < directories.length; i++) {
+      const each = directories[i];
+      // So that root in there is root on the disk.
+      const end = hasPrivateUsers(item) ? ":idmap" : "";
+      binds.push(bind(each.isReadOnly ? "--bind-ro" : "--bind", each.path, each.inside) + end);
+    }
+    const secrets = secretNames(item);
+    for (let i = 0; i < secrets.length; i++) {
+      const path = `${this.host.runtime}/secrets/${item.name}/${secrets[i]}`;
+      binds.push(bind("--bind-ro", path, `/run/secrets/${secrets[i]}`));
+    }
+    const files = `${this.host.data}/${item.name}`;
+    const hasFiles = item.artifacts.keys().length > (item.artifacts.has("image") ? 1 : 0);
+    if (hasFiles) binds.push(bind("--bind-ro", files, files));
+    return binds;
+  }
+}
+
+function hasPrivateUsers(item: Item): bool {
+  return item.properties.booleanOr("private_users", true);
+}
+
+/** Returns `NAME=VALUE` for each variable, as it is in the container. */
+function variablesOf(item: Item): string[] {
+  const environment = item.properties.objectOr("environment");
+  const secrets = item.properties.objectOr("secrets");
+  const names = environment.keys();
+  const variables: string[] = [];
+  for (let i = 0; i < names.length; i++) {
+    const name = names[i];
+    if (name.length == 0 || !isPlain(name, "_") || "0123456789".includes(name.charAt(0))) {
+      panic(`${item.id}: environment has "${name}", which is no name`);
+    }
+    const secret = secrets.textOr(name, "");
+    const value = secret.length > 0 ? `/run/secrets/${secret}` : environment.at(name).asText();
+    variables.push(`${name}=${value}`);
+  }
+  return variables;
+}
+
+function bind(option: string, path: string, inside: string): string {
+  return `${option}=${escaped(path)}:${escaped(inside)}`;
+}
+
+function escaped(path: string): string {
+  return path.split("\\").join("\\\\").split(":").join("\\:");
+}
+
+export function call(): i32 {
+  return serve(new Nspawn("nspawn", "machine"));
+}

@@ -1,0 +1,227 @@
+/**
+ * Modules of OpenTofu and Terraform. A change takes two steps that may last: one saves a plan, the next applies that very plan. The
+ * program is run when the node has changed or is restarted, and never else.
+ */
+import {
+  Answer,
+  exec,
+  Host,
+  Item,
+  Json,
+  JsonKind,
+  panic,
+  parseJson,
+  Plugin,
+  Request,
+  serve,
+  Step,
+} from "../../plugin-pdk/assemblyscript/mod";
+import { Folder, folderPath, runCommand } from "../_shared/folder";
+import { refuseAny, refuseProgramParts } from "../_shared/needs";
+import { digestOf } from "../_shared/texts";
+import { previewScript, script } from "./script";
+import { contentOf, programOf, settingsOf } from "./settings";
+
+const ending = "module";
+const kind = "a module";
+
+/** The host that asks for a plan waits no longer than half a minute. */
+const previewMsMax: i32 = 20_000;
+
+const failedFix =
+  "Correct that; the agent tries again automatically. All it printed: khutulun service logs";
+
+class Tofu extends Plugin {
+  describe(): string {
+    return "Applies modules of OpenTofu and Terraform";
+  }
+
+  override place(request: Request): Answer[] {
+    const answers: Answer[] = [];
+    for (let i = 0; i < request.items.length; i++) {
+      const item = request.items[i];
+      refuseProgramParts(item, kind);
+      refuseAny(item, kind, ["memory_limit", "cpu_limit", "port"]);
+      if (item.artifacts.keys().length == 0) {
+        panic(
+          `${item.id}: it has no files`,
+          "Give it its *.tf files, or a tar of them, as artifacts",
+        );
+      }
+      settingsOf(item, request.host);
+      const program = programOf(item);
+      const commands = program.includes("/") || program.length == 0
+        ? ["flock"]
+        : ["flock", program];
+      answers.push(tellPlace(item, request.host).needsCommands(commands));
+    }
+    return answers;
+  }
+
+  override reconcile(request: Request): Answer[] {
+    const all = lookAt(request);
+    const answers: Answer[] = [];
+    for (let i = 0; i < all.length; i++) answers.push(all[i].tell(true));
+    for (let i = 0; i < all.length; i++) if (all[i].item.want == "running") all[i].make();
+    return answers;
+  }
+
+  override observe(request: Request): Answer[] {
+    const all = lookAt(request);
+    const answers: Answer[] = [];
+    for (let i = 0; i < all.length; i++) answers.push(all[i].tell(false));
+    return answers;
+  }
+
+  override remove(request: Request): Answer[] {
+    const folders: Folder[] = [];
+    for (let i = 0; i < request.items.length; i++) {
+      folders.push(new Folder(request.items[i], request.host, ending));
+    }
+    const answers: Answer[] = [];
+    for (let i = 0; i < folders.length; i++) {
+      const item = request.items[i];
+      const folder = folders[i];
+      const after: string[] = [];
+      if (!item.isMoved && folder.has("run") && folder.has("settings")) {
+        after.push(`destroy ${folder.path}`);
+        new Step(after[0], item.id, `destroy all that ${item.id} has made`).gated("stop").lasting()
+          .fix(failedFix).exec(folder.run(["destroy"]));
+      }
+      if (folder.isThere) folder.remove(after);
+      answers.push(new Answer(item.id).phase("absent").owned([]));
+    }
+    return answers;
+  }
+
+  override interact(request: Request): Answer[] {
+    const words = ["exec"].concat(request.options.at("argv").asTexts());
+    const answers: Answer[] = [];
+    for (let i = 0; i < request.items.length; i++) {
+      const argv = runCommand(folderPath(request.items[i], request.host, ending), words);
+      answers.push(new Answer(request.items[i].id).command(argv, Json.object(), ""));
+    }
+    return answers;
+  }
+
+  override logs(request: Request): Answer[] {
+    const tail = ["tail", `--lines=${request.options.integerOr("lines", 100)}`];
+    if (request.options.booleanOr("follow", false)) tail.push("-F");
+    const answers: Answer[] = [];
+    for (let i = 0; i < request.items.length; i++) {
+      const path = `${folderPath(request.items[i], request.host, ending)}/log`;
+      answers.push(new Answer(request.items[i].id).command(tail.concat([path]), Json.object(), ""));
+    }
+    return answers;
+  }
+}
+
+/** How far a module is on its host. */
+class Module {
+  private inputs: string = "";
+  /** Tells what is wanted from anything else. */
+  private mark: string = "";
+  private isApplied: bool = false;
+  /** What the saved plan would do; empty where there is none. */
+  private summary: string = "";
+
+  constructor(readonly item: Item, private readonly host: Host, private readonly folder: Folder) {}
+
+  look(): void {
+    const item = this.item;
+    this.inputs = `${item.properties.objectOr("inputs").toString()}\n`;
+    this.folder.want("run", script);
+    this.folder.want("settings", settingsOf(item, this.host));
+    this.folder.want("inputs.json", this.inputs);
+    this.mark = digestOf(`${item.epoch} ${item.revision} ${this.inputs} ${contentOf(item)}`);
+    this.isApplied = this.folder.read("applied").trim() == this.mark;
+    const planned = this.folder.read("planned").split("\n");
+    if (planned.length > 1 && planned[0] == this.mark) this.summary = planned[1];
+  }
+
+  /** @param isActing Whether steps follow. */
+  tell(isActing: bool): Answer {
+    const item = this.item;
+    const answer = tellPlace(item, this.host);
+    answer.owned(this.folder.isThere ? [this.folder.resource] : []);
+    // Until a change is through, its users have what they had.
+    if (item.attributes.has("applied")) {
+      answer.attribute("applied", item.attributes.at("applied"))
+        .attribute("outputs", item.attributes.objectOr("outputs"));
+    }
+    if (item.want != "running") return answer.phase("stopped");
+    if (this.isApplied) return this.tellOutputs(answer);
+    if (this.summary.length > 0) return answer.phase("pending", `To be applied: ${this.summary}`);
+    if (!isActing) return answer.phase("pending", "It is not planned yet");
+    const summary = item.properties.has("preview") ? this.preview() : "";
+    return answer.phase("pending", `that plan is applied${summary}`).again();
+  }
+
+  /** Returns what the plan will say, if that can be told soon. */
+  private preview(): string {
+    const files = this.item.properties.at("preview");
+    const paths = files.keys();
+    const settings = settingsOf(this.item, this.host, paths);
+    const words = ["preview", this.folder.path, script, settings, this.inputs];
+    for (let i = 0; i < paths.length; i++) words.push(files.at(paths[i]).asText());
+    const found = exec(["/bin/sh", "-c", previewScript].concat(words), previewMsMax);
+    if (found.isOk) return found.stdout.trim().length > 0 ? `: ${found.stdout.trim()}` : "";
+    const lines = found.stderr.trim().split("\n");
+    const why = found.failure.length > 0 ? "It takes too long" : lines[lines.length - 1];
+    return `; it cannot be shown before. ${why}`;
+  }
+
+  private tellOutputs(answer: Answer): Answer {
+    if (this.item.attributes.textOr("applied", "") == this.mark) return answer.phase("ready");
+    const found = exec(this.folder.run(["outputs"]));
+    if (!found.isOk) {
+      return answer.phase(
+        "pending",
+        `Its outputs cannot be read: ${found.failure}${found.stderr.trim()}`,
+      );
+    }
+    const all = parseJson(found.stdout);
+    const names = all.keys();
+    const outputs = Json.object();
+    for (let i = 0; i < names.length; i++) {
+      if (all.at(names[i]).booleanOr("sensitive", false)) continue;
+      const value = all.at(names[i]).at("value");
+      outputs.setText(names[i], value.kind == JsonKind.Text ? value.asText() : value.toString());
+    }
+    return answer.phase("ready").attribute("applied", Json.text(this.mark))
+      .attribute("outputs", outputs);
+  }
+
+  make(): void {
+    const written = this.folder.write();
+    if (this.isApplied) return;
+    const id = this.item.id;
+    const isPlanned = this.summary.length > 0;
+    const verb = isPlanned ? "apply" : "plan";
+    const program = programOf(this.item);
+    const why = isPlanned
+      ? `apply ${id}: ${this.summary}`
+      : `have ${program} save a plan for ${id}`;
+    new Step(`${verb} ${this.folder.path}`, id, why).needingAll(written).gated("start").lasting()
+      .fix(failedFix).exec(this.folder.run([verb, this.mark]));
+  }
+}
+
+function lookAt(request: Request): Module[] {
+  const all: Module[] = [];
+  for (let i = 0; i < request.items.length; i++) {
+    const item = request.items[i];
+    all.push(new Module(item, request.host, new Folder(item, request.host, ending)));
+    if (item.want == "running") all[i].look();
+  }
+  return all;
+}
+
+function tellPlace(item: Item, host: Host): Answer {
+  return new Answer(item.id).attribute("host", Json.text(host.id))
+    .attribute("address", Json.text(host.address));
+}
+
+export function call(): i32 {
+  return serve(new Tofu());
+}

@@ -1,0 +1,170 @@
+import { scriptHead } from "../_shared/texts";
+
+export const script = `#!/bin/sh
+# run plan MARK         brings the files, and saves a plan; notes its summary in "planned"
+# run apply MARK        applies that very plan; notes the mark in "applied"
+# run destroy           takes away all that the state has, and then the state
+# run exec COMMAND...   runs a command in the module's folder, such as: tofu state list
+# run outputs | preview
+${scriptHead}
+export TF_IN_AUTOMATION=1 TF_INPUT=0 CHECKPOINT_DISABLE=1
+# Providers look for their settings there.
+export HOME="\${HOME:-$(getent passwd "$(id -u)" | cut -d : -f 6)}"
+state=$kept/terraform.tfstate
+mkdir -p -m 0700 "$folder/module"
+cd "$folder/module"
+quoted() { printf '"%s"' "$(printf %s "$1" | sed 's/[\\\\"]/\\\\&/g; s/\\([$%]\\){/\\1\\1{/g')"; }
+if [ -n "$mirror" ]; then
+  export TF_CLI_CONFIG_FILE=$folder/tofurc
+  printf 'provider_installation {\\n  filesystem_mirror { path = %s }\\n}\\n' "$(quoted "$mirror")" >"$TF_CLI_CONFIG_FILE.$$"
+  mv "$TF_CLI_CONFIG_FILE.$$" "$TF_CLI_CONFIG_FILE"
+fi
+
+read_secrets() {
+  # After a boot, the secrets of what is to be removed are where a unit would find them.
+  [ -z "$start_script" ] || [ ! -f "$start_script" ] || sh "$start_script"
+  variables export
+  if [ -n "$values" ]; then set -a; . "$values"; set +a; fi
+}
+
+there() { [ -e "$1" ] || fail "A file of the module is not in the state (yet)"; }
+copy() { there "$1"; cp "$1" "./$2"; echo "./$2"; }
+unpack() { there "$1"; tar --extract --verbose --show-transformed-names --quoting-style=literal --no-same-owner --file "$1" "--strip-components=$2"; }
+bring() {
+  [ ! -f ../brought ] || while IFS= read -r each; do [ -d "$each" ] || rm -f -- "$each"; done <../brought
+  sources >../brought
+  cp ../inputs.json khutulun.auto.tfvars.json
+  rm -f khutulun_override.tf
+  [ -z "$key" ] || cat >khutulun_override.tf <<END
+terraform {
+  backend "local" { path = $(quoted "$state") }
+  encryption {
+    key_provider "pbkdf2" "khutulun" { passphrase = chomp(file($(quoted "$key"))) }
+    method "aes_gcm" "khutulun" { keys = key_provider.pbkdf2.khutulun }
+    state {
+      method   = method.aes_gcm.khutulun
+      enforced = true
+    }
+    plan {
+      method   = method.aes_gcm.khutulun
+      enforced = true
+    }
+  }
+}
+END
+}
+
+# It writes to a file, and TERM is its own matter: whatever becomes of the agent, it can save its state.
+try() {
+  : >../out
+  "$program" "$@" >../out 2>&1 &
+  pid=$!
+  trap : TERM
+  tail --pid=$pid --sleep-interval=0.1 --lines=+1 --follow ../out || :
+  code=0
+  while kill -0 $pid 2>/dev/null; do wait $pid && code=0 || code=$?; done
+  wait $pid && code=0 || { now=$?; [ $now = 127 ] || code=$now; }
+  trap - TERM
+  { tail -n 5000 ../log 2>/dev/null; echo "$ $program $*"; cat ../out; } >../log.new || :
+  cat ../log.new >../log || :
+  return $code
+}
+give_up() {
+  if grep -q 'decryption failed' ../out; then
+    fail "The secret \\"$key_name\\" is not the key of its state, which is left as it is: set the old value again"
+  fi
+  fail "$(sed -n '/^Error: /,$p' ../out | sed 's/^Error: \\(.*\\)/\\1:/' | grep . | head -n 12 | paste -sd ' ' | tr -s ' ' | grep . || tail -n 1 ../out)"
+}
+must() { try "$@" || give_up; }
+
+init() {
+  # Versions stay as they were chosen, unless the module asks for others and has no lock file of its own.
+  try init -no-color -reconfigure ||
+    { ! grep -q '\\.terraform\\.lock\\.hcl$' ../brought && [ -f .terraform.lock.hcl ] && try init -no-color -reconfigure -upgrade; } ||
+    give_up
+  [ -n "$key" ] || grep -s '"type":' .terraform/terraform.tfstate | head -n 1 | grep -qv '"local"' ||
+    fail "Terraform cannot encrypt a state, so the module needs a backend of its own that is not local"
+}
+summary() {
+  { sed -n 's/^Plan: \\(.*\\)\\.$/\\1/p' ../out | grep . || echo "nothing to change"; } | tr -d '\\n'
+  sed -n 's/^  # \\([^(].*\\)/\\1/p' ../out | awk 'NR <= 10 { printf "%s %s", NR == 1 ? ":" : ",", $0 } END { print (NR > 10 ? ", and more" : "") }'
+}
+
+begin() {
+  exec 9<"$folder"
+  flock 9
+  [ ! -e "$kept/applying" ] ||
+    fail "An apply was killed, so what it was making may be missing from the state. Look for that and import it, then: rm $kept/applying"
+  [ ! -e errored.tfstate ] ||
+    fail "The state could not be saved, and is in $PWD/errored.tfstate. Run \\"$program state push\\" with it, then remove it"
+  read_secrets
+}
+plan() {
+  rm -f ../plan
+  bring
+  init
+  must plan -no-color -lock=false -out=../plan
+  { echo "$1"; summary; } >../planned.new
+  mv ../planned.new ../planned
+}
+
+verb=$1
+shift
+case $verb in
+  plan) begin; plan "$1" ;;
+  apply)
+    begin
+    [ "$(cat ../applied 2>/dev/null)" != "$1" ] || exit 0
+    # A plan is good for one try.
+    [ -f ../plan ] && [ "$(head -n 1 ../planned)" = "$1" ] || plan "$1"
+    mv ../plan ../plan.used
+    rm -f ../applied
+    mkdir -p "$kept"
+    touch "$kept/.keep" "$kept/applying"
+    sync "$kept"
+    try apply -no-color ../plan.used || :
+    [ ! -f "$state" ] || sync "$state"
+    [ $code -lt 128 ] || fail "$program was ended by signal $((code - 128))"
+    rm "$kept/applying"
+    [ $code = 0 ] || give_up
+    echo "$1" >../applied
+    ;;
+  destroy)
+    if [ -e "$kept/.keep" ]; then
+      begin
+      [ -d .terraform ] || { bring; init; }
+      must destroy -no-color -auto-approve
+      rm -r "$kept"
+    fi
+    ;;
+  exec) read_secrets; exec "$@" ;;
+  outputs) read_secrets; exec "$program" output -json ;;
+  preview)
+    [ -f "$values" ] || values=
+    read_secrets
+    # Before the first deploy there is no state, and no key on this host.
+    if [ -n "$key" ] && [ ! -f "$state" ]; then
+      state=$folder/terraform.tfstate key=$folder/key
+      echo "for a plan that is thrown away" >"$key"
+    fi
+    plan - >/dev/null
+    tail -n 1 ../planned
+    ;;
+esac
+`;
+
+/** Plans in a folder that is thrown away, with the providers that the real one has: `preview FOLDER SCRIPT SETTINGS INPUTS FILE…`, files in base64. */
+export const previewScript = `set -eu
+here=$(mktemp -d)
+trap 'rm -rf "$here"' EXIT
+trap 'exit 1' TERM
+printf %s "$2" >"$here/run"
+printf %s "$3start_script=" >"$here/settings"
+printf %s "$4" >"$here/inputs.json"
+mkdir -p "$here/module/.terraform"
+cp "$1/module/.terraform.lock.hcl" "$here/module" 2>/dev/null || :
+cp -r --reflink=auto "$1/module/.terraform/providers" "$here/module/.terraform" 2>/dev/null || :
+shift 4
+at=0
+for each; do printf %s "$each" | base64 -d >"$here/file.$at"; at=$((at + 1)); done
+sh "$here/run" preview`;
