@@ -59,6 +59,7 @@ export const innerRooms: Readonly<Record<string, Readonly<Record<string, readonl
     data: ["members", "service", "context"],
     claims: ["service", "context"],
     board: ["members", "service", "context"],
+    alerts: ["members", "context", "fencing", "board"],
     metrics: ["members", "service", "context", "fencing", "board"],
     jobs: ["members", "service", "context", "items"],
     host_plan: ["service", "execute", "plugins", "packages", "items", "boot", "data"],
@@ -89,7 +90,12 @@ export const innerRooms: Readonly<Record<string, Readonly<Record<string, readonl
       "deploy",
     ],
     moving: ["members", "service", "context", "data", "restore", "deploy"],
+    backups: [
+      ...["members", "service", "context", "fencing", "items", "data", "board", "restore"],
+      ...["deploy", "moving"],
+    ],
     security: ["members", "service", "context", "fencing", "packages"],
+    certificates: ["members", "service", "context", "board", "security"],
     hosts: [
       "members",
       "service",
@@ -103,6 +109,7 @@ export const innerRooms: Readonly<Record<string, Readonly<Record<string, readonl
       "moving",
       "security",
     ],
+    reboots: ["members", "service", "context", "fencing", "board", "deploy", "hosts"],
     reconcile: [
       "members",
       "service",

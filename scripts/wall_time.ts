@@ -26,6 +26,12 @@ export const wallTimeUses: readonly WallTimeUse[] = [
   {
     why: "People read it: when something was asked for, done or seen; lists are sorted by it",
     files: [
+      "core/agent/alerts/alert_book.ts",
+      "core/agent/backups/read_backup.ts",
+      "core/agent/board/failures.ts",
+      "core/cli/commands/alerts.ts",
+      "core/cli/commands/backups.ts",
+      "core/cli/commands/certificates.ts",
       "core/agent/data/copies.ts",
       "core/agent/board/board_desk.ts",
       "core/agent/mesh/views.ts",
@@ -95,6 +101,19 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     ],
   },
   {
+    why:
+      "Backups are due, and hours are quiet, by the clock on the wall, as jobs are. Backups are " +
+      "named by it, and kept by their number, never by their age",
+    files: [
+      "core/agent/alerts/alert_keeper.ts",
+      "core/agent/backups/backup_desk.ts",
+      "core/agent/backups/backup_keeper.ts",
+      "core/agent/backups/make_backup.ts",
+      "core/agent/backups/series.ts",
+      "core/agent/backups/tell_backups.ts",
+    ],
+  },
+  {
     why: "It makes a name that was not there before, and is compared with nothing else",
     files: ["core/agent/moving/data_desk.ts"],
   },
@@ -103,6 +122,12 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "X.509 has dates alone: a certificate that a wrong clock has made is renewed, a revocation " +
       "goes by the latest clock, and keys for secrets have no time",
     files: [
+      "core/agent/certificates/certificate_keeper.ts",
+      "core/agent/certificates/renewal.ts",
+      "core/agent/certificates/sealed_keys.ts",
+      "core/agent/certificates/tell_certificates.ts",
+      "core/agent/upkeep.ts",
+      "core/agent/security/authority_desk.ts",
       "core/agent/security/host_seals.ts",
       "core/agent/security/host_trust.ts",
       "core/agent/security/issue_ends.ts",

@@ -4,11 +4,12 @@ import { answerHosts } from "./answer_hosts.ts";
 import { answerJobs } from "./answer_jobs.ts";
 import { answerPackages } from "./answer_packages.ts";
 import { answerServices } from "./answer_services.ts";
-import { BoardDesk } from "./board/board_desk.ts";
+import { examineBackups } from "./backups/tell_backups.ts";
 import type { AgentPorts } from "./context/agent_ports.ts";
 import type { Deployer } from "./deploy/deployer.ts";
+import { changeFolder, listFolders } from "./deploy/folders.ts";
 import type { Isolation } from "./fencing/isolation.ts";
-import { HostAdmin, tellCluster } from "./hosts/mod.ts";
+import { type HostAdmin, tellCluster } from "./hosts/mod.ts";
 import { examine } from "./inspect/doctor.ts";
 import { explainByName } from "./inspect/explain_by_name.ts";
 import { findService } from "./inspect/found_service.ts";
@@ -29,6 +30,7 @@ import type { RunDesk } from "./runs/run_desk.ts";
 import type { TrustDesk } from "./security/mod.ts";
 import { closedElsewhere } from "./service/ports_elsewhere.ts";
 import { StoryDesk } from "./stories/story_desk.ts";
+import type { Upkeep } from "./upkeep.ts";
 import type { UseCases } from "./use_cases.ts";
 
 /** The parts of an agent that do what people ask. */
@@ -39,6 +41,8 @@ interface Parts {
   readonly exports: DataExports;
   readonly runs: RunDesk;
   readonly trust: TrustDesk;
+  readonly upkeep: Upkeep;
+  readonly admin: HostAdmin;
   /** Answers for this host what others are asked for theirs. */
   readonly here: () => PeerUseCases;
 }
@@ -46,40 +50,36 @@ interface Parts {
 /** The use cases of one agent. Each reads the state at the moment of the call, or calls the part of the agent that does the work. */
 export function agentUseCases(
   context: ReconcileContext,
-  { deployer, isolation, moves, exports, runs, trust, here }: Parts,
+  { deployer, isolation, moves, exports, runs, trust, upkeep, admin, here }: Parts,
   ports: AgentPorts,
 ): UseCases {
   const dataDesk = new DataDesk(context, deployer, here);
-  const board = new BoardDesk(context, {
-    guard: (work) => isolation.guard(work),
-    isolated: () => isolation.problem,
-    unwritten: () => context.heartbeat.problem,
-    refusals: (ref) => deployer.refusals(ref),
-  });
+  const { board } = upkeep;
   const metrics = new MetricsDesk(context, {
     isolation,
     gauges: ports.gauges,
     board: () => board.board(),
   });
   const stories = new StoryDesk(context);
-  const hostAdmin = new HostAdmin({
-    context,
-    deployer,
-    move: (ref, options) => moves.move(ref, options),
-    hosts: () => hosts.list(),
-    evict: (host) => trust.evict(host),
-  });
   const services = answerServices(context, { deployer, isolation, moves, runs });
-  const hosts = answerHosts(context, hostAdmin, isolation);
+  const hosts = answerHosts(context, admin, isolation);
   return {
     services,
+    folders: {
+      list: () => isolation.guard(() => listFolders(context.store)),
+      change: (name, change) => isolation.guard(() => changeFolder(context.store, name, change)),
+    },
     data: answerData(context, { desk: dataDesk, exports, isolation }),
     jobs: answerJobs(context, new JobDesk(context, ports.random), isolation),
     hosts,
     packages: answerPackages(context, ports.pluginRuntime, isolation),
     trust,
+    ...upkeep.useCases(),
     status: () => statusOf(context, isolation),
-    doctor: () => examine(context, { isolation, ports, trust: trust.host }),
+    doctor: async () => [
+      ...await examine(context, { isolation, ports, trust: trust.host }),
+      ...isolation.problem ? [] : await examineBackups(context),
+    ],
     cluster: () =>
       isolation.guard(async () =>
         tellCluster(context, {
@@ -108,6 +108,7 @@ export function agentUseCases(
           },
           unnamed: (state) => whyUnnamed(context, state),
           runs: (state) => runs.notes(state),
+          upkeep: (state) => upkeep.notes(state),
         })
       ),
     found: (name) => findService(context, name),

@@ -17,10 +17,12 @@ import type {
   PeerUseCases,
   UsedMemory,
 } from "./members/peers.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./members/upkeep_requests.ts";
 import type { DataExports } from "./moving/data_exports.ts";
 import type { MoveDesk } from "./moving/move_desk.ts";
 import type { ReconcileContext } from "./reconcile/reconcile_context.ts";
 import type { TrustDesk } from "./security/mod.ts";
+import type { Upkeep } from "./upkeep.ts";
 
 /** Answers what agents of other hosts ask, and this one's own drafts: the same questions give the same plans. */
 export class PeerDesk implements PeerUseCases {
@@ -30,16 +32,19 @@ export class PeerDesk implements PeerUseCases {
   readonly #moves: MoveDesk;
   readonly #backups: Backups;
   readonly #exports: Pick<DataExports, "watching">;
+  readonly #upkeep: Pick<Upkeep, "answer">;
 
   constructor(
     context: ReconcileContext,
-    { trust, moves, exports }: {
+    { trust, moves, exports, upkeep }: {
       readonly trust: TrustDesk;
       readonly moves: MoveDesk;
       readonly exports: Pick<DataExports, "watching">;
+      readonly upkeep: Pick<Upkeep, "answer">;
     },
   ) {
     this.#exports = exports;
+    this.#upkeep = upkeep;
     this.#backups = new Backups(context);
     this.#context = context;
     this.#trust = trust;
@@ -77,6 +82,10 @@ export class PeerDesk implements PeerUseCases {
 
   async owned(wanted: OwnedWanted): Promise<readonly OwnedThere[]> {
     return await ownedHere(this.#context, wanted);
+  }
+
+  upkeep(request: UpkeepRequest): Promise<UpkeepAnswer> {
+    return this.#upkeep.answer(request);
   }
 
   ring(): Promise<string> {

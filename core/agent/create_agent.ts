@@ -1,14 +1,7 @@
-import {
-  fail,
-  formatEndpoint,
-  parseEndpoint,
-  type ProblemCode,
-  ProblemError,
-} from "../base/mod.ts";
-import { contractVersions, type HostFacts } from "../plugin/mod.ts";
+import { formatEndpoint, parseEndpoint } from "../base/mod.ts";
+import type { HostFacts } from "../plugin/mod.ts";
 import type { HeldLock } from "../ports/mod.ts";
-import { fileClock, type HostSpec, openOwnStore, openStore, stateFormat } from "../store/mod.ts";
-import { ringKeys } from "../trust/mod.ts";
+import { fileClock } from "../store/mod.ts";
 import type { Agent } from "./agent.ts";
 import { agentUseCases } from "./agent_use_cases.ts";
 import { PeerDesk } from "./answer_peers.ts";
@@ -18,7 +11,6 @@ import { Listeners } from "./claims/listeners.ts";
 import type { AgentOptions, AgentPorts } from "./context/agent_ports.ts";
 import { Bus } from "./context/bus.ts";
 import { filesAt } from "./context/files_at.ts";
-import { forget } from "./context/forget.ts";
 import { Recorder } from "./context/recorder.ts";
 import { Tallies } from "./context/tallies.ts";
 import { Copies } from "./data/copies.ts";
@@ -26,6 +18,7 @@ import { copyParts } from "./data/copy_parts.ts";
 import { DirectoryEnds } from "./data/directory_ends.ts";
 import { OutgoingMoves } from "./data/outgoing_moves.ts";
 import { Deployer } from "./deploy/deployer.ts";
+import { enterCluster } from "./enter_cluster.ts";
 import { LastingCommands } from "./execute/lasting_commands.ts";
 import { emptyFiles, idleProcesses } from "./execute/empty_host.ts";
 import { Fence } from "./fencing/fence.ts";
@@ -38,20 +31,15 @@ import { lookupService } from "./host_plan/lookup_service.ts";
 import { RecentAnswers } from "./host_plan/recent_answers.ts";
 import { RenderedFiles } from "./host_plan/rendered_files.ts";
 import { keepTellingAbsences } from "./hosts/absences.ts";
-import { checkMode } from "./hosts/check_mode.ts";
 import { keepFailingOver } from "./hosts/failover.ts";
+import { listHosts } from "./hosts/list_hosts.ts";
 import { lockHost } from "./hosts/lock_host.ts";
-import { keepOwnWish } from "./hosts/mod.ts";
-import { checkMachine } from "./hosts/own_machine.ts";
-import { underOwnName } from "./hosts/own_name.ts";
-import { hostIdOf } from "./hosts/seed.ts";
-import { bootCharacters } from "./hosts/tell_absence.ts";
+import { HostAdmin, keepOwnWish } from "./hosts/mod.ts";
 import { attachAnywhere } from "./inspect/elsewhere.ts";
 import { SnapshotMaker } from "./items/snapshots.ts";
 import { keepNames } from "./mesh/keep_names.ts";
 import { HostLoads } from "./members/host_loads.ts";
 import { PeerAddresses } from "./members/peer_addresses.ts";
-import { GossipMembership } from "./members/gossip_membership.ts";
 import { MeshDesk } from "./mesh/mesh_desk.ts";
 import { type MakeDoors, MeshSockets } from "./mesh/mesh_sockets.ts";
 import { DataExports } from "./moving/data_exports.ts";
@@ -60,6 +48,7 @@ import { MoveDesk } from "./moving/move_desk.ts";
 import { keepBuiltIn } from "./packages/built_in.ts";
 import type { Language } from "./packages/language.ts";
 import { PluginCatalog } from "./packages/plugin_catalog.ts";
+import { PluginServers } from "./packages/plugin_servers.ts";
 import { ProfileCatalog } from "./packages/profiles.ts";
 import { SubstituteCatalog } from "./packages/substitutes.ts";
 import { type HostServices, httpService, PluginInvoker } from "./plugins/mod.ts";
@@ -84,6 +73,7 @@ import {
 import { KeptSummaries } from "./service/kept_summaries.ts";
 import type { ServiceState } from "./service/service_state.ts";
 import { ServiceSummaries } from "./service/summaries.ts";
+import { Upkeep } from "./upkeep.ts";
 
 /** What an agent is told, with who may speak in its cluster and where its instances ask; a simulation has neither. */
 type TrustedOptions = AgentOptions & { readonly trust?: HostTrust; readonly doors?: MakeDoors };
@@ -117,80 +107,14 @@ async function assemble(
 ): Promise<Agent> {
   const { clock, random, files, stateFiles, processes, probes, logger } = ports;
   const { trust: hostTrust } = given;
-  const boot = lifeOf(ports, given);
-  const ownOptions = {
-    clock,
-    random,
-    files,
-    locks: ports.locks,
-    configDirectory: given.config,
-    directory: given.own,
-    writer: { host: hostIdOf(given), boot },
-  };
-  const self = await openOwnStore(ownOptions).agent.read();
-  if (self === undefined) {
-    fail("AGENT_NOT_SEEDED", {
-      what: `Cannot start an agent on host "${given.hostName}"`,
-      why: `There is no "${given.config}/agent.yaml": the host belongs to no cluster`,
-      fix: `Create a cluster: khutulun seed`,
-    });
-  }
-  await checkMachine(files, given, self);
-  const options = underOwnName(given, self.host, logger);
-  const writer = { host: self.host, boot };
-  const own = openOwnStore({ ...ownOptions, writer });
-  const store = await openStore({
-    clock,
-    random,
-    files: stateFiles,
-    locks: ports.stateLocks,
-    root: options.state,
-    writer,
-  }, { cluster: self.cluster }).catch((error) => refuseState(error, options));
-  const cluster = await store.cluster();
-  checkMode(cluster, options);
-  const { state, machine = self.machine } = options;
-  if (self.state !== state || self.machine !== machine) {
-    await own.agent.write({ ...self, state, ...(machine !== undefined && { machine }) });
-  }
-  const hostDocument = store.host(self.host);
-  const before = await hostDocument.read();
-  const heartbeatBefore = await store.heartbeat(self.host);
-  const membership = await GossipMembership.start(ports, store, {
-    host: self.host,
-    life: boot,
-    cluster: self.cluster,
-    version: options.version,
-    listen: options.listen.gossip,
-    portBefore: parseEndpoint(before?.gossip ?? "")?.port,
-    keys: hostTrust ? ringKeys(hostTrust.ring) : options.keys,
-  });
-  const spec: HostSpec = {
-    id: self.host,
-    name: options.hostName,
-    address: self.address,
-    gossip: formatEndpoint(membership.local),
-    api: "",
-    mode: options.mode,
-    systemd: options.systemd,
-    version: options.version,
-    formats: [stateFormat],
-    contracts: contractVersions,
-    ...(options.builtIn && { brings: options.builtIn.digest }),
-    runs: true,
-    ejects: true,
-    boot: options.boot,
-    facts: options.facts,
-  };
-  await hostDocument.write(spec).catch(async (error) => {
-    await membership.stop();
-    throw error;
-  });
+  const { options, self, writer, own, store, cluster, membership, ...documents } =
+    await enterCluster(ports, given);
+  const { hostDocument, spec, before, heartbeatBefore } = documents;
   const ended = new AbortController();
   const bus = new Bus();
   const tallies = new Tallies();
   const recent = new RecentAnswers(clock);
-  const catalog = new PluginCatalog(store);
+  const catalog = new PluginCatalog(store, new PluginServers({ store, files, host: self.host }));
   const peerAddresses = new PeerAddresses({ clock, store, membership });
   const ownClock = fileClock({ clock, random, files, writer, root: options.own });
   const stateClock = fileClock({ clock, random, files: stateFiles, writer, root: options.state });
@@ -256,6 +180,7 @@ async function assemble(
     data: options.paths.data,
     systemd: options.systemd,
     authorities: () => trust.authorities,
+    certificateOf: (ref, need) => upkeep.certificates.current(ref, need),
   });
   const context: ReconcileContext = {
     options,
@@ -360,18 +285,28 @@ async function assemble(
       exports.see(state);
       runner.see(state);
       triggers.see(state);
+      upkeep.see(state);
     },
     copied: () => incoming.copied(),
   };
   const loop = new Loop(context, deployer, { isolation, random, incoming: seeing });
   const left = new AbortController();
   const trust = new TrustDesk(context, hostTrust, random, () => left.abort());
-  const peer: PeerDesk = new PeerDesk(context, { trust, moves, exports });
+  const admin = new HostAdmin({
+    context,
+    deployer,
+    move: (ref, options) => moves.move(ref, options),
+    hosts: () => isolation.guard(() => listHosts(context)),
+    evict: (host) => trust.evict(host),
+  });
+  const upkeep: Upkeep = new Upkeep(context, { deployer, isolation, trust, exports, admin }, ports);
+  const peer: PeerDesk = new PeerDesk(context, { trust, moves, exports, upkeep });
+  const keep = () => trust.keep().then(() => upkeep.keepKeys());
   return {
     membership,
     useCases: agentUseCases(
       context,
-      { deployer, isolation, moves, exports, runs, trust, here },
+      { deployer, isolation, moves, exports, runs, trust, upkeep, admin, here },
       ports,
     ),
     peer,
@@ -399,6 +334,7 @@ async function assemble(
           loop.run(both),
           runner.run(both),
           triggers.run(both),
+          upkeep.run(both),
           membership.run(both),
           context.fence.run(both),
           tellRestart(ports, context.heartbeat, isolation, { end: signal, ended: both }),
@@ -410,7 +346,7 @@ async function assemble(
           keepBuiltIn(context, isolation, both),
           keepOwnWish(context, deployer, isolation, both),
           options.listen.names && keepNames(context, ports, options.listen.names, both),
-          hostTrust && keepTrust(context, trust, isolation, both),
+          hostTrust && keepTrust(context, { keep }, isolation, both),
         ]);
       } finally {
         await context.lasting.stop();
@@ -430,30 +366,4 @@ async function assemble(
       await lock.release();
     },
   };
-}
-
-/** Says of a state that is not there what a host can do that is of a cluster already: seeding another is none of it. */
-function refuseState(error: unknown, options: AgentOptions): never {
-  const { problem } = error instanceof ProblemError ? error : {};
-  if (!problem || !absences.includes(problem.code)) throw error;
-  throw new ProblemError({
-    ...problem,
-    fix: "Mount the state of this host's cluster there. If it has moved, run once: " +
-      "khutulun seed --state DIR. If that cluster no longer exists, let this host forget it: " +
-      forget(options),
-  });
-}
-
-const absences: readonly ProblemCode[] = [
-  "STATE_MISSING",
-  "STATE_EMPTY",
-  "STATE_NOT_A_CLUSTER",
-  "STATE_OTHER_CLUSTER",
-];
-
-/** Tells this life of the agent from all others: events and documents name their writer by it. */
-function lifeOf({ random }: AgentPorts, { boot }: AgentOptions): string {
-  const bytes = random.bytes(4);
-  const life = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  return `${boot.slice(0, bootCharacters)}.${life}`;
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { deployHello } from "../../tests/support/simulated_service.ts";
 import { SimulatedHost } from "../../tests/support/simulated_host.ts";
+import type { JsonObject } from "../base/mod.ts";
 
 Deno.test("deploy() tells that the host's own disk is full, and goes on by itself when there is room", async () => {
   const host = await SimulatedHost.seeded({});
@@ -27,3 +28,37 @@ Deno.test("deploy() tells that the host's own disk is full, and goes on by itsel
   assert.equal(phase, "ready");
   await life.stop();
 });
+
+Deno.test("what is new waits while it cannot be recorded, and the rest of the service is looked after", async () => {
+  const host = await SimulatedHost.seeded({});
+  const running = () => host.machine.running().map(({ argv }) => argv[0]).sort();
+  const first = await host.start();
+  await deployHello(host, first);
+  await first.stop();
+  assert.deepEqual(running(), ["client", "web"]);
+
+  const subject = /\/own\/placements\//;
+  const full = await host.start({
+    rules: [{ operations: ["writeNew"], subject, fault: { fail: "ENOSPC" } }],
+  });
+  const policies = [
+    policy("Redundancy", ["web"], { min: 2, max: 2 }),
+    policy("Update", ["web", "http"], { rollback: false }),
+  ];
+  await deployHello(host, full, { policies });
+  host.machine.exit(host.machine.running().find(({ argv }) => argv[0] === "web")!, 1);
+  await host.clock.advance(60_000);
+  assert.deepEqual(running(), ["client", "web"]);
+  const why = await host.clock.run(full.agent.useCases.why("hello", "default"));
+  assert.match(why.lines.join("\n"), /-1 is failed: .*the file system is full/);
+  await full.stop();
+
+  const roomy = await host.start();
+  await host.clock.advance(60_000);
+  assert.deepEqual(running(), ["client", "web", "web"]);
+  await roomy.stop();
+});
+
+function policy(type: string, targets: string[], properties: JsonObject) {
+  return { name: type, types: [`org.khutulun:1.0::${type}`], properties, targets };
+}

@@ -1,5 +1,9 @@
 import type { StateEvent } from "../store/mod.ts";
+import type { AlertUseCases } from "./alerts/alert_use_cases.ts";
+import type { BackupUseCases } from "./backups/backup_use_cases.ts";
 import type { BoardView } from "./board/views.ts";
+import type { CertificateUseCases } from "./certificates/tell_certificates.ts";
+import type { FolderUseCases } from "./deploy/folders.ts";
 import type { HostUseCases } from "./hosts/host_use_cases.ts";
 import type { ClusterStatus } from "./hosts/views.ts";
 import type {
@@ -16,6 +20,7 @@ import type { MetricsTargets, TargetKind } from "./metrics/targets.ts";
 import type { JobUseCases } from "./jobs/job_use_cases.ts";
 import type { DataUseCases } from "./moving/data_use_cases.ts";
 import type { PackageUseCases } from "./packages/package_use_cases.ts";
+import type { RebootUseCases } from "./reboots/reboot_use_cases.ts";
 import type { TrustUseCases } from "./security/trust_use_cases.ts";
 import type { ServiceUseCases } from "./service_use_cases.ts";
 import type { StoryFilter, StoryView } from "./stories/views.ts";
@@ -27,15 +32,20 @@ import type { StoryFilter, StoryView } from "./stories/views.ts";
  */
 export interface UseCases {
   readonly services: ServiceUseCases;
+  readonly folders: FolderUseCases;
   /** What services have written. */
   readonly data: DataUseCases;
+  readonly backups: BackupUseCases;
   /** What is to end, and runs when it is due or asked for. */
   readonly jobs: JobUseCases;
   readonly hosts: HostUseCases;
+  readonly reboots: RebootUseCases;
   /** Templates, profiles and plugins that are registered, and the types in them. */
   readonly packages: PackageUseCases;
   /** Who may speak in the cluster. */
   readonly trust: TrustUseCases;
+  readonly alerts: AlertUseCases;
+  readonly certificates: CertificateUseCases;
 
   /** How this agent is. It answers while the shared state does not. */
   status(): Promise<AgentStatus>;

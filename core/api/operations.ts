@@ -137,12 +137,40 @@ export const operations = {
     summary: "Run a command in the environment of an instance",
   },
 
+  folders: get("/v1/folder", "List the folders that were applied, with their services"),
+  changeFolder: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/folder/{name}",
+    summary: "Record which services belong to a folder",
+  },
+
   data: get("/v1/data", "List the data of services, including data set aside"),
   purgeData: {
     kind: "answer",
     method: "POST",
     path: "/v1/data/purge",
     summary: "Delete data that was set aside, permanently",
+  },
+
+  backups: get("/v1/backup", "List the backups of directories"),
+  makeBackup: {
+    kind: "answer",
+    method: "POST",
+    path: `${service}/backup`,
+    summary: "Back up directories of a service now",
+  },
+  tryBackup: {
+    kind: "answer",
+    method: "POST",
+    path: `${service}/backup/trial`,
+    summary: "Restore a backup beside the running service, check it, and delete that copy",
+  },
+  restoreBackup: {
+    kind: "answer",
+    method: "POST",
+    path: `${service}/backup/restore`,
+    summary: "Restore directories of a service from their backups",
   },
 
   jobs: get("/v1/job", "List jobs"),
@@ -182,6 +210,19 @@ export const operations = {
     path: "/v1/host/{host}",
     summary: "Remove an empty host whose agent has stopped",
   },
+  reboot: getInPrivate("/v1/reboot", "Show the last round of reboots"),
+  beginReboot: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/reboot",
+    summary: "Reboot hosts, one after the other",
+  },
+  cancelReboot: {
+    kind: "answer",
+    method: "DELETE",
+    path: "/v1/reboot",
+    summary: "Cancel the round of reboots",
+  },
   rehearse: {
     kind: "answer",
     method: "POST",
@@ -207,6 +248,32 @@ export const operations = {
   events: get("/v1/event", "List events"),
   watchEvents: events("/v1/event/watch", "Watch events"),
   stories: get("/v1/story", "Tell what has happened in a few sentences, newest first"),
+
+  certificates: get("/v1/certificate", "List the certificates of services"),
+  certificateAuthority: get(
+    "/v1/certificate/authority",
+    "Show the certificate of the cluster's own authority for services",
+  ),
+
+  receivers: getInPrivate("/v1/receiver", "List the receivers of alerts"),
+  addReceiver: {
+    kind: "answer",
+    method: "PUT",
+    path: "/v1/receiver/{name}",
+    summary: "Add a receiver of alerts, or replace it",
+  },
+  removeReceiver: {
+    kind: "answer",
+    method: "DELETE",
+    path: "/v1/receiver/{name}",
+    summary: "Remove a receiver of alerts",
+  },
+  testReceiver: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/receiver/{name}/test",
+    summary: "Send a test message to a receiver",
+  },
 
   packages: get("/v1/package/{kind}", "List templates, profiles or plugins"),
   package: get(
@@ -269,6 +336,12 @@ export const operations = {
     method: "POST",
     path: "/v1/key/rotation",
     summary: "Replace the gossip key on all hosts",
+  },
+  rotateAuthority: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/authority/rotation",
+    summary: "Replace the certificate authority of the cluster on all hosts",
   },
   createContext: {
     kind: "answer",
@@ -348,6 +421,14 @@ export const operations = {
     path: "/v1/peer/owned",
     summary: "Tell what instances have made on this host, for another host's agent",
     access: "hosts",
+  },
+  upkeep: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/peer/upkeep",
+    summary: "Do this host's part in the upkeep of the cluster, for another host's agent",
+    access: "hosts",
+    isReading: true,
   },
   ring: {
     kind: "answer",

@@ -14,6 +14,8 @@ import {
   type OutputFlags,
   parseDurationText,
   rootFlag,
+  switchFlag,
+  textFlag,
   timeoutFlag,
   waitFlag,
   watchFlag,
@@ -26,10 +28,15 @@ export type DataFlags = AgentFlags & NamespaceFlags & OutputFlags;
 export type RestoreFlags = ChangeFlags & {
   readonly copy?: string;
   readonly from?: string;
+  readonly backup?: string;
+  readonly policy?: string;
+  readonly trial?: boolean;
   readonly empty?: boolean;
   readonly to?: string;
   readonly confirm?: boolean;
 };
+
+export type BackupFlags = DataFlags & { readonly policy?: string };
 
 export type ExportFlags = AgentFlags & NamespaceFlags & {
   readonly to: string;
@@ -74,14 +81,18 @@ const restore = command<RestoreFlags, [string, string?]>({
     "aside, so that you can undo a restore with another one.",
     "If the host with the data will not return, --empty --to HOST starts without data on another host.",
     "If the old host does return, its data is set aside there.",
+    "--backup takes one that a Backup policy has made, also on another host: the way out when a host is gone.",
     "--from takes a folder or a tar file on the host that the data is restored to. If a backup cannot",
     "be read completely, nothing changes.",
   ].join(" "),
-  load: async () => (await import("./commands/deploy.ts")).restoreData,
+  load: async () => (await import("./commands/restore.ts")).restoreData,
   parameters: {
     flags: {
       ...flags,
       copy: copyFlag,
+      backup: textFlag("NAME", "Restore this backup of a policy, or latest; needs --confirm"),
+      policy: textFlag("POLICY", "With --backup: read from this policy (default: the first)"),
+      trial: switchFlag("Only restore the backup beside the running service, and check it"),
       from: {
         kind: "parsed",
         parse: String,
@@ -101,7 +112,7 @@ const restore = command<RestoreFlags, [string, string?]>({
         proposeCompletions: hostNames,
         optional: true,
         placeholder: "HOST",
-        brief: "With --empty or --from: restore to this host",
+        brief: "With --empty, --backup or --from: restore to this host",
       },
       confirm: {
         kind: "boolean",
@@ -159,6 +170,33 @@ const exported = command<ExportFlags, [string, string]>({
   },
 });
 
+const backup = command<BackupFlags, [string, string?]>({
+  brief: "Back up the data of a service now, as its Backup policies say",
+  details:
+    "Programs that use it may be stopped meanwhile. For the policy: khutulun type show Backup",
+  load: async () => (await import("./commands/backups.ts")).makeBackup,
+  parameters: {
+    flags: { ...flags, policy: textFlag("POLICY", "Use only this policy") },
+    aliases,
+    positional: {
+      kind: "tuple",
+      parameters: [
+        serviceParameter,
+        { ...directoryParameter, proposeCompletions: usedDirectoryNames },
+      ],
+    },
+  },
+});
+
+const listed = {
+  flags: { ...flags, watch: watchFlag },
+  aliases: { ...aliases, w: "watch" },
+  positional: {
+    kind: "tuple",
+    parameters: [{ ...serviceParameter, optional: true, brief: "Show only this service" }],
+  },
+} as const;
+
 const purge = command<PurgeFlags, [string?, string?]>({
   brief: "Delete data that was set aside, permanently",
   usage: ["[SERVICE [DIRECTORY]] [--confirm]"],
@@ -200,14 +238,13 @@ export const dataRoutes = group({
     list: command<DataFlags & WatchFlags, [string?]>({
       brief: "List the data of services with its host, state and path",
       load: async () => (await import("./commands/data.ts")).listData,
-      parameters: {
-        flags: { ...flags, watch: watchFlag },
-        aliases: { ...aliases, w: "watch" },
-        positional: {
-          kind: "tuple",
-          parameters: [{ ...serviceParameter, optional: true, brief: "Show only this service" }],
-        },
-      },
+      parameters: listed,
+    }),
+    backup,
+    backups: command<DataFlags & WatchFlags, [string?]>({
+      brief: "List backups with their age, and when the next is due",
+      load: async () => (await import("./commands/backups.ts")).listBackups,
+      parameters: listed,
     }),
     export: exported,
     restore,

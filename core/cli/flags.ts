@@ -97,6 +97,16 @@ export const inputsFlag = {
   brief: "Read inputs from a YAML file; --input overrides them",
 } as const;
 
+/** Returns a flag that is off unless it is given. */
+export function switchFlag(brief: string) {
+  return { kind: "boolean", optional: true, withNegated: false, brief } as const;
+}
+
+/** Returns a flag that takes a text, and may be left out. */
+export function textFlag(placeholder: string, brief: string) {
+  return { kind: "parsed", parse: String, optional: true, placeholder, brief } as const;
+}
+
 /** Returns the milliseconds of a duration on the command line. */
 export function parseTimeout(text: string): number {
   const durationMs = parseDurationMs(text);

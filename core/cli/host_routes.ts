@@ -5,6 +5,8 @@ import {
   outputFlag,
   type OutputFlags,
   rootFlag,
+  switchFlag,
+  textFlag,
   timeoutFlag,
   waitFlag,
   type WaitFlags,
@@ -25,6 +27,14 @@ export type DrainFlags = HostChangeFlags & WaitFlags & {
 };
 
 export type LostFlags = HostFlags & { readonly confirm?: boolean };
+
+export type RebootFlags = HostChangeFlags & WaitFlags & {
+  readonly needed?: boolean;
+  readonly run?: string;
+  readonly yes?: boolean;
+  readonly status?: boolean;
+  readonly cancel?: boolean;
+};
 
 const flags = { root: rootFlag, output: outputFlag } as const;
 const changeFlags = { ...flags, dryRun: dryRunFlag } as const;
@@ -105,6 +115,37 @@ const lost = command<LostFlags, [string]>({
   },
 });
 
+const reboot = command<RebootFlags, string[]>({
+  brief: "Reboot hosts one after the other, and stop at the first that is not well",
+  details: [
+    "Rehearses each drain, and asks. Then each host is drained, runs the command, reboots, and accepts",
+    "instances again; the next one begins when all is well. Instances with data, and those that fit",
+    "nowhere else, stay and are down meanwhile. The agents carry it out: Ctrl-C does not stop the reboots.",
+  ].join(" "),
+  load: async () => (await import("./commands/reboot.ts")).reboot,
+  parameters: {
+    flags: {
+      ...changeFlags,
+      needed: switchFlag("Reboot only hosts whose updates wait for it"),
+      run: textFlag("COMMAND", "First run this line with sh on each host, such as an upgrade"),
+      yes: switchFlag("Do not ask"),
+      status: switchFlag("Follow the round that is under way, or show the last one"),
+      cancel: switchFlag("End the round, and undo its drain"),
+      wait: waitFlag,
+      timeout: {
+        ...timeoutFlag,
+        default: "20m",
+        brief: "Stop the round if a drain, command, reboot or recovery takes longer",
+      },
+    },
+    aliases: { ...aliases, y: "yes" },
+    positional: {
+      kind: "array",
+      parameter: { ...hostParameter, brief: "Hosts, in their order (default: all)" },
+    },
+  },
+});
+
 /** `khutulun host …`. */
 export const hostRoutes = group({
   brief: "Manage the hosts of the cluster",
@@ -134,6 +175,7 @@ export const hostRoutes = group({
       parameters: { flags: changeFlags, aliases, positional: host },
     }),
     drain,
+    reboot,
     remove: command<HostFlags, [string]>({
       brief: "Remove an empty host whose agent has stopped",
       load: async () => (await import("./commands/hosts.ts")).removeHost,

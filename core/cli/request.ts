@@ -3,8 +3,8 @@ import type { DeployRequest } from "../api/mod.ts";
 import type { YamlMap, YamlNode } from "../yaml/mod.ts";
 import type { InputFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
-import { readFile } from "./user_files.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "./upload.ts";
+import { readYamlFile } from "./yaml_file.ts";
 
 /** What is asked of the agent, and the files that it was made from. */
 export interface SourcedRequest {
@@ -71,22 +71,8 @@ export async function readWrittenInputs(
 
 /** Returns the map of an inputs file; nothing where that is empty. */
 async function readInputsFile(it: Surroundings, path: string): Promise<YamlMap | undefined> {
-  const words = { what: `Cannot read the inputs file "${path}"` };
-  const bytes = await readFile(it, path, words);
-  let text: string;
-  try {
-    text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    const [first, second] = bytes;
-    const isWide = first === 0xff && second === 0xfe || first === 0xfe && second === 0xff;
-    const why = isWide ? "It is UTF-16, not UTF-8" : "It is not UTF-8";
-    fail("CLI_FILE", { ...words, why, fix: "Save it as UTF-8" });
-  }
-  const { parseYaml } = await import("../yaml/mod.ts");
-  const { value, problems } = parseYaml(text, path);
-  if (problems.length > 0) throw new ProblemError(problems[0]);
-  if (value === undefined || value.kind === "scalar" && value.value === null) return undefined;
-  if (value.kind === "map") return value;
+  const value = await readYamlFile(it, path, { what: `Cannot read the inputs file "${path}"` });
+  if (value === undefined || value.kind === "map") return value;
   throw new ProblemError({
     code: "CLI_FILE",
     severity: "error",

@@ -1,4 +1,6 @@
 import { adoptCommand, ejectCommand } from "./adopt_routes.ts";
+import { alertRoutes } from "./alert_routes.ts";
+import { applyCommand } from "./apply_routes.ts";
 import { command, group } from "./command.ts";
 import {
   type AgentFlags,
@@ -25,6 +27,7 @@ import { rehearseCommand } from "./rehearse_routes.ts";
 import { serviceRoutes } from "./service_routes.ts";
 import {
   auditCommand,
+  authorityRoutes,
   contextRoutes,
   joinCommand,
   keyRoutes,
@@ -103,6 +106,7 @@ export const routes = group({
       parameters: { flags: { root: rootFlag } },
     }),
     service: serviceRoutes,
+    apply: applyCommand,
     instance: group({
       brief: "List instances: the running copies of nodes",
       routes: { list: instanceList },
@@ -113,6 +117,22 @@ export const routes = group({
     }),
     job: jobRoutes,
     data: dataRoutes,
+    certificate: group({
+      brief: "Show the TLS certificates of services",
+      details: "To give a program one: khutulun type show Certificate",
+      routes: {
+        list: command<WatchedFlags & NamespaceFlags, [string?]>({
+          brief: "List certificates with their names, end and next renewal",
+          load: async () => (await import("./commands/certificates.ts")).listCertificates,
+          parameters: { ...watchedFlagsInNamespace, positional: optionalService() },
+        }),
+        authority: command<AgentFlags, []>({
+          brief: "Print the certificate of the cluster's own authority, for clients to trust",
+          load: async () => (await import("./commands/certificates.ts")).printAuthority,
+          parameters: { flags: { root: rootFlag } },
+        }),
+      },
+    }),
     cluster: group({
       brief: "Manage the cluster as a whole",
       routes: {
@@ -123,6 +143,7 @@ export const routes = group({
         }),
         token: tokenRoutes,
         key: keyRoutes,
+        authority: authorityRoutes,
       },
     }),
     context: contextRoutes,
@@ -141,6 +162,7 @@ export const routes = group({
     }),
     rehearse: rehearseCommand,
     event: eventRoutes,
+    alert: alertRoutes,
     why,
     doctor: command<ListFlags, []>({
       brief: "Check this host and the state directory",

@@ -7,6 +7,7 @@ import {
   parseCount,
   parseTimeout,
   rootFlag,
+  switchFlag,
   watchFlag,
   type WatchFlags,
 } from "./flags.ts";
@@ -130,6 +131,24 @@ export const keyRoutes = group({
       brief: "Replace the key on all hosts, or resume an interrupted rotation",
       load: async () => (await import("./commands/keys.ts")).rotateKeys,
       parameters: plain,
+    }),
+  },
+});
+
+export const authorityRoutes = group({
+  brief: "Manage the certificate authority by which hosts and contexts know each other",
+  routes: {
+    rotate: command<TrustFlags & { readonly confirm?: boolean }, []>({
+      brief: "Replace the authority on all hosts, or resume an interrupted rotation",
+      details: "All hosts have to be up. Services do not notice.",
+      load: async () => (await import("./commands/keys.ts")).rotateAuthority,
+      parameters: {
+        ...plain,
+        flags: {
+          ...plain.flags,
+          confirm: switchFlag("Confirm that all contexts and join tokens stop working"),
+        },
+      },
     }),
   },
 });

@@ -14,7 +14,7 @@ export async function withSources<T>(
   action: (client: Client) => Promise<T>,
 ): Promise<T> {
   return await withAgent(it, flags, async (client) => {
-    for (const file of source?.ahead ?? []) await sendFile(it, client, file);
+    if (source) await sendAhead(it, client, source);
     try {
       return await action(client);
     } catch (error) {
@@ -22,6 +22,15 @@ export async function withSources<T>(
       throw new ProblemsError(toProblems(error, "run the command").map(source.atHome));
     }
   });
+}
+
+/** Sends the large files of an upload, which the agent needs before a request names them. */
+export async function sendAhead(
+  it: Surroundings,
+  client: Client,
+  { ahead }: SourceUpload,
+): Promise<void> {
+  for (const file of ahead) await sendFile(it, client, file);
 }
 
 /** Sends a large file piece by piece; nothing where the agent has it already. */

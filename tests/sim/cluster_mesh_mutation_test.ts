@@ -66,18 +66,21 @@ Deno.test("mutation: a copy that stops before its users have let go of it is cau
     (text, host) =>
       at !== undefined && host !== at ? text.replaceAll("khutulun.leads_to", "was") : text,
   );
+  // The host of the client learns of a new graph later than the others.
   const slowly: (bend?: Bend) => Bend = (bend) => (ports, host) => {
-    const slow: Render = async (file, values) => {
-      await ports.clock.sleep(4_000);
-      return await render(file, values);
-    };
-    const renderer = { render: slow, close: () => Promise.resolve() };
-    return { ...(bend?.(ports, host) ?? ports), renderer };
+    const bent = bend?.(ports, host) ?? ports;
+    return bendState((files) => ({
+      readText: async (path) => {
+        if (host === at && /\/clout\.\d+$/.test(path)) await ports.clock.sleep(2_000);
+        return await files.readText(path);
+      },
+    }))(bent, host);
   };
-  assert.equal(await foundOfScaling({ bend: slowly() }), "");
   const begin = (meshed: MeshedCluster) => {
     at = meshed.hostOf("client-0")!.name;
   };
+  assert.equal(await foundOfScaling({ bend: slowly() }, begin), "");
+  at = undefined;
   assert.match(
     await foundOfScaling({ bend: slowly(hasty) }, begin),
     /stops after \d+ ms while .* uses it/,

@@ -218,6 +218,12 @@ export type FakeAnswers = {
     : Partial<UseCases[Name]>;
 };
 
+export const round = {
+  ...{ id: "7f3c", at: "2026-01-02T03:04:05.000Z", by: "root", waitMs: 60_000, unwell: [] },
+  hosts: [{ host: "alpha", stage: "done", note: "rebooted" }],
+  state: "done",
+} as const;
+
 /** Makes a fake; what `overrides` has wins. `calls` lists what was asked, in order: `services.deploy`. */
 export function fakeAgent(
   overrides: FakeAnswers = {},
@@ -538,6 +544,31 @@ export function fakeAgent(
       calls.push(["watchEvents ended"]);
     },
     doctor: () => Promise.resolve([{ check: "state", status: "ok", message: "links are atomic" }]),
+    folders: {
+      list: () => Promise.resolve([{ name: "home", services: { "default/hello": at } }]),
+      change: (name) => Promise.resolve({ name, services: {} }),
+    },
+    alerts: {
+      list: () => Promise.resolve([{ name: "ops", mail: ["ops@example.org"], waiting: 0 }]),
+      add: (receiver) => Promise.resolve({ ...receiver, waiting: 0 }),
+      remove: () => Promise.resolve(),
+      test: () => Promise.resolve(),
+    },
+    backups: {
+      list: () => Promise.resolve([]),
+      make: () => Promise.resolve({ results: [] }),
+      trial: () => Promise.resolve({ results: [] }),
+      restore: () => Promise.resolve({ underway: true, results: [] }),
+    },
+    reboots: {
+      begin: () => Promise.resolve(round),
+      get: () => Promise.resolve(round),
+      cancel: () => Promise.resolve({ ...round, state: "canceled" }),
+    },
+    certificates: {
+      list: () => Promise.resolve([{ ref, node: "tls", names: ["example.org"], state: "waiting" }]),
+      authority: () => Promise.resolve({ certificate: "PEM\n" }),
+    },
     trust: fakeTrust(),
   };
   const record = <Answers extends object>(answers: Answers, noun = ""): Answers =>
@@ -550,10 +581,28 @@ export function fakeAgent(
         }]
       ),
     ) as Answers;
-  const { services, data, jobs, hosts, packages, trust, ...rest } = overrides;
+  const {
+    alerts,
+    backups,
+    certificates,
+    reboots,
+    services,
+    folders,
+    data,
+    jobs,
+    hosts,
+    packages,
+    trust,
+    ...rest
+  } = overrides;
   return {
     ...record({ ...answers, ...rest }),
     services: record({ ...answers.services, ...services }, "services."),
+    folders: record({ ...answers.folders, ...folders }, "folders."),
+    alerts: record({ ...answers.alerts, ...alerts }, "alerts."),
+    backups: record({ ...answers.backups, ...backups }, "backups."),
+    reboots: record({ ...answers.reboots, ...reboots }, "reboots."),
+    certificates: record({ ...answers.certificates, ...certificates }, "certificates."),
     data: record({ ...answers.data, ...data }, "data."),
     jobs: record({ ...answers.jobs, ...jobs }, "jobs."),
     hosts: record({ ...answers.hosts, ...hosts }, "hosts."),
@@ -605,6 +654,7 @@ export function fakeTrust(): TrustUseCases {
     revokeToken: () => Promise.resolve({ ...token, state: "revoked" }),
     keys: () => Promise.resolve(keys),
     rotateKeys: () => Promise.resolve(keys),
+    rotateAuthority: () => Promise.resolve({ fingerprint: "ab12", until: at }),
     revokeContext: (name) =>
       Promise.resolve({
         ...keys,
@@ -674,6 +724,7 @@ export function serveInMemory(
       copyData: (id) => Promise.resolve(new Response(id).body!),
       owned: () => Promise.resolve([{ ref, instance: "web-0", owned: ["unit:web.service"] }]),
       memoryUsed: () => Promise.resolve([{ ref, instance: "web-0", bytes: 1_000 }]),
+      upkeep: () => Promise.resolve({}),
       ring: () => Promise.resolve("{}"),
       offerRing: (ring) => Promise.resolve(ring),
     },

@@ -11,6 +11,9 @@ export const chromiumPath = "/usr/bin/chromium";
 
 /** What a test may need of a machine; `undefined` when it is there, else the reason why not. */
 const needs = {
+  pebble: () => commandExists("pebble") ? undefined : "needs pebble (an ACME server)",
+  restic: () => commandExists("restic") ? undefined : "needs restic",
+  borg: () => commandExists("borg") ? undefined : "needs borg (the package borgbackup)",
   root: () => Deno.uid() === 0 ? undefined : "needs root",
   fuse: () =>
     exists("/dev/fuse") && commandExists("fusermount3")

@@ -12,7 +12,7 @@ import { problem, ProblemError } from "../../core/base/mod.ts";
 import { joinCluster, type Peers, type PeerUseCases } from "../../core/agent/mod.ts";
 import type { PluginModel, Program } from "../../core/sim/mod.ts";
 import { MemoryDisk, MemoryFiles, VirtualClock } from "../../core/sim/mod.ts";
-import { type Life, SimulatedHost } from "./simulated_host.ts";
+import { type HostSurroundings, type Life, SimulatedHost } from "./simulated_host.ts";
 
 const names = ["alpha", "bravo", "charlie", "delta", "echo"];
 const packetMs = 1;
@@ -143,6 +143,8 @@ export class SimulatedCluster {
   readonly shared = new MemoryDisk(() => this.clock.nowMs());
   readonly network = new TestNetwork(this.clock);
   readonly hosts: ClusterHost[] = [];
+  /** What hosts that are added from now on have besides. */
+  surroundingsOf: (name: string) => HostSurroundings = () => ({});
 
   /** Seeds on the first host, joins with the others and starts all agents. Each host may have a second disk, at `dataDisk`. */
   static async started(
@@ -174,6 +176,7 @@ export class SimulatedCluster {
     const well = { isStoreAway: false, isUnmounted: false, isRestart: false };
     const entry: ClusterHost = { host, name, address, ...well };
     host.surroundings = {
+      ...this.surroundingsOf(name),
       shared: this.shared,
       transports: () => entry.transports = this.network.transports(),
       peers: this.#peersOf(entry),
@@ -268,6 +271,7 @@ export class SimulatedCluster {
           copyData: (id, request) => ask((peer) => peer.copyData(id, request)),
           owned: (wanted) => ask((peer) => peer.owned(wanted)),
           memoryUsed: () => ask((peer) => peer.memoryUsed()),
+          upkeep: (request) => ask((peer) => peer.upkeep(request)),
           ring: () => ask((peer) => peer.ring()),
           offerRing: (ring) => ask((peer) => peer.offerRing(ring)),
         };

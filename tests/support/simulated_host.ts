@@ -75,6 +75,7 @@ export interface HostSurroundings {
   /** Makes files of Jinja files; they stay as they are where absent. */
   readonly renderer?: AgentPorts["renderer"];
   readonly isRestart?: AgentPorts["isRestart"];
+  readonly hostControl?: AgentPorts["hostControl"];
   /** Wraps the files of the shared state. */
   readonly stateFiles?: (files: AgentPorts["stateFiles"]) => AgentPorts["stateFiles"];
 }
@@ -196,6 +197,7 @@ export class SimulatedHost {
       peers,
       unitWatch: new FakeUnitWatch(machine),
       isRestart: this.surroundings.isRestart,
+      hostControl: this.surroundings.hostControl,
       openTrees: (signal) => new MemoryTrees(files, faults, signal),
       pluginRuntime: new ModelPlugins(this.#models, { clock, faults }),
       renderer: this.surroundings.renderer ?? modelRenderer,

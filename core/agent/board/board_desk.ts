@@ -3,6 +3,7 @@ import type { AgentContext } from "../context/agent_context.ts";
 import { timeText } from "../context/agent_context.ts";
 import { writtenAt } from "../members/heartbeat_words.ts";
 import type { ServiceSummaries, ServiceSummary } from "../service/summaries.ts";
+import { failuresAsCauses } from "./failures.ts";
 import { findCauses, type HostFacts } from "./find_causes.ts";
 import { makeBoard } from "./make_board.ts";
 import { Refusals, type RefusalsOf } from "./refusals.ts";
@@ -43,7 +44,7 @@ export class BoardDesk {
   readonly #context: BoardContext;
   readonly #parts: BoardParts;
   readonly #refusals: Refusals;
-  #last: { readonly facts: Facts; readonly made: Made } | undefined;
+  #last: { readonly facts: Facts; readonly made: Made; readonly whole: Made } | undefined;
   #making: Promise<Made> | undefined;
 
   constructor(context: BoardContext, parts: BoardParts) {
@@ -55,7 +56,7 @@ export class BoardDesk {
   async board(): Promise<Omit<BoardView, "role">> {
     const { clock, cluster, host, options } = this.#context;
     const made = await this.#now().catch((error) => {
-      if (this.#last && this.#parts.isolated()) return this.#last.made;
+      if (this.#last && this.#parts.isolated()) return this.#last.whole;
       throw error;
     });
     const isolated = this.#parts.isolated();
@@ -86,8 +87,10 @@ export class BoardDesk {
     const made = last && isSame(last.facts, facts)
       ? { ...last.made, hosts }
       : { ...makeBoard(services, hosts), causes: await this.#causesOf(facts) };
-    this.#last = { facts, made };
-    return made;
+    const failures = await failuresAsCauses(this.#context.store);
+    const whole = failures.length > 0 ? { ...made, causes: [...made.causes, ...failures] } : made;
+    this.#last = { facts, made, whole };
+    return whole;
   }
 
   async #causesOf({ hosts, services, unwritten }: Facts): Promise<CauseView[]> {

@@ -64,9 +64,19 @@ export interface CauseView {
   readonly id: string;
   /**
    * `instances` that fail; a `host` that is down; a `job` whose last run failed; a `change` that failed and was taken back; a `place`
-   * that instances do not find on a host other than one that is to be free; a `cluster` in which nothing can be changed.
+   * that instances do not find on a host other than one that is to be free; a `cluster` in which nothing can be changed; a
+   * `backup` or the renewal of a `certificate` that has failed; a `reboot` of hosts that has stopped.
    */
-  readonly kind: "instances" | "host" | "job" | "change" | "place" | "cluster";
+  readonly kind:
+    | "instances"
+    | "host"
+    | "job"
+    | "change"
+    | "place"
+    | "cluster"
+    | "backup"
+    | "certificate"
+    | "reboot";
   /** `mailer of shop has failed on bravo` */
   readonly title: string;
   /** RFC 3339. */

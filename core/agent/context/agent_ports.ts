@@ -18,6 +18,7 @@ import type {
   UnitWatch,
 } from "../../ports/mod.ts";
 import type { Peers } from "../members/peers.ts";
+import type { HostControl } from "./host_control.ts";
 
 /** The world as an agent meets it. `main.ts` puts the real one behind it, `sim/` a virtual one. */
 export interface AgentPorts {
@@ -49,6 +50,8 @@ export interface AgentPorts {
   readonly isRestart?: () => Promise<boolean>;
   /** How directories are copied; by the host's own commands where absent. */
   readonly openTrees?: OpenTrees;
+  /** How the machine is patched and rebooted; by its systemd where absent. */
+  readonly hostControl?: HostControl;
   readonly pluginRuntime: PluginRuntime;
   /** Makes files of Jinja files. */
   readonly renderer: Renderer;

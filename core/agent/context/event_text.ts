@@ -1,4 +1,4 @@
-import { formatBytes, formatServiceRef, lowerFirst } from "../../base/mod.ts";
+import { formatBytes, formatDurationMs, formatServiceRef, lowerFirst } from "../../base/mod.ts";
 import type {
   EventType,
   EventValues,
@@ -97,6 +97,15 @@ const texts: {
         return `${item} starts with an empty directory, as requested`;
     }
   },
+  "backed-up": ({ backup, to, tookMs }, { item }) =>
+    `Backed up ${item} to "${to}" as ${backup} in ${formatDurationMs(tookMs)}`,
+  "backup-failed": ({ why }, { item }) => `The backup of ${item} failed${because(why)}`,
+  "backup-tried": ({ backup, tookMs }, { item }) =>
+    `A trial restored backup ${backup} of ${item} in ${formatDurationMs(tookMs)}`,
+
+  certified: ({ node, issuer, until }) =>
+    `Certificate "${node}" was issued by ${issuer}, and is valid until ${until}`,
+  "not-certified": ({ node, why }) => `Certificate "${node}" was not issued${because(why)}`,
 
   host: ({ host, drained, cordoned, labels }) => {
     const changes = [
@@ -111,6 +120,11 @@ const texts: {
   "host-left": ({ host }) => `Host "${host}" left the cluster`,
   "host-dead": ({ host }) => `Host "${host}" is down`,
   "host-back": ({ host }) => `Host "${host}" is back`,
+  "host-rebooting": ({ host }) => `Host "${host}" reboots`,
+  "reboots-ended": ({ state, why }) =>
+    `The round of reboots ${
+      state === "done" ? "is complete" : state === "stopped" ? "has stopped" : "was canceled"
+    }${because(why)}`,
   "host-joined": ({ host }) => `Host "${host}" joined the cluster`,
   "host-lost": ({ host }) => `Host "${host}" is marked as lost: its instances move`,
   "host-removed": ({ host, why }) =>
@@ -165,9 +179,9 @@ function causeText(cause: GenerationCause, service: string): string {
     case "place-again":
       return `Placed ${service} again`;
     case "stop-for-export":
-      return `Stopping ${service} for an export`;
+      return `Stopping ${service} for a backup or export`;
     case "start-after-export":
-      return `Starting ${service} again after an export`;
+      return `Starting ${service} again after a backup or export`;
     case "propose": {
       const inputs = cause.inputs.map((each) => `"${each}"`).join(", ");
       return `${cause.by} changed ${inputs}${because(cause.why)}`;

@@ -73,6 +73,12 @@ export interface EventValues extends Record<Phase, PhaseValues> {
   readonly purged: { readonly path: string };
   readonly replaced: { readonly path: string };
   readonly restored: RestoredFrom;
+  readonly "backed-up": { readonly backup: string; readonly to: string; readonly tookMs: number };
+  readonly "backup-failed": { readonly policy: string; readonly why: string };
+  readonly "backup-tried": { readonly backup: string; readonly tookMs: number };
+
+  readonly certified: { readonly node: string; readonly issuer: string; readonly until: string };
+  readonly "not-certified": { readonly node: string; readonly why: string };
 
   readonly host: {
     readonly host: string;
@@ -87,6 +93,9 @@ export interface EventValues extends Record<Phase, PhaseValues> {
   /** Since when it was not there, RFC 3339. */
   readonly "host-back": { readonly host: string; readonly since?: string };
   readonly "host-joined": { readonly host: string };
+  readonly "host-rebooting": { readonly host: string };
+  /** A round of reboots is over. */
+  readonly "reboots-ended": { readonly state: string; readonly why?: string };
   readonly "host-lost": { readonly host: string };
   /** With a reason where not every host knows yet. */
   readonly "host-removed": { readonly host: string; readonly why?: string };

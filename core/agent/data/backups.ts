@@ -1,22 +1,11 @@
 import { fail, ProblemError, toProblem } from "../../base/mod.ts";
 import { WithEnd } from "../../copy/mod.ts";
+import { LongTasks } from "../context/long_tasks.ts";
 import type { BackupAnswer, BackupRequest } from "../members/peers.ts";
 import { requireService } from "../service/service_state.ts";
 import type { Brought } from "./copies.ts";
 import { pathOf } from "./copy_of.ts";
 import type { DataContext } from "./data_context.ts";
-
-/** How long one question waits for the end: whoever asks is told now and then that it goes on. */
-const answerMs = 5_000;
-/** A backup that nobody asks for any more is dropped. */
-const silenceMs = 60_000;
-
-interface Job {
-  readonly done: Promise<Brought>;
-  readonly over: AbortController;
-  isDone: boolean;
-  askedMs: number;
-}
 
 /**
  * Makes directories out of backups on this host. Each is among what the host has set aside, from where it is restored as any other;
@@ -24,47 +13,19 @@ interface Job {
  */
 export class Backups {
   readonly #context: DataContext;
-  readonly #jobs = new Map<string, Job>();
+  readonly #tasks: LongTasks<Brought>;
 
   constructor(context: DataContext) {
     this.#context = context;
+    this.#tasks = new LongTasks(context.clock);
   }
 
   /** Begins to take a backup, or tells how far it is: it is asked again and again, with the same `id`. */
   async take(request: BackupRequest): Promise<BackupAnswer> {
-    const { clock } = this.#context;
-    let job = this.#jobs.get(request.id);
-    if (job === undefined) {
-      const over = new AbortController();
-      const done = this.#bring(request, over.signal);
-      done.catch(() => {}); // whoever asks next is told
-      job = { done, over, isDone: false, askedMs: clock.monotonicMs() };
-      this.#jobs.set(request.id, job);
-      void this.#watch(request.id, job);
-    }
-    job.askedMs = clock.monotonicMs();
-    const waiting = new AbortController();
-    const late = clock.sleep(answerMs, waiting.signal).then(() => undefined, () => undefined);
-    try {
-      const brought = await Promise.race([job.done, late]);
-      if (brought === undefined) return {};
-      job.isDone = true;
-      return brought;
-    } finally {
-      waiting.abort();
-      job.askedMs = clock.monotonicMs();
-    }
-  }
-
-  /** Drops what nobody asks for. What was handed over is left to whoever has it. */
-  async #watch(id: string, job: Job): Promise<void> {
-    const { clock, copies } = this.#context;
-    const { signal } = new AbortController();
-    while (clock.monotonicMs() - job.askedMs < silenceMs) await clock.sleep(silenceMs / 4, signal);
-    this.#jobs.delete(id);
-    if (job.isDone) return;
-    job.over.abort(new Error("The request for the backup was cancelled"));
-    await job.done.then(({ copy }) => copies.purge([copy]), () => {});
+    return await this.#tasks.ask(request.id, {
+      run: (signal) => this.#bring(request, signal),
+      drop: ({ copy }) => this.#context.copies.purge([copy]),
+    }) ?? {};
   }
 
   async #bring(

@@ -113,7 +113,13 @@ export class Copies {
     { path, mount, inode }: Pick<AsideSpec, "path" | "inode"> & { readonly mount: string },
   ): Promise<void> {
     const copy = copyName(this.#parts.host, path, inode ?? 0);
-    if ((await this.#records.all()).some((each) => each.copy === copy)) return;
+    const known = (await this.#records.all()).find((each) => each.copy === copy);
+    if (known !== undefined) {
+      if (known.isAwaited || known.mount !== mount) return;
+      // It was being set aside when the power failed: the rename may not have lasted.
+      await this.#records.change(copy, { isAwaited: true, inode });
+      return await this.tell();
+    }
     await this.#records.add({
       copy,
       namespace,
@@ -191,12 +197,16 @@ export class Copies {
 
   /**
    * Adds a directory that `fill` makes, beside the path that it is for. Until that is done its record says that it is to be deleted:
-   * an interrupted copy leaves nothing.
+   * an interrupted copy leaves nothing, and neither does a trial.
    */
   async bring(
     { namespace, service }: ServiceRef,
     item: string,
-    { path, from }: { readonly path: string; readonly from: string },
+    { path, from, isTrial }: {
+      readonly path: string;
+      readonly from: string;
+      readonly isTrial?: boolean;
+    },
     fill: (aside: string) => Promise<void>,
   ): Promise<Brought> {
     const { clock, files } = this.#parts;
@@ -210,7 +220,7 @@ export class Copies {
       await this.#records.add({ ...record, purging: true });
       await files.makeDirectory(aside, { parents: true, mode: 0o700 });
       await fill(aside);
-      await this.#records.add(record);
+      if (!isTrial) await this.#records.add(record);
     } finally {
       this.#bringing.delete(copy);
       this.#kick.resolve();

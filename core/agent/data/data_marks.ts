@@ -86,11 +86,14 @@ export class DataMarks {
     if (mark === undefined) return undefined;
     const { path, inode } = mark;
     const isMountPoint = this.#users.isMountPoint(mark);
+    const isMounted = async () => isMountPoint && await this.#directories.isMounted(path);
+    // A disk can be mounted or unmounted here at any moment. So check twice: before listing the files, and after.
+    if (await isMounted()) return undefined;
     const now = await this.#directories.lookAt(path);
     // What is below a mount point may be there from before the service.
     const isIt = now.inode === inode || inode === undefined && !isMountPoint;
     if (!now.hadFiles || !isIt) return undefined;
-    return isMountPoint && await this.#directories.isMounted(path) ? undefined : path;
+    return await isMounted() ? undefined : path;
   }
 
   async #findRenamed(): Promise<void> {

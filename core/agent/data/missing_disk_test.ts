@@ -108,6 +108,32 @@ Deno.test("what a move has brought to a disk that is missing since is set aside 
   await cluster.close();
 });
 
+Deno.test("data is set aside though the power failed while it was, and its disk is missing at the next boot", async () => {
+  for (const hasLasted of [false, true]) {
+    const { cluster, clock, home, useCases, boot, data, pages } = await withoutDisk();
+    await boot("mount");
+    const { host, life } = cluster.of(home);
+    const { disk } = host.machine;
+    const rename = disk.rename.bind(disk);
+    let isCut = false;
+    disk.rename = (from, to) => {
+      if (from !== site || isCut) return rename(from, to);
+      if (hasLasted) rename(from, to);
+      disk.syncAll();
+      isCut = true;
+      life!.faults.stop();
+    };
+    await clock.run(useCases.services.delete(helloRef, {}));
+    await clock.advance(5_000);
+    ok(isCut);
+    await boot("unmount");
+    deepEqual(await clock.run(useCases.services.list()), [], "the deletion ends");
+    await boot("mount");
+    deepEqual([pages(), await data()], [["aside: old"], [`site-0 ${home} aside`]]);
+    await cluster.close();
+  }
+});
+
 Deno.test("a host forgets nothing on a missing disk that is back before the deletion has ended", async () => {
   const { cluster, clock, home, to, useCases, boot, data, pages } = await withoutDisk();
   const [policy] = onHost(to);

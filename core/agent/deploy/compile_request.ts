@@ -1,5 +1,6 @@
 import { hasErrors, type JsonObject, type Problem } from "../../base/mod.ts";
 import { type Clout, flatten } from "../../clout/mod.ts";
+import { withStorage } from "../../plan/mod.ts";
 import type { GraphSpec } from "../../store/mod.ts";
 import type { ProfileFiles } from "../packages/language.ts";
 import type { PackageFiles } from "../packages/upload.ts";
@@ -38,15 +39,17 @@ export async function compileRequest(
     catalog.brought(namespace),
     substitutes.of(namespace, request.files),
   ]);
-  const compile = (profiles: readonly ProfileFiles[]) =>
-    language.compile({ ...request, profiles, substitutes: stand });
-  const { value, problems } = await compile(known);
-  const clout = value && !hasErrors(problems) ? flatten(value) : undefined;
+  const compile = async (profiles: readonly ProfileFiles[]) => {
+    const made = await language.compile({ ...request, profiles, substitutes: stand });
+    const whole = made.value && !hasErrors(made.problems) && withStorage(flatten(made.value));
+    if (!whole) return { problems: made.problems };
+    const problems = [...made.problems, ...whole.problems];
+    return { clout: hasErrors(problems) ? undefined : whole.value, problems };
+  };
+  const { clout, problems } = await compile(known);
   const earlier = clout && there && await catalog.asThen(namespace, there.profiles);
   if (!earlier) return { clout, comparable: clout, profiles, problems };
   // A template may use by now what those profiles did not have.
-  const then = await compile(earlier);
-  const isWhole = then.value !== undefined && !hasErrors(then.problems);
-  const comparable = isWhole ? flatten(then.value!) : clout;
+  const comparable = (await compile(earlier)).clout ?? clout;
   return { clout, comparable, profiles, problems };
 }

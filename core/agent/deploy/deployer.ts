@@ -80,7 +80,8 @@ export class Deployer {
   }
 
   async plan(request: DeployRequest): Promise<PlanView> {
-    return viewOf(request, await this.#drafter.draft(request));
+    const draft = await this.#drafter.draft(request);
+    return { ...viewOf(request, draft), ...(isNothingNew(draft) && { isUpToDate: true }) };
   }
 
   /** Plans as if nothing of the service were on the host yet; what it has claimed stays its own. */

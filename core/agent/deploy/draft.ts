@@ -26,7 +26,6 @@ import {
   type ServiceSpec,
 } from "../../store/mod.ts";
 import { earlierData } from "../data/earlier_data.ts";
-import { hasRendered, isRendered } from "../items/artifact_names.ts";
 import type { ArtifactIndex } from "../items/snapshots.ts";
 import { askPeer } from "../members/ask_peer.ts";
 import type { HostPlanRequest } from "../members/peers.ts";
@@ -44,6 +43,7 @@ import { compileKeeping } from "./kept_inputs.ts";
 import { askPlacing, type PlacingRequest } from "./placing.ts";
 import { planHere } from "./plan_here.ts";
 import type { DeployRequest } from "./requests.ts";
+import { unstoredOf } from "./unstored_files.ts";
 
 /** A deploy that is worked out and not yet written. */
 export interface Draft {
@@ -290,7 +290,7 @@ export class Drafter {
       plugins: realisers.pins,
       template: withoutEntry(template),
       artifacts: digestsOf(artifacts),
-      ...(upload && hasRendered(clout) && { jinja: jinjaIn(clout, upload) }),
+      ...(upload && unstoredOf(clout, upload)),
       isFresh: this.#isFresh,
     };
     return await this.#ask(clout, request, hosts);
@@ -381,25 +381,6 @@ function asItIs({ clout, profiles }: GraphSpec): Compiled {
 
 function digestsOf(artifacts: ArtifactIndex): Record<string, string> {
   return Object.fromEntries([...artifacts].map(([file, { digest }]) => [file, digest]));
-}
-
-/** Returns the texts of the files that hosts have to render for their plans. */
-function jinjaIn({ vertexes }: Clout, files: PackageFiles): Record<string, string> {
-  const texts: Record<string, string> = {};
-  for (const { artifacts } of vertexes.values()) {
-    for (const artifact of artifacts.values()) {
-      const found = isRendered(artifact) ? files.get(artifact.file) : undefined;
-      if (found?.large) {
-        fail("PLATFORM_TEMPLATE", {
-          what: `Cannot render "${artifact.file}"`,
-          why: `It has ${found.large.sizeBytes} bytes, which is too much for a Jinja file`,
-          fix: "Use an artifact of type File for what is not to be rendered",
-        });
-      }
-      if (found) texts[artifact.file] = new TextDecoder().decode(found.bytes);
-    }
-  }
-  return texts;
 }
 
 function lazy<T>(make: () => T): () => T {

@@ -28,6 +28,8 @@ export interface PlanView {
   readonly service: ServicePlan;
   readonly hosts: readonly ShownHostPlan[];
   readonly problems: readonly Problem[];
+  /** Set where a deploy of the request would change nothing. */
+  readonly isUpToDate?: true;
   /** Refused when it is not the same on deploy. */
   readonly saved: SavedPlan;
 }

@@ -52,6 +52,10 @@ export class Fence {
   /** When this life of the agent took up the watch: of what was before, the guard knows. */
   #sinceMs = -Infinity;
   #feeds = 0;
+  #fedMs = -Infinity;
+  /** The guard went unfed for so long that it may be about to end: then it would not watch what is started next. */
+  #isGuardSpent = false;
+  #guardSeenMs = -Infinity;
   #written: Promise<void> = Promise.resolve();
   #isDown = false;
   #onFenced = () => {};
@@ -112,7 +116,16 @@ export class Fence {
   async acknowledged(beganMs: number): Promise<void> {
     this.#acknowledgedMs = beganMs;
     this.#isDown = false;
-    if (this.#fenced.length > 0) await this.#feed();
+    if (this.#fenced.length === 0) return;
+    await this.#feed();
+    const isDue = this.#isGuardSpent || beganMs - this.#guardSeenMs >= guardEverySeconds * 1_000;
+    // systemd stops the instances when their guard ends, so there it needs no watching.
+    if (this.#systemd !== "none" || !isDue) return;
+    await this.#startGuard().catch((error) => {
+      this.#logger.log("warning", "The guard of fenced instances could not be started", {
+        error: String(error),
+      });
+    });
   }
 
   /**
@@ -189,9 +202,16 @@ export class Fence {
       });
       return;
     }
+    await this.#inTurn(() => this.#spawnGuard(argv));
+  }
+
+  /** Starts a guard without systemd, if none runs. A spent one is replaced: the new one starts first. */
+  async #spawnGuard(argv: readonly string[]): Promise<void> {
     const path = `${this.#directory}/khutulun-fence.pid`;
-    const running = await readPidFile(this.#files, path);
-    if (running && await this.#processes.isRunning(running)) return;
+    const before = await readPidFile(this.#files, path);
+    const isThere = before !== undefined && await this.#processes.isRunning(before);
+    if (isThere) this.#guardSeenMs = this.#clock.monotonicMs();
+    if (isThere && !this.#isGuardSpent) return;
     await this.#processes.spawnDetached({
       argv,
       env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin" },
@@ -199,6 +219,8 @@ export class Fence {
       logPath: `${this.#directory}/guard.log`,
       record: { path, note: "fence" },
     });
+    this.#isGuardSpent = false;
+    if (isThere) await this.#processes.end(before, lookEveryMs);
   }
 
   async #systemctl(...argv: string[]): Promise<boolean> {
@@ -223,8 +245,12 @@ export class Fence {
     const [path, temporary] = [this.#feedPath, `${this.#feedPath}.new`];
     // The guard only checks that the text has changed: it need not be synced, nor complete.
     // If `replace()` fails, `#write()` makes the directory and removes a leftover file.
-    const feed = () =>
-      this.#files.replace(path, text, { temporary }).catch(() => this.#write(path, text));
+    const feed = async () => {
+      const beganMs = this.#clock.monotonicMs();
+      await this.#files.replace(path, text, { temporary }).catch(() => this.#write(path, text));
+      this.#isGuardSpent ||= this.#clock.monotonicMs() - this.#fedMs >= guardEverySeconds * 1_000;
+      this.#fedMs = beganMs;
+    };
     await this.#inTurn(feed).catch((error) => {
       this.#logger.log("warning", "The guard of fenced instances could not be fed", {
         error: String(error),

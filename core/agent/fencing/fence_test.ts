@@ -5,7 +5,7 @@ import { SimulatedHost } from "../../../tests/support/simulated_host.ts";
 import { deployAndFollow, deployHello } from "../../../tests/support/simulated_service.ts";
 import type { Step } from "../../plan/mod.ts";
 import type { Processes } from "../../ports/mod.ts";
-import { type Attempt, MemoryDisk, MemoryFiles, VirtualClock } from "../../sim/mod.ts";
+import { type Attempt, guardName, MemoryDisk, MemoryFiles, VirtualClock } from "../../sim/mod.ts";
 import type { AgentOptions } from "../context/agent_ports.ts";
 import { Fence } from "./fence.ts";
 
@@ -235,4 +235,41 @@ Deno.test("admit() takes several instances at the same time", async () => {
   await Promise.all(items.map((item) => fence.admit(ref, start(item), "it is exclusive")));
   const list = await files.readText("/run/khutulun/fence/list");
   assert.deepEqual(list.trim().split("\n").map((line) => line.split(" ")[1]).sort(), items);
+});
+
+function guardsOn(cluster: SimulatedCluster, host: string) {
+  return cluster.of(host).host.machine.running().filter(({ argv }) => argv.includes(guardName));
+}
+
+Deno.test("a guard that was killed is started again, so that the agent may die later", async () => {
+  const cluster = await SimulatedCluster.started(3);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
+  const [first] = cluster.running("web");
+  const [guard] = guardsOn(cluster, first);
+  cluster.of(first).host.machine.exit(guard);
+  await cluster.clock.advance(35_000);
+  assert.equal(guardsOn(cluster, first).length, 1);
+  await cluster.killAgent(first);
+  await whenTakenOver(cluster, first);
+  await cluster.close();
+});
+
+Deno.test("a guard that has acted and is about to end is not trusted with the next start", async () => {
+  const cluster = await SimulatedCluster.started(1);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
+  const [spent] = guardsOn(cluster, "alpha");
+  await cluster.killAgent("alpha");
+  for (let look = 0; look < 700 && cluster.running("web").length > 0; look++) {
+    await cluster.clock.advance(100);
+  }
+  await cluster.startAgent("alpha");
+  for (let look = 0; look < 80 && cluster.running("web").length === 0; look++) {
+    await cluster.clock.advance(100);
+  }
+  assert.deepEqual(cluster.running("web"), ["alpha"]);
+  await cluster.killAgent("alpha");
+  assert.deepEqual(guardsOn(cluster, "alpha").map(({ pid }) => pid === spent.pid), [false]);
+  await cluster.clock.advance(75_000);
+  assert.deepEqual(cluster.running("web"), []);
+  await cluster.close();
 });

@@ -15,6 +15,11 @@ export interface Made {
   readonly leaves?: true;
 }
 
+/** Returns the items of what a host has written down. */
+export function madeIn(written: Pick<PlacementsSpec, "items"> | undefined): readonly Made[] {
+  return (written?.items ?? []) as unknown as readonly Made[];
+}
+
 /** What each item of a service has on this host. */
 type Ledger = ReadonlyMap<string, readonly string[]>;
 
@@ -28,7 +33,7 @@ export function replacedItems(
   ledger: Ledger,
 ): string[] {
   const former = new Map(
-    ((made?.items ?? []) as unknown as readonly Made[]).map((each) => [each.item.id, each]),
+    madeIn(made).map((each) => [each.item.id, each]),
   );
   return built.filter((each) =>
     isReplaced(former.get(each.item.id), each) &&
@@ -62,7 +67,7 @@ export async function planRemoval(
   const ledger = await own.ledger.of(ref);
   const moved = movedAway(ids, instances);
   const going: BuiltItem[] = [];
-  for (const { item, plugin, needs } of items as unknown as readonly Made[]) {
+  for (const { item, plugin, needs } of madeIn({ items })) {
     const owned = ledger.get(item.id) ?? [];
     if (!ids.includes(item.id) || owned.length === 0) continue;
     going.push({

@@ -25,6 +25,7 @@ import { farEnds } from "../items/far_ends.ts";
 import { buildItems, type BuiltItem, type ServiceSnapshot } from "../items/items.ts";
 import type { Invoker } from "../packages/invoker.ts";
 import type { PinnedPlugin, Realisers } from "../packages/realisers.ts";
+import { awaitingPlugin } from "./awaiting_plugin.ts";
 import { enterInstances } from "./enter_instances.ts";
 import type { RecentAnswers } from "./recent_answers.ts";
 import {
@@ -317,6 +318,10 @@ export class HostPlanner {
       const responses = new Map(response.items.map((each) => [each.id, each]));
       return { responses, steps, problems: new Map() };
     } catch (error) {
+      const waiting = verb === "interact" || verb === "logs" || verb === "place"
+        ? undefined
+        : awaitingPlugin(plugin.manifest.name, items, error);
+      if (waiting) return { responses: waiting, steps: [], problems: new Map() };
       if (items.length > 1 && items.length <= singlesMax) {
         const all: Answers[] = [];
         for (const item of items) all.push(await this.#askOne(plugin, question, [item]));

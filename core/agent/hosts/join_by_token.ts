@@ -9,7 +9,8 @@ import {
 } from "../../trust/mod.ts";
 import type { AgentOptions } from "../context/agent_ports.ts";
 import { forget } from "../context/forget.ts";
-import { HostTrust, type TrustOwner } from "../security/host_trust.ts";
+import { HostTrust } from "../security/host_trust.ts";
+import type { TrustOwner } from "../security/trust_files.ts";
 import { proofPath, proofText } from "../security/proof.ts";
 import type { JoinAnswer, JoinRequest } from "../security/trust_use_cases.ts";
 import { checkJoin, type JoinPorts } from "./join.ts";

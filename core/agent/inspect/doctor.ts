@@ -8,6 +8,7 @@ import { hostsOfOtherVersions, otherVersionsText } from "../packages/built_in.ts
 import type { HostTrust } from "../security/mod.ts";
 import { readServiceState } from "../service/service_state.ts";
 import { examineContainers } from "./examine_containers.ts";
+import { examineMachines } from "./examine_machines.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
 import type { DoctorFinding } from "./views.ts";
@@ -53,11 +54,13 @@ export async function examine(
   findings.push(...await examineVersions(context));
   findings.push(await examineCommands(context));
   findings.push(...await examineContainers(context));
+  findings.push(...await examineMachines(context));
   findings.push(...await examineLogs(context));
   findings.push(...await examineHandEdits(context));
   findings.push(...await examineServices(context));
   findings.push(await examineLedger(context));
   findings.push(await examineData(context));
+  findings.push(...await examineRescued(context));
   return findings;
 }
 
@@ -223,4 +226,15 @@ async function examineLedger({ own, store }: PlanContext): Promise<DoctorFinding
       message: `This host has leftovers of services that are not in the state: ${lost.join(", ")}`,
       fix: "Deploy the services again, then delete them through khutulun",
     };
+}
+
+/** Names what has outlived its instance on the share, such as the state of a module that no host could destroy. */
+async function examineRescued({ store }: PlanContext): Promise<DoctorFinding[]> {
+  return (await store.rescued()).map((path) => ({
+    check: "rescued state",
+    status: "warning",
+    message: `An instance was removed before it could take away what it had made: "${path}"`,
+    fix:
+      "Take that away by hand (for a module: tofu destroy with this state), then delete the folder",
+  }));
 }

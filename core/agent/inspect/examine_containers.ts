@@ -95,8 +95,8 @@ async function containersHere({ host, store }: Parts): Promise<string[]> {
 }
 
 /** Says how to install a package, as the distribution calls it. */
-function installing(
-  { options }: Parts,
+export function installing(
+  { options }: Pick<Parts, "options">,
   names: { readonly debian: string; readonly fedora: string },
 ): string {
   const distribution = String(options.facts.distribution);
@@ -142,7 +142,7 @@ async function examineVersion(
   ];
 }
 
-function isBefore(version: string, [major, minor]: readonly number[]): boolean {
+export function isBefore(version: string, [major, minor]: readonly number[]): boolean {
   const [its, minorOfIt] = version.split(".").map((each) => parseInt(each));
   return its < major || (its === major && minorOfIt < minor);
 }

@@ -6,11 +6,18 @@ import type { HostTrust } from "../security/host_trust.ts";
 import type { DoctorFinding } from "./views.ts";
 
 const dayMs = 86_400_000;
-/** The authority's certificate is renewed by nobody: a person should have time. */
+/** The authority's certificate is replaced only by a person: a person should have time. */
 const authorityWarningMs = 365 * dayMs;
 /** Heartbeats are written every two seconds, and a network file system may show them a minute late. */
 const aheadMs = 30_000;
 const behindMs = 150_000;
+
+const unfinished: DoctorFinding = {
+  check: "authority",
+  status: "warning",
+  message: "The rotation of the cluster's authority is not finished: the old one is still accepted",
+  fix: "Finish it: khutulun cluster authority rotate --confirm",
+};
 
 /** Says how long certificates last, and whether clocks agree: long before either stops anything. */
 export async function examineTrust(
@@ -21,7 +28,7 @@ export async function examineTrust(
   const nowMs = context.clock.nowMs();
   return [
     trust.refusal ? examineRefusal(trust.refusal) : examineCertificate(trust.facts, nowMs),
-    examineAuthority(trust.authority.facts, nowMs),
+    trust.authorities.length > 1 ? unfinished : examineAuthority(trust.authority.facts, nowMs),
     await examineClocks(context, nowMs),
     ...await examineRemoved(context, trust),
   ];
@@ -89,7 +96,9 @@ export function examineAuthority(facts: CertificateFacts, nowMs: number): Doctor
     message: leftMs > 0
       ? `The cluster's authority ends in ${days(leftMs)}: no certificate outlasts it`
       : "The cluster's authority has ended: hosts refuse each other",
-    fix: "Make a new cluster and move the services, one host after the other",
+    fix: leftMs > 0
+      ? "Replace it: khutulun cluster authority rotate"
+      : "Make a new cluster and move the services, one host after the other",
   };
 }
 

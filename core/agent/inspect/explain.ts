@@ -3,6 +3,7 @@ import { rivalsOf } from "../../mesh/mod.ts";
 import { type Instance, isAbout, partsOfInstanceId, stoppedBy } from "../../plan/mod.ts";
 import type { ObservedItem, StateEvent } from "../../store/mod.ts";
 import { because } from "../context/event_text.ts";
+import { noticesOf } from "../service/notices.ts";
 import { secretsOf } from "../service/secrets_read.ts";
 import { valueToJson } from "../service/values.ts";
 import { serviceStatus, viewEachHost } from "../service/make_views.ts";
@@ -133,6 +134,7 @@ function additions(state: ServiceState, instance: Instance): string[] {
       `"${each}" changes its unit, but khutulun did not write it: it is left unchanged`
     ),
     ...lossesOf("it", attributes),
+    ...noticesOf(attributes),
     ...(found ? [`"${path}" is ${found}, not as the template says: it was there before`] : []),
   ];
 }

@@ -32,6 +32,8 @@ interface Sources {
   readonly runs: (
     state: ServiceState,
   ) => Promise<{ readonly lines: readonly string[]; readonly fix?: string }>;
+  /** What to report of its backups and certificates. A fix comes before others: it is there where a backup is the way out. */
+  readonly upkeep: Sources["runs"];
 }
 
 /** Explains a service or an instance, by its name. */
@@ -39,7 +41,7 @@ export async function explainByName(
   context: MembersContext,
   name: string,
   namespace: string,
-  { refusals, data, elsewhere, unnamed, runs }: Sources,
+  { refusals, data, elsewhere, unnamed, runs, upkeep }: Sources,
 ): Promise<Explanation> {
   const states = await readMeant(context, name, namespace);
   const placeless = await explainPlaceless(name, states, refusals);
@@ -64,8 +66,9 @@ export async function explainByName(
   const told = explain(subject, events, refused, notes);
   const nameless = subject.kind === "service" ? await unnamed(subject.state) : [];
   const run = subject.kind === "service" ? await runs(subject.state) : { lines: [] };
-  const fix = told.fix ?? run.fix;
-  const lines = [...told.lines, ...nameless, ...run.lines];
+  const kept = subject.kind === "service" ? await upkeep(subject.state) : { lines: [] };
+  const fix = kept.fix ?? told.fix ?? run.fix;
+  const lines = [...told.lines, ...nameless, ...run.lines, ...kept.lines];
   const others = await elsewhere(subject.state);
   const waitsFor = [...told.waitsFor ?? [], ...awaitedElsewhere(subject, others)];
   const { problems } = others;

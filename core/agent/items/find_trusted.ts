@@ -1,8 +1,10 @@
 import { isDnsLabel, type JsonObject } from "../../base/mod.ts";
 import { labelOf } from "../../mesh/mod.ts";
-import { edgeKey } from "../../clout/mod.ts";
-import { type Instance, standsFor } from "../../plan/mod.ts";
+import { edgeKey, type Vertex } from "../../clout/mod.ts";
+import { certificateWishOf, type Instance, isCertificate, standsFor } from "../../plan/mod.ts";
 import {
+  type CertificateNeed,
+  hasFiles,
   isTrusted,
   ownPaths,
   pathFor,
@@ -10,7 +12,7 @@ import {
   type TrustedNeeds,
   whyNoFiles,
 } from "../service/trusted_ends.ts";
-import type { BuiltItem } from "./items.ts";
+import type { BuiltItem, ServiceSnapshot } from "./items.ts";
 import type { ItemValues } from "./item_values.ts";
 
 /** Returns what an instance needs for its connections over TLS; nothing where it has none. */
@@ -27,13 +29,15 @@ export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds |
   const ends = trustedEndsOf({ clout, service: ref.service }, vertex).map((each) =>
     barred.has(each.folder) ? { ...each, isBarred: true as const } : each
   );
-  if (ends.length === 0) return undefined;
+  const certificates = certificatesOf(snapshot, vertex);
+  if (ends.length === 0 && certificates.length === 0) return undefined;
   const node = labelOf(vertex.name);
   const place = known.trustedPlace(instance);
   const labels = [node, `${node}-${instance.index}`].filter(isDnsLabel);
   const address = addresses.get(instance.host);
   return {
     ends,
+    certificates,
     names: [
       ...zone ? labels.map((label) => zone.nameOf(label, ref)) : [],
       ...address ? [address] : [],
@@ -43,13 +47,14 @@ export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds |
         own: Object.fromEntries(ownPaths(place)),
       }),
       to: Object.fromEntries(
-        vertex.edges.filter(isTrusted).map((edge) => {
+        vertex.edges.filter(hasFiles).map((edge) => {
           const target = clout.vertexes.get(edge.target);
           const other = target && standsFor(target);
-          const name = target && zone?.nameOf(labelOf(other?.node ?? target.name), {
-            ...ref,
-            ...(other && { service: other.service }),
-          });
+          const name = target && isTrusted(edge) &&
+            zone?.nameOf(labelOf(other?.node ?? target.name), {
+              ...ref,
+              ...(other && { service: other.service }),
+            });
           const paths = ["certificate", "key", "authority"].map((each) =>
             [each, pathFor(edge, each, place)!] as const
           );
@@ -61,6 +66,25 @@ export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds |
       ),
     },
   };
+}
+
+function certificatesOf(
+  { clout, artifact }: ServiceSnapshot,
+  { edges }: Vertex,
+): CertificateNeed[] {
+  return edges.filter(hasFiles).flatMap((edge) => {
+    const target = clout.vertexes.get(edge.target);
+    if (target === undefined || !isCertificate(target)) return [];
+    const { acme, ...wish } = certificateWishOf(target);
+    const [first, ...rest] = acme?.dnsCommand ?? [];
+    const script = artifact(target.artifacts.get(first)?.file ?? "")?.path;
+    const whole = acme && { ...acme, ...(script && { dnsCommand: [script, ...rest] }) };
+    return [{
+      folder: edgeKey(edge),
+      node: target.name,
+      wish: { ...wish, ...whole && { acme: whole } },
+    }];
+  });
 }
 
 /** Returns why an instance cannot have what it needs for them, or not yet. */

@@ -23,6 +23,7 @@ import { socketOf } from "./find_socket.ts";
 import { ItemValues, obstacleOf, withParts } from "./item_values.ts";
 import { type MeshSocket, withSocket } from "./mesh_socket.ts";
 import { toldOfTrusted, trustedObstacle, trustedOf } from "./find_trusted.ts";
+import { previewOf } from "./module_files.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
 import { tellOwn, tellValues } from "./tell_values.ts";
 
@@ -52,7 +53,7 @@ export interface ServiceSnapshot {
   readonly state?: ServiceState;
   /** What is to be taken away here, and no instance or relationship stands for any more. */
   readonly left?: readonly BuiltItem[];
-  /** Texts of Jinja files that are not stored yet, by the paths that they will have. */
+  /** Of a plan for people: texts of Jinja files, and files of modules in base64, that are not stored yet, by the paths that they will have. */
   readonly unstored?: ReadonlyMap<string, string>;
   /** What the jobs of this host are to do, by instance; nothing is known of those that are missing. */
   readonly jobs?: ReadonlyMap<string, JsonObject>;
@@ -138,6 +139,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     (...operation) => vertex !== undefined && isRun(vertex, ...operation),
   );
   const { hosts: callers, leaving = [] } = callersAt(known, instance) ?? {};
+  const artifacts = known.artifacts(instance);
   const item: Item = {
     ...known.head(instance, instance.id),
     kind: "instance",
@@ -156,12 +158,13 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...(trusted && toldOfTrusted(known, instance)),
       ...(snapshot.unwell?.has(instance.id) && { unwell: true }),
       ...jobOf(known, instance),
+      ...previewOf({ types: of.types, artifacts }, snapshot.unstored),
     },
     attributes: known.attributes(instance, plugin),
     ...tellOwn(vertex, plugin),
     claims: Object.fromEntries(instance.claims.map(({ name, key }) => [name, key])),
     capabilities: known.capabilities(instance),
-    artifacts: known.artifacts(instance),
+    artifacts,
     relations: [
       ...known.outgoing(instance).map((link) => known.relation(link, "source", plugin, true)),
       ...known.incoming(instance).filter(({ edge }) => !leadsToAll(edge))

@@ -21,7 +21,9 @@ export function nextRun(job: JobSpec, facts: RunFacts): BeginningRun | undefined
   );
   if (asked) return { by: asked.by, request: asked.id };
   const last = lastOf(all);
-  if (isCutOff(last, facts.elsewhere) && isToRepeat(last, job.version)) {
+  if (
+    isCutOff(last, facts.elsewhere) && isToRepeat(last, job.version) && !isMadeUp(last, job, all)
+  ) {
     const { by, due, number } = last;
     return { by, ...(due !== undefined && { due }), repeats: number };
   }
@@ -48,6 +50,12 @@ export function isCutOff(
 function isToRepeat({ by, repeats, version }: JobRunSpec, now: string): boolean {
   const isOwed = by === starters.schedule || by === starters.deploy;
   return isOwed && repeats === undefined && version === now;
+}
+
+/** Whether another run has done what this one was for: a host that was away may tell of its own run last, with a higher number. */
+function isMadeUp({ due }: JobRunSpec, job: JobSpec, runs: readonly JobRunSpec[]): boolean {
+  if (job.schedule === "once") return isDone(job, runs);
+  return due !== undefined && runs.some((run) => run.due === due && run.result === "succeeded");
 }
 
 /** Whether a job that runs once has done so in its version, on whichever host: one that was there before may be wanted again. */

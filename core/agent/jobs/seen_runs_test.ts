@@ -101,3 +101,20 @@ Deno.test("a run during a loss of power has no end in the journal, and was inter
   assert.deepEqual(noted.runs.map(({ result }) => result), ["interrupted"]);
   assert.equal(endEarlier(noteRuns(job, seen, facts), "b1").runs[0].result, "running");
 });
+
+Deno.test("a run that was cut off elsewhere is not repeated where one for the same has succeeded", () => {
+  const run = { version: job.version, boot: "b1", begun: job.at };
+  for (
+    const [schedule, why] of [["once", { by: "deploy" }], ["daily", {
+      by: "schedule",
+      due: job.at,
+    }]] as const
+  ) {
+    const elsewhere = [{ ...run, ...why, number: 2, result: "interrupted" }] as const;
+    const repeats = (result: "succeeded" | "failed") =>
+      nextRun({ ...job, schedule, runs: [{ ...run, ...why, number: 1, result }] }, {
+        ...{ nowMs: facts.nowMs, elsewhere, requests: [], hasTimers: true },
+      })?.repeats;
+    assert.deepEqual([repeats("succeeded"), repeats("failed")], [undefined, 2]);
+  }
+});

@@ -4,6 +4,7 @@ import type { HostPlan, Instance } from "../../plan/mod.ts";
 import type { AttachedProcess, Endpoint, TerminalWish } from "../../ports/mod.ts";
 import type { PackageRef } from "../../store/mod.ts";
 import type { AttachElsewhere } from "./attach.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
 
 /** Where another agent is asked. */
 export interface PeerAddress {
@@ -41,6 +42,7 @@ export interface PeerUseCases {
   memoryUsed(): Promise<readonly UsedMemory[]>;
   /** Returns what instances have made on the host, such as units and files. */
   owned(wanted: OwnedWanted): Promise<readonly OwnedThere[]>;
+  upkeep(request: UpkeepRequest): Promise<UpkeepAnswer>;
   /** Returns the keys of the gossip that the host has, as text (see `KeyRing`). */
   ring(): Promise<string>;
   /** Offers keys; the host takes them where they are newer, and returns what it has then. */
@@ -120,7 +122,10 @@ export interface HostPlanRequest {
   readonly template: PackageRef;
   /** Digests of the package's files, by path in it. */
   readonly artifacts: Readonly<Record<string, string>>;
-  /** Texts of those that are rendered, by path, where the package is not stored yet. */
+  /**
+   * Texts of those that are rendered and of the files of modules, by path, where the package is not stored yet. Hosts of older
+   * versions know the field by this name.
+   */
   readonly jinja?: Readonly<Record<string, string>>;
   /** Plans as if nothing of the service were on the host yet. */
   readonly isFresh?: boolean;
@@ -144,6 +149,7 @@ export const unreachablePeers: Peers = {
       moveStep: refuse,
       memoryUsed: refuse,
       owned: refuse,
+      upkeep: refuse,
       ring: refuse,
       offerRing: refuse,
     };

@@ -83,7 +83,7 @@ export class DataExports {
     const ask = async (request: CopyRequest) =>
       receiveAnswer(clock, await peer.copyData(id, request));
     const sizeBytes = await endOf<number>(await ask({ ask: "size" }));
-    const hold = isRunning ? undefined : await this.#stop(state, found, by);
+    const hold = isRunning ? undefined : await this.#stop(state, [found], by);
     try {
       if (hold) {
         const names = hold.instances.map((each) => each.id).join(", ");
@@ -102,15 +102,40 @@ export class DataExports {
     }
   }
 
-  /** Notes that an archive is read here for as long as the stream is open. */
-  watching(id: string, archive: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
+  /** Reads directories of this host while what uses them is stopped; fails where it has run meanwhile. */
+  async whileStopped(
+    state: ServiceState,
+    directories: readonly Instance[],
+    read: () => Promise<void>,
+    { by, signal }: Asking & { readonly signal: AbortSignal },
+  ): Promise<void> {
+    const hold = await this.#stop(state, directories, by);
+    if (hold === undefined) return await read();
+    const end = this.#noteRead(sharedId(state.ref, directories[0].id));
+    try {
+      await this.#untilStopped(hold, signal);
+      await read();
+      await this.#checkStopped(hold, directories[0]);
+    } finally {
+      end();
+      await this.#start(hold.ref, hold.id);
+    }
+  }
+
+  /** Returns how to say that the reading is over. */
+  #noteRead(id: string): () => void {
     this.#reads.set(id, (this.#reads.get(id) ?? 0) + 1);
     let isOpen = true;
-    const end = () => {
+    return () => {
       if (isOpen) this.#reads.set(id, this.#reads.get(id)! - 1);
       if (this.#reads.get(id) === 0) this.#reads.delete(id);
       isOpen = false;
     };
+  }
+
+  /** Notes that an archive is read here for as long as the stream is open. */
+  watching(id: string, archive: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
+    const end = this.#noteRead(id);
     const reader = archive.getReader();
     // Also where it is given up because nobody takes it.
     reader.closed.then(end, end);
@@ -166,14 +191,15 @@ export class DataExports {
 
   async #stop(
     state: ServiceState,
-    directory: Instance,
+    directories: readonly Instance[],
     by: string | undefined,
   ): Promise<Hold | undefined> {
     const { ref } = state;
     const id = this.#random.bytes(idBytes).toHex();
     const stopped = { ...askedNow(this.#context, by), hold: id };
     const { plan } = await this.#deployer.change(ref, { action: "stop-for-export" }, (now) => {
-      const users = usersOfData(now.graph!.spec.clout, now.instances, directory)
+      const users = directories
+        .flatMap((each) => usersOfData(now.graph!.spec.clout, now.instances, each))
         // What somebody has stopped stays so; another export that holds it loses it to this one.
         .filter((each) => each.want === "running" || each.stopped?.hold !== undefined);
       return users.length === 0

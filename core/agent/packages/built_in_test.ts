@@ -225,12 +225,11 @@ Deno.test("a service of the released profile runs on through an upgrade, and its
   const released = new URL("../../../tests/golden/released_nodes.yaml", import.meta.url);
   const { profiles } = await readEmbedded(new URL("../../../", import.meta.url));
   const files = new Map(profiles.get(profileName)).set("nodes.yaml", await Deno.readFile(released));
-  // This file has come since, and derives from what has come with it.
-  const entry = new TextDecoder().decode(files.get("profile.yaml")).replace(
-    "- workloads.yaml\n",
-    "",
-  );
-  files.set("profile.yaml", new TextEncoder().encode(entry)).delete("workloads.yaml");
+  // These files have come since, and derive from what has come with them.
+  for (const name of ["workloads.yaml", "machines.yaml"]) {
+    const entry = new TextDecoder().decode(files.get("profile.yaml")).replace(`- ${name}\n`, "");
+    files.set("profile.yaml", new TextEncoder().encode(entry)).delete(name);
+  }
   const host = await SimulatedHost.seeded({}, {}, new Map([[profileName, files]]));
   host.language = toscaLanguage();
   const request = (content = "") => ({
@@ -259,6 +258,6 @@ Deno.test("a service of the released profile runs on through an upgrade, and its
   ]);
   await host.clock.advance(60_000);
   const started = host.machine.started.map(({ argv: [program] }) => program);
-  assert.deepEqual(started.filter((each) => each !== "/bin/sh"), ["client", "web"]);
+  assert.deepEqual(started.filter((each) => each !== "/bin/sh").sort(), ["client", "web"]);
   await stop();
 });

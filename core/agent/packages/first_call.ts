@@ -1,5 +1,5 @@
 import { type Problem, ProblemError } from "../../base/mod.ts";
-import type { PluginRuntime } from "../../ports/mod.ts";
+import type { PluginModule, PluginRuntime } from "../../ports/mod.ts";
 import type { Manifest } from "../../plugin/mod.ts";
 import { sha256 } from "../../store/mod.ts";
 import { PluginInvoker } from "../plugins/mod.ts";
@@ -13,14 +13,12 @@ export async function callFirst(
   { files, host, logger, options, processes, store }: PackagesContext,
   runtime: PluginRuntime,
   manifest: Manifest,
-  wasm: Uint8Array,
+  module: PluginModule,
 ): Promise<readonly Problem[]> {
   const spec = await store.host(host).read();
   if (spec === undefined) return [];
   const { name } = manifest;
-  const digest = sha256(wasm);
-  const load = () => Promise.resolve(wasm);
-  const plugin = { manifest, digest, module: { name, digest, load } };
+  const plugin = { manifest, digest: module.digest, module };
   const source = { resolve: () => Promise.resolve(plugin) };
   const { address, facts, mode, systemd } = spec;
   const invoker = new PluginInvoker(files, processes, runtime, logger, source);
@@ -33,4 +31,23 @@ export async function callFirst(
     const what = `Plugin "${name}" fails when it is asked what it is`;
     return [{ ...error.problem, severity: "warning", what }];
   }
+}
+
+/** Returns what answers for a plugin that is about to be registered; refuses what never could. */
+export async function moduleOf(
+  { catalog }: PackagesContext,
+  runtime: PluginRuntime,
+  { limits, name, servedBy }: Manifest,
+  wasm: Uint8Array = new Uint8Array(),
+): Promise<PluginModule> {
+  const module = { name, digest: sha256(wasm), load: () => Promise.resolve(wasm) };
+  const { servers } = catalog;
+  if (servedBy === undefined || servers === undefined) {
+    runtime.check?.(name, wasm, limits.memoryBytesMax);
+    return module;
+  }
+  const manifestOf = async (plugin: string, digest: string) =>
+    (await catalog.find(servedBy.ref.namespace, plugin, digest)).manifest;
+  await servers.check(name, servedBy, manifestOf);
+  return { ...module, socket: () => servers.socketOf(servedBy) };
 }

@@ -13,7 +13,7 @@ import {
 import type { PluginRuntime } from "../../ports/mod.ts";
 import { packageDigest, type PackageRef, sizeOfFile } from "../../store/mod.ts";
 import { refuseUnknownContract } from "./built_in.ts";
-import { callFirst } from "./first_call.ts";
+import { callFirst, moduleOf } from "./first_call.ts";
 import type { Asking } from "../context/progress.ts";
 import type { PackagesContext } from "./packages_context.ts";
 import { manifestOf, moduleFile } from "./plugin_catalog.ts";
@@ -130,11 +130,11 @@ export class PackageDesk {
     if (kind === "plugin") {
       const manifest = manifestOf(files, "");
       await refuseUnknownContract(manifest, this.#context);
-      const { name, version, description, limits } = manifest;
-      const wasm = files.get(moduleFile)!.bytes;
-      this.#runtime.check?.(name, wasm, limits.memoryBytesMax);
+      const { name, version, description } = manifest;
+      const wasm = files.get(moduleFile)?.bytes;
+      const module = await moduleOf(this.#context, this.#runtime, manifest, wasm);
       const facts = { version, ...(description !== undefined && { description }) };
-      const problems = await callFirst(this.#context, this.#runtime, manifest, wasm);
+      const problems = await callFirst(this.#context, this.#runtime, manifest, module);
       return { name, facts, problems };
     }
     const entry = kind === "profile" ? profileEntry(files, named) : entryOf(files, named);

@@ -3,6 +3,7 @@ import { type Manifest, readManifest } from "../../plugin/mod.ts";
 import { type CurrentPackage, type PackageRef, sha256, type Store } from "../../store/mod.ts";
 import { parseData } from "../../yaml/mod.ts";
 import type { LoadedPlugin, PluginSource } from "../plugins/mod.ts";
+import type { PluginServers } from "./plugin_servers.ts";
 import { type PinnedPlugin, Realisers } from "./realisers.ts";
 import type { PackageFiles } from "./upload.ts";
 
@@ -34,7 +35,8 @@ export class PluginCatalog implements PluginSource {
   /** Those plugins with the code of their successors. */
   #mended = new Map<string, CataloguedPlugin>();
 
-  constructor(store: Store) {
+  /** Without `servers` no plugin that is a program can be called. */
+  constructor(store: Store, readonly servers?: PluginServers) {
     this.#store = store;
   }
 
@@ -128,7 +130,9 @@ export class PluginCatalog implements PluginSource {
     }
     const { manifest, ref, moduleDigest } = await this.find(commonNamespace, name, wanted);
     const load = async () => (await this.#store.packages.files(ref)).get(moduleFile)!.bytes;
-    return { manifest, digest: wanted, module: { name, digest: moduleDigest, load } };
+    const { servedBy } = manifest;
+    const served = servedBy && this.servers && { socket: () => this.servers!.socketOf(servedBy) };
+    return { manifest, digest: wanted, module: { name, digest: moduleDigest, load, ...served } };
   }
 
   /** Returns a plugin under the digest that it is known by, with the code that has taken its place. */
@@ -147,7 +151,8 @@ export class PluginCatalog implements PluginSource {
     const ref: PackageRef = { namespace, kind, name, digest };
     const files = await this.#store.packages.files(ref);
     const manifest = manifestOf(files, name);
-    const plugin = { manifest, digest, ref, moduleDigest: sha256(files.get(moduleFile)!.bytes) };
+    const code = files.get(moduleFile);
+    const plugin = { manifest, digest, ref, moduleDigest: code ? sha256(code.bytes) : digest };
     this.#byDigest.set(digest, plugin);
     return plugin;
   }
@@ -166,7 +171,14 @@ export function manifestOf(files: PackageFiles, name: string): Manifest {
   const parsed = parseData(new TextDecoder().decode(file.bytes), manifestFile);
   const { value, problems } = readManifest(parsed, manifestFile);
   if (value === undefined) throw new ProblemError(problems[0]);
-  if (!files.has(moduleFile)) {
+  if (value.servedBy && files.has(moduleFile)) {
+    fail("AGENT_UPLOAD_INVALID", {
+      what: `Cannot register plugin "${value.name}"`,
+      why: `It has both "served_by" and a file "${moduleFile}"`,
+      fix: "Remove one of them",
+    });
+  }
+  if (!value.servedBy && !files.has(moduleFile)) {
     fail("AGENT_UPLOAD_INVALID", {
       what: `Cannot register ${name === "" ? "the plugin" : `plugin "${name}"`}`,
       why: `It has no file "${moduleFile}"`,

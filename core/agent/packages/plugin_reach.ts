@@ -1,3 +1,4 @@
+import { formatServiceRef } from "../../base/mod.ts";
 import type { Manifest } from "../../plugin/mod.ts";
 
 /**
@@ -16,6 +17,9 @@ const sights = {
 
 function reachOf(manifest: Manifest): string[] {
   return [
+    ...(manifest.servedBy === undefined ? [] : [
+      `is served by: ${manifest.servedBy.node} of ${formatServiceRef(manifest.servedBy.ref)}`,
+    ]),
     ...manifest.commands.map(({ kind, words }) => `may run (${kind}): ${words.join(" ")}`),
     ...manifest.reads.map((path) => `may read: ${path}`),
     ...manifest.writes.map((path) => `may write: ${path}`),

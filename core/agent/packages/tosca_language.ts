@@ -12,7 +12,7 @@ import { endpointsOf, readElsewhere, tellsPlace } from "../../mesh/mod.ts";
 import { type Instance, standsFor } from "../../plan/mod.ts";
 import type { ArtifactFile, ProfileSource } from "../../tosca/mod.ts";
 import { edgeItemId, type EvaluationPlace } from "../service/evaluation.ts";
-import { isTrusted, ownPaths, pathFor, tellsOwnFiles } from "../service/trusted_ends.ts";
+import { hasFiles, ownPaths, pathFor, tellsOwnFiles } from "../service/trusted_ends.ts";
 import { jsonToValue } from "../service/values.ts";
 import { placeOf } from "../service/wiring.ts";
 import type { Language, ProfileFiles } from "./language.ts";
@@ -187,7 +187,7 @@ function readTrusted(
     readonly target: Vertex;
   },
 ): Value | undefined {
-  if (!isTrusted(edge) || ownNames(edge).has(name)) return undefined;
+  if (!hasFiles(edge) || ownNames(edge).has(name)) return undefined;
   if (name === "name") {
     const other = standsFor(target);
     return place.certifiedName?.(other?.node ?? target.name, other?.service);

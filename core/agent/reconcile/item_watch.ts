@@ -1,13 +1,14 @@
 import { type JsonObject, type Problem, sameJson } from "../../base/mod.ts";
 import type { Instance, ResourceId } from "../../plan/mod.ts";
 import type { Item, ItemResponse } from "../../plugin/mod.ts";
-import type { EndSpec } from "../../store/mod.ts";
+import type { EndSpec, ObservedItem } from "../../store/mod.ts";
 import { enterInstances } from "../host_plan/enter_instances.ts";
 import { type CheckPorts, type CheckResult, type HealthCheck, runCheck } from "../items/health.ts";
 import type { BuiltItem } from "../items/items.ts";
 import { leftOf, type LeftOnHosts, readLeft, withLeft } from "../items/left_values.ts";
 import type { Realisers } from "../packages/realisers.ts";
 import type { JobKeeper } from "../jobs/job_keeper.ts";
+import { hostOfScripts, isOfScripts } from "../service/edge_scripts.ts";
 import { isOpenToConnections, whyClosed } from "../service/open_ports.ts";
 import { lookElsewhere } from "../service/ports_elsewhere.ts";
 import {
@@ -17,10 +18,12 @@ import {
   readServiceState,
   type ServiceState,
 } from "../service/service_state.ts";
+import { wire } from "../service/wiring.ts";
 import type { ItemLogs } from "./item_logs.ts";
 import { failedProblem, type Observation, type ReadinessOptions, waitFor } from "./readiness.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 import type { Runs } from "./runs.ts";
+import { isPartOf } from "./tombstones.ts";
 
 /** How long an item without a health check may take to become ready, or to stop. */
 const deadlineDefaultMs = 90_000;
@@ -45,6 +48,8 @@ export class ItemWatch {
   readonly #logs: ItemLogs;
   readonly #jobs: Pick<JobKeeper, "tell">;
   readonly #touched = new Set<string>();
+  /** Items that were found ready since their last step. */
+  readonly #wereReady = new Set<string>();
   readonly #verdicts = new Map<string, CheckResult>();
   readonly #ends = new Map<string, EndSpec>();
   /** What programs that have failed wrote last: a manager says the same of each. */
@@ -89,6 +94,7 @@ export class ItemWatch {
   /** Notes that an effect on the item has just ended. */
   touch(item: string): void {
     this.#touched.add(item);
+    this.#wereReady.delete(item);
     this.#verdicts.delete(item);
   }
 
@@ -142,9 +148,9 @@ export class ItemWatch {
     const { host } = this.#context;
     const moved = ids.filter((id) =>
       this.#items.get(id)?.item.want === "absent" &&
-      this.#state.instances.some((each) =>
+      (isOfScripts(id) || this.#state.instances.some((each) =>
         each.id === id && each.host !== host && each.want !== "absent"
-      )
+      ))
     );
     const observations = new Map(await this.look(ids.filter((id) => !moved.includes(id))));
     for (const id of moved) {
@@ -157,6 +163,18 @@ export class ItemWatch {
       if (isEnough) observations.set(id, { ...found, phase: "ready" });
     }
     return observations;
+  }
+
+  /**
+   * Returns how the scripts of a relationship are on the host that is to run them now. Other hosts do not count: one that had them
+   * before reports them as ready until it has removed them.
+   */
+  #scriptsElsewhere(id: string): ObservedItem | undefined {
+    const { graph, instances, observed } = this.#state;
+    const host = graph && hostOfScripts(id, wire(graph.spec.clout, instances));
+    return host === undefined
+      ? undefined
+      : observed.get(host)?.items.find((each) => each.id === id);
   }
 
   /** Returns the problem of an item that was found failed, with the end of its log. */
@@ -191,6 +209,7 @@ export class ItemWatch {
       check: (item, _look, signal) => this.#check(item, signal),
       startedInMs: (item) => this.#runsHere(item) ? this.#runs.startedInMs(item, nowMs()) : 0,
       isHere: (item) => this.#runsHere(item),
+      wasReady: (item) => this.#wereReady.has(item),
       isLooping: (item) => this.#runsHere(item) && this.#runs.isLooping(item, nowMs()),
       tellEnds: (item) => this.#runs.tell(item),
       fixOf: (item) => this.#runs.fixOf(item),
@@ -246,6 +265,7 @@ export class ItemWatch {
           runs: [...response.owned ?? [], ...item.owned].some((each) => activityKinds.test(each)),
         });
         observations.set(item.id, observation);
+        if (observation.phase === "ready") this.#wereReady.add(item.id);
         if (observation.runs) {
           this.#runs.seen(item.id, observation, this.#context.clock.monotonicMs());
         }
@@ -296,9 +316,14 @@ export class ItemWatch {
     const instance = this.#state.instances.find((each) => each.id === id && each.want !== "absent");
     const found = instance
       ? this.#state.observed.get(instance.host)?.items.find((each) => each.id === id)
+      : isOfScripts(id)
+      ? this.#scriptsElsewhere(id)
       : observedItem(this.#state, id);
     // What its host has not taken up yet may be ready as it was, not as it is wanted.
-    if (found === undefined || found.epoch < (instance?.epoch ?? 0)) return undefined;
+    // A relationship has the epoch of its source.
+    const owner = instance ??
+      this.#state.instances.find((each) => each.want !== "absent" && isPartOf(id, each.id));
+    if (found === undefined || found.epoch < (owner?.epoch ?? 0)) return undefined;
     const closed = instance && this.#whyClosed(instance);
     if (closed !== undefined) {
       return { phase: "pending", why: closed, attributes: found.attributes, runs: false };

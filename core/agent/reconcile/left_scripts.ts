@@ -1,5 +1,5 @@
 import type { Item } from "../../plugin/mod.ts";
-import type { Made } from "../host_plan/former_items.ts";
+import { madeIn } from "../host_plan/former_items.ts";
 import type { BuiltItem, ServiceSnapshot } from "../items/items.ts";
 import { isOfScripts, isWantedAnywhere } from "../service/edge_scripts.ts";
 import type { ServiceState } from "../service/service_state.ts";
@@ -25,7 +25,7 @@ export async function leftScripts(
   const made = ids.size > 0 ? await own.placements(ref).read() : undefined;
   // An older listing than the one that was acted on tells nothing.
   if (made === undefined || graph === undefined || graph.generation < made.generation) return [];
-  const all = (made.items as unknown as readonly Made[]).filter(({ item }) => ids.has(item.id));
+  const all = madeIn(made).filter(({ item }) => ids.has(item.id));
   return await Promise.all(all.map(async ({ item, plugin }): Promise<BuiltItem> => {
     const sources = instances.filter(({ id }) => item.id.startsWith(`${id}.`));
     const isStopping = sources.length > 0 && sources.every(({ want }) => want !== "running");

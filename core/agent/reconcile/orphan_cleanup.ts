@@ -1,15 +1,16 @@
-import { type JsonObject, type Problem, sameJson, type ServiceRef } from "../../base/mod.ts";
+import type { Problem, ServiceRef } from "../../base/mod.ts";
 import type { Item } from "../../plugin/mod.ts";
 import type { PlacementsSpec } from "../../store/mod.ts";
 import { freeOrphanedClaims } from "../claims/free_claims.ts";
 import { dataAtRest } from "../data/data_marks.ts";
 import { noteLeaving } from "../data/note_leaving.ts";
 import { executePlan } from "../execute/execute_plan.ts";
-import { type Made, planRemoval, replacedItems } from "../host_plan/former_items.ts";
+import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import type { BuiltItem } from "../items/items.ts";
 import { isOfScripts, isWantedAnywhere } from "../service/edge_scripts.ts";
 import type { ServiceState } from "../service/service_state.ts";
 import { wire } from "../service/wiring.ts";
+import type { MadeRecord } from "./made_record.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 
 /**
@@ -37,60 +38,26 @@ interface Replacements {
  * Takes away what a host made of a service and that is nobody's wish any more, though nobody told the host: it was given up
  * or forgotten while it was away, and the graph went on without it.
  *
- * The graph that would say how is not there, so that each pass writes down on the host's own disk what it was asked to make.
+ * The graph that would say how is not there: the host's own record says it.
  */
 export class OrphanCleanup {
   readonly #context: ReconcileContext;
   readonly #ref: ServiceRef;
-  #written: Pick<PlacementsSpec, "pins" | "items"> | undefined;
+  readonly #record: MadeRecord;
   #goneSinceMs: number | undefined;
-  /** What could not be taken away yet, as its script takes longer than a pass or has failed: passes write it down until it is gone. */
   #leaving: readonly Made[] = [];
   /** The newest generation of which no instance is known to run as another plugin has made it. */
   #settled = 0;
 
-  constructor(context: ReconcileContext, ref: ServiceRef) {
+  constructor(context: ReconcileContext, ref: ServiceRef, record: MadeRecord) {
     this.#context = context;
     this.#ref = ref;
+    this.#record = record;
   }
 
-  /** Writes down what this host makes of a generation, where that is news. */
-  async keep(
-    generation: number,
-    pins: Readonly<Record<string, string>>,
-    built: readonly BuiltItem[],
-    resting: ReadonlySet<string>,
-  ): Promise<void> {
-    const items = [
-      ...built.map(({ item, plugin, needs }): Made => ({
-        // What it owns is in the ledger, and what it has found out is not needed to take it away.
-        item: { ...item, owned: [], attributes: {} },
-        plugin: { name: plugin.manifest.name, digest: plugin.digest },
-        needs,
-      })),
-      ...await this.#madeAtRest(resting, built),
-      ...this.#leaving,
-    ] as unknown as JsonObject[];
-    const made = { pins, items };
-    if (sameJson(this.#written, made)) return;
-    if (items.length === 0) {
-      this.#written = made;
-      return;
-    }
-    const document = this.#context.own.placements(this.#ref);
-    const before = this.#written === undefined ? await document.read() : undefined;
-    const isThere = before && sameJson({ pins: before.pins, items: before.items }, made);
-    if (!isThere) await document.write({ generation, pins, items });
-    this.#written = made;
-  }
-
-  /** Returns how directories were made that hold data, and that no instance of the graph stands for now. */
-  async #madeAtRest(resting: ReadonlySet<string>, built: readonly BuiltItem[]): Promise<Made[]> {
-    const left = new Set([...resting].filter((id) => !built.some(({ item }) => item.id === id)));
-    if (left.size === 0) return [];
-    const before = this.#written ?? await this.#context.own.placements(this.#ref).read();
-    const made = (before?.items ?? []) as unknown as readonly Made[];
-    return made.filter(({ item }) => left.has(item.id));
+  /** What could not be removed yet, because its script has failed or takes longer than a pass. It stays in the record until it is gone. */
+  get leaving(): readonly Made[] {
+    return this.#leaving;
   }
 
   /** Removes what no instance of the state's graph stands for. Returns what failed, and when to look again. */
@@ -103,14 +70,12 @@ export class OrphanCleanup {
     this.#leaving = [];
     if (strange.length === 0) {
       this.#goneSinceMs = undefined;
-      if (state.graph === undefined) await this.#context.own.placements(this.#ref).remove();
+      if (state.graph === undefined) await this.#record.remove();
       return { problems: [] };
     }
-    const made = await this.#context.own.placements(this.#ref).read();
+    const made = await this.#record.read();
     if (made === undefined) return { problems: [] };
-    const known = (made.items as unknown as readonly Made[]).filter(({ item }) =>
-      strange.includes(item.id)
-    );
+    const known = madeIn(made).filter(({ item }) => strange.includes(item.id));
     this.#leaving = known.filter(({ leaves }) => leaves);
     let left = strange;
     if (state.graph !== undefined) {
@@ -131,7 +96,7 @@ export class OrphanCleanup {
     this.#leaving = known.filter(({ item }) => left.includes(item.id) && !done.has(item.id))
       .map((each) => ({ ...each, leaves: true }));
     if (state.graph === undefined && this.#leaving.length === 0) {
-      await this.#context.own.placements(this.#ref).remove();
+      await this.#record.remove();
     }
     const { fence, host, recorder } = this.#context;
     for (const id of done) await fence.forget(this.#ref, id);
@@ -159,8 +124,7 @@ export class OrphanCleanup {
   ): Promise<Replacements> {
     const none = { isDone: false, problems: [], waiting: new Map() };
     if (generation <= this.#settled) return none;
-    const document = this.#context.own.placements(this.#ref);
-    const made = await document.read();
+    const made = await this.#record.read();
     const built = here();
     const all = replacedItems(made, built, await this.#context.own.ledger.of(this.#ref));
     // An older listing than the one that was acted on tells nothing.
@@ -176,9 +140,7 @@ export class OrphanCleanup {
     const state = { instances: [], staying };
     const { done, problems } = await this.#removeItems(replaced, made, state, signal);
     // What the new plugin makes is not to be taken for this, should the agent end before it is written down.
-    const items = made.items.filter((each) => !done.has((each as unknown as Made).item.id));
-    await document.write({ ...made, items });
-    this.#written = undefined;
+    await this.#record.strike(made, done);
     return { isDone: true, problems, waiting };
   }
 

@@ -100,3 +100,21 @@ Deno.test("a deletion waits for no host that is given up, before it or after", a
     await cluster.close();
   }
 });
+
+Deno.test("a host removes what it started in a pass that never ended, of a service that was deleted without it", async () => {
+  const cluster = await SimulatedCluster.started(3);
+  const deployed = deployAndFollow(cluster.agent("alpha"), { policies: onCharlie }).catch(() => {});
+  for (let look = 0; look < 2_000 && cluster.running("web").length === 0; look++) {
+    await cluster.clock.advance(5);
+  }
+  await cluster.killAgent("charlie");
+  const { useCases } = cluster.agent("alpha");
+  await cluster.clock.run(useCases.services.delete(helloRef, { forget: ["charlie"] }));
+  await cluster.clock.advance(30_000);
+  assert.deepEqual(cluster.running("web"), ["charlie"]);
+  await cluster.boot("charlie");
+  await cluster.clock.advance(160_000);
+  assert.deepEqual(cluster.running("web"), []);
+  await cluster.close();
+  await deployed;
+});

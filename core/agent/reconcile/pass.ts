@@ -102,6 +102,8 @@ export interface PassSubject {
   readonly snapshot: ServiceSnapshot;
   /** Instances that run on as their nodes' former types, and why. */
   readonly waiting?: ReadonlyMap<string, Problem>;
+  /** Records items before any step is done for them. Returns those that could not be recorded, and why. */
+  readonly recordNew?: (items: readonly BuiltItem[]) => Promise<ReadonlyMap<string, Problem>>;
 }
 
 /** How soon it is looked again whether a port can be closed to a host: that host tells when, and only that may get lost. */
@@ -337,6 +339,7 @@ export class Pass {
     this.#plan = plan;
     this.#note(plan, answers);
     if (plan.steps.length === 0 || this.#state.signal.aborted) return true;
+    if (await this.#holdUnrecorded(plan, items)) return false;
     const starting = new Set(
       plan.steps.filter(({ gate }) => gate === "start").map(({ item }) => item),
     );
@@ -350,6 +353,23 @@ export class Pass {
     const result = await this.#run.execute(plan);
     await this.#run.settle(plan, result);
     return ![...result.outcomes.values()].some((each) => each.kind === "done");
+  }
+
+  /**
+   * Holds back new items that cannot be recorded, for example on a full disk: nothing could remove them later. Returns true if the
+   * plan has steps for them, and so has to be made again.
+   */
+  async #holdUnrecorded(plan: HostPlan, items: readonly BuiltItem[]): Promise<boolean> {
+    const { records, subject } = this.#state;
+    const unrecorded = await subject.recordNew?.(items);
+    let isOutdated = false;
+    for (const { item: { id, want } } of items) {
+      const found = unrecorded?.get(id);
+      if (found === undefined || want === "absent" || records.has(id, "held")) continue;
+      Object.assign(records.of(id), { problem: found, held: reasonOf(found) });
+      isOutdated ||= plan.steps.some(({ item }) => item === id);
+    }
+    return isOutdated;
   }
 
   /**

@@ -12,6 +12,7 @@ import { ownedNow } from "./owned_now.ts";
 import type { PassMemory, PassResult, PassSubject } from "./pass.ts";
 import type { PassState } from "./pass_state.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
+import { rememberPass } from "./remember_pass.ts";
 import { Setbacks } from "./setbacks.ts";
 import { runningReplaced, stillThere } from "./still_there.ts";
 import { finishTombstones } from "./tombstones.ts";
@@ -102,7 +103,7 @@ export class PassReport {
       bus.publish({ kind: "graph", ref: state.ref });
       membership.hint({ ref: state.ref, generation: acted + 1 });
     }
-    this.#remember(findings);
+    rememberPass(this.#state, findings);
     return {
       problems,
       checkEveryMs: this.#checkEveryMs(),
@@ -261,7 +262,7 @@ export class PassReport {
       const own = observation.why === undefined ? undefined : {
         code: "WAIT_PLUGIN" as const,
         why: observation.why,
-        ...(observation.phase === "degraded" && { fix: observation.fix }),
+        ...(["degraded", "stopped"].includes(observation.phase) && { fix: observation.fix }),
       };
       const reason = observation.phase === "pending" ? waits ?? own : own ?? waits;
       return { phase: observation.phase, ...reason, attributes };
@@ -358,46 +359,6 @@ export class PassReport {
     });
   }
 
-  #remember(findings: ReadonlyMap<string, Finding>): void {
-    this.#forgetOthers();
-    const nowMs = this.#context.clock.monotonicMs();
-    for (const [id, { phase }] of findings) {
-      if (phase === "ready") this.#memory.backoff.ready(id, nowMs);
-    }
-    this.#memory.names = new Set(this.#state.items.flatMap(({ item: { id, name } }) => {
-      // What its host has had before has another name.
-      const { unit } = this.#state.attributes.get(id) ?? {};
-      const isService = typeof unit === "string" && unit.endsWith(".service");
-      return isService ? [name, unit.slice(0, -".service".length)] : [name];
-    }));
-    this.#memory.neighbours = neighboursOf(this.#subject, this.#context.host);
-    this.#memory.checks = this.#state.items.flatMap(({ item }) => {
-      const check = this.#state.watch.checkOf(item.id);
-      const run = this.#state.watch.checkRunner(item.id);
-      const phase = findings.get(item.id)?.phase;
-      if (
-        !check || !run || (phase !== "ready" && phase !== "degraded" && phase !== "starting")
-      ) {
-        return [];
-      }
-      const { generation } = this.#state;
-      return [{ item: item.id, generation, wasOk: phase === "ready", check, run }];
-    });
-  }
-
-  /** Forgets what was noted of items that the service no longer has, and of earlier generations. */
-  #forgetOthers(): void {
-    const { backoff, checked, runs, logs, trials, doneSince, ailingSince, unread } = this.#memory;
-    const ids = new Set(this.#state.items.map(({ item }) => item.id));
-    for (const id of unread) if (!ids.has(id)) unread.delete(id);
-    for (const notes of [backoff, checked, runs, logs, trials]) notes.keepOnly(ids);
-    for (const since of [doneSince, ailingSince]) {
-      for (const key of since.keys()) {
-        if (!key.startsWith(`${this.#state.generation} `)) since.delete(key);
-      }
-    }
-  }
-
   /** Whether anything that is there is not as it should be. What only fails its health check is left to the next check. */
   #isLacking(): boolean {
     return this.#state.items.some(({ item: { id, want } }) => {
@@ -438,17 +399,4 @@ export function wasReady(
   const { phase, outdated } = before?.items.find((each) => each.id === id) ?? {};
   return before?.acted === generation && outdated === undefined &&
     (phase === "ready" || phase === "degraded");
-}
-
-/** Returns the other hosts whose observations may change what is done here. */
-function neighboursOf({ state, snapshot }: PassSubject, host: string): Set<string> {
-  const { instances, graph, asked } = state;
-  const hosts = new Set(instances.map((each) => each.host));
-  hosts.delete(host);
-  if (graph === undefined || asked?.spec.deleting) return hosts;
-  if (instances.every((each) => each.host !== host)) return new Set();
-  for (const { all } of snapshot.elsewhere?.values() ?? []) {
-    for (const copy of all) hosts.add(copy.host);
-  }
-  return hosts;
 }

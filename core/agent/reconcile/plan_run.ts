@@ -1,5 +1,5 @@
 import { type Problem, ProblemError, toProblem } from "../../base/mod.ts";
-import { type HostPlan, type Step, stepText } from "../../plan/mod.ts";
+import { type HostPlan, isLasting, type Step, stepText } from "../../plan/mod.ts";
 import { timeText } from "../context/agent_context.ts";
 import { hasNewestData } from "../data/newest_data.ts";
 import { noteLeaving } from "../data/note_leaving.ts";
@@ -170,7 +170,8 @@ export class PlanRun {
     await this.strikeRemoved(plan, result);
     const started = this.#state.items.filter(({ item }) =>
       item.want === "running" && this.#state.watch.touched().includes(item.id) &&
-      !this.#state.records.has(item.id, "held") && item.properties.job === undefined
+      !this.#state.records.has(item.id, "held") && item.properties.job === undefined &&
+      !this.#hasMoreToDo(item.id, plan)
     );
     for (const { item } of started) {
       const hadEnded = this.#state.records.has(item.id, "hasBegun") &&
@@ -183,6 +184,12 @@ export class PlanRun {
     await Promise.all(started.map(({ item }) => this.#awaitReady(item.id)));
     this.#coverChanges(started, result);
     await this.#state.lookAt(started.map(({ item }) => item.id));
+  }
+
+  /** Whether a long command has only prepared an item, whose plugin has further steps then: a module's plan comes before its apply. */
+  #hasMoreToDo(id: string, { steps }: HostPlan): boolean {
+    return this.#state.records.of(id).answer?.again === true &&
+      steps.some((step) => step.item === id && isLasting(step));
   }
 
   /** Keeps what instances use that could not be stopped: a port that is given to others would be taken while they listen on it. */

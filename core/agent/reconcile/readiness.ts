@@ -48,6 +48,8 @@ export interface ReadinessOptions {
   readonly startedInMs: (item: string) => number;
   /** Whether the item is to run on this host: what is known of others is older. */
   readonly isHere: (item: string) => boolean;
+  /** Whether the item has been ready since its last step. If it is pending now, something outside undid that, such as `umount`. */
+  readonly wasReady?: (item: string) => boolean;
   /** Whether the item ends again and again, though something starts it each time. */
   readonly isLooping: (item: string) => boolean;
   /** Says how the item ended last, and how often it has; nothing where its look says enough. */
@@ -174,12 +176,14 @@ async function judgeStarted(
       const what = `It waits for ${item}: ${lowerFirst(busy)}`;
       return { item, passed: false, problem: problem("AGENT_STEP_LASTS", { what }) };
     }
+    const isOver = observation.phase === "stopped" ||
+      observation.phase === "pending" && options.wasReady?.(item) === true;
     return {
       item,
       passed: false,
       why: observation.why ?? `it is ${observation.phase}`,
       fix: observation.fix,
-      ...(observation.phase === "stopped" && options.isHere(item) && { stopped: observation }),
+      ...(isOver && options.isHere(item) && { stopped: { ...observation, phase: "stopped" } }),
     };
   }
   const checked = await options.check(item, observation, signal);

@@ -119,3 +119,22 @@ Deno.test("waitFor() waits on for what a restart has stopped, and for nothing he
   assert.equal(elsewhere.code, "AGENT_NOT_READY");
   assert.ok(elsewhere.afterMs >= 90_000);
 });
+
+Deno.test("waitFor() does not wait until its deadline for what was ready and has been taken away", async () => {
+  const unmounted = {
+    ...running,
+    phase: "pending",
+    why: "It is not mounted",
+    runs: false,
+  } as const;
+  for (
+    const [wasReady, code] of [[true, "AGENT_PROCESS_DIED"], [false, "AGENT_NOT_READY"]] as const
+  ) {
+    const clock = new VirtualClock();
+    const options = optionsOf(clock, () => unmounted, { wasReady: () => wasReady });
+    const { signal } = new AbortController();
+    const found = await clock.run(waitFor("start", ["disk-0"], options, signal));
+    assert.equal(found?.code, code);
+    assert.equal(clock.monotonicMs() < 5_000, wasReady);
+  }
+});

@@ -6,7 +6,7 @@ import { dataAtRest, DataMarks } from "../data/data_marks.ts";
 import type { Deployer } from "../deploy/deployer.ts";
 import { currentSnapshot } from "../items/current_snapshot.ts";
 import { isOpenToOthers } from "../items/find_callers.ts";
-import type { ServiceSnapshot } from "../items/items.ts";
+import type { BuiltItem, ServiceSnapshot } from "../items/items.ts";
 import type { IncomingMoves } from "../moving/incoming_moves.ts";
 import { secretsNamedIn } from "../service/secrets_read.ts";
 import { isTrustedByOthers } from "../service/trusted_ends.ts";
@@ -17,6 +17,7 @@ import { CheckHistory } from "./check_history.ts";
 import { ItemLogs } from "./item_logs.ts";
 import { leftScripts } from "./left_scripts.ts";
 import { isEjectedHere, letGo } from "./let_go.ts";
+import { MadeRecord } from "./made_record.ts";
 import { OrphanCleanup } from "./orphan_cleanup.ts";
 import { Pass, type PassMemory, type PassResult } from "./pass.ts";
 import { ParentWatch } from "./parent_watch.ts";
@@ -42,6 +43,7 @@ export class ServiceWorker {
   readonly #ref: ServiceRef;
   readonly #incoming: Pick<IncomingMoves, "see">;
   readonly #memory: PassMemory;
+  readonly #made: MadeRecord;
   readonly #orphans: OrphanCleanup;
   /** The services of its namespace that its graph names. */
   #others: ReadonlySet<string> = new Set();
@@ -57,7 +59,8 @@ export class ServiceWorker {
     this.#context = context;
     this.#ref = ref;
     this.#incoming = incoming;
-    this.#orphans = new OrphanCleanup(context, ref);
+    this.#made = new MadeRecord(() => context.own.placements(ref));
+    this.#orphans = new OrphanCleanup(context, ref, this.#made);
     this.#parent = new ParentWatch(context, deployer);
     const runs = new Runs();
     this.#memory = {
@@ -181,7 +184,10 @@ export class ServiceWorker {
     }
     const before = state.observed.get(this.#context.host);
     const { waiting } = replaced;
-    const subject = { state, before, snapshot, waiting };
+    const acted = waiting.size === 0 ? generation : undefined;
+    const making = { pins: snapshot.realisers.pins, leaving: this.#orphans.leaving };
+    const recordNew = (built: readonly BuiltItem[]) => this.#made.add(acted, { ...making, built });
+    const subject = { state, before, snapshot, waiting, recordNew };
     const pass = new Pass(this.#context, this.#memory, subject, signal);
     const result = await pass.run();
     if (!signal.aborted) {
@@ -191,7 +197,7 @@ export class ServiceWorker {
     // What still runs as its former type is known by what was written down before.
     if (!result.isGone && !signal.aborted && waiting.size === 0) {
       const resting = await dataAtRest(this.#context, state);
-      await this.#orphans.keep(result.generation, snapshot.realisers.pins, pass.items, resting);
+      await this.#made.replace(result.generation, { ...making, built: pass.items }, resting);
     }
     return {
       ...result,

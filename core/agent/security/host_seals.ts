@@ -42,7 +42,7 @@ export class HostSeals {
     const certificates = await this.#certificates(only);
     const sealed = await seal(value, {
       name,
-      authority: this.#trust.authority,
+      authority: this.#trust,
       certificates: certificates.map(({ certificate }) => certificate),
       random: this.#random,
       nowMs: this.#context.clock.nowMs(),
@@ -74,7 +74,7 @@ export class HostSeals {
       const certificate = (await store.sealOf(host).read())?.certificate;
       if (certificate === undefined) continue;
       // A key that somebody else has put there is none: it is left out, and the value is sealed to the others.
-      const facts = await this.#trust.authority
+      const facts = await this.#trust
         .verify(certificate, this.#context.clock.nowMs()).catch(() => undefined);
       if (facts?.role !== "seal" || facts.name !== host) {
         this.#context.logger.log(

@@ -4,16 +4,11 @@ import {
   type Authority,
   canonicalName,
   type CertificateFacts,
-  clusterServerName,
+  certifySealKey,
   createAuthority,
-  createKeyPair,
-  createRequest,
   createRing,
   createSealKey,
-  exportKey,
   formatRing,
-  hostServerName,
-  importKey,
   issueTimeMs,
   type KeyRing,
   lostRing,
@@ -25,15 +20,25 @@ import {
   renewalOf,
   type SealKey,
 } from "../../trust/mod.ts";
+import { type Authorities, readAuthorities, writeAuthorities } from "./authority_files.ts";
+import {
+  issueOwn,
+  type OwnParts,
+  ownPartsOf,
+  parseOwn,
+  parseSealKey,
+  pemOf,
+  splitPem,
+} from "./own_certificate.ts";
 import {
   beforeOf,
   directoryOf,
   putBack,
   readFile,
-  refuseDamaged,
   removeDirectory,
-  removeFile,
+  replaceFile,
   statOf,
+  type TrustOwner,
 } from "./trust_files.ts";
 
 export interface TrustPorts {
@@ -43,21 +48,13 @@ export interface TrustPorts {
   readonly files: Files;
 }
 
-/** Whose trust it is. */
-export interface TrustOwner {
-  /** The host's own directory; the keys are in `trust/` below it. */
-  readonly own: string;
-  readonly cluster: string;
-  readonly host: string;
-  /** Under which other hosts reach this one. */
-  readonly address: string;
-}
-
 /** What a host shows by TLS, and what it trusts; all PEM. */
 export interface HostCredentials {
   readonly certificate: string;
   readonly privateKey: string;
   readonly authority: string;
+  /** Authorities that are accepted too, during a rotation. */
+  readonly others: readonly string[];
 }
 
 /** What a host that joins is given, beside its own certificate. */
@@ -68,16 +65,9 @@ export interface SharedTrust {
 }
 
 interface Parts extends OwnParts {
-  readonly authority: Authority;
+  readonly authorities: Authorities;
   readonly sealKey: SealKey;
   readonly ring: KeyRing;
-}
-
-/** What is in `host.pem`. */
-interface OwnParts {
-  readonly certificate: string;
-  readonly privateKey: string;
-  readonly facts: CertificateFacts;
 }
 
 /**
@@ -85,6 +75,7 @@ interface OwnParts {
  * host's user alone can read, and never on the share.
  *
  *     ca.crt, ca.key   the authority: every host is a master
+ *     authorities.json the old one and the new one, during a rotation
  *     host.pem         certificate and key in one file, so that they always fit each other
  *     seal.json        the key that secrets are sealed to
  *     gossip.keys      the ring
@@ -158,7 +149,12 @@ export class HostTrust {
     }
     await ports.files.rename(aside, directoryOf(owner));
     await ports.files.syncDirectory(owner.own);
-    const parts = { authority, ...ownPartsOf(own), sealKey, ring: shared.ring };
+    const parts: Parts = {
+      authorities: [authority],
+      ...ownPartsOf(own),
+      sealKey,
+      ring: shared.ring,
+    };
     return new HostTrust(ports, owner, parts);
   }
 
@@ -171,8 +167,8 @@ export class HostTrust {
     if (!await statOf(ports.files, directory, owner)) return undefined;
     if (!await statOf(ports.files, `${directory}/ca.crt`, owner)) return undefined;
     const read = (name: string) => readFile(ports.files, `${directory}/${name}`, owner);
-    const authority = await openAuthority(await read("ca.crt") ?? "", await read("ca.key") ?? "")
-      .catch((error) => refuseDamaged(owner, error));
+    const authorities = await readAuthorities(ports.files, owner);
+    const [authority] = authorities;
     const nowMs = ports.clock.nowMs();
     const lost: string[] = [];
     const whole = async <T>(name: string, parse: (text: string) => T | Promise<T>) => {
@@ -189,7 +185,7 @@ export class HostTrust {
       ownPartsOf(await issueOwn(authority, owner, ring, nowMs));
     const sealKey = await whole("seal.json", (text) => parseSealKey(text, owner)) ??
       await createSealKey(authority, owner.host, nowMs);
-    return new HostTrust(ports, owner, { authority, ...own, sealKey, ring }, lost);
+    return new HostTrust(ports, owner, { authorities, ...own, sealKey, ring }, lost);
   }
 
   /** Returns of which cluster the keys of a host are, and which host it is; nothing where that cannot be told. */
@@ -228,12 +224,23 @@ export class HostTrust {
   }
 
   get authority(): Authority {
-    return this.#parts.authority;
+    return this.#parts.authorities[0];
+  }
+
+  get authorities(): Authorities {
+    return this.#parts.authorities;
+  }
+
+  /** Does what `Authority.verify` does, for each authority that is accepted. */
+  verify(certificate: string | Uint8Array, nowMs: number): Promise<CertificateFacts> {
+    return Promise.any(this.authorities.map((each) => each.verify(certificate, nowMs)))
+      .catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
   }
 
   get credentials(): HostCredentials {
-    const { certificate, privateKey, authority } = this.#parts;
-    return { certificate, privateKey, authority: authority.certificate };
+    const { certificate, privateKey, authorities } = this.#parts;
+    const [authority, ...others] = authorities.map((each) => each.certificate);
+    return { certificate, privateKey, authority, others };
   }
 
   get facts(): CertificateFacts {
@@ -290,6 +297,32 @@ export class HostTrust {
     return true;
   }
 
+  /**
+   * Takes other authorities. If the first is new, it certifies the host and its key for secrets again. Cut short, the host has
+   * certificates of the old one, which is still accepted.
+   */
+  takeAuthorities(authorities: Authorities): Promise<void> {
+    return this.#inTurn(async () => {
+      const { clock, files } = this.#ports;
+      const [authority] = authorities;
+      await writeAuthorities(files, this.#owner, authorities);
+      const isIssued = (certificate: string) =>
+        authority.verify(certificate, clock.nowMs()).then(() => true, () => false);
+      let parts: Partial<Parts> = { authorities };
+      if (!await isIssued(this.sealKey.certificate)) {
+        const sealKey = await certifySealKey(authority, this.sealKey, clock.nowMs());
+        await this.#replace("seal.json", JSON.stringify(sealKey));
+        parts = { ...parts, sealKey };
+      }
+      if (!await isIssued(this.#parts.certificate)) {
+        const own = await issueOwn(authority, this.#owner, this.ring, clock.nowMs());
+        await this.#replace("host.pem", pemOf(own));
+        parts = { ...parts, ...ownPartsOf(own) };
+      }
+      this.#change(parts);
+    });
+  }
+
   /** Takes a ring that is newer than what the host has. Returns the ring that it has then. */
   takeRing(ring: KeyRing): Promise<KeyRing> {
     return this.#inTurn(async () => {
@@ -329,14 +362,8 @@ export class HostTrust {
     for (const listener of this.#listeners) listener();
   }
 
-  async #replace(name: string, text: string): Promise<void> {
-    const { files } = this.#ports;
-    const directory = directoryOf(this.#owner);
-    const aside = `${directory}/.${name}.new`;
-    await removeFile(files, aside);
-    await files.writeNew(aside, text, { mode: 0o600 });
-    await files.rename(aside, `${directory}/${name}`);
-    await files.syncDirectory(directory);
+  #replace(name: string, text: string): Promise<void> {
+    return replaceFile(this.#ports.files, directoryOf(this.#owner), name, text);
   }
 }
 
@@ -366,53 +393,3 @@ const fixes: Readonly<Record<string, string>> = {
     "Otherwise restore the file from a backup, or set the secrets again: khutulun secret set",
   "gossip.keys": "Nothing to do: this host gets them from other hosts, once they answer",
 };
-
-async function parseOwn(text: string, { host }: TrustOwner): Promise<OwnParts> {
-  const own = ownPartsOf(splitPem(text));
-  await importKey(own.privateKey);
-  if (own.facts.name !== host) throw new Error("It is another host's");
-  return own;
-}
-
-function ownPartsOf(
-  own: { readonly certificate: string; readonly privateKey: string },
-): OwnParts {
-  return { ...own, facts: readCertificate(own.certificate) };
-}
-
-function parseSealKey(text: string, { host }: TrustOwner): SealKey {
-  const { certificate, privateKey } = JSON.parse(text) as SealKey;
-  if (readCertificate(certificate).name !== host) throw new Error("It is another host's");
-  JSON.parse(privateKey);
-  return { certificate, privateKey };
-}
-
-async function issueOwn(
-  authority: Authority,
-  owner: TrustOwner,
-  { revoked = [] }: KeyRing,
-  nowMs: number,
-) {
-  const { cluster, host, address } = owner;
-  const pair = await createKeyPair();
-  const names = [clusterServerName(cluster), hostServerName(cluster, host), address];
-  const request = await createRequest(pair, { role: "host", name: host });
-  return {
-    // A host that was removed and let in again shows what no revocation covers.
-    certificate: await authority.issue(request, {
-      nowMs: issueTimeMs("host", host, revoked, nowMs),
-      names,
-    }),
-    privateKey: await exportKey(pair.privateKey),
-  };
-}
-
-function pemOf(own: { readonly certificate: string; readonly privateKey: string }): string {
-  return `${own.certificate.trim()}\n${own.privateKey}`;
-}
-
-function splitPem(text: string): { readonly certificate: string; readonly privateKey: string } {
-  const found = text.indexOf("-----BEGIN PRIVATE KEY-----");
-  const at = found < 0 ? text.length : found;
-  return { certificate: text.slice(0, at), privateKey: text.slice(at) };
-}

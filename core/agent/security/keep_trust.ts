@@ -11,7 +11,7 @@ const changesFollowedMs = 30_000;
 /** Keeps what a host shows and knows from growing old, from the start of its agent to its end. */
 export async function keepTrust(
   { clock, logger, membership }: AgentContext,
-  trust: TrustDesk,
+  trust: Pick<TrustDesk, "keep">,
   isolation: Isolation,
   signal: AbortSignal,
 ): Promise<void> {

@@ -3,7 +3,8 @@
  * and the log of who did what. What certificates and tokens are is in the room `trust/`.
  */
 export { auditOfGossip } from "./audit_of_gossip.ts";
-export { HostTrust, openTrust, type TrustOwner } from "./host_trust.ts";
+export { HostTrust, openTrust } from "./host_trust.ts";
+export type { TrustOwner } from "./trust_files.ts";
 export { keepTrust } from "./keep_trust.ts";
 export { ReaderFiles } from "./reader_files.ts";
 export { SecretFiles } from "./secret_files.ts";
@@ -11,3 +12,5 @@ export { TrustedFiles } from "./trusted_files.ts";
 export { followRing } from "./follow_ring.ts";
 export { TrustDesk } from "./trust_desk.ts";
 export type * from "./trust_use_cases.ts";
+export { HostSeals, reachOf } from "./host_seals.ts";
+export type { NodeCertificate } from "./trusted_files.ts";

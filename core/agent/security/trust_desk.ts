@@ -17,6 +17,8 @@ import { refuseOlderHost } from "../packages/built_in.ts";
 import type { PackagesContext } from "../packages/packages_context.ts";
 import { usersOfSecret } from "../service/secrets_read.ts";
 import { AuditTrail } from "./audit_trail.ts";
+import { AuthorityDesk } from "./authority_desk.ts";
+import { HostSeals } from "./host_seals.ts";
 import { HostTrust } from "./host_trust.ts";
 import { KeyDesk } from "./key_desk.ts";
 import { contractsOf, proofPath } from "./proof.ts";
@@ -24,6 +26,7 @@ import { SecretDesk } from "./secret_desk.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
 import { TokenDesk } from "./token_desk.ts";
 import type {
+  AuthorityView,
   ContextAnswer,
   ContextRequest,
   JoinAnswer,
@@ -42,6 +45,7 @@ interface Desks {
   readonly trust: HostTrust;
   readonly tokens: TokenDesk;
   readonly keys: KeyDesk;
+  readonly rotation: AuthorityDesk;
   readonly secrets: SecretDesk;
   readonly authorities: TargetAuthorities;
 }
@@ -68,6 +72,7 @@ export class TrustDesk implements TrustUseCases {
       trust,
       tokens: new TokenDesk(context, trust, random),
       keys: new KeyDesk(context, trust, random),
+      rotation: new AuthorityDesk(context, trust),
       secrets: new SecretDesk(context, trust, random),
       authorities: new TargetAuthorities(context, trust, random),
     };
@@ -92,6 +97,12 @@ export class TrustDesk implements TrustUseCases {
         why:
           `The state of "${request.host}" is of cluster ${request.cluster}; ours is ${cluster.id}`,
         fix: "Mount the state of this cluster there, or use a token of the other cluster",
+      });
+    }
+    if (trust.authorities.length > 1) {
+      fail("TRUST_KEYS_UNFINISHED", {
+        what: `Cannot join cluster "${cluster.name}" while its authority is being replaced`,
+        fix: "Finish that: khutulun cluster authority rotate --confirm; then create a new token",
       });
     }
     const proof = proofPath(options.state, request.proof);
@@ -173,6 +184,18 @@ export class TrustDesk implements TrustUseCases {
 
   rotateKeys(): Promise<KeysView> {
     return this.#need().keys.rotate();
+  }
+
+  async rotateAuthority(): Promise<AuthorityView> {
+    const { keys, rotation } = this.#need();
+    const view = await rotation.rotate();
+    await keys.rotate();
+    return view;
+  }
+
+  /** Does this host's part in a rotation of the authority. */
+  takeAuthority(pem: { readonly certificate: string; readonly privateKey: string }): Promise<void> {
+    return this.#need().rotation.take(pem);
   }
 
   async createContext({ request, ttlMs }: ContextRequest): Promise<ContextAnswer> {
@@ -272,6 +295,11 @@ export class TrustDesk implements TrustUseCases {
   /** The authorities of nodes that others connect to. */
   get authorities(): TargetAuthorities {
     return this.#need().authorities;
+  }
+
+  /** Seals values to the hosts of the cluster. */
+  seals(): HostSeals {
+    return new HostSeals(this.#context, this.#need().trust, this.#random);
   }
 
   /** Opens a secret for a workload of this host. */

@@ -1,6 +1,15 @@
 import { fail, toProblem } from "../../base/mod.ts";
 import { FileError, type Files } from "../../ports/mod.ts";
-import type { TrustOwner } from "./host_trust.ts";
+
+/** Whose trust it is. */
+export interface TrustOwner {
+  /** The host's own directory; the keys are in `trust/` below it. */
+  readonly own: string;
+  readonly cluster: string;
+  readonly host: string;
+  /** Under which other hosts reach this one. */
+  readonly address: string;
+}
 
 /** Returns where a host's keys are. */
 export function directoryOf({ own }: Pick<TrustOwner, "own">): string {
@@ -65,6 +74,20 @@ export async function removeDirectory(files: Files, path: string): Promise<void>
   if (!await files.stat(path)) return;
   for (const name of await files.list(path)) await removeFile(files, `${path}/${name}`);
   await files.removeDirectory(path);
+}
+
+/** Writes a file for the host's user alone, whole or not at all. */
+export async function replaceFile(
+  files: Files,
+  directory: string,
+  name: string,
+  text: string,
+): Promise<void> {
+  const aside = `${directory}/.${name}.new`;
+  await removeFile(files, aside);
+  await files.writeNew(aside, text, { mode: 0o600 });
+  await files.rename(aside, `${directory}/${name}`);
+  await files.syncDirectory(directory);
 }
 
 /** Removes a file; none is no error. */

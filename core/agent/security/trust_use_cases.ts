@@ -15,6 +15,8 @@ export interface TrustUseCases {
   keys(): Promise<KeysView>;
   /** Replaces the key of the gossip everywhere; goes on with what was cut short. */
   rotateKeys(): Promise<KeysView>;
+  /** Replaces the authority of the cluster everywhere, and then the key of the gossip. Contexts and tokens of before are refused. */
+  rotateAuthority(): Promise<AuthorityView>;
 
   /** Certifies the key of a context: of an administrator, or of somebody who may only read. */
   createContext(request: ContextRequest): Promise<ContextAnswer>;
@@ -122,3 +124,11 @@ export interface SecretView extends SecretRef {
 }
 
 export type { AuditEntry } from "../../store/mod.ts";
+
+/** The authority of a cluster. */
+export interface AuthorityView {
+  /** SHA-256 of its certificate. */
+  readonly fingerprint: string;
+  /** RFC 3339. */
+  readonly until: string;
+}

@@ -1,8 +1,8 @@
-import { type Problem, problem, ProblemError } from "../../base/mod.ts";
+import { type Problem, problem, ProblemError, type ServiceRef } from "../../base/mod.ts";
 import type { Item } from "../../plugin/mod.ts";
 import { type Clock, FileError, type Files, type Logger, type Random } from "../../ports/mod.ts";
 import { sha256 } from "../../store/mod.ts";
-import type { TrustedNeeds } from "../service/trusted_ends.ts";
+import type { CertificateNeed, TrustedNeeds } from "../service/trusted_ends.ts";
 import { type EndCertificate, formatEnd, isOfUse, renewalTimeMs } from "./end_certificate.ts";
 import {
   type FindHolding,
@@ -22,6 +22,17 @@ export interface TrustedItem {
   readonly trusted?: TrustedNeeds;
 }
 
+/** The certificate of a Certificate node, as it is now; all PEM. */
+export interface NodeCertificate {
+  readonly certificate: string;
+  readonly issuers: string;
+  readonly key: string;
+  /** How often it took the place of another. */
+  readonly renewals: number;
+  /** When (wall time) there may be a newer one. */
+  readonly dueMs: number;
+}
+
 export interface TrustedFilesOptions {
   readonly clock: Pick<Clock, "nowMs">;
   readonly files: Files;
@@ -34,6 +45,7 @@ export interface TrustedFilesOptions {
   readonly data: string;
   readonly systemd: "system" | "user" | "none";
   readonly authorities: () => TargetAuthorities;
+  readonly certificateOf: (ref: ServiceRef, need: CertificateNeed) => Promise<NodeCertificate>;
 }
 
 /** One end of an instance's connections, while it is seen to. */
@@ -41,6 +53,13 @@ interface Seen extends InstanceEnd {
   readonly folder: EndFolder;
   /** Whether what is there can stay. */
   readonly isFresh: boolean;
+}
+
+/** What an instance is to have. */
+interface Look {
+  readonly ends: readonly Seen[];
+  /** Of Certificate nodes. */
+  readonly shown: readonly (NodeCertificate & { readonly folder: EndFolder })[];
 }
 
 /** What an instance has on this host. */
@@ -101,10 +120,10 @@ export class TrustedFiles {
   }
 
   /** Returns what an instance has of a time before, where all of its certificates are still valid. */
-  async #before(item: Item, { ends }: TrustedNeeds): Promise<Made | undefined> {
+  async #before(item: Item, { ends, certificates }: TrustedNeeds): Promise<Made | undefined> {
     const nowMs = this.#options.clock.nowMs();
     let renewals = 0;
-    for (const { folder } of ends) {
+    for (const { folder } of [...ends, ...certificates]) {
       const known = await this.#folders.certificate(item, folder);
       if (known === undefined || known.facts.notAfterMs <= nowMs) return undefined;
       renewals += known.renewals;
@@ -130,15 +149,16 @@ export class TrustedFiles {
         for (const item of concerned) problems.set(item.id, problemOf(item, error));
       }
     };
-    const seen: Seen[] = [];
-    for (const each of items) {
-      const isWanted = each.item.want !== "absent" && each.trusted !== undefined;
+    const looks = new Map<Item, Look>();
+    for (const { item, trusted } of items) {
       const found = await attempt(
-        [each.item],
-        () => isWanted ? this.#look(each, each.trusted!) : this.remove(each.item.name),
+        [item],
+        () =>
+          item.want !== "absent" && trusted ? this.#look(item, trusted) : this.remove(item.name),
       );
-      seen.push(...found ?? []);
+      if (found) looks.set(item, found);
     }
+    const seen = [...looks.values()].flatMap(({ ends }) => ends);
     const made = new Map<Seen, EndCertificate>();
     for (const group of Map.groupBy(seen, ({ authority }) => authority.certificate).values()) {
       const missing = group.filter(({ isFresh }) => !isFresh);
@@ -148,10 +168,10 @@ export class TrustedFiles {
         }
       });
     }
-    for (const [item, ends] of Map.groupBy(seen, ({ item }) => item)) {
-      if (problems.has(item.id)) continue;
+    for (const [item, look] of looks) {
+      if (problems.has(item.id) || look.ends.length + look.shown.length === 0) continue;
       await attempt([item], async () => {
-        this.#made.set(item.name, await this.#write(ends, made, holding));
+        this.#made.set(item.name, await this.#write(look, made, holding));
       });
     }
     return problems;
@@ -195,13 +215,21 @@ export class TrustedFiles {
     return { ...this.#options, authorities: this.#options.authorities() };
   }
 
-  async #look({ item }: TrustedItem, { ends, names }: TrustedNeeds): Promise<readonly Seen[]> {
-    const { authorities, clock } = this.#options;
+  async #look(item: Item, { ends, certificates, names }: TrustedNeeds): Promise<Look> {
+    const { authorities, certificateOf, clock } = this.#options;
     const nowMs = clock.nowMs();
-    const folders = await this.#folders.prepare(item, ends.map(({ folder }) => folder));
+    const folders = await this.#folders.prepare(
+      item,
+      [...ends, ...certificates].map(({ folder }) => folder),
+    );
+    const ref = { namespace: item.namespace, service: item.service };
+    const shown = await Promise.all(certificates.map(async (need, index) => ({
+      ...await certificateOf(ref, need),
+      folder: folders[ends.length + index],
+    })));
     const all = ends.map((end, index) => ({ end, folder: folders[index] }));
     const open = all.filter(({ end }) => !end.isBarred);
-    return await Promise.all(open.map(async ({ end, folder }): Promise<Seen> => {
+    const seen = await Promise.all(open.map(async ({ end, folder }): Promise<Seen> => {
       const target = { namespace: item.namespace, ...end.target };
       const found = await authorities().of(target);
       const known = await this.#folders.certificate(item, end.folder);
@@ -211,10 +239,11 @@ export class TrustedFiles {
         (end.side === "target" || found.issued[known.facts.serial] !== undefined);
       return { ...found, item, end, target, names, folder, known, isFresh };
     }));
+    return { ends: seen, shown };
   }
 
   async #write(
-    ends: readonly Seen[],
+    { ends, shown }: Look,
     made: ReadonlyMap<Seen, EndCertificate>,
     holding: (target: TargetNode) => FindHolding,
   ): Promise<Made> {
@@ -238,6 +267,15 @@ export class TrustedFiles {
       renewals += own.renewals;
       dueMs = Math.min(dueMs, renewalTimeMs(own.facts, spreadOf(each.item)));
     }
+    for (const { folder, certificate, issuers, ...each } of shown) {
+      const whole = formatEnd({ ...each, certificate: certificate + issuers });
+      await this.#folders.write(folder, "authority", issuers);
+      await this.#folders.write(folder, "key", each.key);
+      await this.#folders.write(folder, "certificate", whole);
+      told.push(certificate);
+      renewals += each.renewals;
+      dueMs = Math.min(dueMs, each.dueMs);
+    }
     return { digest: digestOf(told.join("\n")), renewals, dueMs, hasLeaving };
   }
 }
@@ -252,7 +290,7 @@ function spreadOf({ name }: Pick<Item, "name">): number {
 }
 
 function problemOf(item: Item, error: ProblemError | FileError): Problem {
-  const what = `Cannot give "${item.id}" the files for its connections`;
+  const what = `Cannot give "${item.id}" its certificates`;
   const where = { subject: item.id };
   if (error instanceof FileError) {
     const fix = "See that the host's disk has room and can be written to";

@@ -29,7 +29,10 @@ function instance(id: string, end: Partial<TrustedEnd>, parts: Partial<Item> = {
   };
   const target = { service: "shop", node: "db" };
   const ends = [{ folder: "connection.0", side: "source" as const, target, ...end }];
-  return { item, trusted: { ends, names: [`${id}.home.khutulun.internal`], shown: { to: {} } } };
+  return {
+    item,
+    trusted: { ends, names: [`${id}.home.khutulun.internal`], shown: { to: {} }, certificates: [] },
+  };
 }
 
 const db = instance("db-0", { folder: "own", side: "target" });
@@ -74,7 +77,8 @@ class Hosts {
     const authorities = new TargetAuthorities(context as never, trust, systemRandom);
     const readers = new ReaderFiles({ files, processes: {} as Processes });
     const parts = { ...ports, logger, readers, host, data: own, systemd };
-    const trusted = new TrustedFiles({ ...parts, authorities: () => authorities });
+    const certificateOf = () => Promise.reject(new Error("None of these items has a Certificate"));
+    const trusted = new TrustedFiles({ ...parts, certificateOf, authorities: () => authorities });
     const provide = (...items: readonly TrustedItem[]) =>
       trusted.provide(items, () => () => Promise.resolve(this.holding));
     const path = (item: string, file: string) =>

@@ -24,12 +24,19 @@ export function isOfScripts(item: string): boolean {
   return scriptsItem.test(item);
 }
 
-/** Whether a relationship has the scripts that an item stands for, on whichever host. */
-export function isWantedAnywhere(item: string, { byId }: Pick<Wiring, "byId">): boolean {
-  const [, id, side] = scriptsItem.exec(item) ?? [];
+/** Returns the host that is to run the scripts that an item stands for; nothing where no relationship has them. */
+export function hostOfScripts(item: string, { byId }: Pick<Wiring, "byId">): string | undefined {
+  const [, id, found] = scriptsItem.exec(item) ?? [];
+  const side = found as "source" | "target";
   const link = byId.get(id);
-  return link !== undefined && link.source.want !== "absent" && link.target.want !== "absent" &&
-    hasScripts(link.edge, side as "source" | "target");
+  const isWanted = link !== undefined && link.source.want !== "absent" &&
+    link.target.want !== "absent" && hasScripts(link.edge, side);
+  return isWanted ? link[side].host : undefined;
+}
+
+/** Whether a relationship has the scripts that an item stands for, on whichever host. */
+export function isWantedAnywhere(item: string, wiring: Pick<Wiring, "byId">): boolean {
+  return hostOfScripts(item, wiring) !== undefined;
 }
 
 /** Returns what the scripts of a relationship are told without being given it. */

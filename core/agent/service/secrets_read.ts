@@ -1,11 +1,23 @@
 import { didYouMean, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
 import { type Clout, hasType } from "../../clout/mod.ts";
-import { isWorkload } from "../../plan/mod.ts";
+import { isCertificate, isWorkload, readBackups } from "../../plan/mod.ts";
 import type { Item } from "../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../store/mod.ts";
 
 /** The type whose programs run as users that its host does not know, and whose images may need a login. */
 export const containerType = "org.khutulun:1.0::Container";
+
+const systemContainerType = "org.khutulun:1.0::SystemContainer";
+
+/** Returns the secret that the plugin of a workload reads for it: the login for a registry, the key of a module's state. */
+function pluginSecretOf(
+  it: { readonly types: readonly string[] },
+  get: (property: string) => unknown,
+): unknown {
+  if (hasType(it, containerType)) return get("registry_login");
+  const isTerraform = /(^|\/)terraform[^/]*$/.test(String(get("program")));
+  return hasType(it, "org.khutulun:1.0::Module") && !isTerraform ? get("state_key") : undefined;
+}
 
 /** Properties of a workload that name secrets: its variables have the paths of files with the values, or the values themselves. */
 const properties = ["secrets", "secret_values"] as const;
@@ -28,7 +40,7 @@ export function secretNamesOf(
   item: Pick<Item, "types" | "properties" | "own">,
 ): readonly string[] {
   const wanted = properties.flatMap((property) => secretsOf(item, property));
-  const login = hasType(item, containerType) ? item.properties.registry_login : undefined;
+  const login = pluginSecretOf(item, (name) => item.properties[name]);
   const names = [...wanted.map(([, name]) => name), login];
   return [...new Set(names.filter((name) => typeof name === "string"))].sort();
 }
@@ -48,7 +60,7 @@ export interface SecretReader {
 export function secretReaderOf(
   { types, properties }: Pick<Item, "types" | "properties">,
 ): SecretReader {
-  if (hasType({ types }, containerType)) return { mode: 0o444 };
+  if (types.includes(containerType) || types.includes(systemContainerType)) return { mode: 0o444 };
   const { user } = properties;
   return { ...(typeof user === "string" && { user }), mode: 0o400 };
 }
@@ -94,16 +106,21 @@ export async function usersOfSecret(
   return users;
 }
 
-/** Returns the secrets that a graph names, each with a vertex that reads it. */
+/** Returns the secrets that a graph names, each with a vertex or policy that reads it. */
 export function secretsNamedIn(clout: Clout): Map<string, string> {
   const wanted = new Map<string, string>();
   for (const [id, vertex] of clout.vertexes) {
-    if (!isWorkload(vertex)) continue;
+    if (!isWorkload(vertex) && !isCertificate(vertex)) continue;
     const maps = properties.map((property) => vertex.properties.get(property));
-    const login = hasType(vertex, containerType) ? vertex.properties.get("registry_login") : "";
+    const login = pluginSecretOf(vertex, (name) => vertex.properties.get(name));
     const names = maps.flatMap((each) => each instanceof Map ? [...each.values()] : []);
     for (const name of login ? [...names, login] : names) {
       if (typeof name === "string" && !wanted.has(name)) wanted.set(name, id);
+    }
+  }
+  for (const { policy, password, secretValues } of readBackups(clout)) {
+    for (const name of [...password ? [password] : [], ...Object.values(secretValues)]) {
+      if (!wanted.has(name)) wanted.set(name, policy);
     }
   }
   return wanted;

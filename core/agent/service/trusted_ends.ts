@@ -10,6 +10,7 @@ import {
 } from "../../clout/mod.ts";
 import type { JsonObject } from "../../base/mod.ts";
 import {
+  type CertificateWish,
   isInside,
   isOpenToServices,
   isWorkload,
@@ -19,6 +20,7 @@ import {
 import { containerType } from "./secrets_read.ts";
 
 const trustedType = "org.khutulun:1.0::Trusted";
+const presentsType = "org.khutulun:1.0::Presents";
 const podType = "org.khutulun:1.0::Pod";
 
 /** The files of one end of a connection, by what templates call them. */
@@ -46,9 +48,19 @@ export interface TrustedEnd {
   readonly isBarred?: true;
 }
 
+/** A Certificate node whose files a program has. */
+export interface CertificateNeed {
+  /** Where they are among those of the program: the relationship, as `certificate.0`. */
+  readonly folder: string;
+  readonly node: string;
+  /** A `dnsCommand` that begins with an artifact has its path. */
+  readonly wish: CertificateWish;
+}
+
 /** What an instance needs for its connections over TLS. */
 export interface TrustedNeeds {
   readonly ends: readonly TrustedEnd[];
+  readonly certificates: readonly CertificateNeed[];
   /** The names and addresses that it is reached by: they are in its certificates. */
   readonly names: readonly string[];
   /** What its rendered files may name. */
@@ -76,6 +88,11 @@ export function isTrusted(edge: Pick<Edge, "types">): boolean {
   return hasType(edge, trustedType);
 }
 
+/** Whether the source of a relationship has files of keys and certificates for it. */
+export function hasFiles(edge: Pick<Edge, "types">): boolean {
+  return isTrusted(edge) || hasType(edge, presentsType);
+}
+
 /** Returns the ends of trusted connections at a node of a service: its own, where others may connect to it so, then those that it makes. */
 export function trustedEndsOf(
   { clout, service }: { readonly clout: Clout; readonly service: string },
@@ -98,10 +115,10 @@ export function trustedEndsOf(
 /** Returns why a program cannot have files for its connections; nothing where it can. */
 export function whyNoFiles({ types, edges }: Vertex): string | undefined {
   if (hasType({ types }, podType)) {
-    return "a Pod has no files for trusted connections: let its containers have them";
+    return "a Pod has no files of certificates: let its containers have them";
   }
   return edges.some(isInside)
-    ? "what runs inside a container has no files for trusted connections: let the container have them"
+    ? "what runs inside a container has no files of certificates: let the container have them"
     : undefined;
 }
 
@@ -177,7 +194,7 @@ export function ownPaths({ seenAt }: TrustedPlace): ReadonlyMap<string, string> 
 
 /** Returns the path that an attribute of a relationship has; nothing for other attributes. */
 export function pathFor(edge: Edge, name: string, { seenAt }: TrustedPlace): string | undefined {
-  if (!isTrusted(edge) || name === "revoked" || !Object.hasOwn(trustedFileNames, name)) {
+  if (!hasFiles(edge) || name === "revoked" || !Object.hasOwn(trustedFileNames, name)) {
     return undefined;
   }
   const file = trustedFileNames[name as keyof typeof trustedFileNames];

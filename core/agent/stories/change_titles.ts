@@ -38,7 +38,7 @@ export function titlesOf(
       return both(`${service} was started`);
     case "stop-for-export":
     case "start-after-export":
-      return both(`Data of ${service} was exported`);
+      return both(`Data of ${service} was read for a backup or export`);
     case "propose": {
       const inputs = Array.isArray(data.inputs) ? data.inputs.map((each) => `"${each}"`) : [];
       return both(

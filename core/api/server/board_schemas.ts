@@ -6,7 +6,17 @@ import { problem, serviceRef, texts } from "./schemas.ts";
 
 export const causeView: z.ZodType<CauseView> = z.strictObject({
   id: z.string(),
-  kind: z.enum(["instances", "host", "job", "change", "place", "cluster"]),
+  kind: z.enum([
+    "instances",
+    "host",
+    "job",
+    "change",
+    "place",
+    "cluster",
+    "backup",
+    "certificate",
+    "reboot",
+  ]),
   title: z.string(),
   since: z.string().optional(),
   reason: z.string(),

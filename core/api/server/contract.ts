@@ -14,6 +14,7 @@ import * as schemas from "./schemas.ts";
 import * as services from "./service_schemas.ts";
 import * as trust from "./trust_schemas.ts";
 import { typeDetail, typeSummary } from "./type_schemas.ts";
+import * as upkeep from "./upkeep_schemas.ts";
 import { typeKinds } from "../views.ts";
 
 /** The forms of one operation. What is absent, the operation does not take. */
@@ -33,6 +34,7 @@ const jobAddress = z.strictObject({
   job: z.string().min(1).max(255),
 });
 const runAddress = serviceAddress.extend({ id: z.string().min(1).max(64) });
+const named = z.strictObject({ name: label });
 const hostAddress = z.strictObject({ host: label });
 const packageAddress = z.strictObject({
   kind: packages.packageKind,
@@ -56,6 +58,12 @@ const eventQuery = z.strictObject({
 
 /** Rows or columns: with both, a command gets a terminal of that size. */
 const characters = z.coerce.number().int().min(1).max(charactersMax);
+
+const backupWork = {
+  path: serviceAddress,
+  body: upkeep.backupOptions,
+  answer: upkeep.backupOutcome,
+};
 
 /** The forms of every operation: the server checks by them, the client is typed by them, the OpenAPI document says them. */
 export const contract = {
@@ -155,8 +163,16 @@ export const contract = {
     answer: z.never(),
   },
 
+  folders: { answer: z.array(upkeep.folderView) },
+  changeFolder: { path: named, body: upkeep.folderChange, answer: upkeep.folderView },
+
   data: { query: scope, answer: z.array(data.dataView) },
   purgeData: { body: data.purgeDataFilter, answer: data.purgeDataAnswer },
+
+  backups: { query: scope, answer: z.array(upkeep.backupView) },
+  makeBackup: backupWork,
+  tryBackup: backupWork,
+  restoreBackup: backupWork,
 
   jobs: { query: scope, answer: z.array(jobs.jobView) },
   jobRuns: { path: jobAddress, answer: z.array(jobs.jobRunView) },
@@ -170,6 +186,9 @@ export const contract = {
   changeHost: { path: hostAddress, body: hosts.hostChange, answer: hosts.hostAnswer },
   loseHost: { path: hostAddress, answer: hosts.hostAnswer },
   removeHost: { path: hostAddress, answer: z.null() },
+  reboot: { answer: upkeep.rebootView },
+  beginReboot: { body: upkeep.rebootRequest, answer: upkeep.rebootView },
+  cancelReboot: { answer: upkeep.rebootView },
   rehearse: { body: rehearsals.rehearsalRequest, answer: rehearsals.rehearsalView },
   cluster: { answer: hosts.clusterStatus },
   board: { answer: board.boardView },
@@ -192,6 +211,14 @@ export const contract = {
     }),
     answer: z.array(services.story),
   },
+
+  certificates: { query: scope, answer: z.array(upkeep.certificateView) },
+  certificateAuthority: { answer: z.strictObject({ certificate: z.string() }) },
+
+  receivers: { answer: z.array(upkeep.receiverView) },
+  addReceiver: { path: named, body: upkeep.receiver, answer: upkeep.receiverView },
+  removeReceiver: { path: named, answer: z.null() },
+  testReceiver: { path: named, answer: z.null() },
 
   profiles: {
     query: z.strictObject({ namespace: label.optional() }),
@@ -225,6 +252,7 @@ export const contract = {
   revokeToken: { path: z.strictObject({ id: z.string().max(64) }), answer: trust.tokenView },
   keys: { answer: trust.keysView },
   rotateKeys: { answer: trust.keysView },
+  rotateAuthority: { answer: z.strictObject({ fingerprint: z.string(), until: z.string() }) },
   createContext: { body: trust.contextRequest, answer: trust.contextAnswer },
   revokeContext: {
     path: z.strictObject({ name: z.string().min(1).max(255) }),
@@ -262,6 +290,7 @@ export const contract = {
   },
   owned: { query: scope, answer: hosts.ownedThere },
   memoryUsed: { answer: rehearsals.usedMemory },
+  upkeep: { body: upkeep.upkeepRequest, answer: upkeep.upkeepAnswer },
   ring: { answer: z.strictObject({ ring: z.string() }) },
   offerRing: {
     body: z.strictObject({ ring: z.string().max(4_096) }),

@@ -67,8 +67,18 @@ export const answerHandlers: {
     agent.services.changeRun(refOf(path), path.id, { ...body, ...askingOf(caller) }),
   outputs: (agent, { path }) => agent.services.outputs(refOf(path)),
 
+  folders: (agent) => agent.folders.list(),
+  changeFolder: (agent, { path, body }) => agent.folders.change(path.name, body),
+
   data: (agent, { query }) => agent.data.list(query),
   purgeData: (agent, { body }) => agent.data.purge(body),
+
+  backups: ({ backups }, { query }) => backups.list(query),
+  makeBackup: ({ backups }, { path, body }, { caller }) =>
+    backups.make(refOf(path), { ...body, ...askingOf(caller) }),
+  tryBackup: ({ backups }, { path, body }) => backups.trial(refOf(path), body),
+  restoreBackup: ({ backups }, { path, body }, { caller }) =>
+    backups.restore(refOf(path), { ...body, ...askingOf(caller) }),
 
   jobs: (agent, { query }) => agent.jobs.list(query),
   jobRuns: (agent, { path }) => agent.jobs.history(refOf(path), path.job),
@@ -86,6 +96,10 @@ export const answerHandlers: {
     return { ...answer, ...(answer.plans && { plans: answer.plans.map(shownPlan) }) };
   },
   loseHost: (agent, { path }, { caller }) => agent.hosts.lose(path.host, askingOf(caller)),
+  reboot: ({ reboots }) => reboots.get(),
+  beginReboot: ({ reboots }, { body }, { caller }) =>
+    reboots.begin({ ...body, ...askingOf(caller) }),
+  cancelReboot: ({ reboots }, _, { caller }) => reboots.cancel(askingOf(caller)),
   rehearse(agent, { body }, { caller }) {
     if (body.service) checkPlanned(body.service, caller);
     return agent.hosts.rehearse(body);
@@ -100,6 +114,14 @@ export const answerHandlers: {
   namespaces: (agent) => agent.namespaces(),
   events: (agent, { query }) => agent.events(filterOf(query)),
   stories: (agent, { query }) => agent.stories(filterOf(query)),
+
+  certificates: ({ certificates }, { query }) => certificates.list(query),
+  certificateAuthority: ({ certificates }) => certificates.authority(),
+
+  receivers: ({ alerts }) => alerts.list(),
+  addReceiver: ({ alerts }, { path, body }) => alerts.add({ ...path, ...body }),
+  removeReceiver: ({ alerts }, { path }) => alerts.remove(path.name).then(() => null),
+  testReceiver: ({ alerts }, { path }) => alerts.test(path.name).then(() => null),
 
   profiles: (agent, { query }) => agent.packages.profiles(query.namespace),
   types: (agent, { query }) => agent.packages.types(query),
@@ -136,6 +158,7 @@ export const answerHandlers: {
   revokeToken: ({ trust }, { path }) => trust.revokeToken(path.id),
   keys: ({ trust }) => trust.keys(),
   rotateKeys: ({ trust }) => trust.rotateKeys(),
+  rotateAuthority: ({ trust }) => trust.rotateAuthority(),
   createContext: ({ trust }, { body }) => trust.createContext(body),
   revokeContext: ({ trust }, { path }) => trust.revokeContext(path.name),
   secrets: ({ trust }, { query }) => trust.secrets(query.namespace),
@@ -157,6 +180,7 @@ export const answerHandlers: {
   owned: async (_, { query }, { peer }) =>
     (await peerOf(peer).owned(query)).map((each) => ({ ...each, owned: [...each.owned] })),
   memoryUsed: async (_, _input, { peer }) => [...await peerOf(peer).memoryUsed()],
+  upkeep: (_, { body }, { peer }) => peerOf(peer).upkeep(body),
   ring: async (_, _input, { peer }) => ({ ring: await peerOf(peer).ring() }),
   offerRing: async (_, { body }, { peer }) => ({ ring: await peerOf(peer).offerRing(body.ring) }),
 };

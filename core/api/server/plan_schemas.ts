@@ -211,6 +211,7 @@ export const planView: z.ZodType<PlanView> = z.strictObject({
   service: servicePlan,
   hosts: z.array(shownHostPlan),
   problems,
+  isUpToDate: z.literal(true).optional(),
   saved: savedPlan,
 }).meta({ id: "Plan" });
 

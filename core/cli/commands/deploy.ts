@@ -1,21 +1,10 @@
-import {
-  fail,
-  formatDurationMs,
-  formatServiceRef,
-  type Problem,
-  problem,
-  ProblemError,
-  type ServiceRef,
-} from "../../base/mod.ts";
-import type { DeployAnswer, InputOf, Progress, SavedPlan } from "../../api/mod.ts";
-import type { RestoreFlags } from "../data_routes.ts";
+import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
+import type { DeployAnswer, SavedPlan } from "../../api/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { commandLine } from "../command_line.ts";
 import { type OutputFlags, parseRef, type WaitFlags } from "../flags.ts";
+import { followChange } from "../follow_change.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
-import { pastRestarts, tellOf } from "../past_restarts.ts";
-import { ProgressView } from "../render/progress.ts";
 import { buildRequest, type SourcedRequest } from "../request.ts";
 import type {
   DeleteFlags,
@@ -150,102 +139,6 @@ export async function restartService(
   return await finish(it, flags, ref, await untilAnswered(it, ref, answering));
 }
 
-/** Puts data that was set aside back in its place. */
-export async function restoreData(
-  it: Surroundings,
-  flags: RestoreFlags,
-  name: string,
-  directory?: string,
-): Promise<number> {
-  const ref = parseRef(name, flags.namespace);
-  const path = { namespace: ref.namespace, name: ref.service };
-  const { copy, empty, to } = flags;
-  if (flags.from !== undefined && (directory === undefined || copy !== undefined || empty)) {
-    fail("CLI_USAGE", {
-      what: "Cannot restore from a backup: give one directory, without --copy and --empty",
-      fix: "Usage: khutulun data restore SERVICE DIRECTORY --from BACKUP",
-    });
-  }
-  if ((empty || flags.from !== undefined) && !flags.confirm) {
-    refuseUnconfirmed(it, flags, ref, directory);
-  }
-  const from = flags.from === undefined ? undefined : backupOf(it, flags.from);
-  const body = { directory, copy, to, ...(empty && { empty }), ...(from && { from }) };
-  const asked = restored(it, flags, { path, body });
-  // Ctrl-C ends the reading of a backup, before anything is changed.
-  const answer = await (from ? asked : untilAnswered(it, ref, asked));
-  if (answer === undefined) return exitCodes.interrupted;
-  await printProblems(it, answer.problems);
-  return await settle(it, flags, ref, answer, {
-    unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
-    done: empty
-      ? `Started "${formatServiceRef(ref)}" with an empty ${directory}`
-      : from
-      ? `Restored ${directory} of "${formatServiceRef(ref)}" from "${from.path}"`
-      : `Restored the data of "${formatServiceRef(ref)}"`,
-    goesOn: "The restore continues in the agents",
-  });
-}
-
-/** Returns a backup by its whole path: an agent does not know where the command was typed. */
-function backupOf(it: Surroundings, path: string): { readonly path: string; readonly id: string } {
-  const parts: string[] = [];
-  for (const part of `${path.startsWith("/") ? "" : it.directory()}/${path}`.split("/")) {
-    if (part === "..") parts.pop();
-    else if (part !== "" && part !== ".") parts.push(part);
-  }
-  return { path: `/${parts.join("/")}`, id: crypto.randomUUID() };
-}
-
-/** Asks for a restore; one from a backup is asked for again until that is read. Returns nothing after Ctrl-C. */
-async function restored(
-  it: Surroundings,
-  flags: RestoreFlags,
-  input: InputOf<"restoreData">,
-): Promise<DeployAnswer | undefined> {
-  const interrupted = new AbortController();
-  const unsubscribe = input.body.from ? it.onInterrupt(() => interrupted.abort()) : () => {};
-  let isTold = false;
-  try {
-    for (;;) {
-      const answer = await withAgent(
-        it,
-        flags,
-        (client) => client.call("restoreData", input, interrupted.signal),
-      );
-      if (!answer.underway) return answer;
-      if (!isTold) it.stderr.write("Reading the backup; the service keeps running\n");
-      isTold = true;
-    }
-  } catch (error) {
-    if (!interrupted.signal.aborted) throw error;
-    it.stderr.write("Nothing was restored: the data is unchanged\n");
-    return undefined;
-  } finally {
-    unsubscribe();
-  }
-}
-
-function refuseUnconfirmed(
-  it: Surroundings,
-  flags: RestoreFlags,
-  ref: ServiceRef,
-  directory = "DIRECTORY",
-): never {
-  const to = flags.to === undefined ? [] : ["--to", flags.to];
-  const source = flags.from === undefined ? ["--empty"] : ["--from", flags.from];
-  const words = ["data", "restore", formatServiceRef(ref), directory, ...source, ...to];
-  fail("CLI_USAGE", {
-    what: flags.from === undefined
-      ? `Cannot start with an empty ${directory} without --confirm`
-      : `Cannot replace the data of ${directory} without --confirm`,
-    why:
-      "The current data is set aside on its host, and kept for 30 days; a host that is down does " +
-      "this when it returns",
-    fix: commandLine(it, flags, ...words, "--confirm"),
-  });
-}
-
 /** Returns the command that undoes a deploy, where it is one: what was there before is not to be lost by that. */
 export function undoOf(ref: ServiceRef, { generation, changed }: DeployAnswer): string | undefined {
   if (generation === 1) return `khutulun service delete ${formatServiceRef(ref)}`;
@@ -314,20 +207,24 @@ interface Sentences {
   /** Without it, the command says how the service is then. */
   readonly done?: string;
   readonly goesOn: string;
+  /** When (monotonic) the work began, where that was before the answer. */
+  readonly beganMs?: number;
   readonly undo?: string;
 }
 
 /** Waits until what was asked has become true, as the flags say, and tells how it ended. */
-async function settle(
+export async function settle(
   it: Surroundings,
   flags: ServiceFlags & OutputFlags & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
   sentences: Sentences,
 ): Promise<number> {
-  const startMs = it.monotonicMs();
+  const startMs = sentences.beganMs ?? it.monotonicMs();
   const problems = [...answer.problems];
-  const ended = flags.wait ? await follow(it, flags, ref, { ...answer, problems }) : "not waited";
+  const ended = flags.wait
+    ? await followChange(it, flags, ref, { ...answer, problems })
+    : "not waited";
   const says = (text: string) => it.stderr.write(`${text}\n`);
   if (ended === "interrupted") {
     const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
@@ -362,74 +259,6 @@ async function fetchOutputs(
   const outputs = await withAgent(it, flags, (client) => client.call("outputs", { path }));
   return Object.entries(outputs).map(([name, value]) => `  ${name}: ${formatValue(value)}\n`).join(
     "",
-  );
-}
-
-/**
- * Shows progress until the generation is settled, or what is left of it waits for a host or for a stopped instance.
- * Throws the problem that it failed with, or that time is over. Prints warnings that came up meanwhile, and adds them to `problems`.
- */
-async function follow(
-  it: Surroundings,
-  flags: ServiceFlags & WaitFlags,
-  ref: ServiceRef,
-  { generation, problems }: { readonly generation: number; readonly problems: Problem[] },
-): Promise<"settled" | "waiting" | "interrupted"> {
-  const ending = new AbortController();
-  const unsubscribe = it.onInterrupt(() => ending.abort("interrupted"));
-  const timer = setTimeout(() => ending.abort("timeout"), flags.timeout);
-  const view = new ProgressView(it);
-  let last: Progress | undefined;
-  try {
-    const path = { namespace: ref.namespace, name: ref.service };
-    const input = { path, query: { generation } };
-    const { signal } = ending;
-    await pastRestarts(it, flags, signal, async ({ client, answered }) => {
-      for await (const progress of client.stream("follow", input, signal, answered)) {
-        last = progress;
-        const { problem: found } = progress;
-        if (found?.code === "AGENT_DATA_UNKEPT") {
-          if (problems.some(({ what }) => what === found.what)) continue;
-          problems.push(found);
-          view.clear();
-          await printProblems(it, [found]);
-          continue;
-        }
-        if (progress.kind === "step" || progress.kind === "phase") view.show(progress);
-        if (progress.kind === "failed") throw notReady(ref, progress);
-      }
-    }, (why) => {
-      view.clear();
-      tellOf(it)(why);
-    });
-  } catch (error) {
-    if (!ending.signal.aborted) throw error;
-  } finally {
-    clearTimeout(timer);
-    unsubscribe();
-    view.clear();
-  }
-  if (ending.signal.reason === "interrupted") return "interrupted";
-  if (!ending.signal.aborted) {
-    if (last?.kind !== "settled" || last.done >= last.total) return "settled";
-    it.stderr.write(`${last.message}\n`);
-    return "waiting";
-  }
-  fail("CLI_TIMEOUT", {
-    what: `The change of service "${formatServiceRef(ref)}" is not complete after ${
-      formatDurationMs(flags.timeout)
-    }`,
-    why: last ? `Last progress: ${last.message}` : undefined,
-    fix: `See: khutulun why ${formatServiceRef(ref)}. The work continues in the agent`,
-  });
-}
-
-function notReady(ref: ServiceRef, progress: Progress): ProblemError {
-  return new ProblemError(
-    progress.problem ?? problem("CLI_NOT_READY", {
-      what: `Service "${formatServiceRef(ref)}" failed: ${progress.message}`,
-      fix: `See: khutulun why ${formatServiceRef(ref)}${progress.item ? `/${progress.item}` : ""}`,
-    }),
   );
 }
 

@@ -1,5 +1,8 @@
 import type { KeysView } from "../../api/mod.ts";
+import { fail } from "../../base/mod.ts";
+import { commandLine } from "../command_line.ts";
 import type { WatchFlags } from "../flags.ts";
+import { tellOlder } from "../older_agent.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
@@ -20,6 +23,29 @@ export async function listKeys(it: Surroundings, flags: TrustFlags & WatchFlags)
 
 export async function rotateKeys(it: Surroundings, flags: TrustFlags): Promise<void> {
   await print(it, flags, await withAgent(it, flags, (client) => client.call("rotateKeys", {})));
+}
+
+export async function rotateAuthority(
+  it: Surroundings,
+  flags: TrustFlags & { readonly confirm?: boolean },
+): Promise<void> {
+  if (!flags.confirm) {
+    fail("CLI_USAGE", {
+      what: "Cannot replace the authority without --confirm",
+      why:
+        "All contexts and join tokens stop working. New ones are created on a host of the cluster",
+      fix: commandLine(it, flags, "cluster", "authority", "rotate", "--confirm"),
+    });
+  }
+  const view = await withAgent(it, flags, (client) => client.call("rotateAuthority", {}))
+    .catch(tellOlder("rotate the authority"));
+  const { output } = flags;
+  if (output === "json" || output === "yaml") return await printData(it, output, view);
+  if (output === "name") return it.stdout.write(`${view.fingerprint}\n`);
+  it.stdout.write(
+    `All hosts have the new authority, valid until ${view.until}, and a new gossip key\n` +
+      "Create contexts again, and back up the directory trust of a host again\n",
+  );
 }
 
 async function print(it: Surroundings, flags: TrustFlags, view: KeysView): Promise<void> {

@@ -2,13 +2,12 @@ import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../..
 import type { RunView } from "../../api/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
 import { parseRef } from "../flags.ts";
-import { pastRestarts, tellOf } from "../past_restarts.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
-import { ProgressView } from "../render/progress.ts";
 import { ago } from "../render/times.ts";
 import { readInputs } from "../request.ts";
 import type { RunFlags, RunsFlags } from "../run_routes.ts";
+import { showProgress } from "../show_progress.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilAnswered, withAgent } from "../with_agent.ts";
@@ -163,29 +162,14 @@ async function follow(
   flags: RunFlags,
   { id, ref }: RunView,
 ): Promise<RunView | "interrupted"> {
-  const ending = new AbortController();
-  const unsubscribe = it.onInterrupt(() => ending.abort("interrupted"));
-  const timer = setTimeout(() => ending.abort("timeout"), flags.timeout);
-  const view = new ProgressView(it);
   const path = { namespace: ref.namespace, name: ref.service, id };
-  try {
-    await pastRestarts(it, flags, ending.signal, async ({ client, signal, answered }) => {
-      for await (const progress of client.stream("followRun", { path }, signal, answered)) {
-        if (progress.kind === "step") view.show(progress);
-      }
-    }, (why) => {
-      view.clear();
-      tellOf(it)(why);
-    });
-  } catch (error) {
-    if (!ending.signal.aborted) throw error;
-  } finally {
-    clearTimeout(timer);
-    unsubscribe();
-    view.clear();
-  }
-  if (ending.signal.reason === "interrupted") return "interrupted";
-  if (ending.signal.aborted) {
+  const end = await showProgress(it, flags, async ({ client, signal, answered }, view) => {
+    for await (const progress of client.stream("followRun", { path }, signal, answered)) {
+      if (progress.kind === "step") view.show(progress);
+    }
+  });
+  if (end === "interrupted") return "interrupted";
+  if (end === "timeout") {
     fail("CLI_TIMEOUT", {
       what: `Run ${id} of service "${formatServiceRef(ref)}" is not over after ${
         formatDurationMs(flags.timeout)

@@ -38,7 +38,8 @@ export function formatPlan(
   return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }
 
-function formatChanges(changes: readonly Change[], paint: Paint): string[] {
+/** Returns a line for what becomes of each instance. */
+export function formatChanges(changes: readonly Change[], paint: Paint): string[] {
   const width = Math.max(0, ...changes.map((each) => each.id.length));
   return changes.map((each) => {
     const reasons = each.reasons.length > 0 ? `: ${each.reasons.join("; ")}` : "";

@@ -73,7 +73,9 @@ export class ProcessWatch {
   #begins(host: ClusterHost, process: FakeProcess): void {
     const where = `${process.unit} on ${host.name}`;
     for (const other of host.machine.running()) {
-      if (other.unit === process.unit) this.#find(`${where} is started while it runs`);
+      // A guard is replaced without a gap.
+      const isTwice = other.unit === process.unit && process.unit !== guardName;
+      if (isTwice) this.#find(`${where} is started while it runs`);
       const shared = process.behaviour.listens?.filter((each) =>
         other.behaviour.listens?.includes(each)
       );

@@ -142,10 +142,11 @@ class Teller {
     const { seed, hosts, minutes, parts } = this.#story;
     const scripts = new ScriptWatch();
     const commands = { ...clusterParts.commands, ...scripts.commands };
+    const models = { ...clusterParts.models, script: scripts.operations.model };
     const cluster = await SimulatedCluster.formed({
       seed,
       hosts,
-      parts: { ...clusterParts, commands, ...parts },
+      parts: { ...clusterParts, commands, models, ...parts },
       embedded,
     });
     this.#cluster = cluster;

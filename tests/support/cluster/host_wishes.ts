@@ -78,14 +78,18 @@ export class HostWishes {
     return findings;
   }
 
-  /** Says which services have no copy on an open host of what they have on each, or more than one. */
+  /**
+   * Says which services have no copy on an open host of what they have on each, or more than one. A host without power may have none:
+   * it adds its own when it is back.
+   */
   #lacking(witness: StateWitness, host: string): string[] {
+    const { isPowered } = this.#cluster.hosts.find(({ name }) => name === host)!;
     return witness.services().flatMap((service) => {
       const running = witness.current(service)?.graphs.at(-1)?.instances
         .filter(({ want }) => want === "running") ?? [];
       const copies = running.filter(({ vertex }) => vertex === eachHostNode);
       const here = copies.filter((each) => each.host === host).length;
-      return copies.length === 0 || here === 1
+      return copies.length === 0 || here === 1 || (here === 0 && !isPowered)
         ? []
         : [`${service} has ${here} of ${eachHostNode} on ${host}, and wants one on each host`];
     });

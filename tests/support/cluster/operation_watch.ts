@@ -1,8 +1,9 @@
 /** Operations of `Software` and of relationships, and what must hold of them: what has succeeded stays so, and each has its turn. */
-import type { DiskNode, FakeCommand, FakeMachine } from "../../../core/sim/mod.ts";
+import type { DiskNode, FakeCommand, FakeMachine, PluginModel } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { LastingScripts } from "./lasting_scripts.ts";
 import { firstOf } from "./mesh_parts.ts";
+import { scripts } from "./operation_model.ts";
 
 /** An operation of an item: `khutulun.alpha.zone-0 create`. */
 type Operation = string;
@@ -23,10 +24,20 @@ export class OperationWatch {
   /** What is known of the very folder: one that is made again knows of nothing, and one whose disk is back of all. */
   readonly #places = new WeakMap<DiskNode, Place>();
   readonly #paths = new Map<string, string>();
+  /** Items, each with a host, whose removal has begun there: cut short, it leaves a folder that lacks notes. */
+  readonly #leaving = new Set<string>();
 
   watch(cluster: SimulatedCluster): void {
     this.#cluster = cluster;
   }
+
+  /** The plugin, as it is watched. */
+  readonly model: PluginModel = (request, host) => {
+    for (const { name } of request.verb === "remove" ? request.items : []) {
+      this.#leaving.add(`${itemOf(name)} ${request.host.id}`);
+    }
+    return scripts(request, host);
+  };
 
   /** Does what `once` does: a second call waits for the first, and nothing runs again that has succeeded with its mark. */
   readonly command: FakeCommand = ([path, name, mark, _script, ...undone], machine, { env }) => {
@@ -39,6 +50,10 @@ export class OperationWatch {
       if (text === `${mark}\n`) return undefined;
       const { done } = this.#placeOf(machine, folder);
       const doneHere = [...done.keys()].map((each) => `${itemOf(folder)} ${each}`);
+      const host = this.#cluster?.hosts.find((each) => each.machine === machine)?.name;
+      if (!/^(delete|remove_)/.test(name) && this.#leaving.delete(`${itemOf(folder)} ${host}`)) {
+        for (const each of done.keys()) if (!disk.find(noteOf(each))) done.delete(each);
+      }
       this.#check(`${itemOf(folder)} ${name}`, machine, {
         isDone: done.get(name) === mark,
         doneHere,

@@ -1,0 +1,130 @@
+import { didYouMean, fail, formatServiceRef, hasErrors, type ServiceRef } from "../../base/mod.ts";
+import { changeDocument } from "../../store/mod.ts";
+import { timeText } from "../context/agent_context.ts";
+import type { Asking } from "../context/progress.ts";
+import { emptyKey, restoreKey } from "../data/restore_keys.ts";
+import type { DeployContext } from "../deploy/deploy_context.ts";
+import type { Deployer } from "../deploy/deployer.ts";
+import { findHost } from "../members/find_host.ts";
+import { askUpkeep, type BackupResult, type BackupTask } from "../members/upkeep_requests.ts";
+import { restored } from "../moving/restored_data.ts";
+import { requireService } from "../service/service_state.ts";
+import type { BackupKeeper } from "./backup_keeper.ts";
+import type { BackupOptions, BackupOutcome } from "./backup_use_cases.ts";
+import { type Series, seriesOf } from "./series.ts";
+
+const underway: BackupOutcome = { underway: true, results: [] };
+
+/** A series, and the host that is to do something with it. */
+interface Placed extends Series {
+  readonly host: string;
+}
+
+/** Has hosts make, try and restore backups, as users ask. */
+export class BackupDesk {
+  readonly #context: DeployContext;
+  readonly #deployer: Pick<Deployer, "change">;
+  readonly #keeper: Pick<BackupKeeper, "answer">;
+
+  constructor(
+    context: DeployContext,
+    deployer: Pick<Deployer, "change">,
+    keeper: Pick<BackupKeeper, "answer">,
+  ) {
+    this.#context = context;
+    this.#deployer = deployer;
+    this.#keeper = keeper;
+  }
+
+  async make(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
+    const all = await this.#choose(ref, { ...options, to: undefined });
+    const results = await this.#ask("make", all, options);
+    return results ? { results } : underway;
+  }
+
+  async trial(ref: ServiceRef, options: BackupOptions): Promise<BackupOutcome> {
+    const results = await this.#ask(
+      "trial",
+      firstOfEach(await this.#choose(ref, options)),
+      options,
+    );
+    return results ? { results } : underway;
+  }
+
+  async restore(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
+    const all = firstOfEach(await this.#choose(ref, options));
+    const change = (keyOf: (directory: string) => string, dryRun: boolean) =>
+      this.#deployer.change(ref, { action: "restore-data", from: all[0].rule.policy }, (state) => ({
+        restores: all.map(({ directory: { id }, host }) =>
+          restored(state, { item: id, host }, keyOf(id))
+        ),
+      }), { dryRun, by: options.by });
+    // A trial plan tells whether the hosts take it, before anything is read.
+    const planned = await change(() => emptyKey("trial"), true);
+    if (hasErrors(planned.problems)) return { results: [], change: planned };
+    const results = await this.#ask("fetch", all, options);
+    if (results === undefined) return underway;
+    const copyOf = (id: string) => results.find(({ directory }) => directory === id)!.copy!;
+    const { plan: _, ...changed } = await change((id) => restoreKey(copyOf(id)), false);
+    if (changed.changed) await this.#noteRestored(ref, results);
+    return { results, change: changed };
+  }
+
+  async #noteRestored(ref: ServiceRef, results: readonly BackupResult[]): Promise<void> {
+    const { clock, store } = this.#context;
+    const at = timeText(clock.nowMs());
+    const news = results.map(({ directory, backup }) => [directory, { backup, at }]);
+    await changeDocument(store.upkeep.backups(ref), (before) => ({
+      series: before?.series ?? {},
+      restored: { ...before?.restored, ...Object.fromEntries(news) },
+    }));
+  }
+
+  /** Returns nothing while any host is still at it. */
+  async #ask(
+    verb: BackupTask["do"],
+    all: readonly Placed[],
+    { id, backup, by }: BackupOptions & Asking,
+  ): Promise<BackupResult[] | undefined> {
+    const groups = Map.groupBy(all, ({ host, rule }) => `${host} ${rule.policy}`).values();
+    const answers = await Promise.all([...groups].map(async (group) => {
+      const [{ host, ref, rule: { policy } }] = group;
+      const directories = group.map(({ directory }) => directory.id);
+      const task = { id: `${id} ${policy}`, do: verb, ref, policy, directories, backup, by };
+      if (host === this.#context.host) return await this.#keeper.answer(task);
+      const doing = verb === "make" ? "make a backup" : "read a backup";
+      return (await askUpkeep(this.#context, host, { ask: "backup", task }, doing)).backups;
+    }));
+    return answers.every((each) => each !== undefined) ? answers.flat() : undefined;
+  }
+
+  async #choose(ref: ServiceRef, { directory, policy, to }: BackupOptions): Promise<Placed[]> {
+    const { membership, store } = this.#context;
+    const all = seriesOf(await requireService(store, ref, membership, "newest"));
+    const ofPolicy = all.filter(({ rule }) => (policy ?? rule.policy) === rule.policy);
+    const chosen = ofPolicy.filter(({ directory: { id } }) => (directory ?? id) === id);
+    const service = `Service "${formatServiceRef(ref)}"`;
+    if (all.length === 0) {
+      fail("AGENT_BACKUP_UNKNOWN", {
+        what: `${service} has no policy for backups`,
+        fix: "Add one to its template: khutulun type show Backup",
+      });
+    }
+    if (chosen.length === 0) {
+      const [kind, wanted, names] = ofPolicy.length === 0
+        ? ["policy", policy!, all.map(({ rule }) => rule.policy)]
+        : ["backups of", directory!, ofPolicy.map((each) => each.directory.id)];
+      fail("AGENT_BACKUP_UNKNOWN", {
+        what: `${service} has no ${kind} "${wanted}"`,
+        fix: didYouMean(wanted, names) ?? `It has: ${[...new Set(names)].join(", ")}`,
+      });
+    }
+    const host = to === undefined ? undefined : await findHost(store, to);
+    return chosen.map((each) => ({ ...each, host: host ?? each.directory.host }));
+  }
+}
+
+/** Of several policies for one directory the first is read from. */
+function firstOfEach(all: readonly Placed[]): Placed[] {
+  return all.filter((each) => all.find((one) => one.directory.id === each.directory.id) === each);
+}

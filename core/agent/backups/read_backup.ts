@@ -1,0 +1,129 @@
+import { fail, formatBytes, formatServiceRef, parentOf, visibleLine } from "../../base/mod.ts";
+import { timeText } from "../context/agent_context.ts";
+import { pathOf } from "../data/copy_of.ts";
+import type { BackupResult } from "../members/upkeep_requests.ts";
+import type { ServiceState } from "../service/service_state.ts";
+import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
+import { whyFailed, withoutLogin } from "./repository.ts";
+import { backupNamed, changeSeries, madeAt, type Series, storedName } from "./series.ts";
+
+const checkMsMax = 6 * 60 * 60 * 1_000;
+
+/** A trial leaves the running service a tenth of its data to grow by. */
+const roomFactor = 1.1;
+
+/** How many backups are named where one is not found. */
+const namedMax = 10;
+
+export interface Reading {
+  /** A name, or `latest`. */
+  readonly backup: string;
+  /** It is checked, and deleted. */
+  readonly isTrial: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Restores a backup on this host, beside the place of its directory. Nothing that a service uses is touched. */
+export async function readBackup(
+  context: BackupContext,
+  state: ServiceState,
+  series: Series,
+  { backup: wanted, isTrial, signal }: Reading,
+): Promise<BackupResult> {
+  const { clock, cluster, copies, copying, host, options, recorder } = context;
+  const { ref, rule, directory: { id } } = series;
+  const beganMs = clock.monotonicMs();
+  const name = storedName(cluster.name, series);
+  const repository = await repositoryOf(context, series, signal);
+  const backup = choose(await repository.list(name), series, { wanted, nowMs: clock.nowMs() });
+  const service = { ref, clout: state.graph!.spec.clout, instances: state.instances };
+  const path = pathOf(service, id, options.paths.data);
+  await (isTrial ? checkRoom(context, path, signal) : checkNoMount(context, path));
+  const to = withoutLogin(rule.to);
+  const place = { path, from: `${to}, backup ${backup}`, isTrial };
+  let found: Pick<BackupResult, "sizeBytes" | "checked"> = {};
+  const copy = await copies.bring(ref, id, place, async (aside) => {
+    await repository.extract({ series: name, backup }, aside);
+    const trees = copying.openTrees(signal);
+    if (!isTrial) return await trees.flush(aside);
+    found = {
+      sizeBytes: await trees.sizeOf(aside),
+      ...await check(context, state, series, { aside, backup, signal }),
+    };
+  });
+  const tookMs = Math.round(clock.monotonicMs() - beganMs);
+  const result = { directory: id, host, backup, made: madeAt(backup), to, tookMs };
+  if (!isTrial) return { ...result, copy };
+  const tried = { backup, at: timeText(clock.nowMs()), tookMs };
+  await changeSeries(context, [series], (before) => ({ ...before, tried }));
+  await recorder.record({ ref, item: id, type: "backup-tried", data: { backup, tookMs } });
+  return { ...result, ...found };
+}
+
+/** Clocks of hosts differ a little: only a backup from tomorrow was made by a wrong one. */
+function choose(
+  all: readonly string[],
+  { ref, rule, directory }: Series,
+  { wanted, nowMs }: { readonly wanted: string; readonly nowMs: number },
+): string {
+  const tomorrow = backupNamed(nowMs + 24 * 60 * 60 * 1_000);
+  const found = wanted === "latest"
+    ? all.findLast((each) => each < tomorrow) ?? all.at(-1)
+    : all.find((each) => each === wanted);
+  return found ?? fail("AGENT_BACKUP_UNKNOWN", {
+    what: `There is no backup ${wanted === "latest" ? "" : `${wanted} `}of ${directory.id} in ` +
+      `"${withoutLogin(rule.to)}"`,
+    fix: all.length > 0
+      ? `Use latest, or one of: ${all.slice(-namedMax).reverse().join(", ")}`
+      : `Check that it is mounted; or make one: khutulun data backup ${formatServiceRef(ref)}`,
+  });
+}
+
+async function checkNoMount({ copying }: BackupContext, path: string): Promise<void> {
+  if (!(await copying.mountsAt(path)).isMount) return;
+  fail("AGENT_BACKUP_FAILED", {
+    what: `Cannot restore a backup to "${path}"`,
+    why: "A file system is mounted there: it cannot be replaced",
+    fix: "Stop the service, restore the files there with the tool of the backup, and start it",
+  });
+}
+
+async function checkRoom(
+  { copying, files }: BackupContext,
+  path: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (await files.stat(path) === undefined) return;
+  const trees = copying.openTrees(signal);
+  const [needed, { bytes }] = [await trees.sizeOf(path), await trees.roomAt(parentOf(path) || "/")];
+  if (bytes > needed * roomFactor) return;
+  fail("AGENT_BACKUP_FAILED", {
+    what: `Cannot try a restore beside "${path}"`,
+    why: `Its data has ${formatBytes(needed)}, and ${formatBytes(bytes)} are free there`,
+    fix: "Try it on another host: --to HOST",
+  });
+}
+
+async function check(
+  context: BackupContext,
+  state: ServiceState,
+  series: Series,
+  { aside, backup, signal }: {
+    readonly aside: string;
+    readonly backup: string;
+    readonly signal: AbortSignal;
+  },
+): Promise<Pick<BackupResult, "checked">> {
+  const { rule, directory } = series;
+  if (rule.check === undefined) return {};
+  const words = await wordsOf(context, state, rule.check, userOf(state, [series]));
+  const argv = words.map((word) => word.replaceAll("%s", () => aside));
+  const result = await context.processes.run({ argv, cwd: aside, timeoutMs: checkMsMax }, signal);
+  if (result.exit === 0) return { checked: visibleLine(result.stdout.trim().split("\n").at(-1)!) };
+  fail("AGENT_BACKUP_FAILED", {
+    what: `The check of policy "${rule.policy}" refuses backup ${backup} of ${directory.id}`,
+    why: whyFailed(words[0], result),
+    fix:
+      'Try an earlier backup. If programs write while it is made, give the policy "before" or "stop"',
+  });
+}

@@ -1,0 +1,19 @@
+import { deepEqual, equal } from "node:assert/strict";
+import type { BackupRule } from "../../plan/mod.ts";
+import { backupNamed, dueMs, madeAt, surplusOf } from "./series.ts";
+
+Deno.test("surplusOf() keeps the new backup, and takes those from the future for the oldest", () => {
+  deepEqual(surplusOf(["1", "2", "3"], "3", 2), ["1"]);
+  deepEqual(surplusOf(["1", "2", "9"], "2", 2), ["9"]);
+  deepEqual(surplusOf(["1", "2", "9"], "2", 1), ["9", "1"]);
+  deepEqual(surplusOf(["1"], "1", 7), []);
+});
+
+Deno.test("dueMs() owes what was missed, and waits no year for a clock that was wrong", () => {
+  const rule = { schedule: "*-*-* 01:30 UTC" } as BackupRule;
+  const nowMs = Date.parse("2026-03-10T12:00:00Z");
+  const due = (since: string) => madeAt(backupNamed(dueMs(rule, since, nowMs)!));
+  equal(due("2026-03-07T02:00:00Z"), "2026-03-08T01:30:00Z");
+  equal(due("2027-03-10T02:00:00Z"), "2026-03-11T01:30:00Z");
+  equal(dueMs({ ...rule, schedule: "by-hand" }, "2026-03-07T02:00:00Z", nowMs), undefined);
+});

@@ -1,0 +1,11 @@
+/** How a machine is patched and rebooted. Each throws a `ProblemError` where it cannot be done. */
+export interface HostControl {
+  /** Whether the distribution says that updates wait for a reboot. */
+  needsReboot(): Promise<boolean>;
+  /**
+   * Starts a line of the shell unless that was done under this id, and tells how it is. It outlives the agent, which it may
+   * upgrade.
+   */
+  run(id: string, line: string): Promise<"running" | "done" | { readonly why: string }>;
+  reboot(): Promise<void>;
+}

@@ -1,0 +1,139 @@
+import {
+  fail,
+  formatEndpoint,
+  parseEndpoint,
+  type ProblemCode,
+  ProblemError,
+} from "../base/mod.ts";
+import { contractVersions } from "../plugin/mod.ts";
+import { type HostSpec, openOwnStore, openStore, stateFormat } from "../store/mod.ts";
+import { ringKeys } from "../trust/mod.ts";
+import type { AgentOptions, AgentPorts } from "./context/agent_ports.ts";
+import { forget } from "./context/forget.ts";
+import { checkMode } from "./hosts/check_mode.ts";
+import { checkMachine } from "./hosts/own_machine.ts";
+import { underOwnName } from "./hosts/own_name.ts";
+import { hostIdOf } from "./hosts/seed.ts";
+import { bootCharacters } from "./hosts/tell_absence.ts";
+import { GossipMembership } from "./members/gossip_membership.ts";
+import type { HostTrust } from "./security/mod.ts";
+
+/**
+ * Opens the host's own files and the state, starts the gossip, and writes the host's document: what an agent does before it has parts.
+ * `before` and `heartbeatBefore` are what its last life left.
+ */
+export async function enterCluster(
+  ports: AgentPorts,
+  given: AgentOptions & { readonly trust?: HostTrust },
+) {
+  const { clock, random, files, stateFiles, logger } = ports;
+  const { trust: hostTrust } = given;
+  const boot = lifeOf(ports, given);
+  const ownOptions = {
+    clock,
+    random,
+    files,
+    locks: ports.locks,
+    configDirectory: given.config,
+    directory: given.own,
+    writer: { host: hostIdOf(given), boot },
+  };
+  const self = await openOwnStore(ownOptions).agent.read();
+  if (self === undefined) {
+    fail("AGENT_NOT_SEEDED", {
+      what: `Cannot start an agent on host "${given.hostName}"`,
+      why: `There is no "${given.config}/agent.yaml": the host belongs to no cluster`,
+      fix: `Create a cluster: khutulun seed`,
+    });
+  }
+  await checkMachine(files, given, self);
+  const options = underOwnName(given, self.host, logger);
+  const writer = { host: self.host, boot };
+  const own = openOwnStore({ ...ownOptions, writer });
+  const store = await openStore({
+    clock,
+    random,
+    files: stateFiles,
+    locks: ports.stateLocks,
+    root: options.state,
+    writer,
+  }, { cluster: self.cluster }).catch((error) => refuseState(error, options));
+  const cluster = await store.cluster();
+  checkMode(cluster, options);
+  const { state, machine = self.machine } = options;
+  if (self.state !== state || self.machine !== machine) {
+    await own.agent.write({ ...self, state, ...(machine !== undefined && { machine }) });
+  }
+  const hostDocument = store.host(self.host);
+  const before = await hostDocument.read();
+  const heartbeatBefore = await store.heartbeat(self.host);
+  const membership = await GossipMembership.start(ports, store, {
+    host: self.host,
+    life: boot,
+    cluster: self.cluster,
+    version: options.version,
+    listen: options.listen.gossip,
+    portBefore: parseEndpoint(before?.gossip ?? "")?.port,
+    keys: hostTrust ? ringKeys(hostTrust.ring) : options.keys,
+  });
+  const spec: HostSpec = {
+    id: self.host,
+    name: options.hostName,
+    address: self.address,
+    gossip: formatEndpoint(membership.local),
+    api: "",
+    mode: options.mode,
+    systemd: options.systemd,
+    version: options.version,
+    formats: [stateFormat],
+    contracts: contractVersions,
+    ...(options.builtIn && { brings: options.builtIn.digest }),
+    runs: true,
+    ejects: true,
+    boot: options.boot,
+    facts: options.facts,
+  };
+  await hostDocument.write(spec).catch(async (error) => {
+    await membership.stop();
+    throw error;
+  });
+  return {
+    options,
+    self,
+    writer,
+    own,
+    store,
+    cluster,
+    membership,
+    hostDocument,
+    spec,
+    before,
+    heartbeatBefore,
+  };
+}
+
+/** Says of a state that is not there what a host can do that is of a cluster already: seeding another is none of it. */
+function refuseState(error: unknown, options: AgentOptions): never {
+  const { problem } = error instanceof ProblemError ? error : {};
+  if (!problem || !absences.includes(problem.code)) throw error;
+  throw new ProblemError({
+    ...problem,
+    fix: "Mount the state of this host's cluster there. If it has moved, run once: " +
+      "khutulun seed --state DIR. If that cluster no longer exists, let this host forget it: " +
+      forget(options),
+  });
+}
+
+const absences: readonly ProblemCode[] = [
+  "STATE_MISSING",
+  "STATE_EMPTY",
+  "STATE_NOT_A_CLUSTER",
+  "STATE_OTHER_CLUSTER",
+];
+
+/** Tells this life of the agent from all others: events and documents name their writer by it. */
+function lifeOf({ random }: AgentPorts, { boot }: AgentOptions): string {
+  const bytes = random.bytes(4);
+  const life = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return `${boot.slice(0, bootCharacters)}.${life}`;
+}

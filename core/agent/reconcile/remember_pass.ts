@@ -1,0 +1,68 @@
+import type { Finding } from "./observations.ts";
+import type { PassMemory, PassSubject } from "./pass.ts";
+import type { PassState } from "./pass_state.ts";
+
+type Findings = ReadonlyMap<string, Finding>;
+
+/** Keeps what is needed until the next pass: which units and hosts to listen to, and which health checks to run. */
+export function rememberPass(pass: PassState, findings: Findings): void {
+  const { context, memory, subject } = pass;
+  forgetOthers(pass);
+  const nowMs = context.clock.monotonicMs();
+  for (const [id, { phase }] of findings) {
+    if (phase === "ready") memory.backoff.ready(id, nowMs);
+  }
+  memory.names = namesOf(pass);
+  memory.neighbours = neighboursOf(subject, context.host);
+  memory.checks = checksOf(pass, findings);
+}
+
+/** Forgets what was noted of items that the service no longer has, and of earlier generations. */
+function forgetOthers({ generation, items, memory }: PassState): void {
+  const { backoff, checked, runs, logs, trials, doneSince, ailingSince, unread } = memory;
+  const ids = new Set(items.map(({ item }) => item.id));
+  for (const id of unread) if (!ids.has(id)) unread.delete(id);
+  for (const notes of [backoff, checked, runs, logs, trials]) notes.keepOnly(ids);
+  for (const since of [doneSince, ailingSince]) {
+    for (const key of since.keys()) {
+      if (!key.startsWith(`${generation} `)) since.delete(key);
+    }
+  }
+}
+
+function namesOf({ attributes, items }: PassState): Set<string> {
+  return new Set(items.flatMap(({ item: { id, name } }) => {
+    // A unit that the host had before has another name.
+    const { unit } = attributes.get(id) ?? {};
+    const isService = typeof unit === "string" && unit.endsWith(".service");
+    return isService ? [name, unit.slice(0, -".service".length)] : [name];
+  }));
+}
+
+function checksOf(
+  { generation, items, watch }: PassState,
+  findings: Findings,
+): PassMemory["checks"] {
+  return items.flatMap(({ item }) => {
+    const check = watch.checkOf(item.id);
+    const run = watch.checkRunner(item.id);
+    const phase = findings.get(item.id)?.phase;
+    const runs = phase === "ready" || phase === "degraded" || phase === "starting";
+    return check && run && runs
+      ? [{ item: item.id, generation, wasOk: phase === "ready", check, run }]
+      : [];
+  });
+}
+
+/** Returns the other hosts whose observations may change what is done here. */
+function neighboursOf({ state, snapshot }: PassSubject, host: string): Set<string> {
+  const { instances, graph, asked } = state;
+  const hosts = new Set(instances.map((each) => each.host));
+  hosts.delete(host);
+  if (graph === undefined || asked?.spec.deleting) return hosts;
+  if (instances.every((each) => each.host !== host)) return new Set();
+  for (const { all } of snapshot.elsewhere?.values() ?? []) {
+    for (const copy of all) hosts.add(copy.host);
+  }
+  return hosts;
+}

@@ -1,0 +1,165 @@
+import { AlertDesk } from "./alerts/alert_desk.ts";
+import { AlertKeeper } from "./alerts/alert_keeper.ts";
+import { BackupDesk } from "./backups/backup_desk.ts";
+import { BackupKeeper } from "./backups/backup_keeper.ts";
+import { backupNotes, viewBackups } from "./backups/tell_backups.ts";
+import { BoardDesk } from "./board/board_desk.ts";
+import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
+import { ChallengeServer } from "./certificates/challenge_server.ts";
+import { isOver } from "./certificates/renewal.ts";
+import { SealedKeys } from "./certificates/sealed_keys.ts";
+import { certificateNotes, viewCertificates } from "./certificates/tell_certificates.ts";
+import type { AgentPorts } from "./context/agent_ports.ts";
+import type { HostControl } from "./context/host_control.ts";
+import type { Deployer } from "./deploy/deployer.ts";
+import type { Isolation } from "./fencing/isolation.ts";
+import type { HostAdmin } from "./hosts/mod.ts";
+import { findExec } from "./inspect/attach_commands.ts";
+import { readServices } from "./inspect/read_services.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./members/upkeep_requests.ts";
+import type { DataExports } from "./moving/data_exports.ts";
+import { RebootDesk } from "./reboots/reboot_desk.ts";
+import { RebootKeeper } from "./reboots/reboot_keeper.ts";
+import { withoutRebooting } from "./reboots/round.ts";
+import { SystemdControl } from "./reboots/systemd_control.ts";
+import type { ReconcileContext } from "./reconcile/reconcile_context.ts";
+import type { TrustDesk } from "./security/mod.ts";
+import type { ServiceState } from "./service/service_state.ts";
+import type { UseCases } from "./use_cases.ts";
+
+interface UpkeepParts {
+  readonly deployer: Deployer;
+  readonly isolation: Isolation;
+  readonly trust: TrustDesk;
+  readonly exports: DataExports;
+  readonly admin: HostAdmin;
+}
+
+/** Joins the parts by which a cluster looks after itself, and calls when it needs a person. */
+export class Upkeep {
+  readonly board: BoardDesk;
+  readonly certificates: CertificateKeeper;
+  readonly #context: ReconcileContext;
+  readonly #parts: UpkeepParts;
+  readonly #alerts: AlertKeeper;
+  readonly #backups: BackupKeeper;
+  readonly #reboots: RebootKeeper;
+  readonly #control: HostControl;
+  readonly #keys: SealedKeys;
+  readonly #challenges: ChallengeServer;
+  readonly #random: AgentPorts["random"];
+
+  constructor(context: ReconcileContext, parts: UpkeepParts, ports: AgentPorts) {
+    const { deployer, isolation, trust, exports, admin } = parts;
+    const { http, random, hostControl: control = new SystemdControl(context) } = ports;
+    const openSecret: TrustDesk["openSecret"] = (ref) => trust.openSecret(ref);
+    this.#context = context;
+    this.#parts = parts;
+    this.#random = random;
+    this.#control = control;
+    this.board = new BoardDesk(context, {
+      guard: (work) => isolation.guard(work),
+      isolated: () => isolation.problem,
+      unwritten: () => context.heartbeat.problem,
+      refusals: (ref) => deployer.refusals(ref),
+    });
+    const causes = async () => withoutRebooting(context, await this.board.causes());
+    this.#alerts = new AlertKeeper(context, { isolation, http, causes, openSecret });
+    this.#backups = new BackupKeeper({
+      ...{ ...context, exports, openSecret },
+      inside: ({ ref }, instance, argv) => findExec(context, ref, instance, argv, { here: true }),
+    }, isolation);
+    this.#reboots = new RebootKeeper(context, { admin, deployer, control, isolation });
+    const keys = this.#keys = new SealedKeys(context, () => trust.seals());
+    const server = this.#challenges = new ChallengeServer(ports, context.host);
+    this.certificates = new CertificateKeeper(context, { keys, server, http, random, openSecret });
+  }
+
+  /** Answers what people ask. */
+  useCases(): Pick<UseCases, "alerts" | "backups" | "certificates" | "reboots"> {
+    const context = this.#context;
+    const { deployer, isolation } = this.#parts;
+    const guarded =
+      <Args extends unknown[], T>(work: (...args: Args) => Promise<T>) => (...args: Args) =>
+        isolation.guard(() => work(...args));
+    const listed = <View>(
+      view: (context: ReconcileContext, state: ServiceState) => Promise<View[]>,
+    ) =>
+      guarded(async (filter: { readonly namespace?: string; readonly service?: string }) => {
+        const states = await readServices(context, filter);
+        return (await Promise.all(states.map((each) => view(context, each)))).flat();
+      });
+    const alerts = new AlertDesk(context, this.#alerts);
+    const backups = new BackupDesk(context, deployer, this.#backups);
+    const parts = { keeper: this.#reboots, control: this.#control, random: this.#random };
+    const reboots = new RebootDesk(context, parts);
+    return {
+      alerts: {
+        list: guarded(() => alerts.list()),
+        add: guarded((receiver) => alerts.add(receiver)),
+        remove: guarded((name) => alerts.remove(name)),
+        test: guarded((name) => alerts.test(name)),
+      },
+      backups: {
+        list: listed(viewBackups),
+        make: guarded((ref, options) => backups.make(ref, options)),
+        trial: guarded((ref, options) => backups.trial(ref, options)),
+        restore: guarded((ref, options) => backups.restore(ref, options)),
+      },
+      certificates: {
+        list: listed(viewCertificates),
+        authority: guarded(async () => ({
+          certificate: (await this.#keys.authority()).certificate,
+        })),
+      },
+      reboots: {
+        begin: guarded((request) => reboots.begin(request)),
+        get: guarded(() => reboots.get()),
+        cancel: guarded((asking) => reboots.cancel(asking)),
+      },
+    };
+  }
+
+  /** Returns what `why` says of the upkeep of a service. */
+  async notes(state: ServiceState): ReturnType<typeof backupNotes> {
+    const notes = await backupNotes(this.#context, state);
+    return { ...notes, lines: [...notes.lines, ...await certificateNotes(this.#context, state)] };
+  }
+
+  /** Is told of each service that this host goes over. */
+  see(state: ServiceState): void {
+    this.#backups.see(state);
+  }
+
+  /** Passes keys on to hosts that have joined, and removes those that are over. */
+  keepKeys(): Promise<void> {
+    return this.#keys.keep((spec) => isOver(spec, this.#context.clock.nowMs()));
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#alerts, this.#backups, this.#reboots].map((each) => each.run(signal)));
+    await this.certificates.close();
+  }
+
+  /** Answers the agent of another host. */
+  async answer(request: UpkeepRequest): Promise<UpkeepAnswer> {
+    switch (request.ask) {
+      case "look":
+        this.#alerts.look();
+        this.#reboots.look();
+        return {};
+      case "state":
+        return this.#alerts.standing();
+      case "reboot":
+        return { needsReboot: await this.#control.needsReboot() };
+      case "challenges":
+        await this.#challenges.change(request.challenges);
+        return {};
+      case "authority":
+        await this.#parts.trust.takeAuthority(request);
+        return {};
+      case "backup":
+        return { backups: await this.#backups.answer(request.task) };
+    }
+  }
+}

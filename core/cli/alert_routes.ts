@@ -1,0 +1,89 @@
+import type { Receiver } from "../api/mod.ts";
+import { command, group } from "./command.ts";
+import {
+  type AgentFlags,
+  outputFlag,
+  type OutputFlags,
+  parseLabel,
+  rootFlag,
+  textFlag,
+} from "./flags.ts";
+
+export type AddAlertFlags = AgentFlags & OutputFlags & Omit<Receiver, "name">;
+
+const listed = { flags: { root: rootFlag, output: outputFlag }, aliases: { o: "output" } } as const;
+const named = {
+  kind: "tuple",
+  parameters: [{ parse: parseLabel, placeholder: "NAME", brief: "Name of the receiver" }],
+} as const;
+
+const add = command<AddAlertFlags, [string]>({
+  brief: "Add a receiver of alerts, or replace it",
+  details: [
+    "It is told when a problem that cluster status shows has begun, lasts, and has ended. Any host may",
+    "send, so each needs the command or sendmail, or a way to the webhook. A command gets the message on",
+    "standard input, and its first line in KHUTULUN_SUBJECT.",
+  ].join(" "),
+  load: async () => (await import("./commands/alerts.ts")).addReceiver,
+  parameters: {
+    ...listed,
+    flags: {
+      ...listed.flags,
+      command: textFlag("COMMAND", "Run this line with sh"),
+      mail: { ...textFlag("ADDRESS", "Send mail with sendmail (repeatable)"), variadic: true },
+      from: textFlag("ADDRESS", "With --mail: use this sender"),
+      webhook: textFlag("URL", "Post to this address"),
+      webhookSecret: {
+        ...textFlag("SECRET", "Post to the address that is the value of this secret"),
+        parse: parseLabel,
+      },
+      form: {
+        kind: "enum",
+        values: ["json", "slack", "ntfy"],
+        optional: true,
+        brief: "Post in this form (default: by the address, else json)",
+      },
+      quiet: {
+        ...textFlag("HOURS", "Hold messages back at these times, as 22:00-07:00 or '22-7 UTC'"),
+        parse: parseQuiet,
+      },
+    },
+    positional: named,
+  },
+});
+
+/** `khutulun alert …`. */
+export const alertRoutes = group({
+  brief: "Be told of problems by mail, webhook or a command",
+  routes: {
+    add,
+    list: command<AgentFlags & OutputFlags, []>({
+      brief: "List receivers, and whether messages reach them",
+      load: async () => (await import("./commands/alerts.ts")).listReceivers,
+      parameters: listed,
+    }),
+    test: command<AgentFlags, [string]>({
+      brief: "Send a test message from this host",
+      load: async () => (await import("./commands/alerts.ts")).testReceiver,
+      parameters: { flags: { root: rootFlag }, positional: named },
+    }),
+    remove: command<AgentFlags, [string]>({
+      brief: "Remove a receiver",
+      load: async () => (await import("./commands/alerts.ts")).removeReceiver,
+      parameters: { flags: { root: rootFlag }, positional: named },
+    }),
+  },
+});
+
+/** Without a time zone, that of the machine is meant on which it is typed. */
+function parseQuiet(text: string): NonNullable<Receiver["quiet"]> {
+  const time = "([01]?\\d|2[0-4])(?::([0-5]\\d))?";
+  const found = new RegExp(`^${time}-${time}(?: +(\\S+))?$`).exec(text.trim());
+  if (!found) throw new SyntaxError(`"${text}" is not a span of the day: use 22:00-07:00`);
+  const minuteOf = (hour: string, minute = "0") => Number(hour) % 24 * 60 + Number(minute);
+  return {
+    from: minuteOf(found[1], found[2]),
+    to: minuteOf(found[3], found[4]),
+    zone: found[5] ?? new Intl.DateTimeFormat().resolvedOptions().timeZone,
+  };
+}

@@ -1,0 +1,184 @@
+import {
+  type BackupOptions,
+  type BackupOutcome,
+  type BackupResult,
+  exitCodeOf,
+} from "../../api/mod.ts";
+import {
+  fail,
+  formatBytes,
+  formatDurationMs,
+  formatServiceRef,
+  hasErrors,
+  type ServiceRef,
+} from "../../base/mod.ts";
+import { commandLine } from "../command_line.ts";
+import type { BackupFlags, DataFlags, RestoreFlags } from "../data_routes.ts";
+import { exitCodes } from "../exit_codes.ts";
+import { parseRef, type WatchFlags } from "../flags.ts";
+import { tellOlder } from "../older_agent.ts";
+import { printData } from "../render/output.ts";
+import { printProblems } from "../render/problems.ts";
+import { ago, soon } from "../render/times.ts";
+import { showRows } from "../show_rows.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { untilInterrupted, withAgent } from "../with_agent.ts";
+import { settle } from "./deploy.ts";
+import { scopeOf } from "./inventory.ts";
+
+/** The messages shown while each command runs, and after Ctrl-C. */
+const words = {
+  makeBackup: ["Making the backup", "The backup continues in the agent"],
+  tryBackup: [
+    "Reading the backup; the service keeps running",
+    "The trial ends; nothing is changed",
+  ],
+  restoreBackup: ["Reading the backup; the data is unchanged so far", "Nothing was restored"],
+} as const;
+
+export async function listBackups(
+  it: Surroundings,
+  flags: DataFlags & WatchFlags,
+  service?: string,
+): Promise<void> {
+  const query = scopeOf(flags, service);
+  const since = (at: string | undefined) => at ? `${ago(at, it.nowMs())} ago` : "never";
+  await showRows(it, flags, (client) => client.call("backups", { query }), {
+    plural: "backups",
+    first: `To make some, add a policy to a template: ${it.program} type show Backup`,
+    name: (row) => `${formatServiceRef(row.ref)} ${row.directory}`,
+    key: (row) => `${formatServiceRef(row.ref)} ${row.directory} ${row.policy}`,
+    columns: [
+      { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
+      { title: "DIRECTORY", of: (row) => row.directory },
+      { title: "POLICY", of: (row) => row.policy },
+      { title: "LAST", of: (row) => since(row.last) },
+      { title: "KEPT", of: (row) => String(row.kept.length) },
+      { title: "TRIED", of: (row) => since(row.tried) },
+      { title: "NEXT", of: (row) => row.next ? soon(row.next, it.nowMs()) : "by hand" },
+      { title: "TO", of: (row) => row.to },
+      { title: "TOOL", wide: true, of: (row) => row.tool ?? "" },
+      { title: "BACKUPS", wide: true, of: (row) => row.kept.toReversed().join(" ") },
+      { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
+    ],
+  });
+}
+
+export async function makeBackup(
+  it: Surroundings,
+  flags: BackupFlags,
+  name: string,
+  directory?: string,
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  const outcome = await ask(it, flags, "makeBackup", { ref, directory, policy: flags.policy });
+  if (outcome === undefined) return exitCodes.interrupted;
+  if (outcome.results.length === 0) it.stderr.write("There are no files to back up yet\n");
+  for (const { directory, to } of outcome.results.filter(({ isOnSameDisk }) => isOnSameDisk)) {
+    it.stderr.write(`Warning: "${to}" is on the disk of ${directory}, and is lost with it\n`);
+  }
+  await print(
+    it,
+    flags,
+    outcome,
+    ({ directory, backup, to, tookMs }) =>
+      `Backed up ${directory} to "${to}" as ${backup} (${formatDurationMs(tookMs)})`,
+  );
+  return exitCodes.ok;
+}
+
+/** Restores a backup of a policy, or tries that. */
+export async function restoreBackup(
+  it: Surroundings,
+  flags: RestoreFlags,
+  ref: ServiceRef,
+  directory: string | undefined,
+): Promise<number> {
+  checkFlags(it, flags, [formatServiceRef(ref), ...directory ? [directory] : []]);
+  const { backup = "latest", policy, to, trial } = flags;
+  const beganMs = it.monotonicMs();
+  const options = { ref, directory, policy, backup, to };
+  const outcome = await ask(it, flags, trial ? "tryBackup" : "restoreBackup", options);
+  if (outcome === undefined) return exitCodes.interrupted;
+  const told = ({ directory, backup, made, host, tookMs }: BackupResult) =>
+    `backup ${backup} of ${directory}, ${ago(made, it.nowMs())} old, on host "${host}" in ` +
+    formatDurationMs(tookMs);
+  const { change, results } = outcome;
+  if (change === undefined) {
+    await print(
+      it,
+      flags,
+      outcome,
+      (each) =>
+        `Tried ${told(each)}: ${formatBytes(each.sizeBytes ?? 0)}. ` +
+        (each.checked === undefined
+          ? 'The policy has no "check"'
+          : `The check passed${each.checked && `: ${each.checked}`}`),
+    );
+    return exitCodes.ok;
+  }
+  await printProblems(it, change.problems);
+  if (hasErrors(change.problems)) return exitCodeOf(change.problems);
+  for (const each of results) it.stderr.write(`Read ${told(each)}\n`);
+  return await settle(it, flags, ref, change, {
+    beganMs,
+    unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
+    done: `Restored ${results.map((each) => each.directory).join(", ")} of "${
+      formatServiceRef(ref)
+    }"`,
+    goesOn: "The restore continues in the agents",
+  });
+}
+
+function checkFlags(it: Surroundings, flags: RestoreFlags, subject: readonly string[]): void {
+  const { backup, policy, to, trial, from, copy, empty, confirm } = flags;
+  if ((from ?? copy ?? empty) !== undefined || backup === undefined && !trial) {
+    fail("CLI_USAGE", {
+      what: "Cannot tell what to restore",
+      fix: "Use --backup NAME or --trial, without --from, --copy and --empty",
+    });
+  }
+  if (trial || confirm) return;
+  const given = Object.entries({ backup, policy, to })
+    .flatMap(([name, value]) => value === undefined ? [] : [`--${name}`, value]);
+  fail("CLI_USAGE", {
+    what: `Cannot replace the data of ${subject.at(-1)} without --confirm`,
+    why: "The current data is set aside on its host, and kept for 30 days",
+    fix: commandLine(it, flags, "data", "restore", ...subject, ...given, "--confirm"),
+  });
+}
+
+/** Asks again until the work is done. Returns nothing after Ctrl-C. */
+async function ask(
+  it: Surroundings,
+  flags: DataFlags,
+  operation: keyof typeof words,
+  { ref, ...options }: Omit<BackupOptions, "id"> & { readonly ref: ServiceRef },
+): Promise<BackupOutcome | undefined> {
+  const path = { namespace: ref.namespace, name: ref.service };
+  const input = { path, body: { id: crypto.randomUUID(), ...options } };
+  const [meanwhile, interrupted] = words[operation];
+  let outcome: BackupOutcome | undefined;
+  await untilInterrupted(it, (signal) =>
+    withAgent(it, flags, async (client) => {
+      do {
+        const isFirst = outcome === undefined;
+        outcome = await client.call(operation, input, signal).catch(tellOlder("make backups"));
+        if (isFirst && outcome.underway) it.stderr.write(`${meanwhile}\n`);
+      } while (outcome.underway);
+    }));
+  if (outcome && !outcome.underway) return outcome;
+  it.stderr.write(`${interrupted}\n`);
+}
+
+async function print(
+  it: Surroundings,
+  { output }: DataFlags,
+  { results }: BackupOutcome,
+  lineOf: (result: BackupResult) => string,
+): Promise<void> {
+  if (output === "json" || output === "yaml") return await printData(it, output, results);
+  for (const each of results) {
+    it.stdout.write(`${output === "name" ? each.backup : lineOf(each)}\n`);
+  }
+}

@@ -1,0 +1,110 @@
+import type { DeployAnswer, InputOf } from "../../api/mod.ts";
+import { fail, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
+import { commandLine } from "../command_line.ts";
+import type { RestoreFlags } from "../data_routes.ts";
+import { exitCodes } from "../exit_codes.ts";
+import { parseRef } from "../flags.ts";
+import { printProblems } from "../render/problems.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { untilAnswered, withAgent } from "../with_agent.ts";
+import { restoreBackup } from "./backups.ts";
+import { settle } from "./deploy.ts";
+
+/** Puts data that was set aside back in its place. */
+export async function restoreData(
+  it: Surroundings,
+  flags: RestoreFlags,
+  name: string,
+  directory?: string,
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  if (flags.backup !== undefined || flags.policy !== undefined || flags.trial) {
+    return await restoreBackup(it, flags, ref, directory);
+  }
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { copy, empty, to } = flags;
+  if (flags.from !== undefined && (directory === undefined || copy !== undefined || empty)) {
+    fail("CLI_USAGE", {
+      what: "Cannot restore from a backup: give one directory, without --copy and --empty",
+      fix: "Usage: khutulun data restore SERVICE DIRECTORY --from BACKUP",
+    });
+  }
+  if ((empty || flags.from !== undefined) && !flags.confirm) {
+    refuseUnconfirmed(it, flags, ref, directory);
+  }
+  const from = flags.from === undefined ? undefined : backupOf(it, flags.from);
+  const body = { directory, copy, to, ...(empty && { empty }), ...(from && { from }) };
+  const asked = restored(it, flags, { path, body });
+  // Ctrl-C ends the reading of a backup, before anything is changed.
+  const answer = await (from ? asked : untilAnswered(it, ref, asked));
+  if (answer === undefined) return exitCodes.interrupted;
+  await printProblems(it, answer.problems);
+  return await settle(it, flags, ref, answer, {
+    unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
+    done: empty
+      ? `Started "${formatServiceRef(ref)}" with an empty ${directory}`
+      : from
+      ? `Restored ${directory} of "${formatServiceRef(ref)}" from "${from.path}"`
+      : `Restored the data of "${formatServiceRef(ref)}"`,
+    goesOn: "The restore continues in the agents",
+  });
+}
+
+/** Returns a backup by its whole path: an agent does not know where the command was typed. */
+function backupOf(it: Surroundings, path: string): { readonly path: string; readonly id: string } {
+  const parts: string[] = [];
+  for (const part of `${path.startsWith("/") ? "" : it.directory()}/${path}`.split("/")) {
+    if (part === "..") parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  }
+  return { path: `/${parts.join("/")}`, id: crypto.randomUUID() };
+}
+
+/** Asks for a restore; one from a backup is asked for again until that is read. Returns nothing after Ctrl-C. */
+async function restored(
+  it: Surroundings,
+  flags: RestoreFlags,
+  input: InputOf<"restoreData">,
+): Promise<DeployAnswer | undefined> {
+  const interrupted = new AbortController();
+  const unsubscribe = input.body.from ? it.onInterrupt(() => interrupted.abort()) : () => {};
+  let isTold = false;
+  try {
+    for (;;) {
+      const answer = await withAgent(
+        it,
+        flags,
+        (client) => client.call("restoreData", input, interrupted.signal),
+      );
+      if (!answer.underway) return answer;
+      if (!isTold) it.stderr.write("Reading the backup; the service keeps running\n");
+      isTold = true;
+    }
+  } catch (error) {
+    if (!interrupted.signal.aborted) throw error;
+    it.stderr.write("Nothing was restored: the data is unchanged\n");
+    return undefined;
+  } finally {
+    unsubscribe();
+  }
+}
+
+function refuseUnconfirmed(
+  it: Surroundings,
+  flags: RestoreFlags,
+  ref: ServiceRef,
+  directory = "DIRECTORY",
+): never {
+  const to = flags.to === undefined ? [] : ["--to", flags.to];
+  const source = flags.from === undefined ? ["--empty"] : ["--from", flags.from];
+  const words = ["data", "restore", formatServiceRef(ref), directory, ...source, ...to];
+  fail("CLI_USAGE", {
+    what: flags.from === undefined
+      ? `Cannot start with an empty ${directory} without --confirm`
+      : `Cannot replace the data of ${directory} without --confirm`,
+    why:
+      "The current data is set aside on its host, and kept for 30 days; a host that is down does " +
+      "this when it returns",
+    fix: commandLine(it, flags, ...words, "--confirm"),
+  });
+}

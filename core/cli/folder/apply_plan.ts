@@ -1,0 +1,117 @@
+import { type Client, type DeployAnswer, ProblemsError, toProblems } from "../../api/mod.ts";
+import { formatServiceRef, hasErrors, type Problem, type ServiceRef } from "../../base/mod.ts";
+import type { AgentFlags } from "../flags.ts";
+import { followChange } from "../follow_change.ts";
+import type { Surroundings } from "../surroundings.ts";
+import type { Leaving } from "./format_folder.ts";
+import { type FolderPlan, keyOf, type PlannedService } from "./plan_folder.ts";
+
+export interface Applying extends AgentFlags {
+  readonly leaving: Leaving;
+  /** How long each service may take. */
+  readonly timeout: number;
+  /** Ends it after the request that is under way. */
+  readonly signal: AbortSignal;
+}
+
+/** What has come of a plan. */
+export interface Applied {
+  readonly done: readonly ServiceRef[];
+  readonly failed: readonly { readonly ref: ServiceRef; readonly problems: readonly Problem[] }[];
+}
+
+/**
+ * Carries out the plan of a folder. All services are asked for first, in order, and then waited for: one may need another that comes
+ * after it. One that fails keeps no other from its change, but nothing is deleted then.
+ */
+export async function applyPlan(
+  it: Surroundings,
+  client: Client,
+  plan: FolderPlan,
+  applying: Applying,
+): Promise<Applied> {
+  const applier = new Applier(it, client, applying);
+  const wanted = plan.services.filter(({ change }) => change !== "remove");
+  // First, so that an apply that is cut short leaves no service that the folder does not know.
+  const fresh = wanted.filter(({ ref }) => !(keyOf(ref) in plan.recorded));
+  await record(client, plan, Object.fromEntries(fresh.map(({ ref }) => [keyOf(ref), ""])));
+  await applier.change(wanted.filter(({ request }) => request !== undefined));
+  const left = plan.services.filter(({ change }) => change === "remove");
+  if (applying.leaving === "prune" && applier.failed.length === 0) await applier.change(left);
+
+  const views = await client.call("services", { query: {} });
+  const changedAt = new Map(views.map(({ ref, changed }) => [keyOf(ref), changed]));
+  const upToDate = wanted.filter(({ ref, change }) =>
+    change === "unchanged" || applier.done.includes(ref)
+  );
+  const known = new Set(wanted.map(({ ref }) => keyOf(ref)));
+  const gone = Object.keys(plan.recorded).filter((key) =>
+    !known.has(key) && (applying.leaving === "release" || !changedAt.has(key))
+  );
+  await record(client, plan, {
+    ...Object.fromEntries(upToDate.map(({ ref }) => [keyOf(ref), changedAt.get(keyOf(ref)) ?? ""])),
+    ...Object.fromEntries(gone.map((key) => [key, null])),
+  });
+  return applier;
+}
+
+async function record(
+  client: Client,
+  { name, recorded }: FolderPlan,
+  services: Readonly<Record<string, string | null>>,
+): Promise<void> {
+  const news = Object.entries(services).filter(([key, value]) => recorded[key] !== value);
+  if (news.length === 0) return;
+  await client.call("changeFolder", { path: { name }, body: Object.fromEntries(news) });
+}
+
+class Applier implements Applied {
+  readonly done: ServiceRef[] = [];
+  readonly failed: Applied["failed"][number][] = [];
+  readonly #it: Surroundings;
+  readonly #client: Client;
+  readonly #applying: Applying;
+
+  constructor(it: Surroundings, client: Client, applying: Applying) {
+    this.#it = it;
+    this.#client = client;
+    this.#applying = applying;
+  }
+
+  async change(services: readonly PlannedService[]): Promise<void> {
+    const asked = new Map<PlannedService, DeployAnswer>();
+    for (const each of services) {
+      await this.#attempt(each, async () => void asked.set(each, await this.#ask(each)));
+    }
+    for (const [each, answer] of asked) await this.#attempt(each, () => this.#await(each, answer));
+  }
+
+  async #ask({ ref, request }: PlannedService): Promise<DeployAnswer> {
+    const path = { namespace: ref.namespace, name: ref.service };
+    const answer = request
+      ? await this.#client.call("deploy", { path, body: request.body })
+      : await this.#client.call("delete", { path, query: {} });
+    if (hasErrors(answer.problems)) throw new ProblemsError(answer.problems);
+    return answer;
+  }
+
+  async #await({ ref, request }: PlannedService, { generation }: DeployAnswer): Promise<void> {
+    const flags = { ...this.#applying, wait: true };
+    const ended = await followChange(this.#it, flags, ref, { generation, problems: [] });
+    if (ended === "interrupted") return;
+    this.done.push(ref);
+    const name = `"${formatServiceRef(ref)}"`;
+    const state = ended === "waiting" ? "not fully ready" : "ready";
+    this.#it.stderr.write(request ? `${name} is ${state}\n` : `Deleted ${name}\n`);
+  }
+
+  async #attempt({ ref, request }: PlannedService, work: () => Promise<void>): Promise<void> {
+    if (this.#applying.signal.aborted) return;
+    try {
+      await work();
+    } catch (error) {
+      const found = toProblems(error, `change service "${formatServiceRef(ref)}"`);
+      this.failed.push({ ref, problems: found.map((one) => request?.source?.atHome(one) ?? one) });
+    }
+  }
+}

@@ -1,0 +1,201 @@
+import { ProblemsError } from "../../api/mod.ts";
+import {
+  defaultNamespace,
+  didYouMean,
+  fail,
+  formatPosition,
+  formatServiceRef,
+  isDnsLabel,
+  type JsonObject,
+  type Problem,
+  problem,
+  type ServiceRef,
+  type SourcePosition,
+} from "../../base/mod.ts";
+import { positionOf, stringOf, toJson, type YamlMap, type YamlNode } from "../../yaml/mod.ts";
+import { joinPath, normalPath, parentOf } from "../paths.ts";
+import { isUrl } from "../remote_files.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { readYamlFile } from "../yaml_file.ts";
+
+/** What a folder wants of one service. */
+export interface WantedService {
+  readonly ref: ServiceRef;
+  /** A path, an address, or the name of a registered template. */
+  readonly template: string;
+  readonly isRegistered: boolean;
+  readonly inputs: JsonObject;
+  readonly scale: Readonly<Record<string, number>>;
+  readonly position: SourcePosition;
+}
+
+export interface WantedFolder {
+  /** Tells its services from those of other folders. */
+  readonly name: string;
+  /** In the order of the files, and as they are written. */
+  readonly services: readonly WantedService[];
+}
+
+const fileName = "services.yaml";
+
+/** How many folders are searched: a link may lead in a circle. */
+const foldersMax = 10_000;
+
+/** Reads the `services.yaml` of a folder, and those below it. Throws all that is wrong with them. */
+export async function readWanted(it: Surroundings, path: string): Promise<WantedFolder> {
+  const top = normalPath(joinPath(path, fileName));
+  if ((await it.files.stat(top))?.kind !== "file") {
+    fail("CLI_FILE", {
+      what: `Cannot apply "${path}": it is not a folder with a file ${fileName}`,
+      fix: `Write ${top}, such as: { name: home, services: { shop: { template: shop.yaml } } }`,
+    });
+  }
+  const reader = new FolderReader(it);
+  for (const file of await filesBelow(it, parentOf(top))) await reader.read(file, file === top);
+  if (reader.problems.length > 0) throw new ProblemsError(reader.problems);
+  return { name: reader.name, services: [...reader.services.values()] };
+}
+
+async function filesBelow(it: Surroundings, path: string): Promise<string[]> {
+  const found: string[] = [];
+  const folders = [path];
+  for (const folder of folders) {
+    for (const name of (await it.files.list(folder || ".")).toSorted()) {
+      if (name.startsWith(".")) continue;
+      const child = normalPath(joinPath(folder, name));
+      const kind = (await it.files.stat(child))?.kind;
+      if (kind === "directory") folders.push(child);
+      else if (kind === "file" && name === fileName) found.push(child);
+    }
+    if (folders.length > foldersMax) {
+      fail("CLI_FILE", {
+        what: `Cannot apply "${path}": it has more than ${foldersMax} folders`,
+        fix: "Keep the services in a folder of their own",
+      });
+    }
+  }
+  return found;
+}
+
+class FolderReader {
+  name = "";
+  readonly services = new Map<string, WantedService>();
+  readonly problems: Problem[] = [];
+  readonly #it: Surroundings;
+
+  constructor(it: Surroundings) {
+    this.#it = it;
+  }
+
+  async read(file: string, isTop: boolean): Promise<void> {
+    const root = await readYamlFile(this.#it, file, { what: `Cannot read "${file}"` });
+    // An empty file may be one that is being written: it must not mean that all services go.
+    if (root?.kind !== "map") {
+      const position = root ? positionOf(root) : { file, line: 1, column: 1 };
+      return this.#refuse(position, `"${file}" is not a map`, "Begin it with: services:");
+    }
+    if (!isTop && root.get("tosca_definitions_version")) return; // a template of that name
+    this.#checkKeys(root, [...isTop ? ["name"] : [], "namespace", "services"]);
+    if (isTop) this.name = this.#nameIn(root);
+    const written = root.get("namespace");
+    const namespace = written ? this.#label(written, "namespace") : defaultNamespace;
+    const services = root.get("services");
+    if (services === undefined) return;
+    for (const { key, value } of this.#map(services, "services")?.entries ?? []) {
+      const ref = { namespace, service: this.#label(key, "service name") };
+      const described = this.#map(value, ref.service);
+      if (described) await this.#readService(ref, described, { file, position: positionOf(key) });
+    }
+  }
+
+  async #readService(
+    ref: ServiceRef,
+    described: YamlMap,
+    { file, position }: { readonly file: string; readonly position: SourcePosition },
+  ): Promise<void> {
+    const name = formatServiceRef(ref);
+    const other = this.services.get(name);
+    if (other) {
+      const fix = `Remove it here, or at ${formatPosition(other.position)}`;
+      return this.#refuse(position, `Service "${name}" is described twice`, fix);
+    }
+    this.#checkKeys(described, ["template", "inputs", "scale"]);
+    const written = described.get("template");
+    const word = written && stringOf(written);
+    if (!word) {
+      const fix = "Add template: with a file, a folder, or the name of a registered template";
+      return this.#refuse(position, `Service "${name}" has no template`, fix);
+    }
+    const isWhole = isUrl(word) || word.startsWith("/");
+    const path = isWhole ? word : normalPath(joinPath(parentOf(file), word)) || ".";
+    const isThere = isUrl(word) || await this.#it.files.stat(path) !== undefined;
+    if (!isThere && /\/|\.ya?ml$/.test(word)) {
+      const fix = `Write the path as seen from ${file}`;
+      return this.#refuse(positionOf(written), `There is no file or folder "${path}"`, fix);
+    }
+    const inputs = described.get("inputs");
+    this.services.set(name, {
+      ref,
+      template: isThere ? path : word,
+      isRegistered: !isThere,
+      inputs: inputs && this.#map(inputs, "inputs") ? toJson(inputs) as JsonObject : {},
+      scale: this.#scale(described.get("scale")),
+      position,
+    });
+  }
+
+  #nameIn(root: YamlMap): string {
+    const written = root.get("name");
+    if (written) return this.#label(written, "name");
+    const fix =
+      "Add a line such as name: home. By it the cluster knows the services of this folder";
+    this.#refuse(positionOf(root), "The folder has no name", fix);
+    return "";
+  }
+
+  #scale(written: YamlNode | undefined): Record<string, number> {
+    const scale: Record<string, number> = {};
+    for (const { key, value } of (written && this.#map(written, "scale"))?.entries ?? []) {
+      const count = value.kind === "scalar" ? value.value : undefined;
+      if (typeof count === "bigint" && count >= 0) scale[String(toJson(key))] = Number(count);
+      else {this.#refuse(
+          positionOf(value),
+          "Invalid number of instances",
+          "Use NODE: COUNT, as web: 3",
+        );}
+    }
+    return scale;
+  }
+
+  /** Returns nothing for a key without a value. */
+  #map(node: YamlNode, name: string): YamlMap | undefined {
+    if (node.kind === "map") return node;
+    const fix = "Write NAME: VALUE on each line below it, or {} for none";
+    this.#refuse(positionOf(node.site ?? node), `"${name}" is not a map`, fix);
+  }
+
+  #label(node: YamlNode, what: string): string {
+    const text = stringOf(node) ?? "";
+    if (!isDnsLabel(text)) {
+      this.#refuse(
+        positionOf(node),
+        `Invalid ${what}`,
+        "Use lower-case letters, digits and dashes",
+      );
+    }
+    return text;
+  }
+
+  #checkKeys({ entries }: YamlMap, known: readonly string[]): void {
+    for (const { key } of entries) {
+      const name = stringOf(key) ?? "";
+      if (known.includes(name)) continue;
+      const fix = didYouMean(name, known) ?? `Use one of: ${known.join(", ")}`;
+      this.#refuse(positionOf(key), `Unknown key "${name}"`, fix);
+    }
+  }
+
+  #refuse(position: SourcePosition, what: string, fix: string): void {
+    this.problems.push(problem("CLI_FILE", { what, where: { position }, fix }));
+  }
+}

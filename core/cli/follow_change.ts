@@ -1,0 +1,66 @@
+import type { Progress } from "../api/mod.ts";
+import {
+  fail,
+  formatDurationMs,
+  formatServiceRef,
+  type Problem,
+  problem,
+  ProblemError,
+  type ServiceRef,
+} from "../base/mod.ts";
+import type { WaitFlags } from "./flags.ts";
+import { printProblems } from "./render/problems.ts";
+import type { ServiceFlags } from "./service_flags.ts";
+import { showProgress } from "./show_progress.ts";
+import type { Surroundings } from "./surroundings.ts";
+
+/**
+ * Shows progress until the generation is settled, or what is left of it waits for a host or for a stopped instance.
+ * Throws the problem that it failed with, or that time is over. Prints warnings that came up meanwhile, and adds them to `problems`.
+ */
+export async function followChange(
+  it: Surroundings,
+  flags: ServiceFlags & WaitFlags,
+  ref: ServiceRef,
+  { generation, problems }: { readonly generation: number; readonly problems: Problem[] },
+): Promise<"settled" | "waiting" | "interrupted"> {
+  const input = { path: { namespace: ref.namespace, name: ref.service }, query: { generation } };
+  let last: Progress | undefined;
+  const end = await showProgress(it, flags, async ({ client, signal, answered }, view) => {
+    for await (const progress of client.stream("follow", input, signal, answered)) {
+      last = progress;
+      const { problem: found } = progress;
+      if (found?.code === "AGENT_DATA_UNKEPT") {
+        if (problems.some(({ what }) => what === found.what)) continue;
+        problems.push(found);
+        view.clear();
+        await printProblems(it, [found]);
+        continue;
+      }
+      if (progress.kind === "step" || progress.kind === "phase") view.show(progress);
+      if (progress.kind === "failed") throw notReady(ref, progress);
+    }
+  });
+  if (end === "interrupted") return "interrupted";
+  if (end === "done") {
+    if (last?.kind !== "settled" || last.done >= last.total) return "settled";
+    it.stderr.write(`${last.message}\n`);
+    return "waiting";
+  }
+  fail("CLI_TIMEOUT", {
+    what: `The change of service "${formatServiceRef(ref)}" is not complete after ${
+      formatDurationMs(flags.timeout)
+    }`,
+    why: last ? `Last progress: ${last.message}` : undefined,
+    fix: `See: khutulun why ${formatServiceRef(ref)}. The work continues in the agent`,
+  });
+}
+
+function notReady(ref: ServiceRef, progress: Progress): ProblemError {
+  return new ProblemError(
+    progress.problem ?? problem("CLI_NOT_READY", {
+      what: `Service "${formatServiceRef(ref)}" failed: ${progress.message}`,
+      fix: `See: khutulun why ${formatServiceRef(ref)}${progress.item ? `/${progress.item}` : ""}`,
+    }),
+  );
+}

@@ -1,0 +1,26 @@
+import { fail, ProblemError } from "../base/mod.ts";
+import type { YamlNode } from "../yaml/mod.ts";
+import type { Surroundings } from "./surroundings.ts";
+import { readFile } from "./user_files.ts";
+
+/** Returns what a person's YAML file says; nothing where it is empty. `words` tell that it cannot be read. */
+export async function readYamlFile(
+  it: Surroundings,
+  path: string,
+  words: { readonly what: string },
+): Promise<YamlNode | undefined> {
+  const bytes = await readFile(it, path, words);
+  let text: string;
+  try {
+    text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    const [first, second] = bytes;
+    const isWide = first === 0xff && second === 0xfe || first === 0xfe && second === 0xff;
+    const why = isWide ? "It is UTF-16, not UTF-8" : "It is not UTF-8";
+    fail("CLI_FILE", { ...words, why, fix: "Save it as UTF-8" });
+  }
+  const { parseYaml } = await import("../yaml/mod.ts");
+  const { value, problems } = parseYaml(text, path);
+  if (problems.length > 0) throw new ProblemError(problems[0]);
+  return value?.kind === "scalar" && value.value === null ? undefined : value;
+}

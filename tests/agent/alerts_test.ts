@@ -1,0 +1,127 @@
+/** What receivers are told of a simulated cluster. */
+import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { SimulatedCluster } from "../support/simulated_cluster.ts";
+
+const minuteMs = 60_000;
+
+/** Three hosts whose mail goes to one list, unless `down` has them. */
+async function started(receiver = {}) {
+  const cluster = new SimulatedCluster();
+  const mails: string[] = [];
+  const down = new Set<string>();
+  cluster.surroundingsOf = (name) => ({
+    commands: {
+      sendmail: (_argv, _machine, { stdin }) =>
+        down.has(name) ? { exit: 75, stderr: "refused" } : (mails.push(String(stdin)), {}),
+    },
+  });
+  for (let count = 0; count < 3; count++) await cluster.add();
+  const { clock } = cluster;
+  await clock.advance(15_000);
+  const { alerts } = cluster.agent("alpha").useCases;
+  await clock.run(alerts.add({ name: "ops", mail: ["ops@example.org"], ...receiver }));
+  await clock.advance(2 * minuteMs);
+  const subjects = () => mails.map((each) => /^Subject: \[\w+\] (.*)$/m.exec(each)![1]);
+  return { cluster, clock, mails, down, subjects };
+}
+
+const names = ["alpha", "bravo", "charlie"];
+
+for (const name of names) {
+  Deno.test(`that ${name} is down is told when it begins, lasts and ends`, async () => {
+    const { cluster, clock, mails, subjects } = await started();
+    await cluster.powerOff(name);
+    await clock.advance(2 * minuteMs);
+    deepEqual(subjects(), [`${name} is down`]);
+    match(mails[0], /Fix: Start \w+\. If it will not return/);
+    await clock.advance(62 * minuteMs);
+    await cluster.boot(name);
+    await clock.advance(6 * minuteMs);
+    deepEqual(subjects(), ["", "Still: ", "Resolved: "].map((word) => `${word}${name} is down`));
+    await cluster.close();
+  });
+
+  Deno.test(`${name} flaps 50 times, and makes at most three messages`, async () => {
+    const { cluster, clock, subjects } = await started();
+    for (let flap = 0; flap < 50; flap++) {
+      await cluster.powerOff(name);
+      await clock.advance(11_000);
+      await cluster.boot(name);
+      await clock.advance(1_000);
+    }
+    await clock.advance(15 * minuteMs);
+    deepEqual(subjects(), [`${name} is down`, `Resolved: ${name} is down`]);
+    await cluster.close();
+  });
+}
+
+Deno.test("a mail server that is down loses nothing, though all agents restart meanwhile", async () => {
+  const { cluster, clock, mails, down } = await started();
+  for (const name of names) down.add(name);
+  await cluster.powerOff("bravo");
+  await clock.advance(3 * minuteMs);
+  await cluster.boot("bravo");
+  await clock.advance(5 * minuteMs);
+  const [{ waiting, why }] = await clock.run(cluster.agent("alpha").useCases.alerts.list());
+  deepEqual([waiting, why], [2, "sendmail ended with exit code 75: refused"]);
+  for (const name of names) {
+    await cluster.killAgent(name);
+    await cluster.startAgent(name);
+  }
+  down.delete("charlie"); // one host that can send is enough
+  await clock.advance(45 * minuteMs);
+  equal(mails.length, 1);
+  match(mails[0], /New: bravo is down[^]*Resolved: bravo is down/);
+  await cluster.close();
+});
+
+Deno.test("one host tells that the cluster has lost its state, in spite of quiet hours", async () => {
+  const { cluster, clock, subjects } = await started({
+    quiet: { from: 0, to: 1_439, zone: "UTC" },
+  });
+  for (const host of cluster.hosts) host.isStoreAway = true;
+  await clock.advance(5 * minuteMs);
+  deepEqual(subjects(), ["The cluster has lost its shared state"]);
+  for (const host of cluster.hosts) host.isStoreAway = false;
+  await clock.advance(5 * minuteMs);
+  deepEqual(subjects().slice(1), ["Resolved: The cluster has lost its shared state"]);
+  await cluster.close();
+});
+
+Deno.test("a host that alone has lost the state says so", async () => {
+  for (const name of names) {
+    const { cluster, clock, subjects } = await started();
+    cluster.of(name).isStoreAway = true;
+    await clock.advance(3 * minuteMs);
+    deepEqual(subjects(), [`${name} cannot write the shared state`]);
+    await cluster.close();
+  }
+});
+
+Deno.test("the last host tells that it is alone, in one message with the others' loss", async () => {
+  const { cluster, clock, mails } = await started();
+  await cluster.powerOff("alpha");
+  await cluster.powerOff("charlie");
+  await clock.advance(5 * minuteMs);
+  const all = mails.join("");
+  ok(mails.length <= 2, all);
+  for (const said of ["bravo is the only host left", "alpha is down", "charlie is down"]) {
+    equal(all.split(`New: ${said}`).length, 2, all);
+  }
+  await cluster.close();
+});
+
+Deno.test("messages wait until quiet hours are over", async () => {
+  const { cluster, clock, subjects } = await started();
+  const minute = Math.floor(clock.nowMs() / minuteMs);
+  const quiet = { from: minute % 1_440, to: (minute + 20) % 1_440, zone: "UTC" };
+  await clock.run(
+    cluster.agent("alpha").useCases.alerts.add({ name: "ops", mail: ["ops"], quiet }),
+  );
+  await cluster.powerOff("bravo");
+  await clock.advance(18 * minuteMs);
+  deepEqual(subjects(), []);
+  await clock.advance(3 * minuteMs);
+  deepEqual(subjects(), ["bravo is down"]);
+  await cluster.close();
+});
