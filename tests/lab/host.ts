@@ -21,7 +21,7 @@ const devices = [
 ];
 
 /** Folders that lie on the host's disk itself: overlayfs, which podman uses for images, refuses one of its own kind below it. */
-const ownFolders = ["/home", "/var/lib/containers"];
+const ownFolders = ["/home", "/var/lib/containers", "/var/lib/khutulun"];
 
 /**
  * What a host stands on: a run of the lab, and the file system that is read-only below its own files (`ensureRoot()`).
@@ -268,7 +268,12 @@ export class Host {
   /** Shuts down in order and boots again. */
   async reboot(): Promise<void> {
     await this.exec(["systemctl", "poweroff"]);
-    const deadline = performance.now() + bootMsMax;
+    await this.revive(bootMsMax);
+  }
+
+  /** Waits until the host has shut itself down, and boots it: a container that reboots only ends. */
+  async revive(withinMs = 3 * bootMsMax): Promise<void> {
+    const deadline = performance.now() + withinMs;
     while (await this.#init() && performance.now() < deadline) {
       await new Promise((resolve) => setTimeout(resolve, 50));
     }

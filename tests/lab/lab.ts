@@ -29,6 +29,8 @@ import {
 import { afterCut, isHanging, rotate } from "../../scripts/turns/turns.ts";
 import { leftMs, within as withinOption } from "../../scripts/turns/within.ts";
 import { benchInLab } from "./bench.ts";
+import { cloudImageNeed, whyNoCloudImage } from "./cloud_image.ts";
+import { isFetched, whyNotFetched } from "./fetched.ts";
 import { bootHosts, Host } from "./host.ts";
 import {
   closeLaboratory,
@@ -62,6 +64,9 @@ const hostsMax = 3;
 
 /** As many scenarios as this are played at a time, each on hosts of its own: much of a scenario is waiting. */
 const lanesMax = 3;
+
+/** What keeps all processors busy for longer would make the scenarios beside it late. */
+const besideMsMax = 300_000;
 
 /** What it takes to make the hosts' files on a machine that has none. */
 const prepareMsUsual = 180_000;
@@ -121,7 +126,7 @@ async function playAll(args: readonly string[]): Promise<void> {
     finish(wanted.map((scenario) => ({ scenario, outcome: "skipped", seconds: 0 })), []);
     return;
   }
-  const results: Result[] = await withoutTheirNeeds(wanted);
+  const results: Result[] = await withoutTheirNeeds(wanted, filters);
   results.forEach(sayResult);
   const scenarios = wanted.filter((each) => results.every(({ scenario }) => scenario !== each));
   if (scenarios.length === 0) return finish(results, []);
@@ -159,14 +164,26 @@ async function playAll(args: readonly string[]): Promise<void> {
   if (limit) Deno.exit(); // what was ended with the time may still wait for its hosts
 }
 
-/** Scenarios are skipped whose needs cannot be met: the released executable, a version of Debian, a kernel. */
-async function withoutTheirNeeds(scenarios: readonly Scenario[]): Promise<Result[]> {
+/** Scenarios are skipped whose needs cannot be met: the released executable, a program, an image, a version of Debian, a kernel. */
+async function withoutTheirNeeds(
+  scenarios: readonly Scenario[],
+  filters: readonly string[],
+): Promise<Result[]> {
   const results: Result[] = [];
   for (const scenario of scenarios) {
-    const detail = await whyNotPlayed(scenario);
+    const detail = whyTooLong(scenario, filters) ?? await whyNotPlayed(scenario);
     if (detail) results.push({ scenario, outcome: "skipped", seconds: 0, detail });
   }
   return results;
+}
+
+function whyTooLong(
+  { name, transcript }: Scenario,
+  filters: readonly string[],
+): string | undefined {
+  const { takesMs = 0 } = transcript;
+  if (takesMs <= besideMsMax || filters.includes(name)) return undefined;
+  return `it takes ${formatDurationMs(takesMs)}, and is played by its whole name alone`;
 }
 
 async function whyNotPlayed(scenario: Scenario): Promise<string | undefined> {
@@ -174,6 +191,11 @@ async function whyNotPlayed(scenario: Scenario): Promise<string | undefined> {
   if (!isPlayedOn(scenario, scenario.debian)) return `it needs Debian ${debian}`;
   const whyNoKernel = kernel && await whyNoInterface(kernel);
   if (whyNoKernel) return whyNoKernel;
+  for (const need of needs.filter(isFetched)) {
+    const why = await whyNotFetched(need);
+    if (why) return why;
+  }
+  if (needs.includes(cloudImageNeed)) return await whyNoCloudImage();
   return needs.includes(releasedNeed) ? await whyNoReleased() : undefined;
 }
 

@@ -13,7 +13,7 @@ const packages = [
  * Runs a command so that it and all that it has started and mounted are gone when we are, however we end: in namespaces
  * of its own, the first process of which is killed with us.
  */
-const tied = [
+export const tied = [
   ...["setpriv", "--pdeathsig", "KILL"],
   ...["unshare", "--mount", "--pid", "--mount-proc", "--fork", "--kill-child=KILL"],
 ];
@@ -39,6 +39,8 @@ for unit in ${masked.join(" ")}; do ln -sf /dev/null /etc/systemd/system/$unit; 
 /** What else hosts have where they have a package, and what is then changed in their root file system. */
 interface Company {
   readonly packages: readonly string[];
+  /** Those that one version of Debian has besides. */
+  readonly packagesOn?: Readonly<Partial<Record<Debian, readonly string[]>>>;
   readonly arrange: string;
 }
 
@@ -78,7 +80,25 @@ END
 `,
 };
 
-const companies: Readonly<Record<string, Company>> = { podman };
+/**
+ * libvirt with QEMU, and the other kinds of machines. Guests are made of the host's own files (`tests/lab/files/guest`), and need
+ * no initramfs of Debian's. A host of the lab can neither make namespaces with devices nor move what it starts to control groups.
+ */
+const libvirt: Company = {
+  packages: [
+    ...["libvirt-clients", "qemu-system-x86", "qemu-utils", "genisoimage", "ovmf"],
+    ...["linux-image-cloud-amd64", "tiny-initramfs", "kmod", "xz-utils"],
+    ...["systemd-container", "distrobox", "sudo"],
+  ],
+  packagesOn: { "13": ["virtiofsd"] },
+  arrange: `
+mkdir -p /var/lib/khutulun /var/lib/machines
+printf '%s\\n' 'namespaces = []' 'cgroup_controllers = []' 'max_core = 0' >> /etc/libvirt/qemu.conf
+rm -f /etc/libvirt/qemu/networks/autostart/default.xml
+`,
+};
+
+const companies: Readonly<Record<string, Company>> = { podman, "libvirt-daemon-system": libvirt };
 
 /** What nobody asked for in this time is removed. */
 const unusedMsMax = 24 * 3_600_000;
@@ -112,7 +132,10 @@ export async function ensureRoot(
   });
   if (wish.packages.length === 0) return base;
   const company = wish.packages.flatMap((name) => companies[name] ?? []);
-  const added = [...wish.packages, ...company.flatMap((each) => each.packages)];
+  const added = [
+    ...wish.packages,
+    ...company.flatMap((each) => [...each.packages, ...each.packagesOn?.[debian] ?? []]),
+  ];
   const script = company.map((each) => each.arrange).join("");
   const layer = await ensureFolder(
     cache,
@@ -128,14 +151,15 @@ export async function ensureRoot(
 }
 
 /** Waits until no other run makes or removes a root file system of this version. */
-async function lockRoots(cache: string, debian: string): Promise<Disposable> {
+export async function lockRoots(cache: string, debian: string): Promise<Disposable> {
   await Deno.mkdir(cache, { recursive: true });
   const file = await Deno.open(`${cache}/root-${debian}.lock`, { create: true, write: true });
   await file.lock(true);
   return file;
 }
 
-async function ensureFolder(
+/** Returns the folder of a recipe, which is made where it is missing. */
+export async function ensureFolder(
   cache: string,
   recipe: readonly unknown[],
   make: (path: string) => Promise<void>,

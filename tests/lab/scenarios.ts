@@ -115,7 +115,7 @@ export async function playInLanes(
       add(await playScenario(laboratory, waiting.splice(next, 1)[0], options));
     }
   }));
-  for (const { scenario, ms } of waiting) {
+  for (const { scenario, ms } of turns.filter((each) => !results.has(each.scenario))) {
     const detail = `there was no time left for it: it takes about ${formatDurationMs(ms)}`;
     add({ scenario, outcome: "skipped", seconds: 0, detail });
   }

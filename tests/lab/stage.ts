@@ -4,7 +4,9 @@ import { buildPlugins } from "../../scripts/build_plugins.ts";
 import { compile, compileAnother } from "../../scripts/compile.ts";
 import { makeDeb } from "../../scripts/package/deb.ts";
 import { addToRepository } from "../../scripts/package/repository.ts";
+import { cloudImageNeed, stageCloudImage } from "./cloud_image.ts";
 import { must } from "./command.ts";
+import { isFetched, stageFetched } from "./fetched.ts";
 import { ensureReleased, whyNoReleased } from "./released.ts";
 
 /** What a scenario needs that begins with the released version. */
@@ -21,6 +23,8 @@ const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
  * - `khutulun-packages`: folders that APT reads, `packages/1` with a package of `khutulun` and `packages/2` with one of
  *   `khutulun-next`; for who needs both
  * - `examples`: the templates of `examples/` and of `tests/lab/templates/`
+ * - `tofu`, `terraform`: these programs; `providers`: a mirror with the provider `random`
+ * - `cloud-image`: `cloud.raw`, the disk of a guest with cloud-init
  * - `docs`: the manual, for what is pasted from it
  * - what is in `tests/lab/files/`, always
  * - `plugins`: the included plugins, and `plugin_worker.js`, which runs them for a program
@@ -35,6 +39,8 @@ export async function stage(shared: string, needs: ReadonlySet<string>): Promise
   for (const need of [...needs].filter((each) => !each.startsWith("khutulun"))) {
     if (need === "examples") await stageExamples(shared);
     else if (need === "docs") await must(["cp", "-r", here("../../docs"), shared]);
+    else if (isFetched(need)) await stageFetched(shared, need);
+    else if (need === cloudImageNeed) await stageCloudImage(shared);
     else if (need === "plugins") await stagePlugins(shared);
     else await stageProgram(shared, need);
   }

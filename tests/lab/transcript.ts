@@ -13,6 +13,7 @@
  *
  *     lab> kill h1
  *     lab> start h1
+ *     lab> revive h1
  *     lab> pause h1 for 3s
  *
  * A prompt ends in `#` (root), `$` (alice, in her own systemd manager) or `%` (the account that the mode of the run
@@ -81,7 +82,7 @@ export interface Expected {
 }
 
 const takesMsUsual = 20_000;
-const labActions = ["start", "kill", "reboot", "pause", "resume", "cut", "heal"] as const;
+const labActions = ["start", "kill", "reboot", "revive", "pause", "resume", "cut", "heal"] as const;
 const accounts: Readonly<Record<string, Account>> = { "#": "root", "$": "user", "%": "mode" };
 
 /** Reads a transcript; throws with the line that it does not understand. */

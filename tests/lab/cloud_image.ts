@@ -1,0 +1,75 @@
+import { must } from "./command.ts";
+import { labCache } from "./laboratory.ts";
+import { aptSources, suites } from "./machine.ts";
+import { ensureFolder, lockRoots, tied } from "./root.ts";
+
+/** What a scenario needs whose guests boot as cloud images do: by BIOS or UEFI, with cloud-init. */
+export const cloudImageNeed = "cloud-image";
+
+const debian = "13";
+
+const packages = [
+  ...["linux-image-cloud-amd64", "tiny-initramfs", "systemd", "systemd-sysv", "udev", "dbus"],
+  ...["cloud-init", "cloud-guest-utils", "e2fsprogs", "iproute2", "procps", "curl"],
+  ...["grub-pc-bin", "grub-efi-amd64-bin", "grub-common", "mtools", "fdisk"],
+];
+
+/** Makes, in the new root, the first 8 MiB of the disk: GRUB for both kinds of firmware, and the table of partitions. */
+const arrange = `
+set -eu
+systemctl --quiet enable systemd-networkd.service
+systemctl --quiet mask apt-daily.timer apt-daily-upgrade.timer e2scrub_reap.service
+echo '/dev/vda2 / ext4 defaults 0 0' > /etc/fstab
+echo 'datasource_list: [NoCloud]' > /etc/cloud/cloud.cfg.d/lab.cfg
+: > /etc/machine-id
+kernel=$(ls /lib/modules)
+mktirfs -o /boot/initrd -m no -M no --include-modules=virtio_pci,virtio_blk,ext4 "$kernel"
+cd /tmp
+printf '%s\\n' 'set root=hd0,msdos2' "linux /boot/vmlinuz-$kernel root=/dev/vda2 rw console=ttyS0 quiet" 'initrd /boot/initrd' boot > grub.cfg
+grub-mkimage -O i386-pc -p / -c grub.cfg -o core.img biosdisk part_msdos ext2 linux
+grub-mkimage -O x86_64-efi -p / -c grub.cfg -o BOOTX64.EFI part_msdos ext2 linux
+cat /usr/lib/grub/i386-pc/boot.img core.img > /disk.raw
+truncate -s 2G /disk.raw
+printf '%s\\n' 1M,7M,ef 8M,,83 | sfdisk --quiet --wipe never /disk.raw
+mformat -i /disk.raw@@1M -T 14336 -h 2 -s 32 ::
+mmd -i /disk.raw@@1M ::EFI ::EFI/BOOT
+mcopy -i /disk.raw@@1M BOOTX64.EFI ::EFI/BOOT
+`;
+
+const stepMsMax = 300_000;
+
+/** Returns why there is no such image, or nothing. It is made once, of packages: Debian's own images are not among them. */
+export function whyNoCloudImage(): Promise<string | undefined> {
+  return ensureImage().then(
+    () => undefined,
+    (error: Error) => `its cloud image cannot be made: ${error.message.split("\n")[0]}`,
+  );
+}
+
+/** Where it cannot be had, the scenarios that need it are skipped. */
+export async function stageCloudImage(shared: string): Promise<void> {
+  if (await whyNoCloudImage()) return;
+  await must(["cp", "--sparse=always", await ensureImage(), `${shared}/cloud.raw`]);
+}
+
+async function ensureImage(): Promise<string> {
+  using _lock = await lockRoots(labCache, debian);
+  return `${await ensureFolder(labCache, [packages, debian, arrange], makeImage)}/disk.raw`;
+}
+
+async function makeImage(path: string): Promise<void> {
+  console.error(`making a cloud image in "${path}" (once, about a minute)`);
+  const [root, disk] = [`${path}.new/root`, `${path}.new/disk.raw`];
+  await Deno.mkdir(`${path}.new`);
+  await must([
+    ...[...tied, "mmdebstrap", "--quiet", "--variant=minbase", "--mode=root"],
+    ...['--aptopt=Apt::Install-Recommends "false"', `--include=${packages.join(",")}`],
+    ...[suites[debian], root],
+  ], { timeoutMs: stepMsMax, stdin: await aptSources(debian) });
+  await must([...tied, "chroot", root, "sh", "-c", arrange]);
+  await Deno.rename(`${root}/disk.raw`, disk);
+  const place = ["-E", `offset=${8 << 20},nodiscard`, disk, "2040M"];
+  await must(["mkfs.ext4", "-q", "-F", "-d", root, ...place], { timeoutMs: stepMsMax });
+  await must(["rm", "-rf", "--one-file-system", root]);
+  await Deno.rename(`${path}.new`, path);
+}

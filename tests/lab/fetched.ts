@@ -1,0 +1,56 @@
+import { must, run } from "./command.ts";
+import { labCache } from "./laboratory.ts";
+
+/** A package of conda-forge, and the file or folder of it that hosts get. */
+interface Fetched {
+  readonly wanted: string;
+  readonly path: string;
+}
+
+/** What scenarios need and Debian lacks, by its name in `/mnt/lab`. Terraform after 1.5 has another licence. */
+const fetched: Readonly<Record<string, Fetched>> = {
+  tofu: { wanted: "opentofu=1.11.5", path: "bin/tofu" },
+  terraform: { wanted: "terraform=1.5.7", path: "bin/terraform" },
+  providers: { wanted: "terraform-provider-random=3.9.0", path: "plugins" },
+};
+
+const installMsMax = 300_000;
+
+export function isFetched(need: string): boolean {
+  return Object.hasOwn(fetched, need);
+}
+
+/** Returns why hosts cannot have it, or nothing. It is fetched once, and kept beside the root file systems. */
+export async function whyNotFetched(need: string): Promise<string | undefined> {
+  if (await find(need)) return undefined;
+  const { wanted } = fetched[need];
+  if (!await pathOf("micromamba")) return `it needs micromamba to fetch ${wanted}`;
+  const argv = ["micromamba", "create", "--quiet", "--yes", "--no-deps", "-c", "conda-forge"];
+  const { exit, stderr } = await run([...argv, "--prefix", keptAt(need), wanted], {
+    timeoutMs: installMsMax,
+  });
+  return exit === 0
+    ? undefined
+    : `micromamba cannot fetch ${wanted}: ${stderr.trim().split("\n")[0]}`;
+}
+
+/** Where it cannot be had, the scenarios that need it are skipped. */
+export async function stageFetched(shared: string, need: string): Promise<void> {
+  const path = await find(need);
+  if (path) await must(["cp", "-r", "--dereference", path, `${shared}/${need}`]);
+}
+
+function keptAt(need: string): string {
+  return `${labCache}/${fetched[need].wanted.replace("=", "-")}`;
+}
+
+/** The machine's own OpenTofu will do too. */
+async function find(need: string): Promise<string | undefined> {
+  const path = `${keptAt(need)}/${fetched[need].path}`;
+  if (await Deno.stat(path).catch(() => undefined)) return path;
+  return need === "tofu" ? await pathOf(need) : undefined;
+}
+
+async function pathOf(command: string): Promise<string | undefined> {
+  return (await run(["sh", "-c", 'command -v "$0"', command])).stdout.trim() || undefined;
+}
