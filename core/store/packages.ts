@@ -21,7 +21,7 @@ import {
   packageLimits,
 } from "./package_digest.ts";
 import { type FilePart, largeFile, SentFiles } from "./sent_files.ts";
-import type { CurrentPackage, PackageChooser, Packages } from "./store.ts";
+import type { CurrentPackage, PackageChooser, Packages, Succession } from "./store.ts";
 
 /** What is known of one digest of a package: `<name>/<digest>.yaml`, beside the directory of its files. */
 interface PackageFacts {
@@ -37,6 +37,8 @@ interface CurrentSpec {
   readonly by?: PackageChooser;
   /** What an agent's package has taken the place of, the newest first. */
   readonly replaces?: readonly string[];
+  /** What agents had brought, where `digest` is a person's: services that do not have that one yet keep theirs. */
+  readonly brought?: Succession;
 }
 
 /** So many earlier packages are known to have been replaced. */
@@ -71,11 +73,7 @@ export class DirectoryPackages implements Packages {
         const registered = new Date(this.#context.clock.nowMs()).toISOString();
         await this.#facts(ref).write({ digest: ref.digest, facts, registered });
       }
-      await this.#point(where, (current) => {
-        if (current?.digest === ref.digest) return current;
-        const replaces = current && by === "agent" ? replacedBy(ref.digest, current) : [];
-        return { digest: ref.digest, by, ...(replaces.length > 0 && { replaces }) };
-      });
+      await this.#point(where, (current) => chosen(ref.digest, by, current));
       return ref;
     });
   }
@@ -95,11 +93,19 @@ export class DirectoryPackages implements Packages {
         const where = { namespace, kind, name: decodeName(each) };
         const pointer = await this.#current(where).listed();
         if (pointer === undefined) continue;
-        const { digest, by, replaces = [] } = pointer.spec;
+        const { digest, by } = pointer.spec;
+        const succession = successionIn(pointer.spec);
         const ref = { ...where, digest };
         const { facts = {}, registered = "" } = await this.#facts(ref).read() ?? {};
         const isFirst = pointer.generation === 1;
-        found.push({ ...ref, facts, registered, ...(by && { by }), replaces, isFirst });
+        found.push({
+          ...ref,
+          facts,
+          registered,
+          isFirst,
+          ...(by && { by }),
+          ...(succession && { succession }),
+        });
       }
       return found;
     });
@@ -310,8 +316,21 @@ function isLarge(kind: PackageRef["kind"], name: string, { sizeBytes }: FileInfo
   return sizeBytes >= largeBytesMin && kind !== "plugin" && !/\.ya?ml$/.test(name);
 }
 
-function replacedBy(digest: string, { digest: last, replaces = [] }: CurrentSpec): string[] {
-  return [last, ...replaces].filter((each) => each !== digest).slice(0, replacedMax);
+/** Returns what a name means once somebody has chosen a digest for it. Nothing stays in the place of what is chosen. */
+function chosen(digest: string, by: PackageChooser, current: CurrentSpec | undefined): CurrentSpec {
+  if (current === undefined) return { digest, by };
+  if (current.digest === digest) return current;
+  const before = successionIn(current);
+  const earlier = before?.replaces.filter((each) => each !== digest) ?? [];
+  if (by === "agent") {
+    return { digest, by, replaces: [current.digest, ...earlier].slice(0, replacedMax) };
+  }
+  if (before === undefined || earlier.length === 0) return { digest, by };
+  return { digest, by, brought: { digest: before.digest, replaces: earlier } };
+}
+
+function successionIn({ digest, replaces, brought }: CurrentSpec): Succession | undefined {
+  return replaces ? { digest, replaces } : brought;
 }
 
 function describe(where: Omit<PackageRef, "digest">): string {

@@ -220,25 +220,25 @@ Deno.test("currents() says what each name means, who chose it, and what agents h
     const [one, two, three] = [first, second, filesOf({ "service.yaml": "a: 3\n" })];
     const old = await those.put(where, one, {}, "agent");
     const now = async () => {
-      const [{ digest, by, replaces, isFirst }] = await those.currents("common", "template");
-      return { digest, by, replaces, isFirst };
+      const [{ digest, by, succession, isFirst }] = await those.currents("common", "template");
+      return { digest, by, succession, isFirst };
     };
     assert.deepEqual(await now(), {
       digest: old.digest,
       by: "agent",
-      replaces: [],
+      succession: undefined,
       isFirst: true,
     });
     const next = await those.put(where, two, {}, "agent");
     const last = await those.put(where, three, {}, "agent");
-    assert.deepEqual((await now()).replaces, [next.digest, old.digest]);
+    assert.deepEqual((await now()).succession?.replaces, [next.digest, old.digest]);
     await those.put(where, one, {}, "agent");
-    assert.deepEqual((await now()).replaces, [last.digest, next.digest]);
+    assert.deepEqual((await now()).succession?.replaces, [last.digest, next.digest]);
     await those.put(where, two, {});
     assert.deepEqual(await now(), {
       digest: next.digest,
       by: "person",
-      replaces: [],
+      succession: { digest: old.digest, replaces: [last.digest] },
       isFirst: false,
     });
   })());

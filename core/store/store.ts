@@ -292,13 +292,19 @@ export interface Packages {
 /** Who says what a package's name means: a person, or an agent that brought it. */
 export type PackageChooser = "person" | "agent";
 
+/** The package that agents have brought last under a name, and those whose place it has taken, the newest first. */
+export interface Succession {
+  readonly digest: string;
+  readonly replaces: readonly string[];
+}
+
 export interface CurrentPackage extends PackageRef {
   readonly facts: JsonObject;
   readonly registered: string;
   /** Nobody knows of what was registered before this was written down. */
   readonly by?: PackageChooser;
-  /** What agents had brought under this name before, the newest first. */
-  readonly replaces: readonly string[];
+  /** Where agents have brought several packages under this name. It holds also after a person has registered another. */
+  readonly succession?: Succession;
   /** Nothing else was ever registered under the name. */
   readonly isFirst: boolean;
 }

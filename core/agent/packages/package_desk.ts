@@ -187,7 +187,8 @@ export class PackageDesk {
       if (asked === undefined) continue;
       const { template, plugins } = asked.spec;
       const isUsed = ref.kind === "plugin"
-        ? plugins[ref.name] !== undefined && catalog.inPlaceOf(plugins[ref.name]) === ref.digest
+        ? plugins[ref.name] !== undefined &&
+          await catalog.inPlaceOf(plugins[ref.name]) === ref.digest
         : ref.kind === "template"
         ? template.name === ref.name && template.digest === ref.digest ||
           await this.#standsIn(service, ref)

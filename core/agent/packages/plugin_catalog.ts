@@ -25,7 +25,8 @@ interface CataloguedPlugin extends PinnedPlugin {
  * The plugins that services may use: those of their own namespace, then those of `common`.
  *
  * A digest means the same for ever, so that what was read of one is kept. Only what agents have brought is mended under those
- * who use it: a service that is pinned to an earlier one has the newest, and nothing about it changes.
+ * who use it: a service that is pinned to an earlier one has the newest, and nothing about it changes. It never gets the earlier
+ * one back: that would take what the newer one has written for another program, and restart it.
  */
 export class PluginCatalog implements PluginSource {
   readonly #store: Store;
@@ -33,7 +34,12 @@ export class PluginCatalog implements PluginSource {
   /** What has taken the place of plugins that agents had brought before, by their digests. */
   #successors: ReadonlyMap<string, PackageRef> = new Map();
   /** Those plugins with the code of their successors. */
-  #mended = new Map<string, CataloguedPlugin>();
+  readonly #mended = new Map<string, CataloguedPlugin>();
+
+  /** Looks at the plugins of `common` are counted as they begin: one that ends late tells nothing. */
+  #looksBegun = 0;
+  #lookLearnt = 0;
+  #firstLook: Promise<unknown> | undefined;
 
   /** Without `servers` no plugin that is a program can be called. */
   constructor(store: Store, readonly servers?: PluginServers) {
@@ -42,7 +48,9 @@ export class PluginCatalog implements PluginSource {
 
   /** Looks which plugins agents have brought since. Returns whether any service has another one now. */
   async refresh(): Promise<boolean> {
-    return this.#learn(await this.#store.packages.currents(commonNamespace, "plugin"));
+    const before = this.#successors;
+    await this.#look();
+    return this.#successors !== before;
   }
 
   /**
@@ -55,8 +63,9 @@ export class PluginCatalog implements PluginSource {
   ): Promise<Realisers> {
     const found = new Map<string, PinnedPlugin>();
     for (const each of new Set([commonNamespace, namespace])) {
-      const currents = await this.#store.packages.currents(each, "plugin");
-      if (each === commonNamespace) this.#learn(currents);
+      const currents = each === commonNamespace
+        ? await this.#look()
+        : await this.#store.packages.currents(each, "plugin");
       for (const { name, digest } of currents) {
         const pinned = pins[name];
         const isMended = pinned !== undefined && this.#successors.get(pinned)?.digest === digest;
@@ -67,22 +76,28 @@ export class PluginCatalog implements PluginSource {
   }
 
   /** Returns the digest of the plugin that those have who are pinned to a digest. */
-  inPlaceOf(digest: string): string {
-    return this.#successors.get(digest)?.digest ?? digest;
+  async inPlaceOf(digest: string): Promise<string> {
+    return (await this.#successorOf(digest))?.digest ?? digest;
   }
 
-  #learn(common: readonly CurrentPackage[]): boolean {
-    const successors = new Map(
-      common.flatMap(({ namespace, kind, name, digest, replaces }) =>
-        replaces.map((each) => [each, { namespace, kind, name, digest }] as const)
-      ),
-    );
+  async #successorOf(digest: string): Promise<PackageRef | undefined> {
+    if (this.#lookLearnt === 0) {
+      await (this.#firstLook ??= this.#look().finally(() => this.#firstLook = undefined));
+    }
+    return this.#successors.get(digest);
+  }
+
+  /** Returns the plugins of `common`, and learns whose places they have taken. */
+  async #look(): Promise<readonly CurrentPackage[]> {
+    const look = ++this.#looksBegun;
+    const common = await this.#store.packages.currents(commonNamespace, "plugin");
+    if (look < this.#lookLearnt) return common;
+    this.#lookLearnt = look;
+    const successors = successorsIn(common);
     const isKnown = successors.size === this.#successors.size &&
       [...successors].every(([old, { digest }]) => this.#successors.get(old)?.digest === digest);
-    if (isKnown) return false;
-    this.#successors = successors;
-    this.#mended = new Map();
-    return true;
+    if (!isKnown) this.#successors = successors;
+    return common;
   }
 
   /** Returns the plugins that a service is pinned to, whatever was registered since. */
@@ -95,7 +110,7 @@ export class PluginCatalog implements PluginSource {
 
   /** Returns one plugin by name and digest. */
   async find(namespace: string, name: string, digest: string): Promise<CataloguedPlugin> {
-    const successor = this.#successors.get(digest);
+    const successor = await this.#successorOf(digest);
     if (successor) return await this.#mend(digest, successor);
     const known = this.#byDigest.get(digest);
     if (known) return known;
@@ -138,7 +153,7 @@ export class PluginCatalog implements PluginSource {
   /** Returns a plugin under the digest that it is known by, with the code that has taken its place. */
   async #mend(digest: string, successor: PackageRef): Promise<CataloguedPlugin> {
     const known = this.#mended.get(digest);
-    if (known) return known;
+    if (known?.ref.digest === successor.digest) return known;
     const plugin = { ...await this.read(successor), digest };
     this.#mended.set(digest, plugin);
     return plugin;
@@ -156,6 +171,17 @@ export class PluginCatalog implements PluginSource {
     this.#byDigest.set(digest, plugin);
     return plugin;
   }
+}
+
+/** Returns what has taken the place of each earlier plugin, by the digest of that. */
+function successorsIn(common: readonly CurrentPackage[]): Map<string, PackageRef> {
+  const successors = new Map<string, PackageRef>();
+  for (const { namespace, kind, name, succession } of common) {
+    if (succession === undefined) continue;
+    const { digest, replaces } = succession;
+    for (const each of replaces) successors.set(each, { namespace, kind, name, digest });
+  }
+  return successors;
 }
 
 /** Returns the manifest in a plugin's files, or fails with its first problem. */

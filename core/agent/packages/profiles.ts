@@ -47,7 +47,7 @@ export class ProfileCatalog {
     const now = await this.#currents(namespace);
     const earlier = now.map((each): PackageRef => {
       if (each.by !== "agent") return each;
-      const digest = then[each.name] ?? each.replaces.at(-1) ?? each.digest;
+      const digest = then[each.name] ?? each.succession?.replaces.at(-1) ?? each.digest;
       return { ...each, digest };
     });
     if (earlier.every(({ digest }, at) => digest === now[at].digest)) return undefined;
