@@ -83,6 +83,15 @@ export class MadeRecord {
     await this.#open().write({ ...made, items });
   }
 
+  /** Forgets what has nothing on this host any more. Of the rest, the record says how it is taken away. */
+  async forgetGone(ledger: ReadonlyMap<string, readonly string[]>): Promise<void> {
+    const made = await this.read();
+    const all = madeIn(made).map(({ item }) => item.id);
+    const gone = all.filter((id) => !ledger.get(id)?.length);
+    if (made === undefined || gone.length === all.length) await this.remove();
+    else await this.strike(made, new Set(gone));
+  }
+
   async remove(): Promise<void> {
     this.#written = undefined;
     await this.#open().remove();

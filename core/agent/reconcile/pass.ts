@@ -1,110 +1,28 @@
-import { type Problem, problem, sameJson, type WaitReason } from "../../base/mod.ts";
-import type { Steadiness } from "../../mesh/mod.ts";
+import { problem, sameJson, type WaitReason } from "../../base/mod.ts";
 import { type HostPlan, type Instance, stepText } from "../../plan/mod.ts";
-import type { ObservedSpec } from "../../store/mod.ts";
-import type { OldClaim } from "../claims/free_claims.ts";
 import { DataMarks } from "../data/data_marks.ts";
 import type { Answers } from "../host_plan/host_planner.ts";
-import { findHolding } from "./find_holding.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
-import type { CheckResult, HealthCheck } from "../items/health.ts";
-import type { BuiltItem, ServiceSnapshot } from "../items/items.ts";
+import type { BuiltItem } from "../items/items.ts";
 import { needingStopped } from "../items/needing_stopped.ts";
 import { relocateData } from "../restore/relocate_data.ts";
 import { restoreData } from "../restore/restore_data.ts";
-import type { JobKeeper } from "../jobs/job_keeper.ts";
-import type { ServiceState } from "../service/service_state.ts";
-import type { CheckHistory } from "./check_history.ts";
-import type { ItemLogs } from "./item_logs.ts";
 import { reasonOf } from "./item_records.ts";
-import type { EndingMemory } from "./endings.ts";
 import { neverGone } from "./never_gone.ts";
+import { provideFiles, removeFiles } from "./pass_files.ts";
 import { PassNotes } from "./pass_notes.ts";
 import { PassPlanner } from "./pass_planner.ts";
 import { PassReport } from "./pass_report.ts";
 import { PassState } from "./pass_state.ts";
+import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
 import { PlanRun } from "./plan_run.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
-import type { RestartBackoff } from "./restart_backoff.ts";
 import { Restarts } from "./restarts.ts";
-import type { Runs } from "./runs.ts";
 import { withoutVainStarts } from "./starts_in_vain.ts";
 import { StartNotes } from "./start_notes.ts";
-import type { TurnMemory } from "./turns.ts";
 
 /** When a pass is repeated because the service changed while it ran. */
 const changedAgainMs = 1_000;
-
-/** How a pass ended. */
-export interface PassResult {
-  /** The generation that it was about; 0 where there is no graph. */
-  readonly generation: number;
-  /** What failed: to be tried again, later and later. */
-  readonly problems: readonly Problem[];
-  /** A command is under way that takes long: whether what failed before succeeds now is not known yet. */
-  readonly isBusy?: boolean;
-  /** Something is not ready though no step failed, and no event may tell when it is: a port that another program holds. */
-  readonly isLacking?: boolean;
-  /** When to go over it again in any case: a held restart, or a plugin that asked for it. */
-  readonly againMs?: number;
-  /** How often the health checks are to be run meanwhile. */
-  readonly checkEveryMs?: number;
-  /** The service has been removed from the state. */
-  readonly isGone?: boolean;
-}
-
-/** What passes over one service share. */
-export interface PassMemory extends TurnMemory, EndingMemory {
-  /** Takes up again what was asked before an update that failed; returns the problem that tells of it, where that was done. */
-  readonly rollBack: (
-    generation: number,
-    failed: { readonly item: string; readonly problem: Problem },
-  ) => Promise<Problem | undefined>;
-  /** Has the child services of the service deleted, which is to go itself. */
-  readonly deleteChildren: (state: ServiceState) => Promise<unknown>;
-  readonly backoff: RestartBackoff;
-  readonly checked: CheckHistory;
-  readonly runs: Runs;
-  readonly jobs: JobKeeper;
-  /** Which copies rendered files name, for what is observed changes from one moment to the next. */
-  readonly steadiness: Steadiness;
-  readonly logs: ItemLogs;
-  /** Since when (monotonic) something must not run here yet, as it may run elsewhere. */
-  barredSinceMs?: number;
-  /** Since when (monotonic) each instance is no longer ready in its newest form, by `<generation> <id>`. */
-  readonly ailingSince: Map<string, number>;
-  /** Whether a deploy of the service is under way on this host. */
-  readonly isDeploying: () => boolean;
-  /** What the service had claimed on this host when all was as wanted last. */
-  claims: readonly OldClaim[];
-  /** Names of whatever is made of the items, to tell whose a changed unit is. */
-  names: ReadonlySet<string>;
-  /** Of these names, those whose units have changed since the pass began and were not looked at after that. */
-  readonly changed: Set<string>;
-  /** Other hosts whose observations may change what is done here. */
-  neighbours: ReadonlySet<string>;
-  /** The health checks of instances that are ready. An array: a closure would keep the whole pass in memory, with its graph. */
-  checks: readonly {
-    readonly item: string;
-    readonly generation: number;
-    readonly wasOk: boolean;
-    readonly check: HealthCheck;
-    readonly run: (signal: AbortSignal) => Promise<CheckResult>;
-  }[];
-}
-
-/** What a pass is about. */
-export interface PassSubject {
-  readonly state: ServiceState;
-  /** What this host wrote last. */
-  readonly before: ObservedSpec | undefined;
-  /** The service as it is in the state; a pass adds what it finds out. */
-  readonly snapshot: ServiceSnapshot;
-  /** Instances that run on as their nodes' former types, and why. */
-  readonly waiting?: ReadonlyMap<string, Problem>;
-  /** Records items before any step is done for them. Returns those that could not be recorded, and why. */
-  readonly recordNew?: (items: readonly BuiltItem[]) => Promise<ReadonlyMap<string, Problem>>;
-}
 
 /** How soon it is looked again whether a port can be closed to a host: that host tells when, and only that may get lost. */
 const leavingAgainMs = 15_000;
@@ -153,7 +71,7 @@ export class Pass {
     await this.#settleJobs();
     this.#run.leave(this.#state.subject.waiting ?? new Map());
     await this.#bindData(this.#state.items.filter(({ item }) => this.#hasRun(item.id)));
-    await this.#provideFiles();
+    await provideFiles(this.#state);
     this.#restarts.findUnwell();
     let isDone = false;
     for (let round = 0; round < roundsMax && !isDone; round++) isDone = await this.#round();
@@ -162,7 +80,7 @@ export class Pass {
     if (!isDone) this.#neverDone();
     else this.#tellNeverGone();
     await this.#lookAtTheRest();
-    await this.#removeFiles();
+    await removeFiles(this.#state, this.#plan);
     const { own } = this.#state.context;
     await this.#marks.settle(await own.ledger.of(this.#state.subject.state.ref));
     const written = await new PassReport(this.#state, {
@@ -276,44 +194,6 @@ export class Pass {
       this.#state.records.of(id).problem = each;
       if (each.code === "AGENT_DATA_MISSING") this.#state.records.of(id).held = reasonOf(each);
     }
-  }
-
-  /** Puts secrets and certificates of items where they read them, and opens their sockets; who cannot have them is left as it is. */
-  async #provideFiles(): Promise<void> {
-    const items = this.#state.items.filter(({ item: { kind, want } }) =>
-      kind === "instance" && want !== "absent"
-    );
-    const { secrets, sockets, trustedFiles } = this.#state.context;
-    const holding = findHolding(this.#state.context, this.#state.subject.state);
-    const problems = [
-      ...await secrets.provide(items.map(({ item }) => item)),
-      ...await trustedFiles.provide(items, holding),
-      ...await sockets.provide(items),
-    ];
-    const againMs = trustedFiles.againMs(items);
-    if (againMs !== undefined) this.#state.again(againMs);
-    for (const [id, found] of problems) {
-      this.#state.records.of(id).problem = found;
-      this.#state.records.of(id).held = reasonOf(found);
-    }
-  }
-
-  /** Takes away the secrets, certificates and sockets of items that are gone: they use them until they have stopped. */
-  async #removeFiles(): Promise<void> {
-    const busy = new Set(this.#plan?.steps.map(({ item }) => item));
-    const items = this.#state.items.map(({ item }) => item);
-    const staying = new Set(items.filter(({ want }) => want !== "absent").map(({ name }) => name));
-    const gone = items.filter(({ id, kind, want, name }) =>
-      kind === "instance" && want === "absent" && !staying.has(name) && !busy.has(id) &&
-      this.#state.records.has(id, "answer") && !this.#state.records.has(id, "held")
-    );
-    const { secrets, sockets, trustedFiles } = this.#state.context;
-    for (const { name } of gone) await trustedFiles.remove(name);
-    const problems = [
-      ...await secrets.provide(gone),
-      ...await sockets.provide(gone.map((item) => ({ item }))),
-    ];
-    for (const [id, found] of problems) this.#state.records.of(id).problem = found;
   }
 
   /** Has what these items write stay with them, from now on. */

@@ -5,7 +5,7 @@ import { timeText } from "../context/agent_context.ts";
 import type { Endings } from "./endings.ts";
 import type { ItemWatch } from "./item_watch.ts";
 import { isFailing } from "./observations.ts";
-import type { PassSubject } from "./pass.ts";
+import type { PassSubject } from "./pass_types.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 
 /** What changes sooner than that is not worth a write. */

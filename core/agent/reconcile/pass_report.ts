@@ -9,7 +9,7 @@ import { type ServiceState, settlementOf } from "../service/service_state.ts";
 import type { ItemRecords } from "./item_records.ts";
 import { type Finding, observe, type PhaseChange } from "./observations.ts";
 import { ownedNow } from "./owned_now.ts";
-import type { PassMemory, PassResult, PassSubject } from "./pass.ts";
+import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
 import type { PassState } from "./pass_state.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 import { rememberPass } from "./remember_pass.ts";
@@ -62,6 +62,7 @@ export class PassReport {
       records: this.#records,
       steps: this.#plan?.steps ?? [],
       deleteChildren: this.#memory.deleteChildren,
+      forgetMade: this.#memory.forgetMade,
     });
     const unkept = await this.#keepLedger();
     const at = timeText(clock.nowMs());

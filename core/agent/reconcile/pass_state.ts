@@ -9,7 +9,7 @@ import { FencedInstances } from "./fenced_instances.ts";
 import { Foreseen } from "./foreseen.ts";
 import { ItemRecords } from "./item_records.ts";
 import { ItemWatch, runningPhases } from "./item_watch.ts";
-import type { PassMemory, PassSubject } from "./pass.ts";
+import type { PassMemory, PassSubject } from "./pass_types.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 import { Turns } from "./turns.ts";
 

@@ -1,5 +1,5 @@
 import type { Finding } from "./observations.ts";
-import type { PassMemory, PassSubject } from "./pass.ts";
+import type { PassMemory, PassSubject } from "./pass_types.ts";
 import type { PassState } from "./pass_state.ts";
 
 type Findings = ReadonlyMap<string, Finding>;

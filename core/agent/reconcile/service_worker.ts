@@ -19,7 +19,8 @@ import { leftScripts } from "./left_scripts.ts";
 import { isEjectedHere, letGo } from "./let_go.ts";
 import { MadeRecord } from "./made_record.ts";
 import { OrphanCleanup } from "./orphan_cleanup.ts";
-import { Pass, type PassMemory, type PassResult } from "./pass.ts";
+import { Pass } from "./pass.ts";
+import type { PassMemory, PassResult } from "./pass_types.ts";
 import { ParentWatch } from "./parent_watch.ts";
 import { soonest } from "./pass_report.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
@@ -67,6 +68,7 @@ export class ServiceWorker {
       rollBack: (generation, failed) => deployer.rollBack(ref, generation, failed),
       isDeploying: () => deployer.isUnderway(ref),
       deleteChildren: (state) => deployer.deleteChildren(state),
+      forgetMade: async () => await this.#made.forgetGone(await context.own.ledger.of(ref)),
       claims: [],
       backoff: new RestartBackoff(),
       checked: new CheckHistory(),

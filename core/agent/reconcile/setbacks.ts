@@ -1,6 +1,6 @@
 import { type Problem, problem } from "../../base/mod.ts";
 import type { Finding } from "./observations.ts";
-import type { PassMemory, PassSubject } from "./pass.ts";
+import type { PassMemory, PassSubject } from "./pass_types.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 import type { Turns } from "./turns.ts";
 

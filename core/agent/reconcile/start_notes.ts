@@ -1,7 +1,7 @@
 import type { Step } from "../../plan/mod.ts";
 import type { BuiltItem } from "../items/items.ts";
 import { trialOf } from "../service/service_state.ts";
-import type { PassMemory, PassSubject } from "./pass.ts";
+import type { PassMemory, PassSubject } from "./pass_types.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 
 /** How an item was before its step. */

@@ -6,16 +6,15 @@ import type { BuiltItem } from "../items/items.ts";
 import { isBeingDeleted } from "../service/being_deleted.ts";
 import { instancesOf, isRemoved, type ServiceState } from "../service/service_state.ts";
 import type { ItemRecords } from "./item_records.ts";
+import type { PassMemory } from "./pass_types.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 
 /** What the last round of a pass said of what is to go. */
-export interface RemovalFacts {
+export interface RemovalFacts extends Pick<PassMemory, "deleteChildren" | "forgetMade"> {
   readonly items: readonly BuiltItem[];
   readonly records: ItemRecords;
   /** Steps that were still to be done. */
   readonly steps: readonly Step[];
-  /** See `PassMemory`. */
-  readonly deleteChildren: (state: ServiceState) => Promise<unknown>;
 }
 
 /**
@@ -88,7 +87,7 @@ export function isPartOf(item: string, instance: string): boolean {
 async function finish(
   context: ReconcileContext,
   state: ServiceState,
-  { gone, keeping, written, deleteChildren }: Pick<RemovalFacts, "deleteChildren"> & {
+  { gone, keeping, written, deleteChildren, forgetMade }: RemovalFacts & {
     readonly gone: readonly Instance[];
     readonly keeping: readonly BuiltItem[];
     readonly written: ObservedSpec;
@@ -113,19 +112,9 @@ async function finish(
     if (isConflict(error)) return false;
     throw error;
   }
-  await forgetMade(context, ref);
+  await forgetMade();
   await recorder.record({ ref, type: "deleted", data: {} });
   return true;
-}
-
-/** Forgets how this host made what is gone with its service. Of what still has something here, that says how it is taken away. */
-async function forgetMade({ own }: ReconcileContext, ref: ServiceRef): Promise<void> {
-  const document = own.placements(ref);
-  const made = await document.read();
-  const ledger = await own.ledger.of(ref);
-  const items = made?.items.filter(({ item }) => ledger.get((item as { id: string }).id)?.length);
-  if (made === undefined || !items?.length) await document.remove();
-  else await document.write({ ...made, items });
 }
 
 /**

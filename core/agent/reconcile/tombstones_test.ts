@@ -76,6 +76,7 @@ Deno.test("finishTombstones() leaves on the share what an instance has that is w
     records,
     steps: [],
     deleteChildren: () => Promise.resolve(),
+    forgetMade: () => Promise.resolve(),
   });
   await finish({ acted: 1, items: [], removed: [], holds: [] });
   deepEqual(deleted, ["web-1"]);
