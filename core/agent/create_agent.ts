@@ -337,7 +337,7 @@ async function assemble(
           upkeep.run(both),
           membership.run(both),
           context.fence.run(both),
-          tellRestart(ports, context.heartbeat, isolation, { end: signal, ended: both }),
+          tellRestart(ports, context, isolation, { end: signal, ended: both }),
           context.copies.run(both),
           context.summaries.prepare(clock, both),
           keepFailingOver(context, deployer, isolation, both),

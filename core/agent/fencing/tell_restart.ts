@@ -1,5 +1,7 @@
 import { toProblem } from "../../base/mod.ts";
+import type { Store } from "../../store/mod.ts";
 import type { AgentPorts } from "../context/agent_ports.ts";
+import { saysRestart } from "../members/heartbeat_words.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Isolation } from "./isolation.ts";
 
@@ -8,14 +10,19 @@ const tellMsMax = 5_000;
 
 /**
  * Once the agent is told to end, tells the other hosts if it only restarts: they leave its programs here for a while. In doubt
- * it says nothing, and they take the host for what it looks like.
+ * it says nothing, and they take the host for what it looks like. If it does not restart and its heartbeat still says so, as for a
+ * moment after an upgrade, it takes that back.
  *
  * @param end Is given when the agent is told to end.
  * @param ended Is given whenever it ends, for whatever reason.
  */
 export async function tellRestart(
   { clock, isRestart, logger }: Pick<AgentPorts, "clock" | "isRestart" | "logger">,
-  heartbeat: Pick<Heartbeat, "beatBeforeRestart">,
+  { heartbeat, host, store }: {
+    readonly heartbeat: Pick<Heartbeat, "beat" | "beatBeforeRestart">;
+    readonly host: string;
+    readonly store: Pick<Store, "heartbeat">;
+  },
   isolation: Pick<Isolation, "problem">,
   { end, ended }: { readonly end: AbortSignal; readonly ended: AbortSignal },
 ): Promise<void> {
@@ -25,12 +32,14 @@ export async function tellRestart(
   const early = new AbortController();
   const tell = async () => {
     // Where the host goes down, whoever is asked may be gone already.
-    if (!await isRestart().catch(() => false)) return;
+    const restarts = await isRestart().catch(() => false);
     try {
-      await heartbeat.beatBeforeRestart();
-      logger.log("info", "The agent restarts: other hosts know, and wait for it");
+      if (restarts) {
+        await heartbeat.beatBeforeRestart();
+        logger.log("info", "The agent restarts: other hosts know, and wait for it");
+      } else if (saysRestart(await store.heartbeat(host))) await heartbeat.beat();
     } catch (error) {
-      const { what, why } = toProblem(error, "tell other hosts that the agent restarts");
+      const { what, why } = toProblem(error, "tell other hosts whether the agent restarts");
       logger.log("warning", what, { why });
     }
   };

@@ -76,6 +76,22 @@ Deno.test("a host that reboots has its programs started elsewhere at once", asyn
   await cluster.close();
 });
 
+Deno.test("a host that reboots right after an upgrade is not waited for", async () => {
+  const { cluster, home } = await served();
+  // The command that upgrades had the last word, after the first beat of the new agent.
+  const path = Object.keys(cluster.shared.texts()).find((each) =>
+    each.endsWith(`/${home}/heartbeat`)
+  )!;
+  cluster.shared.remove(path);
+  const text = `boot.upgrade 15 restarting ${new Date(cluster.clock.nowMs()).toISOString()}\n`;
+  cluster.shared.writeNew(path, new TextEncoder().encode(text), 0o644);
+  await cluster.stopAgent(home);
+  cluster.of(home).host.machine.powerLoss();
+  const tookMs = await movedMs(moving(cluster), home, 60_000);
+  assert(tookMs! < 30_000, `${tookMs} ms`);
+  await cluster.close();
+});
+
 Deno.test("a host that loses power after its agent has restarted is not waited for", async () => {
   const { cluster, home } = await served();
   await cluster.stopAgent(home, { isRestart: true });
