@@ -284,6 +284,7 @@ Deno.test("spawnDetached() starts a process that survives the kill of its parent
     Deno.kill(parent.pid, "SIGKILL");
     await parent.status;
     assert.equal(await processes.isRunning(identity), true);
+    await until("it has written", () => lines(`${directory}/log`).length > 0);
     assert.deepEqual(lines(`${directory}/log`), ["started"]);
     await processes.end(identity, 2_000);
     assert.equal(await processes.isRunning(identity), false);

@@ -5,9 +5,9 @@ const launcher = new URL("../../scripts/khutulun.cjs", import.meta.url).pathname
 
 /** In place of the bundle: says what it was given, and how it ended. */
 const program = `
+Deno.addSignalListener("SIGTERM", () => { console.log("ended in good order"); Deno.exit(0); });
 console.log(Deno.args.join("|"));
 if (Deno.args[0] === "end") Deno.exit(7);
-Deno.addSignalListener("SIGTERM", () => { console.log("ended in good order"); Deno.exit(0); });
 setTimeout(() => Deno.exit(9), 30_000);
 `;
 
