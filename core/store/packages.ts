@@ -316,7 +316,7 @@ function isLarge(kind: PackageRef["kind"], name: string, { sizeBytes }: FileInfo
   return sizeBytes >= largeBytesMin && kind !== "plugin" && !/\.ya?ml$/.test(name);
 }
 
-/** Returns what a name means once somebody has chosen a digest for it. Nothing stays in the place of what is chosen. */
+/** Returns the `current` document after a digest is registered. That digest no longer counts as replaced. */
 function chosen(digest: string, by: PackageChooser, current: CurrentSpec | undefined): CurrentSpec {
   if (current === undefined) return { digest, by };
   if (current.digest === digest) return current;

@@ -40,7 +40,7 @@ export class Folder {
     if (!this.has(name) || this.read(name) != text) this.differing.push(name);
   }
 
-  /** Whether what the script reads is to change. A script that was mended is no reason for a restart. */
+  /** Whether the script's input changes. A new version of the script alone causes no restart. */
   get isChanged(): bool {
     return !this.has("run") || this.differing.length > (this.differing.includes("run") ? 1 : 0);
   }

@@ -59,7 +59,7 @@ export class Settings {
   }
 }
 
-/** How each script goes on after its comment. */
+/** The first lines of each script, after its opening comment. */
 export const scriptHead = `set -eu
 folder=$(dirname "$0")
 . "$folder/settings"

@@ -17,7 +17,7 @@ import { Folder } from "./folder";
 export abstract class Machine {
   /** What people should know of it, though it works. */
   notices: string[] = [];
-  /** Why it does not do its work though its unit runs, and what to do. No restart mends that. */
+  /** Why it does not do its work though its unit runs, and what to do. A restart would not help. */
   trouble: string = "";
   troubleFix: string = "";
 
