@@ -92,6 +92,18 @@ export class PassState {
     this.items = items;
     for (const [id, attributes] of snapshot.attributes) this.attributes.set(id, attributes);
     this.watch.update(this.items);
+    // Before they are looked at: a program may end between that look and the end of the pass.
+    this.memory.names = this.memory.names.union(this.names());
+  }
+
+  /** Returns the names of the items' units. */
+  names(): Set<string> {
+    return new Set(this.items.flatMap(({ item: { id, name } }) => {
+      // A unit that the host had before has another name.
+      const { unit } = this.attributes.get(id) ?? {};
+      const isService = typeof unit === "string" && unit.endsWith(".service");
+      return isService ? [name, unit.slice(0, -".service".length)] : [name];
+    }));
   }
 
   async lookAt(ids: readonly string[]): Promise<void> {

@@ -12,7 +12,7 @@ export function rememberPass(pass: PassState, findings: Findings): void {
   for (const [id, { phase }] of findings) {
     if (phase === "ready") memory.backoff.ready(id, nowMs);
   }
-  memory.names = namesOf(pass);
+  memory.names = pass.names();
   memory.neighbours = neighboursOf(subject, context.host);
   memory.checks = checksOf(pass, findings);
 }
@@ -28,15 +28,6 @@ function forgetOthers({ generation, items, memory }: PassState): void {
       if (!key.startsWith(`${generation} `)) since.delete(key);
     }
   }
-}
-
-function namesOf({ attributes, items }: PassState): Set<string> {
-  return new Set(items.flatMap(({ item: { id, name } }) => {
-    // A unit that the host had before has another name.
-    const { unit } = attributes.get(id) ?? {};
-    const isService = typeof unit === "string" && unit.endsWith(".service");
-    return isService ? [name, unit.slice(0, -".service".length)] : [name];
-  }));
 }
 
 function checksOf(

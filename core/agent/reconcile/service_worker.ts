@@ -90,12 +90,12 @@ export class ServiceWorker {
     };
   }
 
-  /** Whether a unit is one of this service's, as far as the last pass knew. */
+  /** Whether a unit is one of this service's, as far as its passes know. */
   isWatching(unit: string): boolean {
     return this.#memory.names.has(unit);
   }
 
-  /** Notes that a unit has changed. Returns whether it is one of this service's, as far as the last pass knew. */
+  /** Notes that a unit has changed. Returns whether it is one of this service's, as far as its passes know. */
   noteChange(unit: string): boolean {
     const isOwn = this.#memory.names.has(unit);
     if (isOwn) this.#memory.jobs.noteChange(unit);
