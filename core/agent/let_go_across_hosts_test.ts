@@ -145,3 +145,35 @@ Deno.test("a copy without users stops at once, and no copy waits for an agent th
   assert.ok(boundedMs < 11_000, `${boundedMs} ms`);
   await cluster.close();
 });
+
+Deno.test("a copy that fails during the first pass of its user's agent is taken out of the user's file", async () => {
+  const cluster = await threeHosts();
+  await settle(cluster, "alpha", 2);
+  const [[at], [other]] = [cluster.running("client"), cluster.running("web")];
+  const { host } = cluster.of(at);
+  const copies = () =>
+    Object.entries(host.files()).find(([path]) => path.endsWith("/web"))![1].split(",").length;
+  await cluster.clock.advance(15_000);
+  assert.equal(copies(), 2);
+  await cluster.stopAgent(at, { isRestart: true });
+  const { renderer } = host.surroundings;
+  const failed = Promise.withResolvers<void>();
+  const render: NonNullable<typeof renderer>["render"] = async (...args) => {
+    await failed.promise;
+    return await renderer!.render(...args);
+  };
+  host.surroundings = { ...host.surroundings, renderer: { ...renderer!, render } };
+  await cluster.startAgent(at);
+  await cluster.clock.advance(3_000);
+  const { machine } = cluster.of(other).host;
+  for (let ms = 0; ms < 20_000; ms += 50) {
+    for (const each of machine.running()) machine.exit(each);
+    await cluster.clock.advance(50);
+  }
+  // From now on the other host says nothing new.
+  await cluster.stopAgent(other, { isRestart: true });
+  await cluster.clock.advance(3_000);
+  failed.resolve();
+  assert(await msUntil(cluster, () => copies() === 1) < 20_000);
+  await cluster.close();
+});

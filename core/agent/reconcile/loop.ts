@@ -40,6 +40,8 @@ interface Entry {
   readonly worker: ServiceWorker;
   /** Set while a pass runs; aborted when a newer generation makes it pointless. */
   running?: AbortController;
+  /** Hosts that had news while the pass ran. Only at its end is it known which of them concern the service. */
+  readonly heard: Set<string>;
   isWanted: boolean;
   isQueued: boolean;
   /** This host has nothing to do with it, as far as it was found unchanged since that was known. */
@@ -204,9 +206,13 @@ export class Loop {
 
   /** Goes over services that have something on another host: it is reached at another address now. */
   #wantUsersOf(host: string): void {
-    for (const { ref, worker } of this.#entries.values()) {
-      if (worker.concerns(host)) this.#want(ref);
-    }
+    for (const entry of this.#entries.values()) this.#hear(entry, host);
+  }
+
+  /** Goes over a service if news of this host concern it. */
+  #hear(entry: Entry, host: string): void {
+    if (entry.worker.concerns(host)) this.#want(entry.ref);
+    else if (entry.running) entry.heard.add(host);
   }
 
   /** Looks at once where another host says that there is something new; the state alone is believed. */
@@ -215,7 +221,7 @@ export class Loop {
     const entry = this.#entries.get(formatServiceRef(ref));
     if (observer !== undefined) {
       this.#context.bus.publish({ kind: "observed", ref, host: observer });
-      if (entry?.worker.concerns(observer)) this.#want(ref);
+      if (entry) this.#hear(entry, observer);
       return;
     }
     // Where a service is removed and begun anew its numbers come again: one that is known is looked at all the same.
@@ -235,7 +241,7 @@ export class Loop {
       const worker = new ServiceWorker(this.#context, ref, this.#deployer, this.#incoming);
       const not = { isWanted: false, isQueued: false, isElsewhere: false };
       const counts = { failures: 0, lacks: 0, generation: 0, resyncs: 0 };
-      entry = { ref, worker, ...not, ...counts, haste: new Haste() };
+      entry = { ref, worker, ...not, ...counts, haste: new Haste(), heard: new Set() };
       this.#entries.set(key, entry);
     }
     return entry;
@@ -288,7 +294,9 @@ export class Loop {
       this.#later(entry, [toProblem(error, "go over a service")], undefined);
     } finally {
       entry.running = undefined;
-      if (entry.isWanted || entry.worker.hasMissedChange) this.#want(entry.ref);
+      const hasMissedNews = entry.heard.values().some((host) => entry.worker.concerns(host));
+      entry.heard.clear();
+      if (entry.isWanted || entry.worker.hasMissedChange || hasMissedNews) this.#want(entry.ref);
     }
   }
 
