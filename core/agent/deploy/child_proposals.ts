@@ -1,9 +1,7 @@
 import {
   formatServiceRef,
-  type JsonObject,
   problem,
   ProblemError,
-  sameJson,
   type ServiceRef,
   visibleLine,
 } from "../../base/mod.ts";
@@ -15,7 +13,6 @@ import {
   refuseChild,
   refuseDeletion,
   rulesFor,
-  shortOf,
   tooSoon,
 } from "../../mesh/mod.ts";
 import { readControls } from "../../plan/mod.ts";
@@ -23,6 +20,7 @@ import type { ChildWish, InputChange, ParentSpec } from "../../store/mod.ts";
 import { readServiceState, type ServiceState } from "../service/service_state.ts";
 import { ChangeAges } from "./change_ages.ts";
 import { childrenOf, servicesAbove, whyWithParent } from "./child_services.ts";
+import { fromTo, isSameWish, withChange } from "./child_wish.ts";
 import type { DeployContext } from "./deploy_context.ts";
 import type { Deployer } from "./deployer.ts";
 import { findTemplate, readTemplate } from "./find_template.ts";
@@ -30,9 +28,6 @@ import { ProposalRefused } from "./proposal_refused.ts";
 import { templateOfProposer } from "./proposer.ts";
 import type { DeployAnswer } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
-
-/** How many changes of a child are kept: enough to see two programs undo each other's. */
-const changesMax = 8;
 
 /** Who asks for a change of which child service. */
 interface Asked {
@@ -120,7 +115,7 @@ export class ChildProposals {
     const { template, inputs } = request;
     const wish: ChildWish = { template, digest: found.digest, inputs };
     const last = isThere ? known!.wish : undefined;
-    const isSame = last !== undefined && sameJson(asJson(last), asJson(wish));
+    const isSame = last !== undefined && isSameWish(last, wish);
     if (isSame && state.graph?.spec.serviceGeneration === state.asked?.generation) return undefined;
     const change = this.#change(proposer, known?.wish, wish);
     // The same again is what was cut short before its graph was written.
@@ -141,7 +136,7 @@ export class ChildProposals {
         service: asked.parent.service,
         by: last ? known!.by : proposer.by,
         wish,
-        changes: isSame ? known!.changes : [...known?.changes ?? [], change].slice(-changesMax),
+        changes: isSame ? known!.changes : withChange(known, change),
       },
     };
   }
@@ -177,9 +172,7 @@ export class ChildProposals {
     from: ChildWish | undefined,
     to: ChildWish | undefined,
   ): InputChange {
-    const short = (wish: ChildWish | undefined) => shortOf(wish ? asJson(wish) : null);
-    const now = askedNow(this.#context, by);
-    return { ...now, from: short(from), to: short(to), isProposed: true };
+    return { ...askedNow(this.#context, by), ...fromTo(from, to), isProposed: true };
   }
 
   #checkAge(
@@ -222,8 +215,4 @@ function refOf({ parent, service }: Asked): ServiceRef {
 /** Returns an instance as records name it. */
 function nameOf({ parent, instance }: Asked): string {
   return `${formatServiceRef(parent)}/${instance}`;
-}
-
-function asJson({ template, digest, inputs }: ChildWish): JsonObject {
-  return { template, digest, inputs };
 }

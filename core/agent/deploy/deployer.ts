@@ -18,6 +18,7 @@ import { notRestarted, rolledBackProblem } from "../service/rolled_back.ts";
 import { readServiceState, requireService, type ServiceState } from "../service/service_state.ts";
 import { announce } from "./announce.ts";
 import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
+import { parentRolledBack } from "./child_wish.ts";
 import { toRestart, toStart, toStop } from "./change_programs.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
 import type { DeployContext } from "./deploy_context.ts";
@@ -44,6 +45,9 @@ interface ChangeOptions extends RequestOrigin, PlannedChange {
   /** Whether the new graph says nothing else than the one that is there. */
   readonly isNothing?: (before: Clout, after: Clout) => boolean;
 }
+
+/** What is to change, with the parent if the wish of its programs changes too. */
+type Decided = Redraft & Pick<RequestOrigin, "parent">;
 
 /** A child service to deploy. */
 interface ChildDeploy extends Drafting, Required<Pick<RequestOrigin, "parent">> {
@@ -195,7 +199,12 @@ export class Deployer {
         const before = await store.asked(ref).at(previous);
         // Where programs alone have changed anything since, one of their values is what has failed.
         const keepsSet = await hasPersonAsked(store, ref, previous);
-        return before && { spec: { ...before.spec, rolledBack }, keepsSet };
+        const parent = parentRolledBack(
+          asked.spec.asked.parent,
+          before?.spec.asked.parent,
+          askedNow(this.#context),
+        );
+        return before && { spec: { ...before.spec, rolledBack }, keepsSet, parent };
       }
       const revisions = notRestarted(state);
       if (revisions.size === 0) return undefined;
@@ -328,7 +337,7 @@ export class Deployer {
   change(
     ref: ServiceRef,
     cause: GenerationCause,
-    change: (state: ServiceState) => Redraft | undefined | Promise<Redraft | undefined>,
+    change: (state: ServiceState) => Decided | undefined | Promise<Decided | undefined>,
     { dryRun = false, plan: saved, isNothing, ...asking }: ChangeOptions = {},
   ): Promise<DeployAnswer> {
     const once = async (): Promise<DeployAnswer> => {
@@ -362,7 +371,8 @@ export class Deployer {
             isCarriedOut(state, { ...wanted.spec, inputs: draft.inputs }));
       if (isSame || dryRun) return { generation, changed: false, plan, problems };
       const { changes } = plan.service;
-      const written = await writeDraft(this.#context, draft, { changes, ...asking });
+      const { parent } = wanted;
+      const written = await writeDraft(this.#context, draft, { changes, parent, ...asking });
       const by = asking.isProposed ? undefined : asking.by; // the cause names the instance
       await announce(this.#context, state, { generation: written, cause, changes, by });
       return { generation: written, changed: true, plan, problems };

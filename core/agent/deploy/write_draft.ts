@@ -117,7 +117,7 @@ export interface RequestOrigin extends Asking {
   readonly why?: string;
   /** An instance of a service asks. */
   readonly isProposed?: boolean;
-  /** The service that it is a child of, where a program of that asks. */
+  /** The service that it is a child of, where the wish of its programs changes. */
   readonly parent?: ParentSpec;
   /** What was asked before an update that has failed is taken up again. */
   readonly isRolledBack?: boolean;

@@ -120,6 +120,26 @@ Deno.test("a user changes a child, and the program that repeats itself takes not
   await life.stop();
 });
 
+Deno.test("the same request tries again what was rolled back, after a wait", async () => {
+  const { host, life, mesh, useCases, run, put, codeOf } = await withParent();
+  await put("tenant-eve", site("eve"));
+  await host.clock.advance(30_000);
+  await put("tenant-eve", site("adam"));
+  for (let ms = 0; ms < 10_000; ms += 50) {
+    const updated = host.machine.running().find(({ env }) => env.GREETING === "adam");
+    if (updated) host.machine.exit(updated);
+    await host.clock.advance(50);
+  }
+  assert.deepEqual((await run(useCases.services.get(eve))).inputs, { greeting: "eve" });
+  const soon = mesh.deployService(client, "tenant-eve", site("adam"));
+  assert.equal(await codeOf(soon), "MESH_TOO_SOON");
+  await host.clock.advance(600_000);
+  assert.equal((await put("tenant-eve", site("adam"))).generation, 4);
+  await host.clock.advance(30_000);
+  assert.deepEqual(greetings(host), ["adam", "hello"]);
+  await life.stop();
+});
+
 Deno.test("children go with their parent, and do not come back with it", async () => {
   const { host, life, useCases, run, put, services } = await withParent();
   await put("tenant-eve", site("eve"));
