@@ -28,6 +28,11 @@ namespaces() {
 }
 # What a systemd-nspawn that was killed has left makes the next one refuse.
 clear() { umount --lazy "$1" 2>/dev/null || :; rmdir "$1" 2>/dev/null || :; }
+# machined keeps the name of such a machine for as long as its unit is being started again.
+unregister() {
+  busctl call org.freedesktop.machine1 /org/freedesktop/machine1 org.freedesktop.machine1.Manager \\
+    UnregisterMachine s "$machine" >/dev/null 2>&1 || :
+}
 exports=/run/systemd/nspawn/unix-export/$machine
 verb=$1
 shift
@@ -36,6 +41,7 @@ case $verb in
   link)
     starting
     clear "$exports"
+    unregister
     mkdir -p -m 0700 /var/lib/machines
     ln -sfT "$place/root" "$link"
     printf '%s\\n' '[Service]' Type=oneshot "ExecStart=systemctl start $unit_word" >"$alias"
