@@ -305,8 +305,9 @@ export class Manager extends Provider {
     const text = isStarted ? asked : this.paced(item, it, asked, known);
     const replaced = this.replace(item, it);
     const difference = new Difference(known != text, isAnother);
+    const halted = isAnother ? this.endRestarts(item, it) : [] as string[];
     const before = this.removeTimer(item)
-      .concat(this.install(item, it, text, difference, replaced));
+      .concat(this.install(item, it, text, difference, replaced.concat(halted)));
     // A generator makes no unit of a file before a reload, which the agent may not have come to.
     const isUnread = known.length > 0 && this.isMissing(item);
     if (before.length > 0 || isUnread || state.get("NeedDaemonReload") == "yes") {
@@ -342,6 +343,21 @@ export class Manager extends Provider {
     // What is no program is ready when it has started, as a mount whose server answers late.
     if (it.restart.length == 0) start.within((it.stopMs as i32) + 30_000);
     start.exec(this.systemctl(["start", unit]), this.okExit(item));
+  }
+
+  /**
+   * Stops a machine that keeps failing before its new unit is written; returns the step's key. Otherwise systemd may start the new one
+   * just before our restart. A system that has only begun to boot does not hear that it is to halt, and is killed in the end.
+   */
+  private endRestarts(item: Item, it: Definition): string[] {
+    const state = this.stateOf(item);
+    const isFailing = state.restarts > 0 && state.get("ActiveState") == "activating";
+    if (!isFailing || it.text.length == 0 || this.placeOf(item).isGenerated) return [];
+    const unit = this.unitOf(item);
+    this.step(item, `stop ${unit}`, `stop ${item.id}, which keeps failing`)
+      .owning(this.dismissal(item)).needingAll(it.needs).within(stopTimeoutMs)
+      .exec(this.systemctl(["stop", unit]));
+    return [`stop ${unit}`];
   }
 
   /** Writes what differs. A run that is under way goes on as it was begun. */
