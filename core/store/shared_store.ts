@@ -10,13 +10,7 @@ import {
 import { cloutToJson, jsonToClout } from "../clout/mod.ts";
 import { readCluster } from "./_cluster_file.ts";
 import { type StoreContext, uniqueName } from "./_context.ts";
-import {
-  listNames,
-  makeLastingDirectory,
-  readIfThere,
-  removeIfThere,
-  removeTree,
-} from "./_directories.ts";
+import { listNames, removeTree } from "./_directories.ts";
 import { DocumentCache } from "./_document_cache.ts";
 import { plainCodec, type SpecCodec } from "./_document_text.ts";
 import { documentsIn, removeDocument } from "./_documents_in.ts";
@@ -46,6 +40,7 @@ import type {
   TrustedSpec,
 } from "./documents.ts";
 import { type HandEdit, handEditsIn } from "./hand_edits.ts";
+import { HeartbeatFiles } from "./heartbeat_files.ts";
 import { HostEventLog } from "./events.ts";
 import { LinkedGenerations, type SeenGenerations } from "./generations.ts";
 import { decodeName, encodeName, Layout } from "./layout.ts";
@@ -106,12 +101,12 @@ export class SharedStore implements Store {
   readonly #cache = new DocumentCache();
   readonly #claimLists: ClaimLists = new RecentlyUsed({ entriesMax: claimListsMax });
   readonly #removal: ServiceRemoval;
-  /** Whether the heartbeat before was written to its end. */
-  #isBeatWhole = false;
+  readonly #heartbeats: HeartbeatFiles;
 
   constructor(context: StoreContext) {
     this.#context = context;
     this.#layout = new Layout(context.root);
+    this.#heartbeats = new HeartbeatFiles(context, this.#layout);
     this.events = new HostEventLog(context);
     this.packages = new DirectoryPackages(context);
     this.#removal = new ServiceRemoval(
@@ -269,35 +264,11 @@ export class SharedStore implements Store {
   }
 
   beat(host: string, sequence: number, words?: string): Promise<void> {
-    return guarded(this.#context, "write the heartbeat", async () => {
-      const { files, clock, writer } = this.#context;
-      const directory = this.#layout.host(host);
-      const [path, temporary] = [`${directory}/heartbeat`, `${directory}/.heartbeat.tmp`];
-      const added = words === undefined ? "" : `${words} `;
-      // Other hosts, of any version, take the last word for the time.
-      const text = `${writer.boot} ${sequence} ${added}${new Date(clock.nowMs()).toISOString()}\n`;
-      // Without fsync: a heartbeat says that we live, and is of no use after a power loss.
-      // What a life before, or a beat that failed, has left would be appended to.
-      if (!this.#isBeatWhole) await removeIfThere(this.#context, temporary);
-      this.#isBeatWhole = false;
-      try {
-        await files.replace(path, text, { temporary });
-      } catch (error) {
-        if (!isFileError(error, "ENOENT")) throw error;
-        await makeLastingDirectory(this.#context, directory);
-        await files.replace(path, text, { temporary });
-      }
-      this.#isBeatWhole = true;
-    });
+    return this.#heartbeats.write(host, sequence, words);
   }
 
   heartbeat(host: string): Promise<string | undefined> {
-    const path = `${this.#layout.host(host)}/heartbeat`;
-    return guarded(
-      this.#context,
-      `read the heartbeat of "${host}"`,
-      () => readIfThere(this.#context, path),
-    );
+    return this.#heartbeats.read(host);
   }
 
   claims(host: string): Claims {

@@ -1,0 +1,49 @@
+import type { StoreContext } from "./_context.ts";
+import { makeLastingDirectory, readIfThere, removeIfThere } from "./_directories.ts";
+import { guarded, isFileError } from "./_file_problems.ts";
+import type { Layout } from "./layout.ts";
+
+/** Writes this host's heartbeat, and reads those of others. */
+export class HeartbeatFiles {
+  readonly #context: StoreContext;
+  readonly #layout: Layout;
+  /** Whether the heartbeat before was written to its end. */
+  #isBeatWhole = false;
+
+  constructor(context: StoreContext, layout: Layout) {
+    this.#context = context;
+    this.#layout = layout;
+  }
+
+  write(host: string, sequence: number, words?: string): Promise<void> {
+    return guarded(this.#context, "write the heartbeat", async () => {
+      const { files, clock, writer } = this.#context;
+      const directory = this.#layout.host(host);
+      const [path, temporary] = [`${directory}/heartbeat`, `${directory}/.heartbeat.tmp`];
+      const added = words === undefined ? "" : `${words} `;
+      // Other hosts, of any version, take the last word for the time.
+      const text = `${writer.boot} ${sequence} ${added}${new Date(clock.nowMs()).toISOString()}\n`;
+      // Without fsync: a heartbeat says that we live, and is of no use after a power loss.
+      // What a life before, or a beat that failed, has left would be appended to.
+      if (!this.#isBeatWhole) await removeIfThere(this.#context, temporary);
+      this.#isBeatWhole = false;
+      try {
+        await files.replace(path, text, { temporary });
+      } catch (error) {
+        if (!isFileError(error, "ENOENT")) throw error;
+        await makeLastingDirectory(this.#context, directory);
+        await files.replace(path, text, { temporary });
+      }
+      this.#isBeatWhole = true;
+    });
+  }
+
+  read(host: string): Promise<string | undefined> {
+    const path = `${this.#layout.host(host)}/heartbeat`;
+    return guarded(
+      this.#context,
+      `read the heartbeat of "${host}"`,
+      () => readIfThere(this.#context, path),
+    );
+  }
+}
