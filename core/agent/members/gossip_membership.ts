@@ -10,8 +10,7 @@ import {
 } from "../../gossip/mod.ts";
 import type { Clock, Endpoint, Logger, Random, Transports } from "../../ports/mod.ts";
 import type { Store } from "../../store/mod.ts";
-import { HeartbeatWatch } from "./heartbeat_watch.ts";
-import { saysRestart } from "./heartbeat_words.ts";
+import { DoubtedHosts } from "./doubted_hosts.ts";
 import { decodeHint, encodeHint } from "./hint_text.ts";
 import { judge } from "./liveness.ts";
 import type { Hint, MemberFacts, Membership } from "./membership.ts";
@@ -38,13 +37,6 @@ interface MembershipPorts {
   readonly logger: Logger;
 }
 
-/** Heartbeats of hosts in doubt are read so often; of those that are dead for good, or never were heard of, more slowly. */
-const watchEveryMs = 1_000;
-const watchSlowlyEveryMs = 5_000;
-
-/** So many heartbeats are read at a time: where hundreds of hosts start at once, each has all others to watch at first. */
-const readsAtOnceMax = 50;
-
 /** The hosts in the state are looked for anew so often while one of them is not there, later and later. */
 const seedsEveryMs = 5_000;
 const seedsEveryMsMax = 60_000;
@@ -63,12 +55,9 @@ export class GossipMembership implements Membership {
   readonly #logger: Logger;
   readonly #store: Store;
   readonly #options: GossipMembershipOptions;
-  readonly #heartbeats = new HeartbeatWatch();
   readonly #believed = new Map<string, Liveness>();
   /** Hosts of the state, or that gossip spoke of, that it does not call alive. */
-  readonly #doubted = new Set<string>();
-  /** When the heartbeat of each of them was read last. */
-  readonly #readMs = new Map<string, number>();
+  readonly #doubted: DoubtedHosts;
   readonly #told = new Map<string, Liveness>();
   readonly #apis = new Map<string, Endpoint>();
   readonly #onChange = new Set<() => void>();
@@ -82,7 +71,6 @@ export class GossipMembership implements Membership {
   #keys: readonly Uint8Array[];
   #hints = 0;
   #api: Endpoint | undefined;
-  #wake: (() => void) | undefined;
   #departed: (() => void) | undefined;
 
   private constructor(ports: MembershipPorts, store: Store, options: GossipMembershipOptions) {
@@ -92,6 +80,7 @@ export class GossipMembership implements Membership {
     this.#store = store;
     this.#options = options;
     this.#keys = options.keys ?? [];
+    this.#doubted = new DoubtedHosts(ports.clock, store, (host) => this.#isSlow(host));
   }
 
   /** Listens, and announces this host to whoever asks. `run` looks for the others. */
@@ -133,17 +122,18 @@ export class GossipMembership implements Membership {
   /** Looks for the other hosts, and watches the heartbeats of those in doubt, until the signal is given. */
   async run(signal: AbortSignal): Promise<void> {
     const both = AbortSignal.any([signal, this.#abort.signal]);
-    await Promise.all([this.#seek(both), this.#watch(both)]);
+    const tell = () => this.#tell(this.#doubted.hosts);
+    await Promise.all([this.#seek(both), this.#doubted.watch(tell, both)]);
   }
 
   liveness(host: string): Liveness {
     if (host === this.#options.host) return "alive";
-    const isRestarting = saysRestart(this.#heartbeats.last(host));
-    return judge(this.#believed.get(host), this.#heartbeats.stillMs(host), isRestarting);
+    const isRestarting = this.#doubted.saysRestart(host);
+    return judge(this.#believed.get(host), this.#doubted.stillMs(host), isRestarting);
   }
 
   isRestarting(host: string): boolean {
-    return saysRestart(this.#heartbeats.last(host)) && this.liveness(host) === "suspect";
+    return this.#doubted.saysRestart(host) && this.liveness(host) === "suspect";
   }
 
   list(): readonly MemberFacts[] {
@@ -165,15 +155,15 @@ export class GossipMembership implements Membership {
   }
 
   away(): readonly string[] {
-    return [...this.#doubted].filter((host) => isAway(this.liveness(host)));
+    return [...this.#doubted.hosts].filter((host) => isAway(this.liveness(host)));
   }
 
   stillMs(host: string): number {
-    return this.#heartbeats.stillMs(host) ?? 0;
+    return this.#doubted.stillMs(host) ?? 0;
   }
 
   async look(host: string): Promise<void> {
-    if (this.#doubted.has(host)) await this.#readHeartbeat(host);
+    if (this.#doubted.hosts.has(host)) await this.#doubted.read(host);
   }
 
   onChange(callback: () => void): () => void {
@@ -277,7 +267,7 @@ export class GossipMembership implements Membership {
     }
     this.#tell([name]);
     // Whoever is alive is not watched.
-    if (this.#doubted.has(name)) this.#wake?.();
+    if (this.#doubted.hosts.has(name)) this.#doubted.wake();
   }
 
   /** Takes note of where a host's API is. An agent that has just started has not said so yet. */
@@ -292,14 +282,8 @@ export class GossipMembership implements Membership {
   /** Takes note of whether a host is in doubt now. */
   #doubt(host: string): void {
     if (host !== this.#options.host && this.#believed.get(host) !== "alive") {
-      this.#doubted.add(host);
-    } else this.#trust(host);
-  }
-
-  #trust(host: string): void {
-    this.#doubted.delete(host);
-    this.#readMs.delete(host);
-    this.#heartbeats.lost(host);
+      this.#doubted.doubt(host);
+    } else this.#doubted.trust(host);
   }
 
   #takeHint(payload: Uint8Array): void {
@@ -342,7 +326,7 @@ export class GossipMembership implements Membership {
     const known = new Set(this.#hosts);
     this.#forgetAllBut(known);
     for (const host of known) this.#doubt(host);
-    if (this.#hosts.join() !== before) this.#wake?.();
+    if (this.#hosts.join() !== before) this.#doubted.wake();
     const absent = this.#hosts.filter((id) =>
       id !== this.#options.host && this.#believed.get(id) !== "alive"
     );
@@ -360,72 +344,18 @@ export class GossipMembership implements Membership {
   /** Forgets hosts that the state does not have and gossip has let go of: they were removed, and are nobody's business. */
   #forgetAllBut(known: ReadonlySet<string>): void {
     const members = new Set(this.#gossip.members().map(({ name }) => name));
-    for (const host of new Set([...this.#believed.keys(), ...this.#doubted])) {
+    for (const host of new Set([...this.#believed.keys(), ...this.#doubted.hosts])) {
       if (known.has(host) || members.has(host)) continue;
       this.#believed.delete(host);
       this.#told.delete(host);
       this.#apis.delete(host);
-      this.#trust(host);
+      this.#doubted.trust(host);
     }
-  }
-
-  /** Reads the heartbeats of hosts in doubt; sleeps where there is none. */
-  async #watch(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await Promise.all(this.#due().map((host) => this.#readHeartbeat(host)));
-      this.#tell(this.#doubted);
-      const isAllSlow = [...this.#doubted].every((host) => this.#isSlow(host));
-      const waitMs = isAllSlow && this.#doubted.size <= readsAtOnceMax
-        ? watchSlowlyEveryMs
-        : watchEveryMs;
-      await this.#pause(this.#doubted.size === 0 ? undefined : waitMs, signal);
-    }
-  }
-
-  /** Returns the hosts whose heartbeats are to be read now: first those that may be found dead soon, and of these the longest unread. */
-  #due(): string[] {
-    const nowMs = this.#clock.monotonicMs();
-    const readMs = (host: string) => this.#readMs.get(host) ?? Number.MIN_SAFE_INTEGER;
-    const due = [...this.#doubted].filter((host) =>
-      !this.#isSlow(host) || nowMs - readMs(host) >= watchSlowlyEveryMs
-    );
-    const order = (host: string) => this.#isSlow(host) ? 1 : 0;
-    return due.sort((a, b) => order(a) - order(b) || readMs(a) - readMs(b))
-      .slice(0, readsAtOnceMax);
   }
 
   /** Whether there is no haste: it is dead already, has left, or was never heard of. */
   #isSlow(host: string): boolean {
     return this.#believed.get(host) === undefined || isAway(this.liveness(host));
-  }
-
-  async #readHeartbeat(host: string): Promise<void> {
-    const beganMs = this.#clock.monotonicMs();
-    this.#readMs.set(host, beganMs);
-    try {
-      const content = await this.#store.heartbeat(host);
-      // A host that is trusted again meanwhile is watched no more. Of two reads at a time both count: at worst one that is overtaken
-      // looks like a change, and the host is waited for longer.
-      if (this.#doubted.has(host)) {
-        this.#heartbeats.saw(host, content, beganMs, this.#clock.monotonicMs());
-      }
-    } catch {
-      this.#heartbeats.lost(host);
-    }
-  }
-
-  /** Sleeps, or until there is somebody to watch. */
-  async #pause(waitMs: number | undefined, signal: AbortSignal): Promise<void> {
-    const early = new AbortController();
-    const both = AbortSignal.any([signal, early.signal]);
-    const woken = new Promise<void>((resolve) => {
-      this.#wake = resolve;
-      both.addEventListener("abort", () => resolve(), { once: true });
-    });
-    const slept = waitMs === undefined ? woken : this.#clock.sleep(waitMs, both).catch(() => {});
-    await Promise.race([woken, slept]);
-    this.#wake = undefined;
-    early.abort();
   }
 
   /** Calls back where the liveness of any of these hosts is not what was told last. */
