@@ -73,7 +73,7 @@ const prepareMsUsual = 180_000;
 
 const task = "deno task lab";
 const forms: readonly (readonly [form: string, about: string])[] = [
-  ["--boot [N] [--debian 12|13] [--with podman]", "boots N hosts (1) and leaves them"],
+  ["--boot [N] [--debian 12|13] [--with PACKAGE,…]", "boots N hosts (1) and leaves them"],
   ["--enter RUN/HOST [COMMAND…]", "a shell, or a command, in a host that was left"],
   ["--bench [FILTER…]", 'measures rows of "deno task bench" on a host with systemd, and on three'],
   ["--prepare", "makes the hosts' root file systems, and no host"],

@@ -77,7 +77,7 @@ export async function loadScripts(wanted: readonly string[], isAll = false): Pro
   const scripts: Script[] = [];
   for (const name of scenarioNames()) {
     if (wanted.length > 0 && !wanted.some((each) => name.includes(each))) continue;
-    const transcript = parseTranscript(await Deno.readTextFile(new URL(`${name}.txt`, folder)));
+    const transcript = await readScenario(name);
     if (wanted.length === 0 && !isAll && transcript.packages.length > 0) continue;
     for (const mode of transcript.modes) scripts.push({ name, mode, transcript });
   }
@@ -179,4 +179,13 @@ async function lastWords(host: Host): Promise<string> {
   const argv = ["journalctl", "--quiet", "--identifier=khutulun", "--lines=15", "--no-hostname"];
   const { stdout } = await host.exec(argv, 10_000).catch(() => ({ stdout: "(no answer)" }));
   return `--- end of the journal of ${host.name}\n${stdout.trimEnd()}`;
+}
+
+async function readScenario(name: string): Promise<Transcript> {
+  const text = await Deno.readTextFile(new URL(`${name}.txt`, folder));
+  try {
+    return parseTranscript(text);
+  } catch (error) {
+    throw new Error(`Scenario "${name}": ${(error as Error).message}`, { cause: error });
+  }
 }
