@@ -71,7 +71,7 @@ Deno.test("viewConnections() has a connection be as its target is, and says why"
   Object.assign(stopped.instances[1], { want: "stopped", stopped: { at: "", by: "b" } });
   assert.deepEqual([silent, stopped].map((each) => viewConnections(each)[0].why), [
     'web-0 is pending on host "b": its host has not acted on it yet',
-    'web-0: it was stopped by a command on host "b"',
+    'web-0 on host "b": it was stopped by a command on host "b"',
   ]);
 });
 

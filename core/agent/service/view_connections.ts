@@ -78,7 +78,7 @@ function whyUntrusted(state: ServiceState, { edge, source }: Link): string | und
 function tell(state: ServiceState, instance: Instance, phase: string): string {
   const { id, host } = instance;
   const stopped = stoppedBy(instance);
-  if (stopped && phase === "stopped") return `${id}: ${whyStopped(stopped)}`;
+  if (stopped && phase === "stopped") return `${id} on host "${host}": ${whyStopped(stopped)}`;
   const hasActed = (state.observed.get(host)?.acted ?? 0) >= (state.graph?.generation ?? 0);
   const why = whyNotReady(state, instance) ??
     (hasActed ? undefined : "its host has not acted on it yet");
