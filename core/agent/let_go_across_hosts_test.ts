@@ -177,3 +177,15 @@ Deno.test("a copy that fails during the first pass of its user's agent is taken 
   assert(await msUntil(cluster, () => copies() === 1) < 20_000);
   await cluster.close();
 });
+
+Deno.test("follow() of a stop ends when the copy has stopped, not while its user lets go of it", async () => {
+  const cluster = await threeHosts();
+  await settle(cluster, "alpha", 2);
+  await cluster.clock.advance(15_000);
+  const { useCases } = cluster.agent("alpha");
+  const stopping = useCases.services.stop(helloRef, { instances: ["web-1"] });
+  const { generation } = await cluster.clock.run(stopping);
+  const end = await cluster.clock.run(follow(useCases, generation));
+  assert.deepEqual([end?.message, cluster.running("web").length], ["Everything is ready", 1]);
+  await cluster.close();
+});

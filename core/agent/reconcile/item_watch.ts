@@ -16,6 +16,7 @@ import {
   observedItem,
   phaseOf,
   readServiceState,
+  runningPhases,
   type ServiceState,
 } from "../service/service_state.ts";
 import { wire } from "../service/wiring.ts";
@@ -30,8 +31,6 @@ const deadlineDefaultMs = 90_000;
 
 /** How long what another host wrote is taken for new. */
 const remoteMaxAgeMs = 1_000;
-
-export const runningPhases: ReadonlySet<string> = new Set(["starting", "ready", "degraded"]);
 
 const activityKinds = /^(unit|process|container|pod|machine|domain):/;
 

@@ -174,6 +174,9 @@ export function haveActed(
   );
 }
 
+/** The phases in which a program runs. */
+export const runningPhases: ReadonlySet<string> = new Set(["starting", "ready", "degraded"]);
+
 /** Whether an instance is as the newest generation wants it. */
 export function isAsWanted(state: ServiceState, instance: Instance): boolean {
   if (whyOutdated(state, instance) !== undefined) return false;

@@ -6,6 +6,7 @@ import {
   isOut,
   isStranded,
   phaseOf,
+  runningPhases,
   type ServiceState,
   whyOutdated,
 } from "./service_state.ts";
@@ -40,7 +41,9 @@ export function waitingForOthers(state: ServiceState): string[] {
   const missing = instances.filter((each) =>
     !isAsWanted(state, each) && !(each.want === "absent" && away.has(each.host))
   );
-  return missing.every((each) => each.want !== "absent" && waits(each))
+  const isStopping = (each: Instance) =>
+    each.want === "stopped" && runningPhases.has(phaseOf(state, each));
+  return missing.every((each) => each.want !== "absent" && !isStopping(each) && waits(each))
     ? missing.map(({ id }) => id)
     : [];
 }
