@@ -21,7 +21,9 @@ service_template:
     web:
       type: Process
       properties:
-        command: [ python3, -m, http.server, { $text: [ { $get_attribute: [ http, port ] } ] } ]
+        command: [ python3, { $get_artifact: [ SELF, program ] }, { $text: [ { $get_attribute: [ http, port ] } ] } ]
+      artifacts:
+        program: { type: Script, file: web.py }
       requirements:
       - port: http
 
