@@ -49,8 +49,13 @@ export function childFindings(witness: StateWitness, parent: string): string[] {
     const wish = witness.current(service)?.asked.at(-1)?.wish;
     return wish?.isDeleted ? undefined : wish;
   };
+  // A delete that was cut short before it had a graph was not acknowledged, and changes nothing.
+  const { asked = [], graphs = [] } = witness.current(parent) ?? {};
+  const isRunning = asked.some(({ generation, wish }) =>
+    generation === graphs.at(-1)?.serviceGeneration && !wish.isDeleted
+  );
   return witness.services().filter(isChild)
-    .filter((each) => wishOf(each) && !wishOf(parent))
+    .filter((each) => wishOf(each) && !wishOf(parent) && !isRunning)
     .map((each) => `${each} is there, and its parent ${parent} is not`);
 }
 
