@@ -115,3 +115,20 @@ Deno.test("explain() says of what is ready that what it uses is not", () => {
     'web-0 is lost: host "b" is down',
   ]);
 });
+
+Deno.test("explainConnection() does not propose another host for a port whose program has data", () => {
+  const lost = state({ isAway: true });
+  const port = instance("http-0", "b");
+  (lost.instances as Instance[]).push(port);
+  Object.assign(lost.observed.get("b")!, { holds: [{ users: ["web-0"] }] });
+  const { lines, fix } = explainConnection(findConnection("web-0.port.0", [lost])!, []);
+  assert.equal(lines[1], 'http-0 is lost: host "b", which has the data of web-0, is down');
+  assert.match(fix!, /^Start host "b": web-0 then continues/);
+});
+
+Deno.test("findSubject() says where the names of connections are, for a name like theirs", () => {
+  assert.throws(
+    () => findSubject("hello/client-0.watch.7", [state({})]),
+    ({ problem }) => problem.fix.includes("connection list -o wide"),
+  );
+});

@@ -43,8 +43,11 @@ export function findSubject(name: string, states: readonly ServiceState[]): Subj
     ref.service,
     ...instances.map(({ id }) => `${ref.service}/${id}`),
   ]);
+  const lists = name.includes(".")
+    ? "For the names of connections see: khutulun connection list -o wide"
+    : "See: khutulun service list, khutulun instance list";
   fail("AGENT_INSTANCE_UNKNOWN", {
     what: `There is no service or instance "${name}"`,
-    fix: didYouMean(name, names) ?? "See: khutulun service list, khutulun instance list",
+    fix: didYouMean(name, names) ?? lists,
   });
 }

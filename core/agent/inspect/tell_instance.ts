@@ -1,10 +1,18 @@
 import { formatServiceRef } from "../../base/mod.ts";
-import { askedBy, type Instance, isExclusive, mayBeTakenOver, stoppedBy } from "../../plan/mod.ts";
+import {
+  askedBy,
+  followsOf,
+  type Instance,
+  isExclusive,
+  mayBeTakenOver,
+  stoppedBy,
+} from "../../plan/mod.ts";
 import type { ObservedItem } from "../../store/mod.ts";
 import { because } from "../context/event_text.ts";
 import { whyStopped } from "../service/make_views.ts";
 import { isAsWanted, isOnTrial, type ServiceState, whyOutdated } from "../service/service_state.ts";
 import { hasData } from "../service/why_not_ready.ts";
+import { placeOf, wire } from "../service/wiring.ts";
 
 /** Returns what an instance's own host has seen of it: of another copy, another host tells. */
 export function seenThere({ observed }: ServiceState, { id, host, epoch }: Instance) {
@@ -37,6 +45,13 @@ export function tell(
     };
   }
   if (phase === "lost") {
+    const owner = userWithData(state, instance);
+    if (owner) {
+      return {
+        line: `${id} is lost: host "${host}", which has the data of ${owner.id}, is down`,
+        fix: tell(state, owner, phase).fix,
+      };
+    }
     if (hasData(state, instance)) {
       return {
         line: `${id} is lost: host "${host}", which has its data, is down`,
@@ -56,6 +71,16 @@ export function tell(
     line: lineOf(state, instance, phase, seen.why),
     fix: fixOf(state, instance, phase, seen),
   };
+}
+
+/** Returns the program that a port or a directory stays with, if that program has data on their host. */
+function userWithData(state: ServiceState, instance: Instance): Instance | undefined {
+  const clout = state.graph?.spec.clout;
+  const vertex = clout?.vertexes.get(instance.vertex);
+  if (!clout || !vertex || followsOf(vertex) === undefined) return undefined;
+  return wire(clout, state.instances).byId.values().find(({ source, target }) =>
+    placeOf(target) === placeOf(instance) && source.host === instance.host && hasData(state, source)
+  )?.source;
 }
 
 /** Whether all that a host has of a service is on each host, so that no other takes it over. */
