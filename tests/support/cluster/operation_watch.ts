@@ -49,15 +49,18 @@ export class OperationWatch {
       const text = note?.kind === "file" ? new TextDecoder().decode(note.bytes) : "";
       if (text === `${mark}\n`) return undefined;
       const { done } = this.#placeOf(machine, folder);
-      const doneHere = [...done.keys()].map((each) => `${itemOf(folder)} ${each}`);
+      const operation = `${itemOf(folder)} ${name}`;
+      const isInTurn = this.#isInTurn(operation);
       const host = this.#cluster?.hosts.find((each) => each.machine === machine)?.name;
       if (!/^(delete|remove_)/.test(name) && this.#leaving.delete(`${itemOf(folder)} ${host}`)) {
         for (const each of done.keys()) if (!disk.find(noteOf(each))) done.delete(each);
       }
-      this.#check(`${itemOf(folder)} ${name}`, machine, {
-        isDone: done.get(name) === mark,
-        doneHere,
-      });
+      if (done.get(name) === mark) this.findings.push(`${operation} runs again on ${host}`);
+      if (!isInTurn) {
+        this.findings.push(
+          `${operation} runs on ${host} before ${firstOf(operation)} has succeeded`,
+        );
+      }
       if (!disk.find(`${folder}/begun`)) disk.writeNew(`${folder}/begun`, new Uint8Array(), 0o644);
       for (const each of [name, ...undone]) {
         done.delete(each);
@@ -101,18 +104,19 @@ export class OperationWatch {
     return folder && this.#places.get(folder)?.version;
   }
 
-  /** What is done in this very folder counts, though a deletion has run in another while its disk was not mounted. */
-  #check(
-    operation: Operation,
-    machine: FakeMachine,
-    { isDone, doneHere }: { readonly isDone: boolean; readonly doneHere: readonly Operation[] },
-  ): void {
-    const host = this.#cluster?.hosts.find((each) => each.machine === machine)?.name;
-    if (isDone) this.findings.push(`${operation} runs again on ${host}`);
+  /**
+   * Whether what comes before an operation has succeeded. What is done in a folder counts, though a deletion has run in another one
+   * while its disk was not mounted: see the limits in `docs/design/operations.md`.
+   */
+  #isInTurn(operation: Operation): boolean {
     const before = firstOf(operation);
-    if (before !== undefined && !doneHere.includes(before) && !this.succeeded.get(before)?.size) {
-      this.findings.push(`${operation} runs on ${host} before ${before} has succeeded`);
-    }
+    if (before === undefined || this.succeeded.get(before)?.size) return true;
+    const [item, name] = before.split(" ");
+    const path = this.#paths.get(item);
+    return path !== undefined && (this.#cluster?.hosts ?? []).some(({ machine }) => {
+      const folder = machine.disk.find(path);
+      return folder !== undefined && this.#places.get(folder)?.done.has(name);
+    });
   }
 }
 
