@@ -67,8 +67,8 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/platform/logger.ts",
       "core/store/create_cluster.ts",
       "core/store/events.ts",
+      "core/store/heartbeat_files.ts",
       "core/store/packages.ts",
-      "core/store/shared_store.ts",
     ],
   },
   {
