@@ -90,6 +90,10 @@ export class Fence {
       const isLate = !this.#isWithin(since());
       if (!signal.aborted && isLate && this.#fenced.length > 0) await this.#stopAll();
     }
+    if (this.#systemd !== "none" || this.#fenced.length === 0 || this.#isDown) return;
+    // From now on only the guard watches, and it may have been killed since the last look. One that runs keeps its time.
+    this.#isGuardSpent = false;
+    await this.#renewGuard();
   }
 
   /** Resolves once something is fenced, or the signal is given. */
@@ -120,7 +124,10 @@ export class Fence {
     await this.#feed();
     const isDue = this.#isGuardSpent || beganMs - this.#guardSeenMs >= guardEverySeconds * 1_000;
     // systemd stops the instances when their guard ends, so there it needs no watching.
-    if (this.#systemd !== "none" || !isDue) return;
+    if (this.#systemd === "none" && isDue) await this.#renewGuard();
+  }
+
+  async #renewGuard(): Promise<void> {
     await this.#startGuard().catch((error) => {
       this.#logger.log("warning", "The guard of fenced instances could not be started", {
         error: String(error),

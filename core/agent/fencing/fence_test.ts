@@ -254,6 +254,18 @@ Deno.test("a guard that was killed is started again, so that the agent may die l
   await cluster.close();
 });
 
+Deno.test("an agent that ends right after its guard was killed leaves a new one", async () => {
+  const cluster = await SimulatedCluster.started(3);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
+  const [first] = cluster.running("web");
+  await cluster.clock.advance(10_000);
+  cluster.of(first).host.machine.exit(guardsOn(cluster, first)[0]);
+  await cluster.stopAgent(first, { isRestart: true });
+  assert.equal(guardsOn(cluster, first).length, 1);
+  await whenTakenOver(cluster, first);
+  await cluster.close();
+});
+
 Deno.test("a guard that has acted and is about to end is not trusted with the next start", async () => {
   const cluster = await SimulatedCluster.started(1);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
