@@ -97,7 +97,7 @@ export class DoubtedHosts {
       .slice(0, readsAtOnceMax);
   }
 
-  /** Sleeps, or until there is somebody to watch. */
+  /** Sleeps for `waitMs`, or without a limit if none is given. `wake()` ends it early. */
   async #pause(waitMs: number | undefined, signal: AbortSignal): Promise<void> {
     const early = new AbortController();
     const both = AbortSignal.any([signal, early.signal]);
