@@ -2,7 +2,10 @@
 import { Gossip, gossipProfiles, isPresent, type Notification } from "../core/gossip/mod.ts";
 import { networkTransports, systemClock, systemRandom } from "../core/platform/mod.ts";
 import type { Endpoint, Transport, TransportListener, Transports } from "../core/ports/mod.ts";
-import { type MemberlistPeer, MemberlistProcess } from "../tests/interop/memberlist_peer.ts";
+import {
+  type MemberlistPeer,
+  MemberlistProcess,
+} from "../tests/release/interop/memberlist_peer.ts";
 
 /** What all members sent so far in datagrams. */
 export interface ClusterTraffic {

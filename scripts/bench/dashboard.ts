@@ -56,8 +56,8 @@ export const rows: readonly BenchRow[] = [{
 /** What drives a browser takes a second to load: other rows do without. */
 async function start() {
   const { chromium } = await import("playwright-core");
-  const { factory } = await import("../../tests/dashboard/support/factory.ts");
-  const { serveScene } = await import("../../tests/dashboard/support/served_scene.ts");
+  const { factory } = await import("../../tests/system/dashboard/support/factory.ts");
+  const { serveScene } = await import("../../tests/system/dashboard/support/served_scene.ts");
   await using stack = new AsyncDisposableStack();
   const { address } = stack.use(await serveScene(factory()));
   const browser = stack.use(await chromium.launch({ executablePath: chromiumPath }));

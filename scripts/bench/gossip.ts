@@ -1,6 +1,6 @@
 import { gossipProfiles } from "../../core/gossip/mod.ts";
 import { disagreement, GossipSimulator, partition, toldAtMs } from "../../core/sim/gossip/mod.ts";
-import { lackingPeer } from "../../tests/interop/memberlist_peer.ts";
+import { lackingPeer } from "../../tests/release/interop/memberlist_peer.ts";
 import { type BenchRow, inTurn, type PreparedBench } from "../bench_row.ts";
 import { undoable } from "../bench_undos.ts";
 import {

@@ -69,7 +69,7 @@ export async function withCopy(
 
 /** Returns a line for each entry of a directory, with all that is to know of it but its times of access. */
 export async function listStrictly(directory: string): Promise<string[]> {
-  const program = new URL("../copy/list_strictly.py", import.meta.url).pathname;
+  const program = new URL("../system/copy/list_strictly.py", import.meta.url).pathname;
   const command = new Deno.Command("python3", { args: [program, directory] });
   const { stderr, stdout, success } = await command.output();
   if (!success) throw new Error(new TextDecoder().decode(stderr));

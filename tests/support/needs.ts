@@ -2,7 +2,7 @@
  * Tests that need something of the machine: what is lacking is skipped with a printed reason, never silently.
  */
 
-import { lackingPeer } from "../interop/memberlist_peer.ts";
+import { lackingPeer } from "../release/interop/memberlist_peer.ts";
 import { releasedCommit } from "../lab/released.ts";
 import { lackingKit } from "../plugin/kit_examples.ts";
 

@@ -1,0 +1,120 @@
+/** The kits of `plugin new`: each one's example gives the answers that every kit has to give. */
+import assert from "node:assert/strict";
+import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
+import { partsOfKit } from "../../../scripts/build_kits.ts";
+import { kitTypes } from "../../../scripts/kit_types.ts";
+import { testWith } from "../../support/needs.ts";
+import {
+  asFolder,
+  assemblyscriptModule,
+  javascriptModule,
+  playCases,
+  playGolden,
+  readOfKits,
+} from "../../plugin/golden.ts";
+import { kitExample } from "../../plugin/kit_examples.ts";
+
+const root = new URL("../../..", import.meta.url);
+const manual = "../docs/plugins.md";
+
+/** Whitespace is the formatters' of the languages. */
+const words = (text: string) => text.replace(/[\s,]+/g, " ");
+
+Deno.test("the kits have the contract's types", async () => {
+  for (const [path, text] of Object.entries(await kitTypes())) {
+    const written = await Deno.readTextFile(new URL(path, root));
+    assert.ok(words(written) === words(text), "Run: deno run -A scripts/kit_types.ts");
+  }
+});
+
+Deno.test("the kit in AssemblyScript passes the golden cases", async () => {
+  await playGolden(manual, "`assemblyscript`", await assemblyscriptModule());
+});
+testWith(["goKit"], "the kit in Go passes the golden cases", async () => {
+  await playGolden(manual, "`go`", kitExample("go"));
+});
+testWith(["javascriptEngine"], "the kit in JavaScript passes the golden cases", async () => {
+  await playGolden(manual, "`javascript`", javascriptModule());
+});
+testWith(["rustKit"], "the kit in Rust passes the golden cases", async () => {
+  await playGolden(manual, "`rust`", kitExample("rust"));
+});
+
+/** Each of two items gives one command twice, for the same reason. */
+const twice = `
+items: [{ id: a-0 }, { id: b-0 }]
+calls:
+  - verb: reconcile
+    host:
+      "stat -c %a -- {data}/khutulun.test.a-0": { stdout: "700" }
+      "stat -c %a -- {data}/khutulun.test.b-0": { stdout: "700" }
+    steps:
+      - { item: a-0, key: "a-0: set it", needs: [] }
+      - { item: a-0, key: "a-0: set it again", needs: ["a-0: set it"] }
+      - { item: b-0, key: "b-0: set it", needs: [] }
+      - { item: b-0, key: "b-0: set it again", needs: ["b-0: set it"] }
+`;
+
+function withStepTwice(example: string): string {
+  return readOfKits(example).replace("`set the mode of ${path}`", '"set it"')
+    .replace(/.*"set it".*\n/, "$&$&");
+}
+
+Deno.test("the kit in AssemblyScript keeps the steps of each item apart, and in order", async () => {
+  const code = await assemblyscriptModule(withStepTwice("assemblyscript/example/plugin.ts"));
+  await playCases(asFolder(code), [twice]);
+});
+testWith(
+  ["javascriptEngine"],
+  "the kit in JavaScript keeps the steps of each item apart, and in order",
+  async () => {
+    const code = javascriptModule(withStepTwice("javascript/example/plugin.js"));
+    await playCases(asFolder(code), [twice]);
+  },
+);
+
+testWith(["javascriptEngine"], "an editor knows the kit in JavaScript by its types", async () => {
+  const folder = await Deno.makeTempDir();
+  const check = async (change: (source: string) => string) => {
+    const source = change(readOfKits("javascript/example/plugin.js"));
+    await Deno.writeTextFile(`${folder}/plugin.js`, `// @ts-check\n${source}`);
+    const args = ["check", "--quiet", "--no-config", "plugin.js"];
+    const { stderr } = await new Deno.Command(Deno.execPath(), { args, cwd: folder }).output();
+    return new TextDecoder().decode(stderr);
+  };
+  try {
+    await Deno.mkdir(`${folder}/pdk`);
+    for (const [path, name] of partsOfKit("javascript")) {
+      await Deno.copyFile(new URL(path, root), `${folder}/${name}`);
+    }
+    assert.equal(await check((source) => source), "");
+    assert.match(await check((source) => source.replace(".stdout", ".stout")), /'stout'/);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});
+
+/** Returns what a plugin tells the host where its request cannot be read. */
+async function panicOf(code: Uint8Array): Promise<string> {
+  const runtime = new ExtismRuntime();
+  let said = "";
+  const host = (name: string, input: Uint8Array) => {
+    if (name === "panic") said = JSON.parse(new TextDecoder().decode(input)).message;
+    return Promise.reject(new Error("the call has ended"));
+  };
+  const limits = { deadlineMs: 60_000, memoryBytesMax: 64 * 1024 * 1024, outputBytesMax: 1024 };
+  const input = new TextEncoder().encode("{no request");
+  await assert.rejects(runtime.call(asFolder(code).module, input, host, limits));
+  await runtime.close();
+  return said;
+}
+
+testWith(["goKit"], "the kit in Go tells why a plugin panics, and where", async () => {
+  assert.match(await panicOf(kitExample("go")), /^invalid character 'n' .*\(plugin\.go:\d+\)$/);
+});
+testWith(["rustKit"], "the kit in Rust tells why a plugin panics, and where", async () => {
+  const said = await panicOf(kitExample("rust"));
+  for (const part of [/^panicked at /, /\.rs:\d+/, /key must be a string/]) {
+    assert.match(said, part);
+  }
+});

@@ -1,0 +1,208 @@
+/** Ways to lose data, each made on purpose: the checkers of data must find it, and nothing where the product is whole. */
+import assert from "node:assert/strict";
+import type { AgentPorts } from "../../../core/agent/mod.ts";
+import type { JsonObject } from "../../../core/base/mod.ts";
+import type { Trees } from "../../../core/copy/mod.ts";
+import type { ClusterHost, ClusterParts } from "../../../core/sim/cluster/mod.ts";
+import { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
+import type { MemoryDisk } from "../../../core/sim/mod.ts";
+import { parseData } from "../../../core/yaml/mod.ts";
+import { settlementFindings } from "../../support/cluster/cluster_checkers.ts";
+import {
+  clusterParts,
+  embedded,
+  refOf,
+  wholeRequest,
+} from "../../support/cluster/cluster_service.ts";
+import { dataFindings } from "../../support/cluster/data_checkers.ts";
+import { DataClient, linesName } from "../../support/cluster/data_client.ts";
+import { DataHistory } from "../../support/cluster/data_history.ts";
+import { overridden } from "../../support/cluster/overridden.ts";
+import { StateWitness } from "../../support/cluster/state_witness.ts";
+
+type Bend = NonNullable<ClusterParts["bend"]>;
+
+/** A cluster in which one program has written something. */
+interface Scene {
+  readonly cluster: SimulatedCluster;
+  readonly history: DataHistory;
+  /** The host that has the data. */
+  readonly home: ClusterHost;
+  /** Two that have not. */
+  readonly others: readonly ClusterHost[];
+}
+
+/** Returns what is found after something has happened to a program with data. `bend` is told the disks of all hosts. */
+async function found(
+  happens: (scene: Scene) => Promise<void>,
+  bend?: (disk: (host: string) => MemoryDisk) => Bend,
+): Promise<string> {
+  let cluster: SimulatedCluster | undefined = undefined;
+  const diskOf = (host: string): MemoryDisk =>
+    cluster!.hosts.find(({ name }) => name === host)!.machine.disk;
+  const parts = { ...clusterParts, bend: bend?.(diskOf) };
+  cluster = await SimulatedCluster.formed({ seed: 1, hosts: 3, parts, embedded });
+  const witness = new StateWitness(cluster.shared, () => cluster!.clock.monotonicMs());
+  const client = new DataClient(cluster);
+  const history = new DataHistory(cluster, client, () => true);
+  await cluster.start();
+  await cluster.clock.advance(5_000);
+  const request = wholeRequest("alpha", { version: "v1", count: 1 }, { content: "data" });
+  await cluster.clock.run(agentOf(cluster.hosts[0]).services.deploy(request));
+  await cluster.clock.advance(15_000);
+  const isHome = ({ machine }: ClusterHost) => machine.running().length > 0;
+  const home = cluster.hosts.find(isHome)!;
+  assert.ok(client.acknowledged.length > 1);
+  await happens({ cluster, history, home, others: cluster.hosts.filter((each) => each !== home) });
+  await cluster.clock.advance(150_000);
+  const asked = cluster.hosts.find(({ life }) => life?.agent)!;
+  const views = await cluster.clock.run(agentOf(asked).data.list({}));
+  return [
+    ...history.findings,
+    ...history.settled(views),
+    ...dataFindings(cluster, client.acknowledged, (line) => history.mayBeGone(line)),
+    ...settlementFindings(cluster, witness),
+  ].join("\n");
+}
+
+function agentOf({ life }: ClusterHost) {
+  return life!.agent!.useCases;
+}
+
+const move = async ({ cluster, others: [to] }: Scene) => {
+  const options = { instance: "web-0", to: to.name };
+  await cluster.clock.run(agentOf(to).services.move(refOf("alpha"), options));
+};
+
+/** Its host is given up, and comes back. */
+const beginEmpty = async ({ cluster, history, home, others: [to] }: Scene) => {
+  home.powerOff();
+  await cluster.clock.advance(60_000);
+  history.chooses("alpha", "data-0");
+  const options = { directory: "data-0", empty: true, to: to.name } as const;
+  await cluster.clock.run(agentOf(to).data.restore(refOf("alpha"), options));
+  await cluster.clock.advance(30_000);
+  home.powerOn();
+};
+
+Deno.test("mutation: a host that returns and removes data is caught", async () => {
+  const removes = (diskOf: (host: string) => MemoryDisk): Bend => (ports, host) => ({
+    ...ports,
+    files: overridden(ports.files, {
+      rename: async (from, to) => {
+        await ports.files.rename(from, to);
+        if (to.includes(".aside-")) diskOf(host).removeAll(to);
+      },
+    }),
+  });
+  assert.equal(await found(beginEmpty), "");
+  assert.match(await found(beginEmpty, removes), /has lost what it wrote into/);
+});
+
+const loseHome = ({ home }: Scene) => {
+  home.powerOff();
+  return Promise.resolve();
+};
+
+Deno.test("mutation: a placer that ignores which host has the data is caught", async () => {
+  const ignores = (): Bend => (ports) => ({
+    ...ports,
+    stateFiles: overridden(ports.stateFiles, {
+      readText: async (path) => {
+        const text = await ports.stateFiles.readText(path);
+        if (!path.includes("/observed/")) return text;
+        const document = parseData(text) as JsonObject;
+        return JSON.stringify({ ...document, spec: { ...document.spec as JsonObject, holds: [] } });
+      },
+    }),
+  });
+  assert.equal(await found(loseHome), "");
+  assert.match(await found(loseHome, ignores), /web-0 on h\d is started without lines/);
+});
+
+Deno.test("mutation: a host that says what it has only after the program has started is caught", async () => {
+  const tellsLate = (): Bend => (ports) => ({
+    ...ports,
+    stateFiles: overridden(ports.stateFiles, {
+      rename: async (from, to) => {
+        if (!to.includes("/observed/")) return await ports.stateFiles.rename(from, to);
+        void ports.clock.sleep(30_000).then(() => ports.stateFiles.rename(from, to)).catch(
+          () => {},
+        );
+      },
+    }),
+  });
+  assert.match(await found(loseHome, tellsLate), /web-0 on h\d is started without lines/);
+});
+
+/** Serves a directory as it was when it was first asked for. */
+function asItWas(trees: Trees, disk: MemoryDisk): Trees {
+  const first = (path: string) => {
+    const copy = `/first${path}`;
+    if (!path.startsWith("/own/data/") || path.includes(".incoming-")) return path;
+    if (!disk.find(copy)) {
+      disk.makeDirectory(copy, 0o755, true);
+      disk.writeNew(`${copy}/${linesName}`, disk.readBytes(`${path}/${linesName}`).slice(), 0o600);
+    }
+    return copy;
+  };
+  return overridden(trees, {
+    list: (path) => trees.list(first(path)),
+    pack: (path, ...more) => trees.pack(first(path), ...more),
+    digests: (path, ...more) => trees.digests(first(path), ...more),
+    readPieces: (path, ...more) => trees.readPieces(first(path), ...more),
+  });
+}
+
+Deno.test("mutation: a move that ends without the last difference is caught", async () => {
+  // So slow a disk that lines are written while the copy is made.
+  const slow = (ports: AgentPorts, signal: AbortSignal): Trees => {
+    const trees = ports.openTrees!(signal);
+    return overridden(trees, {
+      flush: async (path) => {
+        await ports.clock.sleep(4_000);
+        await trees.flush(path);
+      },
+    });
+  };
+  const isWhole = (): Bend => (ports) => ({ ...ports, openTrees: (signal) => slow(ports, signal) });
+  const isStale = (diskOf: (host: string) => MemoryDisk): Bend => (ports, host) => ({
+    ...ports,
+    openTrees: (signal) => asItWas(slow(ports, signal), diskOf(host)),
+  });
+  assert.equal(await found(move, isWhole), "");
+  assert.match(await found(move, isStale), /web-0 on h\d is started without lines/);
+});
+
+/** Lets something happen right before a host asks another to finish a move. */
+function beforeTheEnd(happens: () => void): Bend {
+  return (ports: AgentPorts) => ({
+    ...ports,
+    peers: {
+      of: (address) => {
+        const peer = ports.peers.of(address);
+        return overridden(peer, {
+          moveStep: (request) => {
+            if (request.step === "finish") happens();
+            return peer.moveStep(request);
+          },
+        });
+      },
+    },
+  });
+}
+
+Deno.test("mutation: a move that sets the old copy aside before the new one counts is caught", async () => {
+  const interrupted = async (isEarly: boolean) => {
+    let scene: Scene | undefined = undefined;
+    const cut = () => {
+      const { home, others: [to] } = scene!;
+      const path = home.machine.started.at(-1)!.env.DATA;
+      if (isEarly) home.machine.disk.rename(path, `${path}.aside-early`);
+      to.powerOff();
+    };
+    return await found((each) => move(scene = each), () => beforeTheEnd(cut));
+  };
+  assert.equal(await interrupted(false), "");
+  assert.match(await interrupted(true), /web-0 .* does not run/);
+});

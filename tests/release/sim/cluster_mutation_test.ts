@@ -1,0 +1,284 @@
+/** Variants of the cluster that are broken on purpose: each must be caught by a story, and the whole one must not. */
+import assert from "node:assert/strict";
+import type { AgentPorts } from "../../../core/agent/mod.ts";
+import {
+  decodePacketMessages,
+  encodeCompound,
+  encodePacketMessage,
+  labelBytes,
+  openPacket,
+  sealPacket,
+} from "../../../core/gossip/codec/mod.ts";
+import type { Files, Locks, Transports } from "../../../core/ports/mod.ts";
+import { partition } from "../../../core/sim/gossip/mod.ts";
+import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
+import type { PluginModel } from "../../../core/sim/mod.ts";
+import { clusterParts, embedded, wholeRequest } from "../../support/cluster/cluster_service.ts";
+import { type ClusterStory, liveThroughCluster } from "../../support/cluster/cluster_story.ts";
+import { ProcessWatch } from "../../support/cluster/cluster_checkers.ts";
+import { disagreements } from "../../support/cluster/membership_checkers.ts";
+import { overridden } from "../../support/cluster/overridden.ts";
+import { directoriesOf, directoryByCommands } from "../../support/model_plugins.ts";
+
+type Bend = NonNullable<typeof clusterParts.bend>;
+
+const bendFiles = (bend: (files: Files) => Partial<Files>): Bend => (ports) => ({
+  ...ports,
+  stateFiles: overridden(ports.stateFiles, bend(ports.stateFiles)),
+});
+
+const numbered = /\/(clout|service)\.\d+$/;
+
+/** `link` replaces what is there, as a rename would. */
+const replacing = (files: Files): Files["link"] => async (from, to) => {
+  if (numbered.test(to)) await files.remove(to).catch(() => {});
+  await files.link(from, to);
+};
+
+const generationNotChecked = bendFiles((files) => ({
+  link: replacing(files),
+  stat: (path) => numbered.test(path) ? Promise.resolve(undefined) : files.stat(path),
+}));
+
+/** A disk on which a new file takes a while, and which gives every lock to everybody. */
+const slowWithoutLocks: Bend = (ports) => ({
+  ...ports,
+  stateFiles: overridden(ports.stateFiles, {
+    writeNew: async (path, content, options) => {
+      if (/\/\.(clout|service)\./.test(path)) await ports.clock.sleep(20);
+      await ports.stateFiles.writeNew(path, content, options);
+    },
+  }),
+  stateLocks: lostLocks,
+});
+
+/** Looks whether the number is free while it holds the lock, and then takes it whatever is there. */
+const lockTrustedAlone: Bend = (ports, host) =>
+  bendFiles((files) => ({ link: replacing(files) }))(slowWithoutLocks(ports, host), host);
+
+/** A file system that gives every lock to everybody. */
+const lostLocks: Locks = {
+  tryLock: () => Promise.resolve({ release: () => Promise.resolve() }),
+};
+
+const noEpoch = bendFiles((files) => ({
+  writeNew: (path, content, options) =>
+    files.writeNew(
+      path,
+      typeof content === "string" && /\/\.clout\./.test(path)
+        ? content.replaceAll(/epoch: \d+/g, "epoch: 1")
+        : content,
+      options,
+    ),
+}));
+
+/** Returns the first of some seeds whose story the variant does not come through; nothing where it comes through all. */
+async function caughtBy(
+  parts: Partial<ClusterParts>,
+  what: RegExp,
+  whole?: Bend,
+): Promise<string | undefined> {
+  for (let seed = 1; seed <= 12; seed++) {
+    const story: ClusterStory = { seed: String(seed), hosts: 5, minutes: 5 };
+    try {
+      await liveThroughCluster({ ...story, parts });
+    } catch (error) {
+      assert.match((error as Error).message, what);
+      assert.match((error as Error).message, /replay: deno task sim --seed \d+ --hosts 5/);
+      await liveThroughCluster({ ...story, parts: { bend: whole } });
+      return story.seed;
+    }
+  }
+  return undefined;
+}
+
+Deno.test("mutation: generations that are not checked are caught", async () => {
+  assert.ok(await caughtBy({ bend: generationNotChecked }, /generation|wish|lost|written/));
+});
+
+Deno.test("mutation: a lock that is trusted alone is caught", async () => {
+  assert.ok(
+    await caughtBy({ bend: lockTrustedAlone }, /generation|wish|lost|written/, slowWithoutLocks),
+  );
+});
+
+Deno.test("mutation: instances without epochs are caught", async () => {
+  assert.ok(await caughtBy({ bend: noEpoch }, /in the same epoch/));
+});
+
+/** Removes the files of a directory one by one, and leaves it empty: there is nothing that an agent could set aside. */
+const emptiesDirectories: PluginModel = async (request, host) => {
+  if (request.verb !== "remove") return await directoryByCommands(request, host);
+  const files: { readonly item: string; readonly path: string }[] = [];
+  for (const item of request.items) {
+    for (const path of directoriesOf(item)) {
+      const { entries } = await host("list_dir", { path });
+      files.push(...entries.map((name) => ({ item: item.id, path: `${path}/${name}` })));
+    }
+  }
+  for (const { item, path } of files) {
+    const why = `remove "${path}"`;
+    await host("remove_file", { step: { key: `remove ${path}`, item, why, gate: "stop" }, path });
+  }
+  return { items: request.items.map(({ id }) => ({ id, phase: "absent", owned: [] })) };
+};
+
+Deno.test("mutation: a host that removes what was written when its instances go is caught", async () => {
+  const models = { ...clusterParts.models, directory: emptiesDirectories };
+  assert.ok(await caughtBy({ models }, /has lost what it wrote into/));
+});
+
+/** Gossip of one member from some time on: datagrams alone, and perhaps not those that say something against it. */
+interface Hearing {
+  isLimited: boolean;
+  readonly isDeaf: boolean;
+}
+
+function limited(
+  transports: Transports,
+  name: string,
+  hearing: Hearing,
+  label: () => Uint8Array,
+): Transports {
+  const withoutAccusations = (bytes: Uint8Array) => {
+    const { messages } = decodePacketMessages(openPacket(bytes, { label: label() }));
+    const heard = messages.filter((message) =>
+      !((message.type === "suspect" || message.type === "dead") && message.node === name)
+    );
+    if (heard.length === 0) return undefined;
+    return sealPacket(encodeCompound(heard.map(encodePacketMessage)), { label: label() });
+  };
+  return {
+    listen: async (at, listener) => {
+      const transport = await transports.listen(at, {
+        connection: (connection) =>
+          hearing.isLimited ? connection.close() : listener.connection(connection),
+        packet: (from, bytes) => {
+          const heard = hearing.isLimited && hearing.isDeaf ? withoutAccusations(bytes) : bytes;
+          if (heard) listener.packet(from, heard);
+        },
+      });
+      return overridden(transport, {
+        dial: (to, timeoutMs) =>
+          hearing.isLimited
+            ? Promise.reject(new Error("no streams"))
+            : transport.dial(to, timeoutMs),
+      });
+    },
+  };
+}
+
+async function clusterOf(
+  hosts: number,
+  bend: (cluster: () => SimulatedCluster) => Bend | undefined,
+): Promise<SimulatedCluster> {
+  let cluster: SimulatedCluster | undefined = undefined;
+  const parts = { ...clusterParts, bend: bend(() => cluster!) };
+  cluster = await SimulatedCluster.formed({ seed: 3, hosts, parts, embedded });
+  await cluster.start();
+  await cluster.clock.advance(10_000);
+  return cluster;
+}
+
+/** Long enough to say that it never happens. */
+const neverMs = 120_000;
+
+/** How long until a host that stood still for a while is believed to be alive again by all. */
+async function believedAgainMs(isDeaf: boolean): Promise<number> {
+  const hearing: Hearing = { isLimited: false, isDeaf };
+  const cluster = await clusterOf(5, (cluster) => (ports: AgentPorts, host) => {
+    if (host !== "h3") return ports;
+    const label = () => labelBytes(cluster().id.slice(0, 16));
+    return { ...ports, transports: limited(ports.transports, host, hearing, label) };
+  });
+  hearing.isLimited = true;
+  const { clock } = cluster.hosts[2];
+  clock.freeze();
+  await cluster.clock.advance(12_000);
+  assert.ok(disagreements(cluster).length > 0);
+  clock.thaw();
+  const startMs = cluster.clock.monotonicMs();
+  while (disagreements(cluster).length > 0 && cluster.clock.monotonicMs() - startMs < neverMs) {
+    await cluster.clock.advance(200);
+  }
+  return cluster.clock.monotonicMs() - startMs;
+}
+
+Deno.test("mutation: refutation off is caught", async () => {
+  const [whole, deaf] = [await believedAgainMs(false), await believedAgainMs(true)];
+  assert.ok(whole < 10_000, `${whole} ms`);
+  assert.equal(deaf, neverMs);
+});
+
+/** How often instances move while the network is cut for two minutes and the store is there. */
+async function movesWhileCut(bend?: Bend): Promise<number> {
+  const cluster = await clusterOf(5, () => bend);
+  const { useCases } = cluster.hosts[0].life!.agent!;
+  const request = wholeRequest("alpha", { version: "v1", count: 4 });
+  await cluster.clock.run(useCases.services.deploy(request));
+  await cluster.clock.advance(20_000);
+  for (const host of cluster.hosts.slice(0, 3)) host.clock.stepWall(400_000);
+  const before = generations(cluster);
+  const lift = cluster.network.cut(partition(["h1", "h2"]));
+  await cluster.clock.advance(120_000);
+  lift();
+  await cluster.clock.advance(60_000);
+  assert.deepEqual(disagreements(cluster), []);
+  return generations(cluster) - before;
+}
+
+function generations(cluster: SimulatedCluster): number {
+  const names = cluster.shared.list("/namespaces/default/service/alpha");
+  return names.filter((name) => /^clout\.\d+$/.test(name)).length;
+}
+
+Deno.test("mutation: a heartbeat that is judged by its time is caught where clocks differ", async () => {
+  const byTime: Bend = (ports) => ({
+    ...ports,
+    stateFiles: overridden(ports.stateFiles, {
+      readText: async (path) => {
+        const text = await ports.stateFiles.readText(path);
+        if (!path.endsWith("/heartbeat")) return text;
+        const modifiedMs = (await ports.stateFiles.stat(path))?.modifiedMs ?? 0;
+        const isFresh = Math.abs(ports.clock.nowMs() - modifiedMs) < 30_000;
+        return isFresh ? `${ports.clock.monotonicMs()}` : "old";
+      },
+    }),
+  });
+  assert.equal(await movesWhileCut(), 0);
+  assert.ok(await movesWhileCut(byTime) > 0);
+});
+
+/** What is found where the host of an exclusive instance is cut off from the other hosts and from the store. */
+async function foundOfExclusive(bend?: Bend): Promise<readonly string[]> {
+  const cluster = await clusterOf(4, () => bend);
+  const watch = new ProcessWatch(cluster);
+  const { useCases } = cluster.hosts[0].life!.agent!;
+  await cluster.clock.run(
+    useCases.services.deploy(wholeRequest("only-one", { version: "v1", count: 1 })),
+  );
+  await cluster.clock.advance(20_000);
+  const runningOn = () =>
+    cluster.hosts.filter(({ machine }) =>
+      machine.running().some(({ env }) => env.SERVICE === "only-one")
+    );
+  const [holder, ...others] = runningOn();
+  assert.equal(others.length, 0);
+  cluster.network.cut(partition([holder.name]));
+  holder.afflict({ subject: /\/state/, fault: { fail: "EIO" } });
+  await cluster.clock.advance(240_000);
+  assert.ok(runningOn().some((host) => host !== holder), "another host has taken it over");
+  return watch.findings;
+}
+
+Deno.test("mutation: a fence that takes every write of a heartbeat for acknowledged is caught", async () => {
+  const unacknowledged = bendFiles((files) => ({
+    replace: async (path, content, options) => {
+      await files.replace(path, content, options).catch((error) => {
+        if (!path.endsWith("/heartbeat")) throw error;
+      });
+    },
+  }));
+  assert.deepEqual(await foundOfExclusive(), []);
+  assert.match((await foundOfExclusive(unacknowledged)).join(), /exclusive .* while it runs on/);
+});

@@ -1,0 +1,89 @@
+/** Programs that change their own service, as the examples have them: with a real agent and real sockets. */
+import { equal, match, notEqual } from "node:assert/strict";
+import { eventually } from "../../support/eventually.ts";
+import { testWith } from "../../support/needs.ts";
+import { StartedAgent } from "../../support/started_agent.ts";
+
+const examples = new URL("../../../examples", import.meta.url).pathname;
+
+interface Request {
+  readonly by: string;
+  readonly why?: string;
+  readonly changes: readonly string[];
+}
+
+async function withExample(
+  name: string,
+  work: (agent: StartedAgent) => Promise<void>,
+): Promise<void> {
+  const agent = await StartedAgent.prepare();
+  try {
+    await agent.start();
+    const { code, stderr } = await agent.run(["service", "deploy", "shop", `${examples}/${name}`]);
+    equal(code, 0, stderr);
+    await work(agent);
+  } finally {
+    await agent.close();
+  }
+}
+
+/** Waits for the first request that an instance has made. */
+async function proposed(agent: StartedAgent): Promise<Request> {
+  let found: Request | undefined;
+  await eventually(async () => {
+    const requests: Request[] = await agent.ask("service", "history", "shop");
+    return (found = requests.find(({ why }) => why !== undefined)) !== undefined;
+  }, 90_000);
+  return found!;
+}
+
+testWith(
+  ["python3"],
+  "an operator leads a program to the other database when the first has stopped",
+  () =>
+    withExample("operator", async (agent) => {
+      const database = async () =>
+        (await agent.run(["service", "exec", "shop", "web-0", "--", "printenv", "DATABASE"]))
+          .stdout;
+      const before = await database();
+      match(before, /:\d+\n$/);
+      equal((await agent.run(["service", "stop", "shop", "db-0"])).code, 0);
+      const { by, why, changes } = await proposed(agent);
+      equal(
+        [by, why, ...changes].join("\n"),
+        "shop/operator-0\ndb-0 is not ready\ninput primary: 1",
+      );
+      await eventually(async () => /:\d+\n$/.test(await database()) && await database() !== before);
+      notEqual(await database(), before);
+    }),
+);
+
+testWith(
+  ["python3", "jq"],
+  "an autoscaler adds copies of a web server that is busy",
+  () =>
+    withExample("autoscaler", async (agent) => {
+      const instances: { id: string; claims: string[] }[] = await agent.ask("instance", "list");
+      const port = instances.find(({ id }) => id === "http-0")!.claims[0].replace("tcp/", "");
+      let isBusy = true;
+      const asking = (async () => {
+        while (isBusy) {
+          await (await fetch(`http://127.0.0.1:${port}`)).body?.cancel();
+          await new Promise((resolve) => setTimeout(resolve, 20));
+        }
+      })();
+      try {
+        const { by, why, changes } = await proposed(agent);
+        equal(by, "shop/scaler-0");
+        match(why!, /^the load is \d/);
+        match(changes.join(), /^input copies: [2-8]$/);
+      } finally {
+        isBusy = false;
+        await asking;
+      }
+      await eventually(async () => {
+        const now: { id: string; phase: string }[] = await agent.ask("instance", "list");
+        return now.some(({ id, phase }) => id === "web-1" && phase === "ready");
+      });
+    }),
+);

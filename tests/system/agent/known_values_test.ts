@@ -1,0 +1,50 @@
+/** Values of a template that hang on what is known only later, with a real agent and the included plugins. */
+import { equal, match } from "node:assert/strict";
+import { StartedAgent } from "../../support/started_agent.ts";
+
+const template = `tosca_definitions_version: tosca_2_0
+imports: [ { profile: org.khutulun:1.0 } ]
+service_template:
+  node_templates:
+    http: { type: Port }
+    web:
+      type: Process
+      properties:
+        command: [ sh, -c, 'echo "port $0"; exec sleep 1000', { $text: [ { $get_attribute: [ http, port ] } ] } ]
+        environment: { PORT: { $text: [ { $get_attribute: [ http, port ] } ] } }
+        working_directory: /usr
+      requirements: [ { port: http } ]
+    watcher:
+      type: Process
+      properties:
+        command: [ sh, -c, 'echo "pid $0"; exec sleep 1000', { $text: [ { $get_attribute: [ web, pid ] } ] } ]
+  policies:
+    - well:
+        type: HealthCheck
+        targets: [ web ]
+        properties:
+          command: [ sh, -c, 'test "$PORT" && test "$PORT $(pwd)" = "$0 /usr"', { $text: [ { $get_attribute: [ http, port ] } ] } ]
+          start: 5 s
+`;
+
+Deno.test("a command may name a port that is reserved, or what is known once another process runs; a check runs as its process", async () => {
+  const agent = await StartedAgent.prepare();
+  try {
+    await agent.start();
+    const file = await agent.write("service.yaml", template);
+    const plan = await agent.run(["service", "plan", "shop", file]);
+    equal(plan.code, 0, plan.stderr);
+    match(plan.stdout, /ExecStart=sh -c .* [0-9]{5}\n/);
+    match(plan.stdout, /watcher-0: property "command" waits for pid of web\n/);
+    const { code, stderr } = await agent.run(["service", "deploy", "shop", file]);
+    equal(code, 0, stderr);
+    const instances: { id: string; claims: string[]; attributes: { pid: number } }[] = await agent
+      .ask("instance", "list");
+    const of = (id: string) => instances.find((each) => each.id === id)!;
+    const log = (await agent.run(["service", "logs", "shop"])).stdout;
+    match(log, new RegExp(`port ${of("http-0").claims[0].replace("tcp/", "")}\n`));
+    match(log, new RegExp(`pid ${of("web-0").attributes.pid}\n`));
+  } finally {
+    await agent.close();
+  }
+});

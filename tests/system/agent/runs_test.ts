@@ -1,0 +1,204 @@
+/** Operations and workflows that a real agent runs once, when it is asked to or when something happens. */
+import { deepEqual, equal, match, notEqual } from "node:assert/strict";
+import { eventually } from "../../support/eventually.ts";
+import { StartedAgent } from "../../support/started_agent.ts";
+
+const template = `tosca_definitions_version: tosca_2_0
+imports: [ { profile: "org.khutulun:1.0" } ]
+interface_types:
+  Admin: { operations: { backup: {}, check: {} } }
+node_types:
+  Database:
+    derived_from: Software
+    attributes: { size: { type: integer }, state: { type: string } }
+    interfaces: { admin: { type: Admin } }
+service_template:
+  inputs: { log: { type: string } }
+  node_templates:
+    db:
+      type: Database
+      count: 2
+      interfaces:
+        admin:
+          inputs: { LOG: { $get_input: log } }
+          operations:
+            backup:
+              implementation: { primary: { type: Script, file: backup.sh } }
+              inputs: { TO: /srv }
+              outputs: { size: [ SELF, size ] }
+            check:
+              implementation: { primary: { type: Script, file: check.sh } }
+              inputs: { SIZE: { $get_attribute: [ SELF, size ] } }
+  outputs:
+    size: { value: { $get_attribute: [ db, 1, size ] } }
+  workflows:
+    safe:
+      inputs: { to: { type: string }, limit: { type: integer, default: 1 } }
+      steps:
+        save:
+          target: db
+          filter: [ { $less_than: [ $node_index, { $get_input: limit } ] } ]
+          activities:
+          - call_operation: { operation: admin.backup, inputs: { TO: { $get_input: to } } }
+          - set_state: saved
+          on_success: check
+          on_failure: clean
+        check:
+          target: db
+          filter: [ { $equal: [ { $get_attribute: [ SELF, size ] }, 12 ] } ]
+          activities: [ { call_operation: admin.check } ]
+        clean: { target: db, activities: [ { set_state: broken } ] }
+`;
+
+const scripts = {
+  "backup.sh": '[ ! -e "$LOG.bad" ] || { echo "no room" >&2; exit 1; }\n' +
+    'echo "backup to $TO" >>"$LOG"; echo size=12 >>"$KHUTULUN_OUTPUTS"\n' +
+    '[ ! -e "$LOG.slow" ] || sleep 4; echo saved >>"$LOG"',
+  "check.sh": 'echo "check $SIZE" >>"$LOG"',
+};
+
+class Story {
+  readonly log: string;
+
+  constructor(readonly agent: StartedAgent) {
+    this.log = `${agent.directory}/told`;
+  }
+
+  async deploy(text = template): Promise<void> {
+    const path = await this.agent.write("shop/shop.yaml", text);
+    for (const [name, script] of Object.entries(scripts)) {
+      await this.agent.write(`shop/${name}`, `#!/bin/sh\n${script}\n`);
+    }
+    await this.run("service", "deploy", "shop", path, "-i", `log=${this.log}`);
+  }
+
+  async run(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.agent.run(args);
+    equal(code, 0, stderr);
+    return stdout;
+  }
+
+  /** Returns what was written since the last look. */
+  async news(): Promise<string[]> {
+    const text = await Deno.readTextFile(this.log).catch(() => "");
+    await Deno.remove(this.log).catch(() => {});
+    return text.split("\n").filter(Boolean).sort();
+  }
+
+  async attributes(id: string): Promise<Record<string, unknown>> {
+    const all = JSON.parse(await this.run("instance", "list", "shop", "-o", "json"));
+    return all.find((each: { id: string }) => each.id === id).attributes;
+  }
+}
+
+async function withStory(work: (story: Story) => Promise<void>): Promise<void> {
+  const agent = await StartedAgent.prepare();
+  try {
+    await agent.start();
+    await work(new Story(agent));
+  } finally {
+    await agent.close();
+  }
+}
+
+Deno.test("an operation runs once, where it is asked to, and its outputs become attributes", () =>
+  withStory(async (story) => {
+    await story.deploy();
+    deepEqual(await story.news(), [], "nothing runs by itself");
+    const told = await story.run("service", "run", "shop", "admin.backup", "db-1", "-i", "TO=/mnt");
+    match(told, /^"admin.backup" of "shop" is done \(run \w+\)\n {2}db-1 size: 12\n$/);
+    deepEqual(await story.news(), ["backup to /mnt", "saved"]);
+    await eventually(async () => (await story.attributes("db-1")).size === 12);
+    equal(await story.run("service", "output", "shop", "size"), "12\n");
+    await story.run("service", "run", "shop", "admin.backup");
+    deepEqual(await story.news(), ["backup to /srv", "backup to /srv", "saved", "saved"]);
+    const runs = JSON.parse(await story.run("service", "runs", "shop", "-o", "json"));
+    deepEqual(
+      runs.map((each: { name: string; state: string }) => `${each.name} ${each.state}`),
+      ["admin.backup done", "admin.backup done"],
+    );
+  }));
+
+const tables = `tosca_definitions_version: tosca_2_0
+imports: [ { profile: "org.khutulun:1.0" } ]
+node_types:
+  Tables: { derived_from: Software, attributes: { number: { type: integer } } }
+service_template:
+  inputs: { log: { type: string } }
+  node_templates:
+    tables:
+      type: Tables
+      interfaces:
+        standard:
+          inputs: { LOG: { $get_input: log } }
+          operations:
+            create:
+              implementation: { primary: { type: Script, file: backup.sh } }
+              inputs: { TO: /srv }
+              outputs: { size: [ SELF, number ] }
+    reader:
+      type: Process
+      properties:
+        command: [ sleep, infinity ]
+        environment: { N: { $text: [ { $get_attribute: [ tables, number ] } ] } }
+`;
+
+Deno.test("outputs of scripts that run at a deploy set attributes, which others read", () =>
+  withStory(async (story) => {
+    await story.deploy(tables);
+    equal(await story.run("service", "exec", "shop", "reader-0", "--", "printenv", "N"), "12\n");
+  }));
+
+Deno.test("the steps of a workflow follow each other, and a failure leads where it is to", () =>
+  withStory(async (story) => {
+    await story.deploy();
+    await story.run("service", "run", "shop", "admin.backup");
+    await story.news();
+    await story.run("service", "run", "shop", "safe", "-i", "to=/one");
+    deepEqual(await story.news(), ["backup to /one", "check 12", "check 12", "saved"]);
+    await eventually(async () => (await story.attributes("db-0")).state === "saved");
+    equal((await story.attributes("db-1")).state, undefined, "its filter leaves it out");
+    await Deno.writeTextFile(`${story.log}.bad`, "");
+    await story.run("service", "run", "shop", "safe", "-i", "to=/one", "-i", "limit=2");
+    await eventually(async () => (await story.attributes("db-1")).state === "broken");
+    const failed = await story.agent.run(["service", "run", "shop", "admin.backup", "db-0"]);
+    equal(failed.code, 1);
+    match(
+      failed.stderr,
+      /"admin.backup" failed for db-0[^]*"backup.sh" ended with exit code 1: no room/,
+    );
+  }));
+
+Deno.test("what cannot be run is refused with what there is", () =>
+  withStory(async (story) => {
+    await story.deploy();
+    const refused = async (...args: string[]) => {
+      const { code, stderr } = await story.agent.run(["service", "run", "shop", ...args]);
+      notEqual(code, 0);
+      return stderr;
+    };
+    match(await refused("admin.bakup"), /Did you mean "admin.backup"\?/);
+    match(await refused("admin.backup", "db-7"), /There is no instance "db-7"/);
+    match(await refused("safe"), /without its input "to"/);
+    match(await refused("safe", "-i", "to=a", "-i", "limit=x"), /must be of the type "integer"/);
+    match(await refused("safe", "db-0", "-i", "to=a"), /Leave the instances out/);
+    match(await refused("safe", "--parallel", "1", "-i", "to=a"), /Leave out --parallel/);
+    const plan = await story.run("service", "run", "shop", "admin.backup", "--dry-run");
+    match(plan, /db-0 .*admin\.backup .*waiting/);
+    deepEqual(await story.news(), []);
+  }));
+
+Deno.test("a script that runs as its agent is killed has run once in the end", () =>
+  withStory(async (story) => {
+    await story.deploy();
+    await Deno.writeTextFile(`${story.log}.slow`, "");
+    await story.run("service", "run", "shop", "admin.backup", "db-0", "--no-wait");
+    await eventually(async () => /backup/.test(await Deno.readTextFile(story.log).catch(() => "")));
+    await story.agent.stop("SIGKILL");
+    await story.agent.start();
+    await eventually(async () => {
+      const [run] = JSON.parse(await story.run("service", "runs", "shop", "-o", "json"));
+      return run.state === "done";
+    }, 60_000);
+    deepEqual(await story.news(), ["backup to /srv", "saved"]);
+  }));

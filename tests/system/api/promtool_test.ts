@@ -1,0 +1,86 @@
+/** Holds the metrics of an agent, and the manual's page about them, to what Prometheus' own tool finds. */
+import assert from "node:assert/strict";
+import type { MetricFamily } from "../../../core/agent/mod.ts";
+import { Tallies } from "../../../core/agent/context/tallies.ts";
+import { ownMetrics } from "../../../core/agent/metrics/own_metrics.ts";
+import { writeMetrics } from "../../../core/api/server/metrics_text.ts";
+import { systemGauges } from "../../../core/platform/gauges.ts";
+import { testWith } from "../../support/needs.ts";
+import { SimulatedHost } from "../../support/simulated_host.ts";
+import { deployHello } from "../../support/simulated_service.ts";
+
+const page = await Deno.readTextFile(new URL("../../../docs/metrics.md", import.meta.url));
+
+/** Returns all that an agent can tell: a simulated one, with the load of this machine. */
+async function allMetrics(): Promise<MetricFamily[]> {
+  const host = await SimulatedHost.seeded();
+  const life = await host.start();
+  await deployHello(host, life);
+  const told = await host.clock.run(life.agent.useCases.metrics({ services: true }));
+  await life.stop();
+  const own = ownMetrics({
+    version: 'a "b"',
+    isIsolated: false,
+    tallies: new Tallies(),
+    load: { cpu: 0.5, memory: 1, disk: 0 },
+    gauges: systemGauges,
+  });
+  const names = new Set(told.map(({ name }) => name));
+  return [...told, ...own.filter(({ name }) => !names.has(name))];
+}
+
+async function promtool(args: readonly string[], input = "") {
+  const command = new Deno.Command("promtool", {
+    args: [...args],
+    stdin: "piped",
+    stdout: "piped",
+    stderr: "piped",
+  });
+  const child = command.spawn();
+  await new Response(input).body!.pipeTo(child.stdin);
+  const { code, stdout, stderr } = await child.output();
+  return { code, said: new TextDecoder().decode(stdout) + new TextDecoder().decode(stderr) };
+}
+
+testWith(["promtool"], "promtool finds nothing in the metrics of an agent", async () => {
+  const text = writeMetrics(await allMetrics(), "prometheus");
+  assert.deepEqual(await promtool(["check", "metrics"], text), { code: 0, said: "" });
+  const wrong = await promtool(["check", "metrics"], "# TYPE wrongTotal counter\nwrongTotal 1\n");
+  assert.notEqual(wrong.code, 0);
+});
+
+testWith(
+  ["promtool"],
+  "promtool takes the configuration and the alerts of the manual",
+  async () => {
+    const [, jobs] = /<<'END'\n([^]*?)END\n/.exec(page)!;
+    const [, rules] = /```yaml\n(groups:[^]*?)```/.exec(page)!;
+    const texts = { config: `scrape_configs:\n  - job_name: prometheus\n${jobs}`, rules };
+    const folder = await Deno.makeTempDir();
+    try {
+      await Deno.mkdir(`${folder}/khutulun`);
+      for (const name of ["ca", "cert", "key"]) {
+        await Deno.writeTextFile(`${folder}/khutulun/${name}.pem`, "");
+      }
+      for (const [kind, text] of Object.entries(texts)) {
+        await Deno.writeTextFile(`${folder}/${kind}.yml`, text);
+        const { code, said } = await promtool(["check", kind, `${folder}/${kind}.yml`]);
+        assert.equal(code, 0, said);
+      }
+    } finally {
+      await Deno.remove(folder, { recursive: true });
+    }
+  },
+);
+
+Deno.test("docs/metrics.md names the metrics that there are, and at most how many values", async () => {
+  const families = await allMetrics();
+  const suffixes = { counter: "_total", info: "_info" } as Record<string, string>;
+  const names = families.map(({ kind, name }) => `${name}${suffixes[kind] ?? ""}`);
+  const told = [...page.matchAll(/`((?:khutulun|process)_[a-z_]+)`/g)].map(([, name]) => name);
+  assert.deepEqual([...new Set(told)].sort(), names.sort());
+  const few = families.filter(({ name }) => !name.startsWith("khutulun_service"));
+  const values = few.flatMap(({ samples }) => samples).length;
+  const [, most] = /fewer than (\d+) series/.exec(page)!;
+  assert.ok(values < Number(most) - 20, `${values} values, and three more for each plugin`);
+});

@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { testWith } from "../../support/needs.ts";
+import { personAtTerminal } from "../../support/person_at_terminal.ts";
+import { StartedAgent } from "../../support/started_agent.ts";
+
+const template = `
+tosca_definitions_version: tosca_2_0
+imports: [{ profile: "org.khutulun:1.0" }]
+service_template:
+  node_templates:
+    web: { type: Process, properties: { command: [sleep, "100000"] } }
+`;
+
+/** Waits for a file that somebody makes within a minute. */
+async function untilThere(path: string): Promise<void> {
+  for (let looks = 0; looks < 600; looks++) {
+    if (await Deno.stat(path).catch(() => undefined)) return;
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+}
+
+testWith(
+  ["python3"],
+  "a list that is watched at a terminal outlives the agent, and ends with Ctrl-C",
+  async () => {
+    const agent = await StartedAgent.prepare();
+    try {
+      await agent.start();
+      const path = await agent.write("shop/shop.yaml", template);
+      const watching = personAtTerminal({
+        argv: agent.argvOf(["service", "list", "--watch"]),
+        env: { ...agent.environment, NO_COLOR: "1", TERM: "vt220" },
+        script: [
+          "size 24 80",
+          "wait shop",
+          `touch ${agent.directory}/listed`,
+          "wait Showing its last answer",
+          `touch ${agent.directory}/missed`,
+          "wait other",
+          "type \\x03",
+        ],
+      });
+      const deploy = async (name: string) =>
+        assert.equal((await agent.run(["service", "deploy", name, path])).code, 0);
+      await deploy("shop");
+      await untilThere(`${agent.directory}/listed`);
+      await agent.stop();
+      await untilThere(`${agent.directory}/missed`);
+      await agent.start();
+      await deploy("other");
+      const { said, code, restored } = await watching;
+      assert.deepEqual([code, restored], [0, true], said);
+      // A path is not broken.
+      const isNarrow = (line: string) => line.length <= 80 || !line.includes(" ");
+      assert.ok(said.split(/[\r\n]+/).every(isNarrow), said);
+    } finally {
+      await agent.close();
+    }
+  },
+);

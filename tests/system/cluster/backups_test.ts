@@ -1,0 +1,152 @@
+/** Backups by the real tools, with real agents. */
+import { deepEqual, equal, match } from "node:assert/strict";
+import type { BackupView, ClusterStatus, DataView } from "../../../core/api/mod.ts";
+import { testWith } from "../../support/needs.ts";
+import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+
+const templateOf = (policy: object) =>
+  `tosca_definitions_version: tosca_2_0
+imports: [ { profile: "org.khutulun:1.0" } ]
+service_template:
+  node_templates:
+    data: { type: Directory, properties: { mode: "0750" } }
+    wal: { type: Directory }
+    db:
+      type: Process
+      properties:
+        command: [ sh, -c, 'echo start >>"$DATA/starts"; echo start >>"$WAL/starts"; exec sleep 1000' ]
+        environment:
+          DATA: { $get_attribute: [ SELF, RELATIONSHIP, directory, 0, TARGET, path ] }
+          WAL: { $get_attribute: [ SELF, RELATIONSHIP, directory, 1, TARGET, path ] }
+      requirements: [ { directory: data }, { directory: wal } ]
+  policies:
+  - nightly: { type: Backup, targets: [ data, wal ], properties: ${JSON.stringify(policy)} }
+`;
+
+/** Deploys a database on the first host. `policy` is given the folder for backups. */
+async function databaseOn(cluster: StartedCluster, others: string[], policy: PolicyFor) {
+  const one = cluster.of("one");
+  const to = `${one.directory}/backups`;
+  await Deno.mkdir(to);
+  const must = async (...args: string[]) => {
+    const { code, stdout, stderr } = await one.run(args);
+    equal(code, 0, stderr);
+    return stdout + stderr;
+  };
+  await must("secret", "set", "key", "--file", await one.write("key", "sesame\n"));
+  for (const host of others) await must("host", "cordon", host);
+  const template = templateOf({ to, schedule: "by-hand", ...policy(to) });
+  await must("service", "deploy", "shop", await one.write("shop.yaml", template));
+  for (const host of others) await must("host", "uncordon", host);
+  const data = (): Promise<DataView[]> => one.ask("data", "list");
+  const pathOf = async (id: string) =>
+    (await data()).find(({ directory, state }) => directory === id && state === "used")!.path!;
+  const causes = async () =>
+    (await one.ask("cluster", "status") as ClusterStatus).causes.map(({ kind }) => kind);
+  return { cluster, one, to, must, data, pathOf, causes };
+}
+
+type PolicyFor = (to: string) => object;
+
+const withDatabase = (
+  hosts: string[],
+  policy: PolicyFor,
+  work: (database: Awaited<ReturnType<typeof databaseOn>>) => Promise<void>,
+) => StartedCluster.with(hosts, async (it) => work(await databaseOn(it, hosts.slice(1), policy)));
+
+for (const tool of ["tar", "restic", "borg"] as const) {
+  const policy = () => ({
+    keep: 1,
+    check: ["cat", "%s/starts"],
+    ...(tool !== "tar" && { password: "key" }),
+    ...(tool === "borg" && { tool }),
+  });
+  testWith(
+    tool === "tar" ? [] : [tool],
+    `a backup by ${tool} is made, tried, and restored on another host`,
+    () =>
+      withDatabase(["one", "two"], policy, async ({ cluster, one, must, data, pathOf }) => {
+        match(await must("doctor"), /No backup is made of data-0 of shop and wal-0/);
+        equal((await one.run(["secret", "remove", "key"])).code, tool === "tar" ? 0 : 5);
+        await must("data", "backup", "shop");
+        await Deno.writeTextFile(`${await pathOf("data-0")}/rows`, "kept");
+        const [rows, wal] = await cluster.of("two").ask("data", "backup", "shop");
+        equal(rows.backup, wal.backup);
+        await Deno.writeTextFile(`${await pathOf("data-0")}/rows`, "later");
+        const listed: BackupView[] = await one.ask("data", "backups");
+        deepEqual(
+          listed.map((each) => [each.tool, each.kept]),
+          Array(2).fill([tool, [wal.backup]]),
+        );
+
+        const tried = await must("data", "restore", "shop", "data-0", "--trial");
+        match(tried, /Tried backup \w+ of data-0.*The check passed: start/);
+        const restore = ["data", "restore", "shop", "--to", "two", "--backup"];
+        equal((await one.run([...restore, "latest"])).code, 2);
+        match(
+          (await one.run([...restore, "old", "--confirm"])).stderr,
+          RegExp(`of: ${wal.backup}`),
+        );
+        match(await must(...restore, "latest", "--confirm"), /Restored data-0, wal-0 of "shop"/);
+        const path = await pathOf("data-0");
+        equal(path.startsWith(cluster.of("two").directory), true);
+        equal(await Deno.readTextFile(`${path}/rows`), "kept");
+        equal((await Deno.stat(path)).mode! & 0o777, 0o750);
+        // Started at first, after the first backup, and after the restore.
+        equal(await Deno.readTextFile(`${await pathOf("wal-0")}/starts`), "start\n".repeat(3));
+        match(
+          await must("why", "shop"),
+          /data-0 was restored at \S+ from backup \w+, which was .* old/,
+        );
+        await eventuallyDone(async () =>
+          (await data()).filter(({ state }) => state !== "used")
+            .every(({ state, host }) => state === "aside" && host === "one")
+        );
+      }),
+  );
+}
+
+const told = (
+  to: string,
+  word: string,
+  rest = "",
+) => ["sh", "-c", `echo ${word} >>${to}.told${rest}`];
+
+Deno.test("a backup that fails is a cause until one succeeds, and its command after has run", () =>
+  withDatabase(
+    ["one"],
+    (to) => ({ before: told(to, "before", `; test ! -e ${to}.fail`), after: told(to, "after") }),
+    async ({ one, to, must, pathOf, causes }) => {
+      const failure = async () => (await one.run(["data", "backup", "shop"])).stderr;
+      await Deno.writeTextFile(`${to}.fail`, "");
+      match(await failure(), /The command "before" of policy "nightly" failed/);
+      deepEqual(await causes(), ["backup", "backup"]);
+      await Deno.remove(`${to}.fail`);
+      await Deno.remove(to, { recursive: true });
+      match(await failure(), /This host has no such folder/);
+      await Deno.mkdir(to);
+      match(await must("data", "backup", "shop"), /is on the disk of data-0/);
+      deepEqual(await causes(), []);
+      equal(await Deno.readTextFile(`${to}.told`), "before\nafter\n".repeat(2));
+      equal(await Deno.readTextFile(`${await pathOf("data-0")}/starts`), "start\n");
+    },
+  ));
+
+Deno.test("a backup is made when it is due, and cleaned up where its agent is killed", () =>
+  withDatabase(
+    ["one"],
+    (to) => ({
+      schedule: "*:*:0/5",
+      before: told(to, "before", `; test -e ${to}.quick || sleep 3`),
+      after: told(to, "after"),
+    }),
+    async ({ cluster, one, to }) => {
+      const lines = () => Deno.readTextFile(`${to}.told`).catch(() => "");
+      await eventuallyDone(async () => (await lines()).endsWith("before\n"));
+      await one.stop("SIGKILL");
+      await Deno.writeTextFile(`${to}.quick`, "");
+      await cluster.start("one");
+      await eventuallyDone(async () => (await one.ask("data", "backups"))[1].kept.length >= 2);
+      match(await lines(), /^(before\nafter\n){3}/);
+    },
+  ));

@@ -1,0 +1,56 @@
+import assert from "node:assert/strict";
+import { listStrictly, withCopy } from "../../support/copied_directory.ts";
+import { testWith } from "../../support/needs.ts";
+
+const signal = new AbortController().signal;
+
+testWith(
+  ["python3"],
+  "IncomingCopy goes on where it was killed, and sends no file twice that is whole",
+  async () => {
+    await withCopy(async ({ from, incoming, open, to }) => {
+      await Deno.mkdir(`${from}/many`);
+      for (let at = 0; at < 300; at++) {
+        const bytes = crypto.getRandomValues(new Uint8Array(at % 60_000));
+        await Deno.writeFile(`${from}/many/${at}`, bytes);
+      }
+      const large = await Deno.open(`${from}/large`, { write: true, create: true });
+      for (let at = 0; at < 70 * 20; at++) {
+        await large.write(crypto.getRandomValues(new Uint8Array(52_429)));
+      }
+      large.close();
+      const notes = `${to}.notes`;
+      await killOnce([from, to, notes], () => sizeOf(`${incoming}/large`) > 20_000_000);
+
+      const { receivedBytes } = await open({ notes }).round(signal, { isLast: true });
+      assert.ok(receivedBytes < 60_000_000, `${receivedBytes}`);
+      assert.deepEqual(await listStrictly(incoming), await listStrictly(from));
+    });
+  },
+);
+
+/** Lets a program copy until it has come somewhere, and kills it there. */
+async function killOnce(args: readonly string[], isThere: () => boolean): Promise<void> {
+  const program = new URL("copying_program.ts", import.meta.url).pathname;
+  const config = new URL("../../../deno.json", import.meta.url).pathname;
+  const child = new Deno.Command(Deno.execPath(), {
+    args: ["run", "-A", "--config", config, program, ...args],
+    stdout: "null",
+  }).spawn();
+  let isOver = false;
+  child.status.then(() => isOver = true);
+  while (!isThere()) {
+    assert.ok(!isOver, "it ended by itself");
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  }
+  child.kill("SIGKILL");
+  await child.status;
+}
+
+function sizeOf(path: string): number {
+  try {
+    return Deno.statSync(path).size;
+  } catch {
+    return 0;
+  }
+}

@@ -1,0 +1,30 @@
+/** What a browser loads: only the pages, and nothing of the agent that a careless import would bring along. */
+import { equal, ok } from "node:assert/strict";
+import { buildDashboard } from "../../../scripts/build_dashboard.ts";
+
+const bytesMax = 45_000;
+
+Deno.test("the pages are small, and make no HTML of texts", async () => {
+  const folder = await Deno.makeTempDir({ prefix: "khutulun-pages-" });
+  try {
+    await buildDashboard(folder);
+    let bytes = 0;
+    for (const name of ["app.js", "app.css", "index.html", "mark.svg"]) {
+      const file = await Deno.open(`${folder}/${name}`);
+      const packed = file.readable.pipeThrough(new CompressionStream("gzip"));
+      bytes += (await new Response(packed).arrayBuffer()).byteLength;
+    }
+    ok(bytes < bytesMax, `${bytes} bytes`);
+    const pages = new URL("../../../dashboard/src", import.meta.url).pathname;
+    const grep = new Deno.Command("grep", {
+      args: [
+        "-rlE",
+        "dangerouslySetInnerHTML|innerHTML|insertAdjacentHTML|document\\.write",
+        pages,
+      ],
+    });
+    equal(new TextDecoder().decode((await grep.output()).stdout), "");
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});

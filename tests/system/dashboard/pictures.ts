@@ -1,0 +1,142 @@
+/**
+ * Takes pictures of all pages, to be looked at: light and dark, wide and on a phone.
+ *
+ *     deno run -A tests/system/dashboard/pictures.ts FOLDER [NAME…]
+ */
+import type { Page } from "playwright-core";
+import { openPage, withBrowser } from "./support/browser.ts";
+import { problem } from "../../../core/base/mod.ts";
+import { factory } from "./support/factory.ts";
+import { mall } from "./support/mall.ts";
+import { odd } from "./support/odd.ts";
+import { office } from "./support/office.ts";
+import { type SceneOptions, type ServedScene, serveScene } from "./support/served_scene.ts";
+import type { Scene } from "./support/scene.ts";
+
+interface Picture {
+  readonly name: string;
+  readonly scene: Scene;
+  readonly path: string;
+  readonly options?: SceneOptions;
+  /** What a person does before. */
+  readonly act?: (page: Page, served: ServedScene) => Promise<unknown>;
+}
+
+const isolated = problem("STATE_UNREACHABLE", {
+  what: "The shared state does not answer",
+  fix: "Mount it again",
+});
+const reader = { role: "reader", name: "wall", from: "10.0.7.40" } as const;
+
+/** As one man in twenty sees it. */
+async function seeLikeSome(page: Page): Promise<void> {
+  const session = await page.context().newCDPSession(page);
+  await session.send("Emulation.setEmulatedVisionDeficiency", { type: "deuteranopia" });
+}
+
+/** Columns so narrow that names give way to marks. */
+const dozen: Scene = {
+  ...office,
+  hosts: [
+    ...office.hosts,
+    ..."defghijkl".split("").map((name, at) => ({
+      name: `host-${name}`,
+      address: `10.0.7.${14 + at}`,
+      load: { cpu: 0.1 * at, memory: 0.5, disk: 0.2 + at * 0.09 },
+    })),
+  ],
+};
+
+const pictures: readonly Picture[] = [
+  { name: "home", scene: office, path: "/" },
+  { name: "wall", scene: office, path: "/wall" },
+  { name: "service", scene: office, path: "/service/default/shop" },
+  { name: "log", scene: office, path: "/service/default/shop?log=one" },
+  { name: "change", scene: office, path: "/service/default/shop?do=change" },
+  {
+    name: "plan",
+    scene: office,
+    path: "/service/default/shop?do=change",
+    async act(page) {
+      await page.getByLabel("greeting").selectOption("Hello");
+      await page.getByText("Make these").waitFor();
+    },
+  },
+  {
+    name: "work",
+    scene: office,
+    path: "/service/default/shop?do=restart",
+    async act(page) {
+      await page.getByRole("button", { name: "Make these" }).click();
+      await page.getByText("Everything is ready").waitFor();
+    },
+  },
+  {
+    name: "find",
+    scene: office,
+    path: "/",
+    act: (page) => page.getByRole("combobox", { name: "Find" }).fill("229"),
+  },
+  { name: "keys", scene: office, path: "/", act: (page) => page.keyboard.press("?") },
+  {
+    name: "away",
+    scene: office,
+    path: "/",
+    async act(page, served) {
+      served.beAway(true);
+      await page.getByText("does not answer").waitFor();
+    },
+  },
+  { name: "restart", scene: office, path: "/?do=restart&cause=instances-1" },
+  { name: "host", scene: office, path: "/host/bravo" },
+  { name: "vision", scene: office, path: "/", act: seeLikeSome },
+  { name: "colours", scene: office, path: "/service/default/shop", act: seeLikeSome },
+  { name: "dozen", scene: dozen, path: "/" },
+  { name: "mall", scene: mall, path: "/service/default/mall" },
+  { name: "factory", scene: factory(), path: "/" },
+  { name: "odd", scene: odd, path: "/" },
+  { name: "names", scene: odd, path: "/service/staging/shop" },
+  { name: "empty", scene: { ...office, services: [], causes: [] }, path: "/" },
+  { name: "missing", scene: office, path: "/service/default/nothing" },
+  { name: "isolated", scene: { ...office, isolated }, path: "/" },
+  { name: "reader", scene: office, path: "/service/default/shop", options: { caller: reader } },
+  { name: "delete", scene: office, path: "/service/default/shop?do=delete" },
+  { name: "back", scene: office, path: "/service/default/shop?do=back" },
+  {
+    name: "menu",
+    scene: office,
+    path: "/service/default/shop",
+    act: (page) => page.getByLabel("More").click(),
+  },
+  { name: "lost", scene: odd, path: "/host/gone?do=lost" },
+  { name: "drain", scene: office, path: "/host/bravo?do=drain" },
+];
+
+const [folder, ...names] = Deno.args;
+await Deno.mkdir(folder, { recursive: true });
+await withBrowser(async (browser) => {
+  for (const picture of pictures) {
+    const { name, scene, path, options } = picture;
+    const shots = (["light", "dark"] as const).flatMap((colorScheme) =>
+      [1440, 390].map((width) => ({ colorScheme, width, name: `${name}-${colorScheme}-${width}` }))
+    ).filter((each) => names.length === 0 || names.some((start) => each.name.startsWith(start)));
+    if (shots.length === 0) continue;
+    await using served = await serveScene(scene, options);
+    {
+      for (const { colorScheme, width, name } of shots) {
+        await using open = await openPage(browser, `${served.address}${path}`, {
+          colorScheme,
+          viewport: { width, height: width === 390 ? 844 : 900 },
+        });
+        await picture.act?.(open.page, served);
+        await open.page.waitForTimeout(400);
+        await open.page.screenshot({
+          path: `${folder}/${name}.png`,
+          fullPage: width === 390,
+        });
+        for (const said of open.console) console.log(name, said);
+      }
+    }
+  }
+});
+Deno.exit(0);

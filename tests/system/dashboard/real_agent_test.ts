@@ -1,0 +1,89 @@
+/** The dashboard as a person uses it: the command, a real agent, and a browser that opens the printed address. */
+import { equal, match } from "node:assert/strict";
+import { buildDashboard } from "../../../scripts/build_dashboard.ts";
+import { StartedAgent } from "../../support/started_agent.ts";
+import { openPage, testInBrowser } from "./support/browser.ts";
+
+const template = `
+tosca_definitions_version: tosca_2_0
+imports: [ { profile: org.khutulun:1.0 } ]
+service_template:
+  inputs: { greeting: { type: string, default: hello } }
+  node_templates:
+    clock:
+      type: Process
+      properties:
+        command: [ sh, -c, "echo $GREETING; exec sleep infinity" ]
+        environment: { GREETING: { $get_input: greeting } }
+`;
+
+/** Runs `khutulun dashboard` while `work` uses the address that it prints. */
+async function withDashboard(
+  agent: StartedAgent,
+  work: (address: string) => Promise<void>,
+): Promise<void> {
+  const [program, ...args] = agent.argvOf(["dashboard", "--no-open"]);
+  const child = new Deno.Command(program, {
+    args,
+    env: agent.environment,
+    stdin: "null",
+    stdout: "piped",
+    stderr: "null",
+  }).spawn();
+  const output = child.stdout.pipeThrough(new TextDecoderStream()).getReader();
+  try {
+    await work((await output.read()).value!.trim());
+  } finally {
+    try {
+      child.kill("SIGINT");
+    } catch { /* it has ended by itself */ }
+    await child.status;
+    await output.cancel();
+  }
+}
+
+testInBrowser("khutulun dashboard shows and changes what a real agent runs", {
+  async "from the printed address to a change, past a restart of the agent"(browser) {
+    await buildDashboard();
+    const agent = await StartedAgent.prepare();
+    try {
+      await agent.start("--name", "office");
+      const path = await agent.write("clock.yaml", template);
+      await withDashboard(agent, async (address) => {
+        await using open = await openPage(browser, address);
+        const { page } = open;
+        await page.getByRole("heading", { name: "Nothing runs here yet" }).waitFor();
+        await using late = await openPage(browser, address);
+        match(await late.page.innerText("body"), /used already/);
+
+        await page.evaluate("window.isSame = true");
+        equal((await agent.run(["service", "deploy", "clock", path])).code, 0);
+        await page.getByRole("link", { name: "clock" }).first().click();
+        await page.getByText("It runs as wanted").waitFor();
+        equal(await page.evaluate("window.isSame"), true, "it appears without a reload");
+
+        await page.getByRole("button", { name: "Change…" }).click();
+        await page.getByLabel("greeting").fill("<b>good</b> morning");
+        const button = page.getByRole("button", { name: /^Make these/ });
+        await button.waitFor();
+        const steps = await page.locator(".steps li .what").allInnerTexts();
+        await button.click();
+        await page.getByText("Everything is ready").waitFor();
+        equal(await page.locator(".steps li.done").count(), steps.length);
+        const [, { inputs }] = await agent.ask("service", "history", "clock");
+        equal(inputs.greeting, "<b>good</b> morning");
+        await page.getByRole("button", { name: "Close", exact: true }).last().click();
+        await page.locator(".look").getByText("<b>good</b> morning").waitFor();
+
+        await agent.stop();
+        await page.getByText("This is how it was at").waitFor();
+        await agent.start();
+        await page.getByText("This is how it was at").waitFor({ state: "detached" });
+        equal((await agent.run(["service", "delete", "clock"])).code, 0);
+        await page.getByText("Service clock is gone").waitFor();
+      });
+    } finally {
+      await agent.close();
+    }
+  },
+});

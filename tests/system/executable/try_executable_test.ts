@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { checkoutProgram } from "../../../demo/session.ts";
+import { buildPlugins } from "../../../scripts/build_plugins.ts";
+import { whyNotWorking } from "../../../scripts/executable/try_executable.ts";
+
+Deno.test("whyNotWorking() believes a program that answers and calls its plugins, and no other", async () => {
+  await buildPlugins();
+  assert.equal(await whyNotWorking(checkoutProgram.argv), undefined);
+  const folder = await Deno.makeTempDir();
+  try {
+    const other = `${folder}/khutulun`;
+    const write = (text: string) => Deno.writeTextFile(other, text, { mode: 0o755 });
+    await write("#!/bin/sh\necho no module >&2; exit 3\n");
+    assert.match(await whyNotWorking([other]) ?? "", /version ended with 3: no module/);
+    // It knows its version, and has no plugins.
+    await write('#!/bin/sh\n[ "$1" = version ] || exit 4\n');
+    assert.match(await whyNotWorking([other]) ?? "", /agent ended with 4/);
+    await write("\u007fELF of another machine");
+    assert.match(await whyNotWorking([other]) ?? "", /./);
+  } finally {
+    await Deno.remove(folder, { recursive: true });
+  }
+});

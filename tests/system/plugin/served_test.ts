@@ -1,0 +1,92 @@
+/** A plugin that is a program of the cluster: the example in Python, with a real agent. */
+import { equal, match, rejects } from "node:assert/strict";
+import { ServedPlugins } from "../../../core/platform/served_plugins.ts";
+import type { PluginRuntime } from "../../../core/ports/mod.ts";
+import { testWith } from "../../support/needs.ts";
+import { StartedAgent } from "../../support/started_agent.ts";
+import { eventuallyDone } from "../../support/started_cluster.ts";
+
+const example = new URL("../../../examples/served-plugin", import.meta.url).pathname;
+
+testWith(
+  ["python3"],
+  "a program serves a plugin within its manifest, and items wait while it is away",
+  async () => {
+    const agent = await StartedAgent.prepare();
+    try {
+      await agent.startWith({});
+      const said = async (...args: string[]) => {
+        const { stdout, stderr } = await agent.run(args);
+        return stdout + stderr;
+      };
+      match(await said("plugin", "register", example), /no service "banners"/);
+      match(await said("service", "deploy", "banners", `${example}/service.yaml`), /is ready/);
+      match(await said("plugin", "register", example), /is served by: plugin of banners/);
+      equal((await agent.run(["profile", "register", `${example}/profile.yaml`])).code, 0);
+      match(await said("service", "plan", "hello", `${example}/hello.yaml`), /banner-0\.txt/);
+      match(await said("service", "deploy", "hello", `${example}/hello.yaml`), /is ready/);
+      const path = `${agent.directory}/var/data/khutulun.hello.banner-0.txt`;
+      equal(await Deno.readTextFile(path), "hello");
+
+      await said("service", "stop", "banners");
+      match(await said("service", "deploy", "hello", "--input", "text=hi"), /PLUGIN_AWAY/);
+      await said("service", "delete", "hello", "--no-wait");
+      await eventuallyDone(async () =>
+        /waits for plugin "banners"/.test(await said("why", "hello"))
+      );
+      equal(await Deno.readTextFile(path), "hello");
+      await said("service", "start", "banners");
+      await eventuallyDone(async () => (await agent.ask("service", "list")).length === 1);
+      await rejects(Deno.stat(path));
+
+      const manifest = await Deno.readTextFile(`${example}/plugin.yaml`);
+      await said(
+        "plugin",
+        "register",
+        await agent.write("plugin.yaml", manifest.replace(".txt", ".md")),
+      );
+      match(await said("service", "deploy", "hello", `${example}/hello.yaml`), /PLUGIN_PERMISSION/);
+    } finally {
+      await agent.close();
+    }
+  },
+);
+
+const misbehaviours = [
+  ["says nothing", undefined, "PLUGIN_DEADLINE"],
+  ["prints something else", "Traceback\n", "PLUGIN_ANSWER"],
+  ["says null", "null\n", "PLUGIN_ANSWER"],
+  ["never ends its line", "x".repeat(2_000), "PLUGIN_LIMIT"],
+  ["ends in the middle", '{"resp', "PLUGIN_AWAY"],
+] as const;
+
+for (const [how, text, code] of misbehaviours) {
+  Deno.test(`a program that ${how} ends its call with ${code}`, async () => {
+    const folder = await Deno.makeTempDir();
+    const listener = Deno.listen({ transport: "unix", path: `${folder}/socket` });
+    const accepted = listener.accept().then(async (connection) => {
+      if (text === undefined) return connection;
+      await connection.write(new TextEncoder().encode(text));
+      await connection.closeWrite();
+      return connection;
+    });
+    const never = () => Promise.reject(new Error("not to be called"));
+    const socket = () => Promise.resolve(`${folder}/socket`);
+    const deadlineMs = text === undefined ? 50 : 60_000;
+    try {
+      await rejects(
+        new ServedPlugins({} as PluginRuntime).call(
+          { name: "it", digest: "", load: never, socket },
+          new TextEncoder().encode("{}"),
+          never,
+          { deadlineMs, memoryBytesMax: 0, outputBytesMax: 1_000 },
+        ),
+        (error: { problem: { code: string } }) => error.problem.code === code,
+      );
+    } finally {
+      (await accepted).close();
+      listener.close();
+      await Deno.remove(folder, { recursive: true });
+    }
+  });
+}

@@ -1,0 +1,157 @@
+/** Certificate nodes, with real agents and a real ACME server. */
+import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import {
+  createAuthority,
+  createKeyPair,
+  exportKey,
+  issueForEdge,
+} from "../../../core/trust/mod.ts";
+import { testWith } from "../../support/needs.ts";
+import { StartedAgent } from "../../support/started_agent.ts";
+import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+
+/** Each copy of `web` copies its file to `shown` when it starts. */
+async function deploy(agent: StartedAgent, certificate: object, more = "") {
+  const template = `tosca_definitions_version: tosca_2_0
+imports: [ { profile: "org.khutulun:1.0" } ]
+service_template:
+  node_templates:
+    tls: ${JSON.stringify({ type: "Certificate", ...certificate })}
+    web:
+      type: Process
+      properties:
+        command: [ sh, -c, 'cat "$0" >${agent.directory}/shown.$$; mv ${agent.directory}/shown.$$ ${agent.directory}/shown; exec sleep 1000', { $get_attribute: [ SELF, RELATIONSHIP, certificate, certificate ] } ]
+      requirements: [ certificate: tls ]
+${more}`;
+  return await agent.run(["service", "deploy", "shop", await agent.write("shop.yaml", template)]);
+}
+
+async function shownBy({ directory }: StartedAgent): Promise<X509Certificate> {
+  const text = await Deno.readTextFile(`${directory}/shown`);
+  const certificate = new X509Certificate(text.slice(text.indexOf("-----")));
+  ok(certificate.checkPrivateKey(createPrivateKey(text.slice(text.indexOf("-----BEGIN PRIV")))));
+  return certificate;
+}
+
+Deno.test("the cluster's own authority issues a certificate, which a host that joins later has too", () =>
+  StartedCluster.with(["one"], async (cluster) => {
+    const one = cluster.of("one");
+    for (const wrong of [{ names: ["a b"] }, { names: ["*.a"], acme: "https://a/" }]) {
+      match((await deploy(one, { properties: wrong })).stderr, /PLAN_CERTIFICATE/);
+    }
+    const properties = { names: ["Shop.example.org", "10.0.0.1"] };
+    const { code, stderr } = await deploy(one, { properties });
+    deepEqual([code, stderr.includes("warning")], [0, false], stderr);
+    const first = await shownBy(one);
+    const authority = new X509Certificate((await one.run(["certificate", "authority"])).stdout);
+    ok(first.verify(authority.publicKey));
+    equal(first.subjectAltName, "DNS:shop.example.org, IP Address:10.0.0.1");
+    match((await one.run(["certificate", "list"])).stdout, /this cluster +valid +in 89d/);
+    const grep = (text: string) => new Deno.Command("grep", { args: ["-r", text, cluster.state] });
+    const found = ["BEGIN CERTIFICATE", "PRIVATE KEY"].map((it) => grep(it).outputSync().success);
+    deepEqual(found, [true, false]);
+
+    await cluster.join("two");
+    await cluster.untilAllAlive();
+    await one.run(["service", "delete", "shop"]);
+    await Deno.remove(`${one.directory}/shown`);
+    const there =
+      "  policies: [ there: { type: Placement, targets: [ web ], properties: { hosts: [ two ] } } ]";
+    await deploy(one, { properties }, there);
+    await eventuallyDone(() => shownBy(one).then(() => true, () => false));
+    equal((await shownBy(one)).fingerprint256, first.fingerprint256);
+  }));
+
+function freePort(): number {
+  const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
+  listener.close();
+  return listener.addr.port;
+}
+
+/** Starts pebble, with a name server that knows every name as this machine. */
+async function startPebble(agent: StartedAgent) {
+  const [port, httpPort, dnsPort, dnsApi] = Array.from({ length: 4 }, freePort);
+  const [nowMs, pair] = [Date.now(), await createKeyPair()];
+  const authority = await createAuthority({ cluster: "pebble", nowMs });
+  const certificate = await issueForEdge(authority, pair.publicKey, {
+    ...{ name: "pebble", service: "test", names: ["127.0.0.1"], side: "target" },
+    ...{ serial: "11", nowMs, lifeMs: 3_600_000 },
+  });
+  const pebble = {
+    listenAddress: `127.0.0.1:${port}`,
+    certificate: await agent.write("pebble.crt", certificate),
+    privateKey: await agent.write("pebble.key", await exportKey(pair.privateKey)),
+    httpPort,
+    certificateValidityPeriod: 45,
+  };
+  const config = await agent.write("pebble.json", JSON.stringify({ pebble }));
+  const env = { PEBBLE_VA_NOSLEEP: "1", PEBBLE_WFE_NONCEREJECT: "15", PEBBLE_AUTHZREUSE: "0" };
+  const children = [
+    ["pebble", "-config", config, "-dnsserver", `127.0.0.1:${dnsPort}`],
+    [
+      ...["pebble-challtestsrv", "-dns01", `127.0.0.1:${dnsPort}`, "-defaultIPv6", ""],
+      ...["-management", `127.0.0.1:${dnsApi}`, "-http01", "", "-https01", "", "-tlsalpn01", ""],
+    ],
+  ].map(([name, ...args]) =>
+    new Deno.Command(name, { args, env, stdout: "null", stderr: "null" }).spawn()
+  );
+  return {
+    ...{ acme: `https://127.0.0.1:${port}/dir`, httpPort, dnsApi },
+    trusted: await agent.write("pebble-ca.crt", authority.certificate),
+    stop: () => Promise.all(children.map((each) => (each.kill(), each.status))),
+  };
+}
+
+testWith(
+  ["pebble"],
+  "an ACME server issues and renews certificates by HTTP and by DNS",
+  async () => {
+    const agent = await StartedAgent.prepare();
+    const { acme, httpPort, dnsApi, trusted, stop } = await startPebble(agent);
+    try {
+      await agent.startWith({ env: { DENO_CERT: trusted } });
+      const listed = async () => (await agent.ask("certificate", "list"))[0];
+      const causes = async () => (await agent.ask("cluster", "status")).causes;
+      const issuedFor = async (name: string, before?: X509Certificate) => {
+        await eventuallyDone(async () => {
+          const { issuer, subjectAltName, serialNumber } = await shownBy(agent);
+          return /Pebble/.test(issuer) && subjectAltName === `DNS:${name}` &&
+            serialNumber !== before?.serialNumber;
+        });
+        return await shownBy(agent);
+      };
+      const byHttp = { names: ["shop.example.org"], acme, challenge_port: httpPort };
+      equal((await deploy(agent, { properties: byHttp })).code, 0);
+      await eventuallyDone(async () => (await causes()).length > 0);
+      match((await listed()).why, /It has terms of service/);
+      match((await agent.run(["why", "shop"])).stdout, /"tls" is not issued yet/);
+      await deploy(agent, { properties: { ...byHttp, agree_to_terms: true } });
+      const first = await issuedFor("shop.example.org");
+      deepEqual([(await listed()).state, await causes()], ["valid", []]);
+      notEqual((await issuedFor("shop.example.org", first)).validTo, first.validTo);
+
+      await agent.write(
+        "dns.sh",
+        `#!/bin/sh
+[ "$TOKEN" = sesame ] || exit 1
+[ "$1" = add ] && verb=set || verb=clear
+exec curl -fsS -d "{\\"host\\": \\"$2.\\", \\"value\\": \\"$3\\"}" 127.0.0.1:${dnsApi}/$verb-txt
+`,
+      );
+      await Deno.chmod(`${agent.directory}/dns.sh`, 0o755);
+      await agent.run(["secret", "set", "dns", "--file", await agent.write("token", "sesame\n")]);
+      await deploy(agent, {
+        properties: {
+          ...{ names: ["*.example.org"], acme, agree_to_terms: true },
+          ...{ dns_command: ["script"], secret_values: { TOKEN: "dns" } },
+        },
+        artifacts: { script: { type: "Script", file: "dns.sh" } },
+      });
+      await issuedFor("*.example.org");
+    } finally {
+      await stop();
+      await agent.close();
+    }
+  },
+);
