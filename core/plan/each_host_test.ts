@@ -273,6 +273,6 @@ Deno.test("whatever becomes of hosts, each has one copy where it may, and keeps 
         before = next;
       }
     }),
-    { seed: 7, numRuns: 200 },
+    { numRuns: 200 },
   );
 });

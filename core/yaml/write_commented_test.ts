@@ -69,7 +69,7 @@ Deno.test("writeCommented() then parseData() is the identity, wherever comments 
       const written = writeCommented(value as Writable, layout);
       deepEqual(parseData(written), value, written);
     }),
-    { seed: 3, numRuns: 300 },
+    { numRuns: 300 },
   );
 });
 

@@ -86,7 +86,7 @@ Deno.test("import: every key is in the template or in a note, and the template i
         ok(isTold || isThere, `${key}\n${text}\n${template}\n${JSON.stringify(notes, null, 1)}`);
       });
     }),
-    { seed: 7, numRuns: 30 },
+    { numRuns: 30 },
   );
 });
 
@@ -150,7 +150,7 @@ Deno.test("import: whatever a key holds, the template is valid or one problem sa
       });
       if (made) deepEqual(await problemsOf(made.template), [], `${text}\n${made.template}`);
     }),
-    { seed: 11, numRuns: 40 },
+    { numRuns: 40 },
   );
 });
 
@@ -218,6 +218,6 @@ Deno.test("import: whatever a unit says, the template is valid or one problem sa
         );
       }
     }),
-    { seed: 13, numRuns: 40 },
+    { numRuns: 40 },
   );
 });

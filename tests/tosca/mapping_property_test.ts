@@ -132,7 +132,7 @@ Deno.test("compile() connects every target of a substituted node to what stands 
       equal(isValid, true, said);
       connected += checkGraph(drawn, value, problems, said);
     }),
-    { seed: 1, numRuns: 150 },
+    { numRuns: 150 },
   );
   ok(connected > 30, `only ${connected} targets were connected`);
 });
@@ -282,7 +282,7 @@ Deno.test("compile() leads every relationship to a substituted node on to what i
       );
       deepEqual(named.toSorted(), unled, said);
     }),
-    { seed: 1, numRuns: 150 },
+    { numRuns: 150 },
   );
   ok(led > 30, `only ${led} relationships were led on`);
 });

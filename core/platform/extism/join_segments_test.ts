@@ -43,7 +43,7 @@ Deno.test("a guarded module begins with the memory of the module itself", () => 
       const module = moduleOf(dataOf(steps.map(([distance, bytes]) => [at += distance, bytes])));
       assert.deepEqual(memoryOf(guarded(module)), memoryOf(module));
     }),
-    { seed: 1, numRuns: 200 },
+    { numRuns: 200 },
   );
 });
 

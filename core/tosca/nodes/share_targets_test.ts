@@ -85,7 +85,7 @@ Deno.test("shareTargets() leaves a need open, or a target over, only where no ot
       for (const end of all) ok(end.given <= end.max);
       equal(counts.reduce((sum, each) => sum + each, 0) <= available, true);
     }),
-    { seed: 1, numRuns: 400 },
+    { numRuns: 400 },
   );
 });
 

@@ -183,6 +183,6 @@ Deno.test("search() fills places to the last in two kinds at once, the same way 
       ok(isValid(problem, result), JSON.stringify(result));
       deepEqual(search(problem), result);
     }),
-    { numRuns: 60, seed: 7 },
+    { numRuns: 60 },
   );
 });

@@ -21,7 +21,6 @@ Deno.test("lineChanges() makes one text of the other", () => {
       const lengthOf = (all: readonly string[]) => all.join("\n") === "" ? 0 : all.length;
       equal(lengthOf(was) - count("gone"), lengthOf(is) - count("new"));
     }),
-    { seed: 7 },
   );
 });
 
