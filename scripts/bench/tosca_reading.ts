@@ -6,7 +6,7 @@ import {
   validate,
 } from "../../core/tosca/mod.ts";
 import { corpusPath } from "../../tests/support/needs.ts";
-import { readTree } from "../../tests/tosca/corpus.ts";
+import { readTree } from "../../tests/tosca/files.ts";
 import { type BenchRow, type PreparedBench, timeMs } from "../bench_row.ts";
 import { allocationProblem } from "../allocation_problems.ts";
 

@@ -4,7 +4,7 @@ import { toscaLanguage } from "../../core/agent/mod.ts";
 import { statusOf } from "../../core/api/problem_kind.ts";
 import type { ChildRequest } from "../../core/mesh/mod.ts";
 import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
-import { readTree } from "../tosca/corpus.ts";
+import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const head = `tosca_definitions_version: tosca_2_0

@@ -8,7 +8,7 @@ import {
 } from "../../core/agent/mod.ts";
 import type { Renderer } from "../../core/ports/mod.ts";
 import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
-import { readTree } from "../tosca/corpus.ts";
+import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const head = `tosca_definitions_version: tosca_2_0

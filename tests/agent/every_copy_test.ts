@@ -3,7 +3,7 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { type Agent, type DeployAnswer, toscaLanguage } from "../../core/agent/mod.ts";
 import type { Program } from "../../core/sim/mod.ts";
 import { type Life, SimulatedHost, uploadOf } from "../support/simulated_host.ts";
-import { readTree } from "../tosca/corpus.ts";
+import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const ref = { namespace: "default", service: "shop" };

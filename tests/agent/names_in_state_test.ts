@@ -5,7 +5,7 @@ import { readReply, writeQuestion } from "../../core/mesh/_dns_examples.ts";
 import type { TransportListener, Transports } from "../../core/ports/mod.ts";
 import { loneTransports } from "../../core/sim/mod.ts";
 import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
-import { readTree } from "../tosca/corpus.ts";
+import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const place = { host: "127.0.0.1", port: 7953 };

@@ -9,7 +9,7 @@ import { deepEqual } from "node:assert/strict";
 import { firstNames, ownNames, whole } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { parseYaml, toJson } from "../../core/yaml/mod.ts";
-import { readTree } from "./corpus.ts";
+import { readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const folder = `${root}/profiles/org.khutulun/1.0`;

@@ -1,7 +1,7 @@
 import { equal } from "node:assert/strict";
 import { formatProblem } from "../../core/base/mod.ts";
 import { findProfiles, memoryFiles, validate } from "../../core/tosca/mod.ts";
-import { readTree } from "./corpus.ts";
+import { readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const page = `${root}/docs/tosca.md`;

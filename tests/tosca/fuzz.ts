@@ -5,8 +5,8 @@
 import { gzipSync, zipSync } from "fflate";
 import { packTar } from "modern-tar";
 import { compile, findProfiles, memoryFiles, openArchive, validate } from "../../core/tosca/mod.ts";
-import { corpusPath } from "../support/needs.ts";
-import { readTree } from "./corpus.ts";
+import { readTree } from "./files.ts";
+import { ownServices } from "./source_services.ts";
 
 /** How long one run may take: a guard, not a measure. */
 const guardMs = 8_000;
@@ -71,31 +71,27 @@ interface Seed {
   readonly path: string;
   readonly text: string;
   /** The files beside it. */
-  readonly files: ReadonlyMap<string, Uint8Array>;
+  readonly files: ReadonlyMap<string, Uint8Array | string>;
 }
 
-/** Reads the templates of the example, the profiles, and the corpus where it is at hand. */
+/** Reads the templates of the example, the profile, the corpus and the valid cases. */
 async function readSeeds(): Promise<Seed[]> {
-  const folders = [`${root}/examples/hello-world`, `${root}/profiles/org.khutulun/1.0`];
-  const corpus = corpusPath();
-  for (const set of ["invalid", "behaviour", "tc-tests", "tour"]) {
-    try {
-      for (const entry of Deno.readDirSync(`${corpus}/${set}`)) {
-        if (entry.isDirectory) folders.push(`${corpus}/${set}/${entry.name}`);
-      }
-      folders.push(`${corpus}/${set}`);
-    } catch {
-      // The corpus is not on this machine: the project's own templates are changed alone.
-    }
-  }
+  const folders = [
+    "examples/hello-world",
+    "tests/tosca/corpus/behaviour",
+    "tests/tosca/corpus/invalid",
+  ];
   const found: Seed[] = [];
-  for (const folder of folders.sort()) {
-    const files = await readTree(folder);
+  for (const folder of folders) {
+    const files = await readTree(`${root}/${folder}`);
     for (const [path, bytes] of files) {
       if (!path.includes("/") && bytes.length < 20_000) {
         found.push({ path, text: new TextDecoder().decode(bytes), files });
       }
     }
+  }
+  for (const { entry, files } of await ownServices()) {
+    found.push({ path: entry, text: files.get(entry)!, files });
   }
   return found;
 }

@@ -1,6 +1,9 @@
 import { equal } from "node:assert/strict";
+import { testSize } from "../support/test_size.ts";
 import { fuzz } from "./fuzz.ts";
 
-Deno.test("compile(), validate() and openArchive() neither crash nor hang in 10,000 changed templates", async () => {
-  equal((await fuzz({ runs: 10_000, seed: 2 })).runs, 10_000);
+const runs = testSize({ sample: 1_000, full: 10_000 });
+
+Deno.test(`compile(), validate() and openArchive() neither crash nor hang in ${runs} changed templates`, async () => {
+  equal((await fuzz({ runs, seed: 2 })).runs, runs);
 });

@@ -1,13 +1,13 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { graphCall, isDeferred, type Value } from "../../core/clout/mod.ts";
 import { compile, evaluateValue, findProfiles } from "../../core/tosca/mod.ts";
-import { corpusFiles, readTree } from "./corpus.ts";
+import { folderFiles, readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
 async function helloWorld(inputs = {}) {
   return await compile({
-    files: corpusFiles(`${root}/examples/hello-world`),
+    files: folderFiles(`${root}/examples/hello-world`),
     entry: "hello-world.yaml",
     profiles: findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" }),
     inputs,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { formatProblem } from "../../core/base/mod.ts";
 import { findProfiles, memoryFiles, type SourceFiles, validate } from "../../core/tosca/mod.ts";
 import { walkFiles } from "../../scripts/walk.ts";
-import { corpusFiles, readTree } from "./corpus.ts";
+import { folderFiles, readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const profiles = [
@@ -20,7 +20,7 @@ Deno.test("every example is valid, and has its files", async () => {
     .filter((path) => !path.endsWith("/plugin.yaml"));
   for (const path of entries) {
     const at = path.lastIndexOf("/");
-    const files = corpusFiles(`${root}/${path.slice(0, at)}`);
+    const files = folderFiles(`${root}/${path.slice(0, at)}`);
     const hasFile = async (file: string) => made.includes(file) || !!await files.read(file);
     assert.equal(await problemsOf(files, path.slice(at + 1), hasFile), "", path);
   }

@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
 import { findProfiles, memoryFiles, validate } from "../../core/tosca/mod.ts";
-import { readTree } from "./corpus.ts";
+import { readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 

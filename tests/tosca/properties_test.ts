@@ -2,7 +2,7 @@ import { deepEqual, equal } from "node:assert/strict";
 import fc from "fast-check";
 import { difference, isEmptyDifference, readClout, writeClout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
-import { corpusFiles, readTree } from "./corpus.ts";
+import { folderFiles, readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
@@ -70,7 +70,7 @@ Deno.test("compile() then writeClout() and readClout() is the identity, and comp
 
 Deno.test("compile() gives the same bytes for a thousand runs of the example", async () => {
   const options = {
-    files: corpusFiles(`${root}/examples/hello-world`),
+    files: folderFiles(`${root}/examples/hello-world`),
     entry: "hello-world.yaml",
     profiles: findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" }),
   };

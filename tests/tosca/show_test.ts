@@ -10,14 +10,14 @@ import {
   toSvg,
 } from "../../core/tosca/mod.ts";
 import { writeYaml } from "../../core/yaml/mod.ts";
-import { corpusFiles, readTree } from "./corpus.ts";
+import { folderFiles, readTree } from "./files.ts";
 import { rightTemplate } from "./mistakes/mod.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
 async function options() {
   return {
-    files: corpusFiles(`${root}/examples/hello-world`),
+    files: folderFiles(`${root}/examples/hello-world`),
     entry: "hello-world.yaml",
     profiles: findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" }),
   };

@@ -1,7 +1,7 @@
 /** The community's Simple Profile 2.0, as templates import it. */
 import { deepEqual } from "node:assert/strict";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
-import { readTree } from "./corpus.ts";
+import { readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const url = "https://raw.githubusercontent.com/oasis-open/tosca-community-contributions/" +

@@ -1,8 +1,7 @@
 /** Services that are right, for tests that change them. */
 import { type CompileOptions, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
-import { corpusPath } from "../support/needs.ts";
 import { readCases } from "./cases.ts";
-import { profilesFor, readIndex, readTree } from "./corpus.ts";
+import { readTree } from "./files.ts";
 import { rightTemplate } from "./mistakes/mod.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
@@ -56,24 +55,7 @@ export async function ownServices(): Promise<SourceService[]> {
   return found;
 }
 
-/** Returns those of the corpus that are valid and not long. */
-export async function corpusServices(): Promise<SourceService[]> {
-  const found: SourceService[] = [];
-  for (const row of await readIndex()) {
-    if (row.expected !== "valid" || row.isDoubtful || !/^(tc-tests|tour|behaviour)/.test(row.set)) {
-      continue;
-    }
-    const at = row.path.lastIndexOf("/");
-    const files = await textsOf(`${corpusPath()}/${row.path.slice(0, at)}`);
-    const entry = row.path.slice(at + 1);
-    if (files.has(entry)) {
-      found.push({ title: row.path, files, entry, profiles: await profilesFor(row) });
-    }
-  }
-  return found;
-}
-
-async function textsOf(folder: string): Promise<ReadonlyMap<string, string>> {
+export async function textsOf(folder: string): Promise<ReadonlyMap<string, string>> {
   const tree = [...await readTree(folder)].filter(([, bytes]) => bytes.length < 20_000);
   return new Map(tree.map(([path, bytes]) => [path, new TextDecoder().decode(bytes)]));
 }

@@ -1,5 +1,5 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { readTree } from "../../../tests/tosca/corpus.ts";
+import { readTree } from "../../../tests/tosca/files.ts";
 import { findProfiles, memoryFiles } from "../resolve/source_files.ts";
 import { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 import { type EditedFile, openDesk } from "./desk.ts";

@@ -1,5 +1,5 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { readTree } from "../../../tests/tosca/corpus.ts";
+import { readTree } from "../../../tests/tosca/files.ts";
 import { compile, findProfiles, memoryFiles, validate } from "../mod.ts";
 
 const root = new URL("../../../", import.meta.url).pathname;

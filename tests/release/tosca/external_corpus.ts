@@ -1,14 +1,11 @@
 /**
- * Runs the TOSCA corpus: files with the verdict that a processor of TOSCA 2.0 should give.
+ * Runs the external TOSCA corpus, which is not in the repository: files with the verdict that a processor of TOSCA 2.0 should give.
  */
-import { formatProblem, hasErrors, type Problem } from "../../core/base/mod.ts";
-import {
-  findProfiles,
-  type ProfileSource,
-  type SourceFiles,
-  validate,
-} from "../../core/tosca/mod.ts";
-import { corpusPath } from "../support/needs.ts";
+import { formatProblem, hasErrors, type Problem } from "../../../core/base/mod.ts";
+import { findProfiles, type ProfileSource, validate } from "../../../core/tosca/mod.ts";
+import { corpusPath } from "../../support/needs.ts";
+import { folderFiles, readTree } from "../../tosca/files.ts";
+import { type SourceService, textsOf } from "../../tosca/source_services.ts";
 
 /** A row of the corpus's index. */
 export interface CorpusRow {
@@ -40,19 +37,6 @@ export async function readIndex(): Promise<CorpusRow[]> {
   });
 }
 
-/** Returns files of a folder of the corpus. */
-export function corpusFiles(folder: string): SourceFiles {
-  return {
-    async read(path) {
-      try {
-        return await Deno.readFile(`${folder}/${path}`);
-      } catch {
-        return undefined;
-      }
-    },
-  };
-}
-
 const profilesOfFolders = new Map<string, ProfileSource[]>();
 
 /** Returns the profiles that the files of a folder declare, and those of the set of profiles. */
@@ -76,32 +60,33 @@ export async function profilesFor(row: CorpusRow): Promise<ProfileSource[]> {
   return found;
 }
 
-/** Reads all files below a folder, by path from there. */
-export async function readTree(folder: string): Promise<Map<string, Uint8Array>> {
-  const files = new Map<string, Uint8Array>();
-  const visit = async (at: string) => {
-    for await (const entry of Deno.readDir(`${folder}/${at}`)) {
-      const path = at === "" ? entry.name : `${at}/${entry.name}`;
-      if (entry.isDirectory) await visit(path);
-      else if (/\.ya?ml$/.test(entry.name)) {
-        files.set(path, await Deno.readFile(`${folder}/${path}`));
-      }
-    }
-  };
-  await visit("");
-  return new Map([...files].sort(([a], [b]) => a < b ? -1 : 1));
-}
-
 /** Validates one row's file. */
 export async function runRow(row: CorpusRow): Promise<CorpusResult> {
   const at = row.path.lastIndexOf("/");
   const folder = `${corpusPath()}/${row.path.slice(0, at)}`;
   const { problems } = await validate({
-    files: corpusFiles(folder),
+    files: folderFiles(folder),
     entry: row.path.slice(at + 1),
     profiles: await profilesFor(row),
   });
   return { row, found: hasErrors(problems) ? "INVALID" : "valid", problems };
+}
+
+/** Returns the valid, short services of the corpus. */
+export async function corpusServices(): Promise<SourceService[]> {
+  const found: SourceService[] = [];
+  for (const row of await readIndex()) {
+    if (row.expected !== "valid" || row.isDoubtful || !/^(tc-tests|tour|behaviour)/.test(row.set)) {
+      continue;
+    }
+    const at = row.path.lastIndexOf("/");
+    const files = await textsOf(`${corpusPath()}/${row.path.slice(0, at)}`);
+    const entry = row.path.slice(at + 1);
+    if (files.has(entry)) {
+      found.push({ title: row.path, files, entry, profiles: await profilesFor(row) });
+    }
+  }
+  return found;
 }
 
 /** Prints a table with a line for each set. */

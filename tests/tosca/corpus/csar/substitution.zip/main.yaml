@@ -1,0 +1,13 @@
+tosca_definitions_version: tosca_2_0
+description: a two-node service
+imports:
+- /types/types.yaml
+service_template:
+  node_templates:
+    machine:
+      type: Machine
+      directives: [ substitute ]
+    program:
+      type: Program
+      requirements:
+      - host: machine

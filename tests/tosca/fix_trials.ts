@@ -1,0 +1,103 @@
+/** Puts random mistakes into valid templates, and checks the fixes that the processor offers. */
+import { deepEqual, equal, ok } from "node:assert/strict";
+import fc from "fast-check";
+import { formatProblem, hasErrors, nearest, type Problem } from "../../core/base/mod.ts";
+import { writeClout } from "../../core/clout/mod.ts";
+import { compile, validate } from "../../core/tosca/mod.ts";
+import { parseData } from "../../core/yaml/mod.ts";
+import { offsetOf, withFix, withFixes } from "./fixes.ts";
+import { type Slipped, slips } from "./slips.ts";
+import { requestOf, type SourceService } from "./source_services.ts";
+
+/** What a problem is, wherever it has moved to. */
+const nameOf = ({ code, what }: Problem) => `${code}: ${what}`;
+
+/** A service with a slip in its main file. */
+class Trial {
+  constructor(readonly service: SourceService, readonly slipped: Slipped) {}
+
+  /** Does what each fix says that offers text, and looks at the result; returns how many there are. */
+  async run(): Promise<number> {
+    const known = await this.#problemsOf(this.slipped.meant);
+    if (hasErrors(known)) return 0; // Another string than the one that was there is not always right.
+    const found = await this.#problemsOf(this.slipped.text);
+    const offers = this.#offersAmong(found);
+    for (const each of offers) if (this.#isAtSlip(each)) await this.#checkFix(each, known);
+    const others = offers.filter((each) => !this.#isAtSlip(each));
+    // Where an added type has given way to a name, it takes that back after a slip: not every use shows the slip then.
+    const isShadowing = this.service.files.has("added.yaml");
+    if (others.length > 0 && !isShadowing) await this.#checkOthers(others, known);
+    return offers.length;
+  }
+
+  /** Where the slip is, its fix brings back what was meant. */
+  async #checkFix(it: Problem, known: readonly Problem[]): Promise<void> {
+    const { text, meant, names: [right, wrong] = [] } = this.slipped;
+    const said = `${this.service.title}:\n${formatProblem(it)}`;
+    const offered = right === undefined ? right : parseData(it.replacement!);
+    if (right !== undefined && offered !== right) {
+      equal(nearest(wrong!, [String(offered), right]), offered, `${said}\n"${right}" is nearer`);
+      return;
+    }
+    const fixed = withFix(text, it);
+    deepEqual((await this.#problemsOf(fixed)).map(nameOf), known.map(nameOf), said);
+    equal(await this.#graphOf(fixed), await this.#graphOf(meant), said);
+  }
+
+  /** A slip in a definition shows wherever that is named: with its new name put in there, all is as right as before. */
+  async #checkOthers(offers: readonly Problem[], known: readonly Problem[]): Promise<void> {
+    const said = `${this.service.title}:\n${offers.map(formatProblem).join("\n")}`;
+    const [right = "", wrong = ""] = this.slipped.names ?? [];
+    const before = known.map((each) => nameOf(each).replaceAll(right, wrong));
+    let { text } = this.slipped;
+    let found: readonly Problem[] = offers;
+    // Behind one problem there may be another of the same cause.
+    for (let round = 0; round < 5 && this.#offersAmong(found).length > 0; round++) {
+      text = withFixes(text, this.#offersAmong(found));
+      found = await this.#problemsOf(text);
+    }
+    const left = found.filter((each) => !before.includes(nameOf(each).replaceAll(right, wrong)));
+    deepEqual(left.map(formatProblem), [], said);
+  }
+
+  #offersAmong(problems: readonly Problem[]): Problem[] {
+    return problems.filter(({ where, replacement }) =>
+      replacement !== undefined && where!.position!.file === this.service.entry
+    );
+  }
+
+  #isAtSlip({ where }: Problem): boolean {
+    const { line, column } = where!.position!;
+    return offsetOf(this.slipped.text, line, column) === this.slipped.start;
+  }
+
+  async #problemsOf(text: string): Promise<readonly Problem[]> {
+    return (await validate(requestOf(this.service, text))).problems;
+  }
+
+  /** Returns the graph without the columns of its sources: quotes may have come or gone. */
+  async #graphOf(text: string): Promise<string | undefined> {
+    const { value } = await compile(requestOf(this.service, text));
+    return value && writeClout(value).replaceAll(/"(column|endColumn)": \d+/g, "");
+  }
+}
+
+const trials = fc.record({
+  service: fc.nat(),
+  slip: fc.constantFrom(...Object.keys(slips)),
+  draw: fc.nat(),
+});
+
+/** Tries drawn slips; returns how many fixes offered text. */
+export async function tryAll(services: readonly SourceService[], numRuns: number): Promise<number> {
+  let offered = 0;
+  await fc.assert(
+    fc.asyncProperty(trials, async ({ service: at, slip, draw }) => {
+      const service = services[at % services.length];
+      const slipped = slips[slip](service.files.get(service.entry)!, draw);
+      if (slipped) offered += await new Trial(service, slipped).run();
+    }),
+    { numRuns },
+  );
+  return offered;
+}
