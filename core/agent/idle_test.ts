@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { Attempt } from "../sim/mod.ts";
 import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
 import { helloRequest } from "../../tests/support/simulated_service.ts";
+import { testSize } from "../../tests/support/test_size.ts";
 
 const minutes = 10;
 
@@ -68,8 +69,8 @@ for (const [hosts, wakeUpsMax, operationsMax] of [[1, 365, 3_200], [3, 6_900, 7_
   });
 }
 
-Deno.test("a new service and a changed one leave a thousand others alone", async () => {
-  const quiet = await QuietCluster.started(1, 1_000);
+Deno.test("a new service and a changed one leave all other services alone", async () => {
+  const quiet = await QuietCluster.started(1, testSize({ sample: 50, full: 1_000 }));
   await quiet.deploy("own", 1_000);
   await quiet.deploy("own", 1_000, "good evening");
   assert.notEqual(quiet.operations.length, 0);

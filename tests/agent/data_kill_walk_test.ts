@@ -9,6 +9,10 @@ import {
   follow,
   helloRef,
 } from "../support/simulated_service.ts";
+import { testSize } from "../support/test_size.ts";
+
+/** Odd, so that the sample alternates between a crash and a power loss. */
+const stride = testSize({ sample: 9, full: 1 });
 
 const page = "/own/data/khutulun.hello.site-0/page";
 
@@ -91,7 +95,7 @@ async function killOnce(
 for (const [name, walk] of Object.entries(walks)) {
   Deno.test(`data is whole and listed, at whichever effect of a ${name} the agent is killed`, async () => {
     let count = 0;
-    for (let effect = 1; effect < 1_000; effect++) {
+    for (let effect = 1; effect < 1_000; effect += stride) {
       let isPast = false;
       // After one effect is before the next.
       for (const moment of ["before", "torn"] as const) {
@@ -101,6 +105,6 @@ for (const [name, walk] of Object.entries(walks)) {
       }
       if (isPast) break;
     }
-    assert(count > 20, `${count} kills`);
+    assert(count > 20 / stride, `${count} kills`);
   });
 }

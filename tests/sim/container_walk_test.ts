@@ -5,6 +5,9 @@
 import type { StopMoment } from "../../core/sim/mod.ts";
 import { ContainerStory } from "../support/container_story.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
+import { testSize } from "../support/test_size.ts";
+
+const stride = testSize({ sample: 9, full: 1 });
 
 const commands = /^run (flock|podman (pull|build|tag|\w+ rm)|systemctl) /;
 /** What the agent writes on this host, and what it tells the others of it. */
@@ -27,18 +30,19 @@ for (const way of ["pull", "build", "load"] as const) {
         };
         const whole = await begin();
         const effects = await whole.live((agent) => whole[chapter](agent));
-        for (const [index, effect] of effects.entries()) {
-          for (const moment of momentsOf(effect, index)) {
-            const where = `killed ${moment} ${effect}`;
-            const story = await begin();
-            await story.live((agent) => story[chapter](agent), { effect: index + 1, moment });
-            if (chapter === "deploy") {
-              await story.live((agent) => story.deploy(agent));
-              story.checkRunning(where);
-            }
-            await story.live((agent) => story.delete(agent));
-            story.checkGone([], where);
+        const kills = effects.flatMap((effect, index) =>
+          momentsOf(effect, index).map((moment) => ({ effect, index, moment }))
+        );
+        for (const { effect, index, moment } of kills.filter((_, at) => at % stride === 0)) {
+          const where = `killed ${moment} ${effect}`;
+          const story = await begin();
+          await story.live((agent) => story[chapter](agent), { effect: index + 1, moment });
+          if (chapter === "deploy") {
+            await story.live((agent) => story.deploy(agent));
+            story.checkRunning(where);
           }
+          await story.live((agent) => story.delete(agent));
+          story.checkGone([], where);
         }
       });
     });

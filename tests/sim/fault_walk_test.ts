@@ -1,14 +1,37 @@
+/** Kills the agent at the fault points of a deploy, a change and a delete, and repeats the command with a new agent. */
 import assert from "node:assert/strict";
+import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { countEffects, story, surviveCut } from "../support/service_story.ts";
+import { testSize } from "../support/test_size.ts";
 
-const moments = ["before", "torn", "after", "power"] as const;
+const stride = testSize({ sample: 9, full: 1 });
+
+const crashes = [false, true].flatMap((isRetriedAtOnce) =>
+  (["before", "torn", "after", "power"] as const).map((moment) => ({ moment, isRetriedAtOnce }))
+);
+
+/** Cycles through the kinds of crash. */
+function crashAt(effect: number) {
+  return crashes[Math.floor(effect / stride) % crashes.length];
+}
 
 for (const chapter of story) {
-  for (const moment of moments) {
-    Deno.test(`every fault point of ${chapter}, cut ${moment}, is survived`, async () => {
-      const count = await countEffects(chapter);
-      assert.ok(count > 30, `${count} fault points are the whole of ${chapter}`);
-      for (let effect = 1; effect <= count; effect++) await surviveCut({ chapter, effect, moment });
+  Deno.test(`a ${chapter} completes after the agent is killed at any fault point`, async () => {
+    const count = await countEffects(chapter);
+    assert.ok(count > 30, `a ${chapter} has only ${count} fault points`);
+    for (let effect = 1; effect <= count; effect += stride) {
+      for (const crash of testSize({ sample: [crashAt(effect)], full: crashes })) {
+        await surviveCut({ chapter, effect, ...crash });
+      }
+    }
+  });
+
+  Deno.test(`a ${chapter} completes after the agent is killed, with the included plugins and systemd`, async () => {
+    await IncludedPluginsHost.with(async (seeded) => {
+      const count = await countEffects(chapter, seeded);
+      for (let effect = 1; effect <= count; effect += stride) {
+        await surviveCut({ chapter, effect, ...crashAt(effect) }, seeded);
+      }
     });
-  }
+  });
 }

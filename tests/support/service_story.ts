@@ -14,6 +14,7 @@ import type {
 } from "../../core/sim/mod.ts";
 import { helloGraph } from "./hello_graph.ts";
 import { modelLanguage, SimulatedHost, uploadOf } from "./simulated_host.ts";
+import { traces } from "./simulated_service.ts";
 
 export const ref = { namespace: "default", service: "hello" };
 
@@ -189,6 +190,8 @@ export interface Cut {
   readonly chapter: Chapter;
   readonly effect: number;
   readonly moment: "before" | "torn" | "after" | "power";
+  /** Whether the command is repeated as soon as the next agent starts, before that agent has cleaned up. */
+  readonly isRetriedAtOnce: boolean;
 }
 
 /** Returns how many effects an agent has from its start to the end of a chapter. */
@@ -207,7 +210,7 @@ export async function countEffects(
  * nothing had happened.
  */
 export async function surviveCut(
-  { chapter, effect, moment }: Cut,
+  { chapter, effect, moment, isRetriedAtOnce }: Cut,
   seeded: () => Promise<SimulatedHost> = SimulatedHost.seeded,
 ): Promise<string> {
   const host = await hostBefore(chapter, seeded);
@@ -219,20 +222,31 @@ export async function surviveCut(
     host.machine.boot();
   }
   try {
+    const programs = host.machine.running().map(({ argv }) => argv[0]);
+    assert.deepEqual(programs, [...new Set(programs)], "no program runs twice");
     await StoryLife.live(host, async (life) => {
-      await life.rest();
+      if (!isRetriedAtOnce) await life.rest();
       await life.tell(chapter);
     });
     checkHost(host, chapters[chapter]);
-    await StoryLife.live(host, (life) => life.tell("delete"));
+    await StoryLife.live(host, async (life) => {
+      await life.tell("delete");
+      if (isRetriedAtOnce) await life.rest();
+    });
     checkHost(host, "gone");
+    if (isRetriedAtOnce) assert.deepEqual(lastingFiles(host), lastingFiles(await seeded()));
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    throw new Error(`${chapter}, cut ${moment} effect ${effect} (${where}): ${message}`, {
+    const retry = isRetriedAtOnce ? ", retried at once" : "";
+    throw new Error(`${chapter}, cut ${moment} effect ${effect} (${where})${retry}: ${message}`, {
       cause: error,
     });
   }
   return where;
+}
+
+function lastingFiles(host: SimulatedHost): string[] {
+  return traces(host).filter((path) => path !== "/run/khutulun/checked");
 }
 
 /** A host on which the story was told up to a chapter. */

@@ -4,6 +4,7 @@ import { SimulatedHost } from "../../../tests/support/simulated_host.ts";
 import { helloRef, helloRequest } from "../../../tests/support/simulated_service.ts";
 import { childStories, greetings } from "../../../tests/support/child_stories.ts";
 import { clientOf, deployParent, registerSite, site } from "../../../tests/support/tenants.ts";
+import { testSize } from "../../../tests/support/test_size.ts";
 import type { Problem } from "../../base/mod.ts";
 import type { ChildRequest } from "../../mesh/mod.ts";
 
@@ -168,5 +169,5 @@ Deno.test("children go with a parent whose template has come to have none", asyn
 });
 
 for (const [title, walk] of Object.entries(childStories)) {
-  Deno.test(title, () => walk(9));
+  Deno.test(title, () => walk(testSize({ sample: 9, full: 1 })));
 }
