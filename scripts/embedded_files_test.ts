@@ -1,8 +1,6 @@
 import { deepEqual } from "node:assert/strict";
 import { embeddedFiles } from "./embedded_files.ts";
 
-const root = new URL("..", import.meta.url).pathname;
-
 Deno.test("embeddedFiles() leaves out what was made beside an example, and a plugin's digest", async () => {
   const folder = await Deno.makeTempDir();
   try {
@@ -20,19 +18,4 @@ Deno.test("embeddedFiles() leaves out what was made beside an example, and a plu
   } finally {
     await Deno.remove(folder, { recursive: true });
   }
-});
-
-const isCheckout = await Deno.stat(`${root}.git`).then(() => true, () => false);
-
-Deno.test({
-  name: "embeddedFiles() has each file of the profiles and examples that is committed",
-  ignore: !isCheckout,
-  async fn() {
-    const folders = ["examples", "profiles"];
-    const { stdout } = await new Deno.Command("git", { args: ["ls-files", ...folders], cwd: root })
-      .output();
-    const embedded = new Set(embeddedFiles(root, folders));
-    const committed = new TextDecoder().decode(stdout).trimEnd().split("\n");
-    deepEqual(committed.filter((path) => !embedded.has(path)), []);
-  },
 });

@@ -1,5 +1,5 @@
 /**
- * Formats, lints, checks types and arrows, and runs the quick tests; the first that finds something wrong is the last.
+ * Formats, lints, checks types and arrows, and runs the fast test tier; the first that finds something wrong is the last.
  *
  *     deno task ok
  */
@@ -10,13 +10,13 @@ const checks = [
   ["lint"],
   ["task", "check"],
   ["task", "arrows"],
-  ["task", "test", "--quick"],
+  ["task", "test"],
 ];
 
 readArguments({
   task: "deno task ok",
   about:
-    "Checks format, lint, types and arrows, and runs the quick tests: all that is done before a commit.",
+    "Checks format, lint, types and arrows, and runs the fast test tier: all that is done before a commit.",
 });
 for (const args of checks) {
   const cwd = new URL("..", import.meta.url).pathname;

@@ -3,7 +3,7 @@
  * does not know before it does any work.
  */
 import { parseArgs } from "node:util";
-import { formatDurationMs, nearest, parseDurationMs } from "../core/base/mod.ts";
+import { nearest } from "../core/base/mod.ts";
 
 const exitUsage = 2;
 
@@ -31,8 +31,6 @@ export interface OptionUsage {
   readonly whole?: readonly [min: number, max: number];
   /** The value is one of these. */
   readonly oneOf?: readonly string[];
-  /** The value is a duration such as `90s` or `15m`, from the first of these to the second; it is given in milliseconds. */
-  readonly duration?: readonly [minMs: number, maxMs: number];
   /** It means something beside this option only. */
   readonly beside?: string;
   /** It means nothing beside these. */
@@ -45,8 +43,7 @@ export interface Arguments<Options extends OptionsUsage> {
   readonly words: readonly string[];
 }
 
-type ValueOf<Option extends OptionUsage> = Option extends
-  { readonly whole: readonly number[] } | { readonly duration: readonly number[] }
+type ValueOf<Option extends OptionUsage> = Option extends { readonly whole: readonly number[] }
   ? number | undefined
   : Option extends { readonly oneOf: readonly (infer Value)[] } ? Value | undefined
   : Option extends { readonly value: string } ? string | undefined
@@ -103,11 +100,7 @@ export function parseArguments<const Options extends OptionsUsage>(
     if (token.name === "help") return { help: helpOf(usage) };
     const option = Object.hasOwn(options, token.name) ? options[token.name] : undefined;
     wrong ??= option ? whyNotValue(token, option) : unknownOption(token.rawName, options);
-    values[token.name] = option?.whole
-      ? Number(token.value)
-      : option?.duration
-      ? parseDurationMs(token.value ?? "")
-      : token.value ?? true;
+    values[token.name] = option?.whole ? Number(token.value) : token.value ?? true;
   }
   wrong ??= whyNotTogether(options, values) ?? whyNotWords(usage, words);
   if (wrong !== undefined) return { wrong };
@@ -152,13 +145,6 @@ function whyNotValue(
     return value === undefined ? undefined : `option "${rawName}" takes no value`;
   }
   if (value === undefined || value === "") return `option "${rawName}" wants ${option.value}`;
-  if (option.duration !== undefined) {
-    const [minMs, maxMs] = option.duration;
-    const ms = parseDurationMs(value);
-    if (ms !== undefined && ms >= minMs && ms <= maxMs) return undefined;
-    const range = `from ${formatDurationMs(minMs)} to ${formatDurationMs(maxMs)}`;
-    return `option "${rawName}" wants a time ${range}, such as 90s or 15m, not "${value}"`;
-  }
   if (option.oneOf !== undefined) {
     if (option.oneOf.includes(value)) return undefined;
     return `option "${rawName}" wants one of ${option.oneOf.join(", ")}, not "${value}"`;

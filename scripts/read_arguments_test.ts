@@ -52,22 +52,6 @@ Deno.test("parseArguments() says in one line what is wrong", () => {
   assert.deepEqual(parseArguments(none, ["a"]), { wrong: 'it does not know what "a" is for' });
 });
 
-Deno.test("parseArguments() gives a duration in milliseconds", () => {
-  const timed = {
-    task: "deno task tale",
-    about: "Tells tales.",
-    options: { within: { value: "TIME", duration: [1_000, 86_400_000], about: "ends by then" } },
-  } as const satisfies Usage;
-  for (const [text, within] of [["15m", 900_000], ["90s", 90_000], ["1m30s", 90_000]] as const) {
-    assert.deepEqual(parseArguments(timed, ["--within", text]), { values: { within }, words: [] });
-  }
-  for (const text of ["15", "m", "-1m", "0s", "25h", "15 minutes"]) {
-    assert.deepEqual(parseArguments(timed, [`--within=${text}`]), {
-      wrong: `option "--within" wants a time from 1s to 1d, such as 90s or 15m, not "${text}"`,
-    });
-  }
-});
-
 Deno.test("parseArguments() helps whatever else is asked for, but not beyond --", () => {
   const help = [
     "Usage: deno task tale [--loud] [--from NAME] [--count N] [--pause S] [--brief] [PART…]",

@@ -1,6 +1,6 @@
 import { assemblyscriptModule, javascriptModule } from "../../tests/plugin/golden.ts";
-import { kitExample, lackingKit } from "../../tests/plugin/kit_examples.ts";
-import { type CompiledLanguage, toolchains } from "../../tests/plugin/toolchains.ts";
+import { kitExample, lackingKit } from "../../tests/release/plugin/kit_examples.ts";
+import { type CompiledLanguage, toolchains } from "../../tests/release/plugin/toolchains.ts";
 import { lacking } from "../../tests/support/needs.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
 import { moduleOf, PluginBench } from "../bench_plugin.ts";

@@ -1,37 +1,37 @@
-/** How many tests ended how. */
-export interface Counts {
-  passed: number;
-  failed: number;
-  skipped: number;
+/** Parses the JUnit report of `deno test`. */
+
+export interface TestResult {
+  readonly name: string;
+  /** The module that registered the test, relative to the root. */
+  readonly file: string;
+  readonly seconds: number;
+  readonly outcome: "passed" | "failed" | "skipped";
+  /** The reason for a failure. */
+  readonly message?: string;
 }
 
-/**
- * Counts test cases in a JUnit report as Deno writes it: top-level tests, steps left out. In a run that was cut off, those that
- * were under way are left out too: a report names the module that has declared a test, which need not be its file.
- */
-export function countResults(junit: string, isCut = false): Counts {
-  const sum = { passed: 0, failed: 0, skipped: 0 };
-  for (const [, attributes] of junit.matchAll(/<testsuite ([^>]*)>/g)) {
-    const number = (name: string) =>
-      Number(attributes.match(new RegExp(`\\b${name}="(\\d+)"`))?.[1] ?? 0);
-    const [failed, cancelled, skipped] = [number("failures"), number("errors"), number("disabled")];
-    sum.passed += number("tests") - failed - cancelled - skipped;
-    sum.failed += failed + (isCut ? 0 : cancelled);
-    sum.skipped += skipped;
-  }
-  return sum;
+/** Returns one result per test and step. A test that was cancelled has failed. */
+export function parseJunit(xml: string): TestResult[] {
+  const cases = xml.matchAll(/<testcase((?:\s+\w+="[^"]*")*)\s*(?:\/>|>(.*?)<\/testcase>)/gs);
+  return [...cases].map(([, attributes, body = ""]): TestResult => {
+    const test = {
+      name: attribute(attributes, "name"),
+      file: attribute(attributes, "classname").replace(/^\.\//, ""),
+      seconds: Number(attribute(attributes, "time")),
+    };
+    if (body.includes("<skipped")) return { ...test, outcome: "skipped" };
+    if (!/<(failure|error)\b/.test(body)) return { ...test, outcome: "passed" };
+    const text = body.match(/>([^<]*)<\/failure>/)?.[1];
+    const message = text === undefined ? attribute(body, "message") : unescapeXml(text);
+    return { ...test, outcome: "failed", message };
+  });
 }
 
-/** Returns what failed, with its words from the second line on. */
-export function failuresIn(junit: string): string[] {
-  const pattern =
-    /<testcase name="([^"]*)" classname="([^"]*)"[^>]*>\s*<failure[^>]*>([^<]*)<\/failure>/g;
-  return [...junit.matchAll(pattern)].map(([, name, file, text]) =>
-    plain(`${name} => ${file}\n${text}`)
-  );
+function attribute(attributes: string, name: string): string {
+  return unescapeXml(attributes.match(new RegExp(`\\s${name}="([^"]*)"`))?.[1] ?? "");
 }
 
-function plain(xml: string): string {
+function unescapeXml(xml: string): string {
   const signs: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', apos: "'" };
   return xml.replace(/&(lt|gt|quot|apos);/g, (_, name) => signs[name]).replaceAll("&amp;", "&");
 }

@@ -1,90 +1,91 @@
-/** Ends what tests have started where they are interrupted, and cannot end it themselves. */
+/** Finds and stops the processes that a batch of tests has left behind. */
 
-const endMsMax = 10_000;
+const stopTimeoutMs = 10_000;
 
-/** Outlives the tests on purpose: it takes away the hosts of a lab that was killed, and then ends. */
+/** The lab's watchdog outlives its test on purpose: it removes the hosts of a lab that was killed, and then exits. */
 const watchdog = "/tests/lab/watchdog.ts";
 
-interface Process {
+export interface Process {
   readonly pid: number;
   readonly parent: number;
-  /** Tells it from a later one with the same number. */
-  readonly startedAt: string;
+  readonly command: string;
+  /** Distinguishes the process from a later process with the same pid. */
+  readonly startTime: string;
 }
 
 /**
- * Returns the processes below `parent`, and those that have left it but have `mark` in their environment. Those of other
- * namespaces are the business of whoever made these.
+ * Returns the processes that have `variable` (`NAME=value`) in their environment, and their descendants. Processes in other
+ * pid namespaces belong to lab hosts, which the lab removes.
  */
-export function processesOf(parent: number, mark: string): Process[] {
-  const candidates = [...listProcesses()].filter(({ pid }) => isNear(pid));
-  const found = new Map<number, Process>();
-  for (let before = -1; before < found.size;) {
-    before = found.size;
-    for (const each of candidates) {
-      const isOurs = each.pid === parent || found.has(each.parent) ||
-        read(`/proc/${each.pid}/environ`).split("\0").includes(mark);
-      if (isOurs) found.set(each.pid, each);
-    }
+export function processesWith(variable: string): Process[] {
+  const candidates = listProcesses().filter(({ pid, command }) =>
+    isInOwnNamespace(pid) && !command.includes(watchdog)
+  );
+  const found = new Map(
+    candidates.filter(({ pid }) => readProc(pid, "environ").split("\0").includes(variable))
+      .map((each) => [each.pid, each]),
+  );
+  // The iterator of a map also visits the entries that are added during the loop.
+  for (const pid of found.keys()) {
+    for (const each of candidates) if (each.parent === pid) found.set(each.pid, each);
   }
-  found.delete(parent);
   return [...found.values()];
 }
 
-/** Asks processes to end, and kills those that do not. */
-export async function endProcesses(processes: readonly Process[]): Promise<void> {
-  const left = () => processes.filter(({ pid, startedAt }) => lookAt(pid)?.startedAt === startedAt);
-  for (const { pid } of left()) signal(pid, "SIGTERM");
-  const deadline = performance.now() + endMsMax;
-  while (left().length > 0 && performance.now() < deadline) {
+/** Waits until the processes have exited or the timeout has expired. Returns the processes that still run. */
+export async function waitForExit(
+  processes: readonly Process[],
+  timeoutMs = stopTimeoutMs,
+): Promise<Process[]> {
+  const running = () =>
+    processes.filter(({ pid, startTime }) => readProcess(pid)?.startTime === startTime);
+  const deadline = performance.now() + timeoutMs;
+  while (running().length > 0 && performance.now() < deadline) {
     await new Promise((resolve) => setTimeout(resolve, 50));
   }
-  for (const { pid } of left()) signal(pid, "SIGKILL");
+  return running();
 }
 
-function* listProcesses(): Generator<Process> {
-  let names: string[] = [];
-  try {
-    names = [...Deno.readDirSync("/proc")].map(({ name }) => name);
-  } catch {
-    // No Linux: what tests have started ends by itself, or stays.
-  }
-  for (const name of names) {
-    const found = /^\d+$/.test(name) ? lookAt(Number(name)) : undefined;
-    if (found) yield found;
-  }
+/** Sends SIGTERM, and SIGKILL after a timeout. */
+export async function stopProcesses(processes: readonly Process[]): Promise<void> {
+  for (const { pid } of processes) signal(pid, "SIGTERM");
+  for (const { pid } of await waitForExit(processes)) signal(pid, "SIGKILL");
 }
 
-/** Returns what is known of a process that runs, by proc_pid_stat(5). */
-function lookAt(pid: number): Process | undefined {
-  const stat = read(`/proc/${pid}/stat`);
+function listProcesses(): Process[] {
+  return [...Deno.readDirSync("/proc")].filter(({ name }) => /^\d+$/.test(name))
+    .flatMap(({ name }) => readProcess(Number(name)) ?? []);
+}
+
+/** Returns `undefined` if the process has exited. The fields are those of proc_pid_stat(5). */
+function readProcess(pid: number): Process | undefined {
+  const stat = readProc(pid, "stat");
   const [state, parent, ...others] = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   if (parent === undefined || state === "Z") return undefined;
-  return { pid, parent: Number(parent), startedAt: others[17] };
+  const command = readProc(pid, "cmdline").replaceAll("\0", " ").trim();
+  return { pid, parent: Number(parent), command, startTime: others[17] };
 }
 
-function isNear(pid: number): boolean {
+function isInOwnNamespace(pid: number): boolean {
   try {
-    const isInside =
-      Deno.readLinkSync(`/proc/${pid}/ns/pid`) === Deno.readLinkSync("/proc/self/ns/pid");
-    return isInside && pid !== Deno.pid && !read(`/proc/${pid}/cmdline`).includes(watchdog);
+    return Deno.readLinkSync(`/proc/${pid}/ns/pid`) === Deno.readLinkSync("/proc/self/ns/pid");
   } catch {
-    return false;
+    return false; // The process has exited, or belongs to another user.
   }
 }
 
-function read(path: string): string {
+function readProc(pid: number, name: string): string {
   try {
-    return Deno.readTextFileSync(path);
+    return Deno.readTextFileSync(`/proc/${pid}/${name}`);
   } catch {
-    return ""; // it has ended
+    return ""; // The process has exited, or belongs to another user.
   }
 }
 
 function signal(pid: number, name: Deno.Signal): void {
   try {
     Deno.kill(pid, name);
-  } catch {
-    // It has ended.
+  } catch (error) {
+    if (!(error instanceof Deno.errors.NotFound)) throw error;
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Tests that need something of the machine: what is lacking is skipped with a printed reason, never silently.
+ * Declares the tools and privileges that a system or release test needs. If a need is not met, the test fails with the reason.
  */
 
 import { lackingPeer } from "../release/interop/memberlist_peer.ts";
 import { releasedCommit } from "../lab/released.ts";
-import { lackingKit } from "../plugin/kit_examples.ts";
+import { lackingKit } from "../release/plugin/kit_examples.ts";
 
 /** The browser that pages are tested in. */
 export const chromiumPath = "/usr/bin/chromium";
@@ -91,7 +91,7 @@ function hasIpv6(): boolean {
   }
 }
 
-/** Where the TOSCA corpus is. */
+/** Returns the folder of the external TOSCA corpus. */
 export function corpusPath(): string {
   return Deno.env.get("TOSCA_CORPUS") ??
     new URL("../../../shared/tosca/corpus", import.meta.url).pathname;
@@ -102,21 +102,17 @@ export function lacking(need: Need): string | undefined {
   return needs[need]();
 }
 
-/** Registers a test that runs where all needs are met; where one is not, it is skipped and the reason printed. */
+/** Registers a test that first checks its needs. */
 export function testWith(
   wanted: readonly Need[],
   name: string,
   fn: (context: Deno.TestContext) => Promise<void> | void,
 ): void {
-  const reason = wanted.map(lacking).find((each) => each !== undefined);
-  if (reason) sayWhy(`${name}: ${reason}`);
-  Deno.test({ name, fn, ignore: reason !== undefined });
-}
-
-function sayWhy(line: string): void {
-  const path = Deno.env.get("KHUTULUN_TEST_SKIPS");
-  if (path) Deno.writeTextFileSync(path, `${line}\n`, { append: true });
-  else console.error(`skipped: ${line}`);
+  Deno.test(name, (context) => {
+    const reasons = wanted.flatMap((need) => lacking(need) ?? []);
+    if (reasons.length === 0) return fn(context);
+    throw new Error(`This test ${reasons.join(", and ")}. See "Tools" in docs/design/testing.md.`);
+  });
 }
 
 /** Made once by `deno task lab`; a test is no place to make it. */

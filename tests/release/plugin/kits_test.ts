@@ -12,7 +12,7 @@ import {
   playGolden,
   readOfKits,
 } from "../../plugin/golden.ts";
-import { kitExample } from "../../plugin/kit_examples.ts";
+import { kitExample } from "./kit_examples.ts";
 
 const root = new URL("../../..", import.meta.url);
 const manual = "../docs/plugins.md";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { testWith } from "../../support/needs.ts";
 import { playGolden, readOfKits } from "../../plugin/golden.ts";
-import { kitExample } from "../../plugin/kit_examples.ts";
-import { byHand } from "../../plugin/toolchains.ts";
+import { kitExample } from "./kit_examples.ts";
+import { byHand } from "./toolchains.ts";
 
 const page = "other-languages.md";
 const names = { c: "C", cpp: "C++", java: "Java", zig: "Zig" } as const;

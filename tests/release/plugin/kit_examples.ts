@@ -2,18 +2,12 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { partsOfKit } from "../../scripts/build_kits.ts";
-import { walkFiles } from "../../scripts/walk.ts";
+import { partsOfKit } from "../../../scripts/build_kits.ts";
+import { walkFiles } from "../../../scripts/walk.ts";
 import { type CompiledLanguage, toolchains } from "./toolchains.ts";
 
-const root = new URL("../..", import.meta.url).pathname;
+const root = new URL("../../..", import.meta.url).pathname;
 const buildFolder = `${root}build/kit-examples/`;
-
-/** A compiler's first build takes minutes on a small machine. What it has done by then is there for the next run. */
-const secondsMax = 150;
-
-/** What `timeout` ends with when the time is over. */
-const lateCode = 124;
 
 type Built = { readonly path: string } | { readonly reason: string };
 
@@ -49,12 +43,8 @@ function build(language: CompiledLanguage): Built {
     Deno.writeFileSync(`${folder}/${name}`, bytes);
   }
   for (const { argv, env, noLibraries } of toolchain.commands) {
-    const args = [`${secondsMax}`, ...argv];
-    const options = { args, cwd: folder, env, stdin: "null" } as const;
-    const { code, stdout, stderr } = new Deno.Command("timeout", options).outputSync();
-    if (code === lateCode) {
-      return { reason: `${argv[0]} was not done after ${secondsMax} s; run it again` };
-    }
+    const options = { args: argv.slice(1), cwd: folder, env, stdin: "null" } as const;
+    const { code, stdout, stderr } = new Deno.Command(argv[0], options).outputSync();
     if (code === 0) continue;
     const said = [stdout, stderr].map((each) => new TextDecoder().decode(each)).join("").trim();
     const lacking = noLibraries && said.match(noLibraries)?.[0];

@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { batchesOf } from "./batches.ts";
+import { root, scalableTestFiles, smokeTest, testFilesIn, testFilesOf } from "./tiers.ts";
+
+const fastFiles = testFilesOf("fast");
+
+Deno.test("every test file is in exactly one batch of one tier", () => {
+  const tiers = [fastFiles, testFilesOf("system"), testFilesOf("release")];
+  const batched = tiers.flatMap(batchesOf).flatMap(({ files }) => files);
+  assert.deepEqual(batched.sort(), testFilesIn([""]));
+  assert.ok(fastFiles.includes(smokeTest));
+});
+
+Deno.test("the fast tier has tests in every module of core/", () => {
+  const untested = [...Deno.readDirSync(`${root}core`)].map(({ name }) => name).filter((name) =>
+    !fastFiles.some((path) => path.startsWith(`core/${name}/`))
+  );
+  assert.deepEqual(untested, []);
+});
+
+Deno.test("no test of the fast tier needs a tool or a privilege", () => {
+  const needy = fastFiles.filter((path) =>
+    /^import .*\/support\/needs\.ts";$/m.test(Deno.readTextFileSync(`${root}${path}`))
+  );
+  assert.deepEqual(needy, []);
+});
+
+Deno.test("the release tier repeats the fault walk at full size", () => {
+  assert.ok(scalableTestFiles().includes("tests/sim/fault_walk_test.ts"));
+});
