@@ -38,17 +38,8 @@ mcopy -i /disk.raw@@1M BOOTX64.EFI ::EFI/BOOT
 
 const stepMsMax = 300_000;
 
-/** Returns why there is no such image, or nothing. It is made once, of packages: Debian's own images are not among them. */
-export function whyNoCloudImage(): Promise<string | undefined> {
-  return ensureImage().then(
-    () => undefined,
-    (error: Error) => `its cloud image cannot be made: ${error.message.split("\n")[0]}`,
-  );
-}
-
-/** Where it cannot be had, the scenarios that need it are skipped. */
+/** Copies the image into the shared folder. It is built once from packages, because APT mirrors carry no cloud images. */
 export async function stageCloudImage(shared: string): Promise<void> {
-  if (await whyNoCloudImage()) return;
   await must(["cp", "--sparse=always", await ensureImage(), `${shared}/cloud.raw`]);
 }
 

@@ -20,24 +20,20 @@ export function isFetched(need: string): boolean {
   return Object.hasOwn(fetched, need);
 }
 
-/** Returns why hosts cannot have it, or nothing. It is fetched once, and kept beside the root file systems. */
-export async function whyNotFetched(need: string): Promise<string | undefined> {
-  if (await find(need)) return undefined;
-  const { wanted } = fetched[need];
-  if (!await pathOf("micromamba")) return `it needs micromamba to fetch ${wanted}`;
-  const argv = ["micromamba", "create", "--quiet", "--yes", "--no-deps", "-c", "conda-forge"];
-  const { exit, stderr } = await run([...argv, "--prefix", keptAt(need), wanted], {
-    timeoutMs: installMsMax,
-  });
-  return exit === 0
-    ? undefined
-    : `micromamba cannot fetch ${wanted}: ${stderr.trim().split("\n")[0]}`;
+/** Copies a program into the shared folder. It is downloaded once, and cached beside the root file systems. */
+export async function stageFetched(shared: string, need: string): Promise<void> {
+  const path = await find(need) ?? await download(need);
+  await must(["cp", "-r", "--dereference", path, `${shared}/${need}`]);
 }
 
-/** Where it cannot be had, the scenarios that need it are skipped. */
-export async function stageFetched(shared: string, need: string): Promise<void> {
-  const path = await find(need);
-  if (path) await must(["cp", "-r", "--dereference", path, `${shared}/${need}`]);
+async function download(need: string): Promise<string> {
+  const { wanted, path } = fetched[need];
+  if (!await pathOf("micromamba")) {
+    throw new Error(`${wanted} comes from conda-forge. Install micromamba and add it to PATH`);
+  }
+  const argv = ["micromamba", "create", "--quiet", "--yes", "--no-deps", "-c", "conda-forge"];
+  await must([...argv, "--prefix", keptAt(need), wanted], { timeoutMs: installMsMax });
+  return `${keptAt(need)}/${path}`;
 }
 
 function keptAt(need: string): string {

@@ -60,10 +60,17 @@ export async function closeLaboratory(laboratory: Laboratory): Promise<string[]>
   return left;
 }
 
-/** Leaves a run as it is for people to look at, until `removeKept()`. */
-export async function keepLaboratory(laboratory: Laboratory): Promise<void> {
-  await Deno.writeTextFile(`${laboratory.folder}/keep`, "");
-  laboratory.lock.close();
+/** Leaves the hosts running until `removeKept()`. Returns instructions for entering and removing them. */
+export async function keepLaboratory(
+  { number, folder, shared, lock }: Laboratory,
+): Promise<string> {
+  await Deno.writeTextFile(`${folder}/keep`, "");
+  lock.close();
+  return `
+The hosts are still running. Each has ${shared} mounted at /mnt/lab.
+  deno task lab --enter ${number}/h1
+  deno task lab --enter ${number}/h1 systemctl status
+  deno task lab --remove ${number}`;
 }
 
 /** Takes away the runs that were kept, and those that nobody owns: all, or those of `wanted`. Returns their numbers. */

@@ -5,6 +5,7 @@ const commands: Readonly<Record<string, string>> = {
   "systemd-nspawn": "systemd-container",
   "mmdebstrap": "mmdebstrap",
   "ip": "iproute2",
+  "nft": "nftables",
   "mkfs.ext4": "e2fsprogs",
   "losetup": "mount",
   "nsenter": "util-linux",
@@ -29,6 +30,12 @@ export const cgroupRootV1 = cgroupRoot === "/sys/fs/cgroup/unified" &&
 export const suites = { "12": "bookworm", "13": "trixie" } as const;
 
 export type Debian = keyof typeof suites;
+
+/** Oldest first. */
+export const debians = Object.keys(suites) as readonly Debian[];
+
+/** The newest version, because every scenario supports it. */
+export const defaultDebian: Debian = "13";
 
 const aptSourceFiles = ["/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list"];
 
@@ -73,7 +80,8 @@ export async function whyNoLab(): Promise<string | undefined> {
 export async function whyNoInterface(kind: string): Promise<string | undefined> {
   const adding = ["ip", "link", "add", "type", kind, "id", "1", "dstport", "4789"];
   const { exit } = await run(["unshare", "--net", ...adding]);
-  return exit === 0 ? undefined : `the kernel has no network interfaces of type ${kind}`;
+  if (exit === 0) return undefined;
+  return `The kernel cannot create network interfaces of type ${kind}. Run "modprobe ${kind}", or use a kernel that has this module`;
 }
 
 async function whyNoCgroup(): Promise<string | undefined> {

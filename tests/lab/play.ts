@@ -1,12 +1,7 @@
 import type { Ended } from "./command.ts";
 import type { Host } from "./host.ts";
-import {
-  type Entry,
-  isAsExpected,
-  type LabEntry,
-  type Mode,
-  type TypedEntry,
-} from "./transcript.ts";
+import type { Scenario } from "./scenarios.ts";
+import { isAsExpected, type LabEntry, type Mode, type TypedEntry } from "./transcript.ts";
 
 const commandMsMax = 420_000;
 const pollMs = 200;
@@ -35,20 +30,21 @@ export -f systemctl journalctl systemd-run
 /**
  * Plays the entries of a transcript in order; throws a `Mismatch` at the first that does not go as written.
  *
- * `say` is told each line as it is typed, with what came back.
+ * `say` receives each command and its output. `signal` is checked before each command, which has its own time limit.
  */
 export async function play(
-  entries: readonly Entry[],
+  scenario: Scenario,
   hosts: ReadonlyMap<string, Host>,
-  mode: Mode,
   say: (line: string) => void,
+  signal: AbortSignal,
 ): Promise<void> {
-  for (const entry of entries) {
+  for (const entry of scenario.transcript.entries) {
+    if (entry.release !== undefined && entry.release !== scenario.release) continue;
     const host = hosts.get(entry.host);
     if (!host) throw new Mismatch(`Line ${entry.line}: there is no host ${entry.host}`);
     if (entry.kind === "lab") {
       await playAction(entry, host, say);
-    } else await playTyped(entry, host, mode, say);
+    } else await playTyped(entry, host, scenario, say, signal);
   }
 }
 
@@ -67,15 +63,17 @@ async function playAction(
 async function playTyped(
   entry: TypedEntry,
   host: Host,
-  mode: Mode,
+  scenario: Scenario,
   say: (line: string) => void,
+  signal: AbortSignal,
 ): Promise<void> {
   const start = performance.now();
   const { expected } = entry;
   const withinMs = (entry.withinMs ?? 0) * patience;
-  say(`${entry.host}${promptOf(entry, mode)} ${entry.command}`);
+  say(`${entry.host}${promptOf(entry, scenario.mode)} ${entry.command}`);
   for (;;) {
-    const { exit, stdout, stderr } = await typeIn(entry, host, mode);
+    signal.throwIfAborted();
+    const { exit, stdout, stderr } = await typeIn(entry, host, scenario);
     const isRight = isAsExpected(expected, exit, stdout);
     if (isRight || performance.now() - start > withinMs) {
       if (stdout.trim() !== "") say(stdout.trimEnd());
@@ -96,10 +94,14 @@ async function playTyped(
  * Types a command in a shell, which says itself that it began, and how the command ended: whoever starts the shell may
  * fail to, or lose sight of it, while a scenario has systemd reloaded or killed. What never began is begun again.
  */
-async function typeIn(entry: TypedEntry, host: Host, mode: Mode): Promise<Ended> {
+async function typeIn(
+  entry: TypedEntry,
+  host: Host,
+  { mode, release = "" }: Scenario,
+): Promise<Ended> {
   const isUser = entry.account === "user" || (entry.account === "mode" && mode === "user");
   const preamble = entry.account === "mode" && isUser ? userPreamble : "";
-  const typed = `(MODE=${mode}\n${preamble}${entry.command}\n)`;
+  const typed = `(MODE=${mode} RELEASE=${release}\n${preamble}${entry.command}\n)`;
   const argv = ["bash", "-c", `exec 2>&1; echo ${began}\n${typed}\nprintf '${ended} %s' $?`];
   for (let attempt = 1;; attempt++) {
     const found = isUser

@@ -2,26 +2,26 @@ import { fileURLToPath } from "node:url";
 import { must, run } from "./command.ts";
 import { labCache } from "./laboratory.ts";
 
-/** The commit that users have: clusters of it are upgraded to this checkout. */
-export const releasedCommit = "f2fce60741db800128bd9112e64a33b9e63a9ae3";
+/** The commits that users may run, oldest first. The upgrade tests start from each of them. */
+export const releasedCommits: readonly string[] = [
+  "f2fce60741db800128bd9112e64a33b9e63a9ae3",
+  "6d3d4ea0f10d25f23ef4b6fa569288da3a1eae03",
+];
+
+/** A scenario with this need is played once per released commit, with `/mnt/lab/khutulun-released-$RELEASE`. */
+export const releasedNeed = "khutulun-released";
 
 const checkout = fileURLToPath(new URL("../../", import.meta.url));
 const buildMsMax = 10 * 60_000;
 
-/** Returns why the released executable cannot be had here, or nothing where it can. */
-export async function whyNoReleased(commit = releasedCommit): Promise<string | undefined> {
-  const path = pathOf(commit);
-  if (await exists(path)) return undefined;
-  const { exit } = await run(["git", "-C", checkout, "cat-file", "-e", `${commit}^{commit}`])
-    .catch(() => ({ exit: undefined }));
-  if (exit === 0) return undefined;
-  return `the released commit ${commit.slice(0, 7)} is not in the history of this checkout: ` +
-    "git fetch --unshallow";
+/** Returns the abbreviated hash that names a released commit in scenarios and reports. */
+export function releaseName(commit: string): string {
+  return commit.slice(0, 8);
 }
 
-/** Returns the released executable for this machine, built from the history of this checkout the first time. */
-export async function ensureReleased(say: (line: string) => void): Promise<string> {
-  const path = pathOf(releasedCommit);
+/** Returns the path of a released executable, and builds it from the Git history if it is not cached. */
+export async function ensureReleased(commit: string): Promise<string> {
+  const path = `${labCache}/released-${commit.slice(0, 12)}_${Deno.build.arch}`;
   await Deno.mkdir(labCache, { recursive: true });
   using lock = await Deno.open(`${labCache}/released.lock`, { create: true, write: true });
   await lock.lock(true);
@@ -29,13 +29,19 @@ export async function ensureReleased(say: (line: string) => void): Promise<strin
     await Deno.utime(path, new Date(), new Date());
     return path;
   }
-  say(`making the released executable in "${path}" (once, about half a minute)`);
+  if ((await run(["git", "-C", checkout, "cat-file", "-e", `${commit}^{commit}`])).exit !== 0) {
+    throw new Error(`commit ${commit} is not in this checkout. Run: git fetch --unshallow`);
+  }
+  console.error(`building the released executable "${path}" (once, about half a minute)`);
   const folder = await Deno.makeTempDir({ prefix: "khutulun-released-" });
   try {
-    await must(["git", "-C", checkout, "archive", `--output=${folder}.tar`, releasedCommit]);
+    await must(["git", "-C", checkout, "archive", `--output=${folder}.tar`, commit]);
     await must(["tar", "-xf", `${folder}.tar`, "-C", folder]);
     const script = `${folder}/scripts/compile.ts`;
-    await must([Deno.execPath(), "run", "-A", script, Deno.build.arch], { timeoutMs: buildMsMax });
+    // No scenario uses the JavaScript plugin kit, which takes a minute to build.
+    const lean = (await Deno.readTextFile(script)).includes("--lean") ? ["--lean"] : [];
+    const argv = [Deno.execPath(), "run", "-A", script, ...lean, Deno.build.arch];
+    await must(argv, { timeoutMs: buildMsMax });
     await Deno.copyFile(`${folder}/dist/khutulun-${Deno.build.arch}-linux`, `${path}.new`);
     await Deno.rename(`${path}.new`, path);
   } finally {
@@ -43,10 +49,6 @@ export async function ensureReleased(say: (line: string) => void): Promise<strin
     await Deno.remove(`${folder}.tar`).catch(() => {});
   }
   return path;
-}
-
-function pathOf(commit: string): string {
-  return `${labCache}/released-${commit.slice(0, 12)}_${Deno.build.arch}`;
 }
 
 async function exists(path: string): Promise<boolean> {

@@ -12,15 +12,18 @@ export function reportOf(
   left: readonly string[],
 ): { readonly text: string; readonly isFailed: boolean } {
   const byName = results.toSorted((a, b) => compareStrings(idOf(a.scenario), idOf(b.scenario)));
-  const rows = byName.map(({ scenario: { name, mode, debian, transcript }, outcome, seconds }) => [
-    name,
+  const rows = byName.map((
+    { scenario: { name, mode, debian, release, transcript }, outcome, seconds },
+  ) => [
+    release ? `${name} from ${release}` : name,
     mode,
     debian,
     outcome,
     seconds.toFixed(1),
     transcript.title,
   ]);
-  const count = (outcome: string) => results.filter((each) => each.outcome === outcome).length;
+  const count = (outcome: Result["outcome"]) =>
+    results.filter((each) => each.outcome === outcome).length;
   const failed = count("failed") + (left.length > 0 ? 1 : 0);
   const text = [
     "",
@@ -28,7 +31,7 @@ export function reportOf(
     ...left.map((line) => `left behind: ${line}`),
     ...byName.flatMap(failureOf),
     "",
-    `${count("passed")} passed, ${failed} failed, ${count("skipped")} skipped`,
+    `${count("passed")} passed, ${failed} failed, 0 skipped`,
   ].join("\n");
   return { text, isFailed: failed > 0 };
 }

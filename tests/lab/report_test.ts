@@ -17,12 +17,11 @@ Deno.test("a report ends with how scenarios failed, without journals, and with t
   const { text, isFailed } = reportOf([
     result("b", "failed", detail),
     result("a", "passed"),
-    result("c", "skipped", "there was no time left"),
   ], []);
   assert(isFailed);
   assert.match(
     text,
-    /failed: b \(system, Debian 12\)\n {4}line 10\n[^]* {4}line 29\n\n1 passed, 1 failed, 1 skipped$/,
+    /failed: b \(system, Debian 12\)\n {4}line 10\n[^]* {4}line 29\n\n1 passed, 1 failed, 0 skipped$/,
   );
   assert.doesNotMatch(text, /noise/);
 });

@@ -1,22 +1,57 @@
 import assert from "node:assert/strict";
-import type { Laboratory } from "./laboratory.ts";
-import { loadScripts, playInLanes, type Result } from "./scenarios.ts";
+import { cloudImageNeed } from "./cloud_image.ts";
+import { isFetched } from "./fetched.ts";
+import { playInLanes } from "./lanes.ts";
+import { releasedCommits, releaseName } from "./released.ts";
+import { allScenarios, coreScenarios, idOf, type Scenario } from "./run.ts";
+import { needsOf } from "./scenarios.ts";
+import { parseTranscript } from "./transcript.ts";
 
-Deno.test("playInLanes() counts every scenario, also those whose turn it was not", async () => {
-  const scripts = (await loadScripts([])).slice(0, 3);
-  const scenarios = scripts.map((script) => ({ ...script, debian: "13" as const }));
-  const shared = await Deno.makeTempDir();
-  const told: Result[] = [];
-  try {
-    // There is time for one. Without a root file system it fails before any host is made.
-    const limit = { leftMs: () => 100_000, turnOf: () => ({ at: 0, ms: 50_000 }) };
-    const options = { roots: new Map(), keep: false, limit };
-    const lanes = [{ shared } as Laboratory];
-    const results = await playInLanes(scenarios, lanes, options, (each) => told.push(each));
-    assert.deepEqual(results.map(({ outcome }) => outcome), ["failed", "skipped", "skipped"]);
-    assert.match(results[1].detail!, /no time left for it/);
-    assert.deepEqual(told, results);
-  } finally {
-    await Deno.remove(shared);
+Deno.test("allScenarios() expands by mode, supported version of Debian and release", async () => {
+  const all = await allScenarios();
+  const idsOf = (name: string): string[] => all.filter((each) => each.name === name).map(idOf);
+  assert.equal(new Set(all.map(idOf)).size, all.length);
+  assert.equal(idsOf("boot").length, 4);
+  assert.deepEqual(idsOf("machines_management"), ["machines_management (system, Debian 13)"]);
+  assert.equal(idsOf("cluster_upgrade").length, 2 * releasedCommits.length);
+});
+
+Deno.test("every release> line names a released commit", async () => {
+  const known = [undefined, ...releasedCommits.map(releaseName)];
+  for (const { name, transcript } of await allScenarios()) {
+    for (const { line, release } of transcript.entries) {
+      assert(known.includes(release), `${name}, line ${line}: unknown release ${release}`);
+    }
   }
+});
+
+Deno.test("each entry of the core list names an existing scenario, once", async () => {
+  const core = await coreScenarios();
+  assert.equal(new Set(core).size, core.length);
+});
+
+Deno.test("the core list needs neither micromamba nor the cloud image", async () => {
+  const needs = (await coreScenarios()).flatMap(needsOf);
+  assert.deepEqual(needs.filter((need) => isFetched(need) || need === cloudImageNeed), []);
+});
+
+Deno.test("playInLanes() starts the longest first, and plays exclusive scenarios last and alone", async () => {
+  const scenario = (name: string, header: string): Scenario => ({
+    name,
+    mode: "system",
+    debian: "12",
+    transcript: parseTranscript(`# Title\n${header}\n`),
+  });
+  const scenarios = [
+    scenario("alone", "takes: 9s\nalone: yes"),
+    scenario("short", "takes: 1s"),
+    scenario("long", "takes: 5s"),
+  ];
+  const events: string[] = [];
+  await playInLanes(scenarios, [1, 2, 3], async ({ name }, lane) => {
+    events.push(`${name} in ${lane}`);
+    await Promise.resolve();
+    events.push("end");
+  });
+  assert.deepEqual(events, ["long in 1", "short in 2", "end", "end", "alone in 3", "end"]);
 });

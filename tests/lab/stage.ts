@@ -7,10 +7,7 @@ import { addToRepository } from "../../scripts/package/repository.ts";
 import { cloudImageNeed, stageCloudImage } from "./cloud_image.ts";
 import { must } from "./command.ts";
 import { isFetched, stageFetched } from "./fetched.ts";
-import { ensureReleased, whyNoReleased } from "./released.ts";
-
-/** What a scenario needs that begins with the released version. */
-export const releasedNeed = "khutulun-released";
+import { ensureReleased, releasedCommits, releasedNeed, releaseName } from "./released.ts";
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -19,7 +16,7 @@ const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
  *
  * - `khutulun`: the executable of this machine's architecture, compiled from this checkout
  * - `khutulun-next`: another build of it, to upgrade to; for who needs `khutulun` too
- * - `khutulun-released`: the executable that users have
+ * - `khutulun-released-RELEASE`: the executable of a released commit
  * - `khutulun-packages`: folders that APT reads, `packages/1` with a package of `khutulun` and `packages/2` with one of
  *   `khutulun-next`; for who needs both
  * - `examples`: the templates of `examples/` and of `tests/lab/templates/`
@@ -29,21 +26,36 @@ const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
  * - what is in `tests/lab/files/`, always
  * - `plugins`: the included plugins, and `plugin_worker.js`, which runs them for a program
  * - `NAME.js`: the program `tests/lab/programs/NAME.ts`, to be run by `/mnt/lab/deno`
+ *
+ * If `onError` is given, it receives each need that fails, and the remaining needs are still staged.
  */
-export async function stage(shared: string, needs: ReadonlySet<string>): Promise<void> {
+export async function stage(
+  shared: string,
+  needs: ReadonlySet<string>,
+  onError?: (need: string, error: Error) => void,
+): Promise<void> {
   await must(["cp", "-r", `${here("./files")}/.`, shared]);
-  if (needs.has("khutulun")) await stageExecutable(shared);
-  if (needs.has("khutulun-next")) await stageNext(shared);
-  if (needs.has("khutulun-packages")) await stagePackages(shared);
-  if (needs.has(releasedNeed)) await stageReleased(shared);
-  for (const need of [...needs].filter((each) => !each.startsWith("khutulun"))) {
-    if (need === "examples") await stageExamples(shared);
-    else if (need === "docs") await must(["cp", "-r", here("../../docs"), shared]);
-    else if (isFetched(need)) await stageFetched(shared, need);
-    else if (need === cloudImageNeed) await stageCloudImage(shared);
-    else if (need === "plugins") await stagePlugins(shared);
-    else await stageProgram(shared, need);
+  // Alphabetical order is also dependency order: khutulun, khutulun-next, khutulun-packages.
+  for (const need of [...needs].sort()) {
+    await stageNeed(shared, need).catch((error: Error) => {
+      if (!onError) throw error;
+      onError(need, error);
+    });
   }
+}
+
+async function stageNeed(shared: string, need: string): Promise<void> {
+  const commit = releasedCommits.find((each) => need === `${releasedNeed}-${releaseName(each)}`);
+  if (commit) await must(["cp", await ensureReleased(commit), `${shared}/${need}`]);
+  else if (need === "khutulun") await stageExecutable(shared);
+  else if (need === "khutulun-next") await stageNext(shared);
+  else if (need === "khutulun-packages") await stagePackages(shared);
+  else if (need === "examples") await stageExamples(shared);
+  else if (need === "docs") await must(["cp", "-r", here("../../docs"), shared]);
+  else if (isFetched(need)) await stageFetched(shared, need);
+  else if (need === cloudImageNeed) await stageCloudImage(shared);
+  else if (need === "plugins") await stagePlugins(shared);
+  else await stageProgram(shared, need);
 }
 
 async function stageExecutable(shared: string): Promise<void> {
@@ -67,13 +79,6 @@ async function stagePackages(shared: string): Promise<void> {
     await addToRepository(`${shared}/packages/${revision}`, [path], undefined);
     await Deno.remove(path);
   }
-}
-
-/** Where it cannot be had, the scenarios that need it are skipped. */
-async function stageReleased(shared: string): Promise<void> {
-  if (await whyNoReleased()) return;
-  const path = await ensureReleased((line) => console.error(line));
-  await must(["cp", path, `${shared}/${releasedNeed}`]);
 }
 
 async function stageExamples(shared: string): Promise<void> {

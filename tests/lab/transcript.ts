@@ -23,6 +23,9 @@
  * values; `[nothing]` for no output; without any line, all is welcome. The command has to succeed, unless the last
  * line is `[exit N]`. Prose is what begins with `#` after a blank line. `within` guards against waiting for ever on what
  * never comes, and is no measure: a busy machine gets more.
+ *
+ * A scenario that needs `khutulun-released` is played once per released commit, and `$RELEASE` names that commit. The
+ * entries after `release> f2fce607` are played only for that commit, up to the line `release> all`.
  */
 export interface Transcript {
   /** The first line of prose. */
@@ -42,6 +45,8 @@ export interface Transcript {
   readonly disk?: string;
   /** About how long it takes on two cores: what takes long is begun first. */
   readonly takesMs: number;
+  /** `alone: yes`: the scenario saturates the processors, so no other scenario runs at the same time. */
+  readonly isAlone: boolean;
   readonly entries: readonly Entry[];
 }
 
@@ -49,7 +54,10 @@ export type Mode = "system" | "user";
 
 export type Account = "root" | "user" | "mode";
 
-export type Entry = TypedEntry | LabEntry;
+export type Entry = (TypedEntry | LabEntry) & {
+  /** If set, the entry is played only in the upgrade from this release. */
+  readonly release?: string;
+};
 
 /** A command typed on a host. */
 export interface TypedEntry {
@@ -92,23 +100,29 @@ export function parseTranscript(text: string): Transcript {
   if (titleAt < 0) throw new Error(`Line 1: expected a title ("# …")`);
   const header = new Map<string, string>();
   const entries: Entry[] = [];
+  let scope: Pick<Entry, "release"> = {};
   for (let at = titleAt; at < lines.length; at++) {
     const line = lines[at];
     if (line.trim() === "" || line.startsWith("#")) continue;
     const field = entries.length === 0 &&
-      line.match(/^(hosts|modes|needs|packages|debian|kernel|disk|takes): *(.*)$/);
+      line.match(/^(hosts|modes|needs|packages|debian|kernel|disk|takes|alone): *(.*)$/);
     if (field) {
       header.set(field[1], field[2].trim());
       continue;
     }
+    const release = line.match(/^release> (\w+)$/)?.[1];
+    if (release) {
+      scope = release === "all" ? {} : { release };
+      continue;
+    }
     const lab = line.match(/^lab> (\w+) (h[1-3])(?: for (\d+)s)?$/);
     if (lab) {
-      entries.push(labEntry(at + 1, lab[1], lab[2], lab[3]));
+      entries.push({ ...labEntry(at + 1, lab[1], lab[2], lab[3]), ...scope });
       continue;
     }
     const typed = readTyped(lines, at);
     if (!typed) throw new Error(`Line ${at + 1}: expected a prompt, "lab>" or prose: "${line}"`);
-    entries.push(typed.entry);
+    entries.push({ ...typed.entry, ...scope });
     at = typed.last;
   }
   const words = (name: string) => (header.get(name) ?? "").split(/[ ,]+/).filter(Boolean);
@@ -122,6 +136,7 @@ export function parseTranscript(text: string): Transcript {
     kernel: header.get("kernel"),
     disk: header.get("disk"),
     takesMs: header.has("takes") ? parseInt(header.get("takes")!) * 1000 : takesMsUsual,
+    isAlone: header.get("alone") === "yes",
     entries,
   };
 }
@@ -164,7 +179,8 @@ function readTyped(
 }
 
 function isEnd(line: string | undefined): boolean {
-  return line === undefined || line.trim() === "" || /^(h[1-3][^#$%]*[#$%]|lab>) /.test(line);
+  return line === undefined || line.trim() === "" ||
+    /^(h[1-3][^#$%]*[#$%]|lab>|release>) /.test(line);
 }
 
 function readExpected(lines: readonly string[]): Expected {

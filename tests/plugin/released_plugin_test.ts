@@ -1,8 +1,8 @@
-/** A plugin as an author of the released version has it: its kit, and the manifest and source of that kit's README. */
+/** A plugin built with the kit of a released commit, from the example in that kit's documentation, still runs. */
 import { parse } from "yaml";
 import { compilePlugin } from "../../scripts/build_plugins.ts";
 import { must } from "../lab/command.ts";
-import { releasedCommit } from "../lab/released.ts";
+import { releasedCommits, releaseName } from "../lab/released.ts";
 import { testWith } from "../support/needs.ts";
 import { loadedPlugin } from "../support/plugins.ts";
 import { playCases } from "./golden.ts";
@@ -28,16 +28,21 @@ calls:
     steps: [{ do: { remove: { path: "{data}/{name}.txt" } } }]
 `;
 
-testWith(["releasedCommit"], "a plugin built with the released kit runs unchanged", async () => {
-  const sources = new Map<string, string>();
-  const paths = await git("ls-tree", "-r", "--name-only", releasedCommit, kit);
-  for (const path of paths.trim().split("\n")) {
-    sources.set(path, await git("show", `${releasedCommit}:${path}`));
-  }
-  const block = (language: string) =>
-    sources.get(`${kit}/README.md`)!.split("```" + language + "\n")[1].split("```")[0];
-  const entry = "plugins-wasm/note/plugin.ts";
-  sources.set(entry, block("ts").replace("./pdk/", `../../${kit}/`));
-  const plugin = await loadedPlugin(parse(block("yaml")), await compilePlugin(entry, sources));
-  await playCases(plugin, [cases]);
-});
+for (const commit of releasedCommits) {
+  const name = `a plugin built with the kit of ${releaseName(commit)} runs unchanged`;
+  testWith(["releasedCommit"], name, async () => {
+    const sources = new Map<string, string>();
+    const paths = await git("ls-tree", "-r", "--name-only", commit, kit);
+    for (const path of paths.trim().split("\n")) {
+      sources.set(path, await git("show", `${commit}:${path}`));
+    }
+    // The oldest kit has the example in its README.
+    const page = sources.get(`${kit}/all-verbs.md`) ?? sources.get(`${kit}/README.md`)!;
+    const block = (language: string): string =>
+      page.split("```" + language + "\n")[1].split("```")[0];
+    const entry = "plugins-wasm/note/plugin.ts";
+    sources.set(entry, block("ts").replace("./pdk/", `../../${kit}/`));
+    const plugin = await loadedPlugin(parse(block("yaml")), await compilePlugin(entry, sources));
+    await playCases(plugin, [cases]);
+  });
+}

@@ -3,7 +3,7 @@
  */
 
 import { lackingPeer } from "../interop/memberlist_peer.ts";
-import { releasedCommit } from "../lab/released.ts";
+import { releasedCommits } from "../lab/released.ts";
 import { lackingKit } from "../plugin/kit_examples.ts";
 
 /** The browser that pages are tested in. */
@@ -55,9 +55,9 @@ const needs = {
       : "needs the engine for JavaScript (deno task engine makes it)",
   rustKit: () => lackingKit("rust"),
   releasedCommit: () =>
-    commandExists("git") && hasCommit(releasedCommit)
+    commandExists("git") && releasedCommits.every(hasCommit)
       ? undefined
-      : "needs the released commit in the history of the checkout (git fetch --unshallow)",
+      : "needs the released commits in the history of the checkout (git fetch --unshallow)",
   setpriv: () => commandExists("setpriv") ? undefined : "needs setpriv (util-linux)",
   unshare: () => commandExists("unshare") ? undefined : "needs unshare (util-linux)",
   apt: () =>

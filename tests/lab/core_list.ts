@@ -1,0 +1,50 @@
+/**
+ * The core list: the scenarios that `deno task lab --core` plays before every merge.
+ *
+ * The budget is 17 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
+ * `packages:` line costs one package layer, so add such pairs sparingly. No entry may need micromamba or the cloud image.
+ */
+import { allScenarios, idOf, type Scenario, type ScenarioKey } from "./scenarios.ts";
+
+const coreList: readonly ScenarioKey[] = [
+  // Installation and upgrade
+  { name: "executable", mode: "user", debian: "13" },
+  { name: "debian_package", mode: "system", debian: "12" },
+  { name: "cluster_upgrade", mode: "system", debian: "13", release: "6d3d4ea0" },
+  // Service life cycle
+  { name: "service", mode: "system", debian: "13" },
+  { name: "drift", mode: "user", debian: "13" },
+  { name: "trouble", mode: "user", debian: "12" },
+  { name: "terminal", mode: "user", debian: "13" },
+  { name: "jobs", mode: "user", debian: "12" },
+  { name: "containers", mode: "system", debian: "13" },
+  { name: "containers", mode: "user", debian: "12" },
+  // Faults on one host. `under_fire` is the only entry about killing the agent during a deploy.
+  { name: "boot", mode: "system", debian: "12" },
+  { name: "power", mode: "user", debian: "13" },
+  { name: "without_us", mode: "user", debian: "12" },
+  { name: "full_disk", mode: "system", debian: "12" },
+  { name: "under_fire", mode: "system", debian: "12" },
+  // Data
+  { name: "stop", mode: "user", debian: "13" },
+  { name: "cluster_data", mode: "system", debian: "13" },
+  { name: "cluster_move", mode: "system", debian: "12" },
+  // Clusters
+  { name: "cluster_join", mode: "system", debian: "12" },
+  { name: "cluster_user", mode: "user", debian: "12" },
+  { name: "cluster_loss", mode: "system", debian: "13" },
+  { name: "cluster_fence", mode: "system", debian: "12" },
+  { name: "cluster_update", mode: "system", debian: "12" },
+  { name: "cluster_runs", mode: "system", debian: "13" },
+  { name: "cluster_connections", mode: "system", debian: "13" },
+];
+
+/** Throws if an entry names no existing scenario. */
+export async function coreScenarios(): Promise<Scenario[]> {
+  const byId = new Map((await allScenarios()).map((scenario) => [idOf(scenario), scenario]));
+  return coreList.map(idOf).map((id) => {
+    const scenario = byId.get(id);
+    if (!scenario) throw new Error(`The core list names a scenario that does not exist: ${id}`);
+    return scenario;
+  });
+}

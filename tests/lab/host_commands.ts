@@ -1,0 +1,106 @@
+/** The forms of `deno task lab` that manage hosts without playing scenarios. */
+import { readArguments, refuse } from "../../scripts/read_arguments.ts";
+import { cloudImageNeed } from "./cloud_image.ts";
+import { isFetched } from "./fetched.ts";
+import { bootHosts, Host } from "./host.ts";
+import { keepLaboratory, labCache, openLaboratory, prefixOf, removeKept } from "./laboratory.ts";
+import { debians, defaultDebian, whyNoLab } from "./machine.ts";
+import { ensureRoot, pruneRoots } from "./root.ts";
+import { allScenarios, needsOf } from "./scenarios.ts";
+import { stage } from "./stage.ts";
+
+/** The hosts' `/etc/hosts` lists this many hosts. */
+const hostsMax = 3;
+
+const task = "deno task lab";
+
+export async function prepareCommand(args: readonly string[]): Promise<void> {
+  readArguments({
+    task: `${task} --prepare`,
+    about: "Builds the hosts' root file systems if they are not cached, without booting a host.",
+  }, args);
+  await exitIfNoLab();
+  await Promise.all(debians.map(async (debian) => {
+    try {
+      const root = await ensureRoot(labCache, console.log, { debian, packages: [] });
+      console.log(`Debian ${debian} is ready: ${root}`);
+    } catch (error) {
+      console.error(`Debian ${debian} is not ready: ${(error as Error).message}`);
+      Deno.exitCode = 1;
+    }
+  }));
+  await pruneRoots(labCache);
+}
+
+export async function bootCommand(args: readonly string[]): Promise<void> {
+  const usage = {
+    task: `${task} --boot`,
+    about: "Boots hosts, as root, and leaves them running.",
+    options: {
+      debian: {
+        value: "12|13",
+        oneOf: debians,
+        about: `the hosts' version of Debian (default: ${defaultDebian})`,
+      },
+      with: { value: "PACKAGE,…", about: "additional Debian packages, such as podman" },
+    },
+    words: { name: "N", about: `the number of hosts (1), up to ${hostsMax}`, max: 1 },
+  };
+  const { values, words: [wanted = "1"] } = readArguments(usage, args);
+  const count = Number(wanted);
+  if (!(Number.isInteger(count) && count >= 1 && count <= hostsMax)) {
+    refuse(usage, `1 to ${hostsMax} hosts can be booted, not "${wanted}"`);
+  }
+  await exitIfNoLab();
+  const laboratory = await openLaboratory(labCache);
+  console.log(`lab ${laboratory.number}: in "${laboratory.folder}"`);
+  // Only the needs that this checkout provides: the others take minutes, or need more tools.
+  const needs = (await allScenarios()).filter(({ release }) => release === undefined)
+    .flatMap(needsOf).filter((need) => !isFetched(need) && need !== cloudImageNeed);
+  const { debian = defaultDebian, with: names = "" } = values;
+  const [root] = await Promise.all([
+    ensureRoot(labCache, console.log, { debian, packages: names.split(",").filter(Boolean) }),
+    stage(laboratory.shared, new Set(needs)),
+  ]);
+  await bootHosts({ ...laboratory, root }, count);
+  console.log(await keepLaboratory(laboratory));
+}
+
+/** All arguments after the host belong to the command, including options. */
+export async function enterCommand(args: readonly string[]): Promise<void> {
+  const usage = {
+    task: `${task} --enter`,
+    about: "Runs a shell, or the COMMAND… that follows, in a host that was left running.",
+    words: { name: "RUN/HOST", about: 'the host, such as "0/h1"', max: 1 },
+  };
+  const argv = args.slice(1);
+  const { words: [where] } = readArguments(usage, args.slice(0, 1));
+  const [, number, host] = where?.match(/^(\d+)\/h([1-3])$/) ?? [];
+  if (!host) refuse(usage, 'which host? RUN/HOST, as in "0/h1"');
+  const folder = `${labCache}/runs/${number}`;
+  const laboratory = { number: Number(number), folder, prefix: prefixOf(Number(number)) };
+  const command = await Host.existing(laboratory, Number(host))
+    .enterCommand(argv.length > 0 ? argv : ["bash", "--login"]);
+  const { code } = await new Deno.Command(command[0], { args: command.slice(1) }).spawn().status;
+  Deno.exit(code);
+}
+
+export async function removeCommand(args: readonly string[]): Promise<void> {
+  const usage = {
+    task: `${task} --remove`,
+    about: "Removes the hosts that finished runs of the lab left behind.",
+    words: { name: "RUN", about: "the number of a run (default: all runs)" },
+  };
+  const { words: runs } = readArguments(usage, args);
+  const wrong = runs.find((run) => !/^\d+$/.test(run));
+  if (wrong !== undefined) refuse(usage, `a run has a number, not "${wrong}"`);
+  const numbers = await removeKept(labCache, runs.map(Number));
+  console.log(numbers.length > 0 ? `Removed: ${numbers.join(", ")}` : "Nothing to remove");
+}
+
+async function exitIfNoLab(): Promise<void> {
+  const reason = await whyNoLab();
+  if (reason === undefined) return;
+  console.error(`Cannot boot hosts: ${reason}`);
+  Deno.exit(1);
+}

@@ -1,0 +1,87 @@
+/** `deno task lab [FILTER…]`: selects scenarios by the command line, runs them and prints the report. */
+import { nearest } from "../../core/base/mod.ts";
+import { readArguments, refuse } from "../../scripts/read_arguments.ts";
+import { coreScenarios } from "./core_list.ts";
+import { debians, defaultDebian } from "./machine.ts";
+import { reportOf } from "./report.ts";
+import { lanesMax, runScenarios } from "./run.ts";
+import { allScenarios, idOf, type Result, type Scenario, scenarioNames } from "./scenarios.ts";
+
+const usage = {
+  task: "deno task lab",
+  about:
+    "Boots real systemd hosts, as root, and plays the scenarios of tests/lab/scenarios/ on them.",
+  options: {
+    core: {
+      about: "plays the core list, in which each scenario has a fixed mode and version of Debian",
+      notBeside: ["all", "debian"],
+    },
+    all: { about: "includes the scenarios whose hosts need additional packages" },
+    debian: {
+      value: "12|13|both",
+      oneOf: [...debians, "both"],
+      about: `the hosts' version of Debian (default: ${defaultDebian})`,
+    },
+    keep: { about: "leaves the hosts running, and prints how to enter them" },
+    verbose: { about: "prints each command and its output" },
+    cold: { about: "builds the hosts' root file systems instead of using the cache" },
+  },
+  words: { name: "FILTER", about: "a part of a scenario's name" },
+  forms: [
+    ["--boot [N] [--debian 12|13] [--with PACKAGE,…]", "boots N hosts (1) and leaves them running"],
+    ["--enter RUN/HOST [COMMAND…]", "runs a shell, or a command, in a host that was left running"],
+    ["--bench [FILTER…]", 'measures rows of "deno task bench" on one systemd host, and on three'],
+    ["--prepare", "builds the hosts' root file systems without booting a host"],
+    ["--remove [RUN…]", "removes the hosts that earlier runs left behind"],
+  ],
+} as const;
+
+export async function playCommand(args: readonly string[]): Promise<void> {
+  const { values, words: filters } = readArguments(usage, args);
+  const { core, all, debian = defaultDebian, keep, cold, verbose } = values;
+  const candidates = core ? await coreScenarios() : (await allScenarios())
+    .filter((each) => debian === "both" || each.debian === debian)
+    .filter((each) => all || filters.length > 0 || each.transcript.packages.length === 0);
+  const scenarios = applyFilters(candidates, filters, core ? "core list" : `Debian ${debian} set`);
+  if (keep && scenarios.length > lanesMax) {
+    refuse(usage, `--keep works with at most ${lanesMax} scenarios, not ${scenarios.length}`);
+  }
+  const { results, leftovers } = await runScenarios(scenarios, {
+    onResult: printResult,
+    onLine: verbose ? printIndented : undefined,
+    keep,
+    cold,
+  });
+  const { text, isFailed } = reportOf(results, leftovers);
+  console.log(text);
+  Deno.exitCode = isFailed ? 1 : 0;
+}
+
+/** Rejects a filter that selects no scenario, because an empty run would pass. */
+function applyFilters(
+  scenarios: readonly Scenario[],
+  filters: readonly string[],
+  setName: string,
+): readonly Scenario[] {
+  if (filters.length === 0) return scenarios;
+  const names = scenarioNames();
+  for (const filter of filters) {
+    if (scenarios.some(({ name }) => name.includes(filter))) continue;
+    if (names.some((name) => name.includes(filter))) {
+      refuse(usage, `no scenario with "${filter}" in its name is part of the ${setName}`);
+    }
+    const near = nearest(filter, names);
+    const hint = near ? `did you mean "${near}"?` : `the scenarios are ${names.join(", ")}`;
+    refuse(usage, `no scenario has "${filter}" in its name (${hint})`);
+  }
+  return scenarios.filter(({ name }) => filters.some((filter) => name.includes(filter)));
+}
+
+function printResult({ scenario, outcome, seconds, detail }: Result): void {
+  console.log(`${idOf(scenario)}: ${outcome} in ${seconds.toFixed(1)} s`);
+  if (detail) printIndented(detail);
+}
+
+function printIndented(text: string): void {
+  console.log(text.replace(/^/gm, "    "));
+}

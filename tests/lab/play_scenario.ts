@@ -1,0 +1,52 @@
+/** Plays one scenario: boots its hosts, plays its transcript under a time limit, and removes the hosts. */
+import { formatDurationMs } from "../../core/base/mod.ts";
+import { bootHosts, type Ground, type Host } from "./host.ts";
+import { play } from "./play.ts";
+import type { Result, Scenario } from "./scenarios.ts";
+
+export interface PlayOptions {
+  /** Leaves the hosts running at the end. */
+  readonly keep?: boolean;
+  /** Receives each command and its output. */
+  readonly onLine?: (line: string) => void;
+}
+
+/** A scenario hangs if it exceeds its declared duration (`takes:`) by this much. */
+const hangTimeoutMs = 15 * 60_000;
+
+export async function playScenario(
+  ground: Ground,
+  scenario: Scenario,
+  { keep, onLine }: PlayOptions,
+): Promise<Result> {
+  const { transcript } = scenario;
+  const start = performance.now();
+  const lines: string[] = [];
+  const log = (line: string): void => {
+    lines.push(line);
+    onLine?.(line);
+  };
+  const hosts = new Map<string, Host>();
+  const limitMs = transcript.takesMs + hangTimeoutMs;
+  const timeout = AbortSignal.timeout(limitMs);
+  let detail: string | undefined;
+  try {
+    await bootHosts(ground, transcript.hosts, hosts, transcript.disk);
+    await play(scenario, hosts, log, timeout);
+  } catch (error) {
+    if (timeout.aborted) log(`The scenario hangs: no result after ${formatDurationMs(limitMs)}`);
+    const journals = await Promise.all([...hosts.values()].map(journalTail));
+    detail = [...lines, error instanceof Error ? error.message : String(error), ...journals]
+      .join("\n");
+  }
+  if (!keep) { for (const host of hosts.values()) await host.destroy(); }
+  const seconds = (performance.now() - start) / 1000;
+  return { scenario, outcome: detail === undefined ? "passed" : "failed", seconds, detail };
+}
+
+/** Returns the last journal lines of the agents on a host. */
+async function journalTail(host: Host): Promise<string> {
+  const argv = ["journalctl", "--quiet", "--identifier=khutulun", "--lines=15", "--no-hostname"];
+  const { stdout } = await host.exec(argv, 10_000).catch(() => ({ stdout: "(no answer)" }));
+  return `--- end of the journal of ${host.name}\n${stdout.trimEnd()}`;
+}
