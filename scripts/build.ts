@@ -6,10 +6,14 @@
  *
  * The bundle is a folder that runs by `deno run -A build/bundle/main.js`: `main.js`, its chunks and workers, and what is
  * embedded (see `core/platform/embedded/`). Made from the same sources, two bundles are equal byte for byte.
+ *
+ * `build/bundle.digest` records the inputs of the last build. If the inputs are unchanged, nothing is built.
  */
+import { existsSync } from "node:fs";
 import { buildDashboard } from "./build_dashboard.ts";
-import { buildKits } from "./build_kits.ts";
-import { buildPlugins } from "./build_plugins.ts";
+import { digestOfInputs } from "./build_digest.ts";
+import { buildKits, kitInputs } from "./build_kits.ts";
+import { buildPlugins, kitSources } from "./build_plugins.ts";
 import { embeddedFiles } from "./embedded_files.ts";
 import { collectLicences } from "./licences/collect.ts";
 import { readArguments } from "./read_arguments.ts";
@@ -17,6 +21,7 @@ import { walkFiles } from "./walk.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 const target = `${root}build/bundle`;
+const digestPath = `${target}.digest`;
 
 /** What `khutulun version --licences` prints. */
 const licences = "build/licences.txt";
@@ -47,12 +52,22 @@ export const checkoutParts: readonly string[] = [
  * Waits until no other build of this checkout runs, and keeps others waiting until what is returned is closed: whoever
  * reads the bundle holds it meanwhile.
  */
-export async function lockBuild(): Promise<Disposable> {
-  const lock = await Deno.open(`${await ensure(`${root}build`)}/lock`, {
-    create: true,
-    write: true,
-  });
-  await lock.lock(true);
+export function lockBuild(): Promise<Disposable> {
+  return takeLock("lock", "exclusive");
+}
+
+/**
+ * Keeps builds from replacing the bundle until the result is disposed. Any number of processes can hold this lock while they run
+ * the bundle, which loads its chunks on demand. Do not build while holding it.
+ */
+export function pinBundle(): Promise<Disposable> {
+  return takeLock("bundle.lock", "shared");
+}
+
+async function takeLock(name: string, mode: "exclusive" | "shared"): Promise<Disposable> {
+  const path = `${await ensure(`${root}build`)}/${name}`;
+  const lock = await Deno.open(path, { create: true, read: true, write: true });
+  await lock.lock(mode === "exclusive");
   return lock;
 }
 
@@ -61,8 +76,36 @@ export function builtFiles(): string[] {
   return [...walkFiles(target, topOf(target), "")];
 }
 
-/** Builds plugins and bundle under `lockBuild()`; returns the bundle's files, relative to its folder, sorted. */
-export async function build(): Promise<string[]> {
+/** Builds the plugins, kits, dashboard and bundle if their inputs have changed. Takes the build lock. */
+export async function ensureBuilt(): Promise<void> {
+  using _lock = await lockBuild();
+  await build();
+}
+
+/** Like `ensureBuilt()`, for a caller that holds `lockBuild()`. Returns the digest of the bundle's inputs. */
+export async function build(): Promise<string> {
+  const digest = digestOfInputs(root, inputs(), [Deno.version.deno]);
+  const known = await Deno.readTextFile(digestPath).catch(() => undefined);
+  const outputs = ["build/bundle/main.js", ...embedded];
+  if (known === digest && outputs.every((path) => existsSync(`${root}${path}`))) return digest;
+  await ensure(`${root}build`);
+  await Deno.writeTextFile(digestPath, ""); // An interrupted build must not count as complete.
+  await rebuild();
+  await Deno.writeTextFile(digestPath, digest);
+  return digest;
+}
+
+/** Returns the files that a build reads. Tests, and files that compilers leave beside the examples, are not among them. */
+function inputs(): string[] {
+  return [
+    ...walkFiles(root, [...sources, "plugins-wasm", "LICENSE", "build/engine"], ""),
+    ...embeddedFiles(root, ["profiles", "examples"]),
+    ...kitSources().keys(),
+    ...kitInputs(),
+  ].filter((path) => !path.endsWith("_test.ts"));
+}
+
+async function rebuild(): Promise<void> {
   await buildPlugins();
   await buildKits();
   await buildDashboard();
@@ -74,10 +117,9 @@ export async function build(): Promise<string[]> {
     await bundle(temporary);
     await Deno.writeTextFile(`${root}${licences}`, await collectLicences());
     for (const folder of embedded) await copyFolder(folder, temporary);
-    const files = [...walkFiles(temporary, topOf(temporary), "")];
+    using _unused = await takeLock("bundle.lock", "exclusive");
     await Deno.remove(target, { recursive: true }).catch(() => {});
     await Deno.rename(temporary, target);
-    return files;
   } catch (error) {
     await Deno.remove(temporary, { recursive: true }).catch(() => {});
     throw error;
@@ -219,7 +261,8 @@ if (import.meta.main) {
       "Builds the plugins (build/plugins/), the dashboard (build/dashboard/) and the bundle (build/bundle/).",
   });
   using _lock = await lockBuild();
-  const files = await build();
+  await build();
+  const files = builtFiles();
   const bytes = files.reduce((sum, path) => sum + Deno.statSync(`${target}/${path}`).size, 0);
   console.log(`build/bundle: ${files.length} files, ${(bytes / 1e6).toFixed(2)} MB`);
 }

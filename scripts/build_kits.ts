@@ -37,6 +37,12 @@ export async function buildKits(target = `${root}build/kits`): Promise<void> {
   await Deno.rename(begun, target);
 }
 
+/** Returns the files that the kits are copied from, relative to the checkout. */
+export function kitInputs(): string[] {
+  const languages = Object.keys(kits) as (keyof typeof kits)[];
+  return languages.flatMap((language) => partsOfKit(language).map(([path]) => path));
+}
+
 /** Returns each file that a new plugin begins with, and its path there; nothing where the language has no example. */
 export function partsOfKit(language: keyof typeof kits): readonly (readonly [string, string])[] {
   const { from, ends, to } = kits[language];

@@ -6,7 +6,7 @@
  * A plugin is compiled only when its sources, the kit's, or the compiler and how it is called, differ from those that made what is
  * there (`.digest` beside it says which). Several builds at a time do no harm: files are renamed into place.
  */
-import asc from "assemblyscript/asc";
+import type { CompileRequest } from "./build_plugins_worker.ts";
 import { walkFiles } from "./walk.ts";
 
 const root = new URL("..", import.meta.url).pathname;
@@ -22,11 +22,32 @@ export interface BuiltPlugin {
   readonly wasmBytes: number;
 }
 
+/** Each compiler thread needs several hundred megabytes and seconds to warm up, so more threads gain little. */
+const threadsMax = 4;
+
+interface OutdatedPlugin {
+  readonly name: string;
+  readonly sources: ReadonlyMap<string, string>;
+  readonly digest: string;
+}
+
 /** Builds every plugin of `plugins-wasm/`; throws with the compiler's own messages where one does not compile. */
 export async function buildPlugins(target = `${root}build/plugins`): Promise<BuiltPlugin[]> {
-  const built: BuiltPlugin[] = [];
-  for (const name of includedNames()) built.push(await buildPlugin(name, target));
-  return built;
+  const outdated: OutdatedPlugin[] = [];
+  for (const name of includedNames()) {
+    const sources = readSources([kit, shared, `plugins-wasm/${name}`]);
+    const digest = await digestOf(sources);
+    const known = await Deno.readTextFile(`${target}/${name}/.digest`).catch(() => undefined);
+    if (known !== digest) outdated.push({ name, sources, digest });
+  }
+  const queue = [...outdated];
+  const threads = Math.min(navigator.hardwareConcurrency, threadsMax, queue.length);
+  await Promise.all(Array.from({ length: threads }, () => compileQueued(queue, target)));
+  return includedNames().map((name) => ({
+    name,
+    isCompiled: outdated.some((each) => each.name === name),
+    wasmBytes: Deno.statSync(`${target}/${name}/plugin.wasm`).size,
+  }));
 }
 
 export function includedNames(): string[] {
@@ -35,22 +56,30 @@ export function includedNames(): string[] {
     .map((each) => each.name).sort();
 }
 
-async function buildPlugin(name: string, target: string): Promise<BuiltPlugin> {
-  const folder = `${target}/${name}`;
-  const sources = readSources([kit, shared, `plugins-wasm/${name}`]);
-  const digest = await digestOf(sources);
-  const known = await Deno.readTextFile(`${folder}/.digest`).catch(() => undefined);
-  if (known === digest) {
-    return { name, isCompiled: false, wasmBytes: Deno.statSync(`${folder}/plugin.wasm`).size };
+/** Compiles plugins in one worker thread until the queue, which all threads share, is empty. */
+async function compileQueued(queue: OutdatedPlugin[], target: string): Promise<void> {
+  const worker = new Worker(new URL("./build_plugins_worker.ts", import.meta.url), {
+    type: "module",
+  });
+  try {
+    while (queue.length > 0) {
+      const { name, sources, digest } = queue.shift()!;
+      const wasm = await new Promise<Uint8Array>((resolve, reject) => {
+        worker.onmessage = ({ data }) => data instanceof Error ? reject(data) : resolve(data);
+        const request: CompileRequest = { entry: `plugins-wasm/${name}/plugin.ts`, sources };
+        worker.postMessage(request);
+      });
+      const folder = `${target}/${name}`;
+      await Deno.mkdir(folder, { recursive: true });
+      const manifest = await Deno.readFile(`${root}plugins-wasm/${name}/plugin.yaml`);
+      await replace(`${folder}/plugin.wasm`, wasm);
+      await replace(`${folder}/plugin.yaml`, manifest);
+      await replace(`${folder}/.digest`, new TextEncoder().encode(digest));
+    }
+  } finally {
+    queue.length = 0; // After a failure, the other threads stop too.
+    worker.terminate();
   }
-  const entry = `plugins-wasm/${name}/plugin.ts`;
-  const wasm = await compilePlugin(entry, sources);
-  await Deno.mkdir(folder, { recursive: true });
-  const manifest = await Deno.readFile(`${root}plugins-wasm/${name}/plugin.yaml`);
-  await replace(`${folder}/plugin.wasm`, wasm);
-  await replace(`${folder}/plugin.yaml`, manifest);
-  await replace(`${folder}/.digest`, new TextEncoder().encode(digest));
-  return { name, isCompiled: true, wasmBytes: wasm.length };
 }
 
 /**
@@ -63,6 +92,8 @@ export async function compilePlugin(
   entry: string,
   sources: ReadonlyMap<string, string>,
 ): Promise<Uint8Array> {
+  // Imported lazily: loading the compiler takes about a second, and most callers have nothing to compile.
+  const { default: asc } = await import("assemblyscript/asc");
   let wasm: Uint8Array | undefined;
   const { error, stderr } = await asc.main([
     entry,

@@ -34,23 +34,43 @@ export interface Compiled extends Measured {
   readonly how: "deno compile" | "self-extracting";
 }
 
-/** Builds the bundle and wraps it for each machine named. */
+/** Builds the bundle and wraps it for each machine named. An executable whose inputs are unchanged is reused. */
 export async function compile(machines: readonly string[]): Promise<Compiled[]> {
   using _lock = await lockBuild();
-  const files = await build();
+  const inputs = [await build(), Deno.env.get("DENORT_BIN") ?? ""].join(" ");
   await Deno.mkdir(`${root}dist`, { recursive: true });
   const compiled: Compiled[] = [];
   for (const runtime of runtimePackages.filter((each) => machines.includes(each.machine))) {
-    const path = `${root}dist/khutulun-${runtime.machine}-linux`;
-    const temporary = `${path}.${crypto.randomUUID()}`;
-    const how = await denoCompile(runtime, temporary) && await isWorking(runtime, temporary)
-      ? "deno compile"
-      : await makeSelfExtracting(runtime, files, temporary);
-    await Deno.chmod(temporary, 0o755);
-    await Deno.rename(temporary, path);
-    compiled.push({ machine: runtime.machine, how, ...await measure(path) });
+    compiled.push(await compileFor(runtime, inputs));
   }
   return compiled;
+}
+
+/** How the executable in `dist/` was made. Its own digest shows whether the file has been replaced since. */
+interface CompileRecord extends Pick<Compiled, "how" | "sha256"> {
+  readonly inputs: string;
+}
+
+async function compileFor(runtime: RuntimePackage, inputs: string): Promise<Compiled> {
+  const { machine } = runtime;
+  const path = `${root}dist/khutulun-${machine}-linux`;
+  const recordPath = `${root}build/executable-${machine}.json`;
+  const last: CompileRecord | undefined = await Deno.readTextFile(recordPath).then(JSON.parse)
+    .catch(() => undefined);
+  if (last?.inputs === inputs) {
+    const existing = await measure(path).catch(() => undefined);
+    if (existing?.sha256 === last.sha256) return { machine, how: last.how, ...existing };
+  }
+  const temporary = `${path}.${crypto.randomUUID()}`;
+  const how = await denoCompile(runtime, temporary) && await isWorking(runtime, temporary)
+    ? "deno compile"
+    : await makeSelfExtracting(runtime, builtFiles(), temporary);
+  await Deno.chmod(temporary, 0o755);
+  await Deno.rename(temporary, path);
+  const measured = await measure(path);
+  const record: CompileRecord = { inputs, how, sha256: measured.sha256 };
+  await Deno.writeTextFile(recordPath, JSON.stringify(record));
+  return { machine, how, ...measured };
 }
 
 /** Returns whether Deno could make it; why not is one line, for then there is another way. */

@@ -1,0 +1,13 @@
+/** Worker thread of `buildPlugins()`: compiles one plugin per message, and replies with the module or the compiler's error. */
+import { compilePlugin } from "./build_plugins.ts";
+
+export interface CompileRequest {
+  readonly entry: string;
+  readonly sources: ReadonlyMap<string, string>;
+}
+
+const scope = self as unknown as Pick<Worker, "onmessage" | "postMessage">;
+
+scope.onmessage = async ({ data }: MessageEvent<CompileRequest>) => {
+  scope.postMessage(await compilePlugin(data.entry, data.sources).catch((error: Error) => error));
+};
