@@ -1,5 +1,5 @@
 /** Puts random mistakes into valid templates, and checks the fixes that the processor offers. */
-import { deepEqual, equal, ok } from "node:assert/strict";
+import { deepEqual, equal } from "node:assert/strict";
 import fc from "fast-check";
 import { formatProblem, hasErrors, nearest, type Problem } from "../../core/base/mod.ts";
 import { writeClout } from "../../core/clout/mod.ts";
