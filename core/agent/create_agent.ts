@@ -15,8 +15,11 @@ import { Recorder } from "./context/recorder.ts";
 import { Tallies } from "./context/tallies.ts";
 import { Copies } from "./data/copies.ts";
 import { copyParts } from "./data/copy_parts.ts";
+import { DataDisks } from "./data/data_disks.ts";
+import { requiredMount } from "./data/data_marks.ts";
 import { DirectoryEnds } from "./data/directory_ends.ts";
 import { OutgoingMoves } from "./data/outgoing_moves.ts";
+import { StaleScriptFolders } from "./data/stale_script_folders.ts";
 import { Deployer } from "./deploy/deployer.ts";
 import { enterCluster } from "./enter_cluster.ts";
 import { LastingCommands } from "./execute/lasting_commands.ts";
@@ -157,6 +160,16 @@ async function assemble(
   });
   // Plugins may make a directory in it without making this one. On a full disk their steps say what is wrong.
   await files.makeDirectory(options.paths.data, { parents: true }).catch(() => {});
+  const disks = new DataDisks({ files, logger, own });
+  await disks.remember(options.paths.data);
+  const dataParts = { clock, files, processes, logger, own, store, recorder, host: self.host };
+  const copies = new Copies(dataParts);
+  const staleFolders = new StaleScriptFolders({
+    ...dataParts,
+    disks,
+    copies,
+    newId: () => random.bytes(6).toHex(),
+  });
   const startDirectory = `${options.own}/boot`;
   // Secrets are below, for the agent's user alone.
   if (options.systemd !== "none") {
@@ -169,6 +182,7 @@ async function assemble(
     directory: startDirectory,
     encryption: new HostEncryption(processes, logger, options),
     secretSetAt: async (ref) => (await store.secret(ref).listed())?.spec.at,
+    requiredMount: (ref, path) => requiredMount({ disks, own }, ref, path),
   });
   const trustedFiles = new TrustedFiles({
     clock,
@@ -203,6 +217,7 @@ async function assemble(
     planner: new HostPlanner(invoker, facts, {
       recent,
       ends,
+      staleFolders,
       startFiles,
       renderedFiles,
       trustedFiles,
@@ -241,16 +256,9 @@ async function assemble(
     recorder,
     tallies,
     lasting: new LastingCommands({ clock, processes, bus, recorder, recent }),
-    copies: new Copies({
-      clock,
-      files,
-      processes,
-      logger,
-      own,
-      store,
-      recorder,
-      host: self.host,
-    }),
+    copies,
+    disks,
+    staleFolders,
     outgoing: new OutgoingMoves(clock, bus, random),
     copying: copyParts(ports, options.paths.runtime),
     secrets: new SecretFiles({

@@ -55,6 +55,15 @@ export function mountedType({ properties, types }: Vertex): string | undefined {
   return isRemote && types[0] === directoryType ? "nfs" : undefined;
 }
 
+/** Whether the service itself mounts the file system of a directory: the node, or a directory node above it, has a `source`. */
+export function isMountedByService({ vertexes }: Clout, vertex: string, path: string): boolean {
+  return [...vertexes].some(([id, node]) => {
+    if (!isDirectoryNode(node) || typeof node.properties.get("source") !== "string") return false;
+    const at = node.properties.get("path");
+    return id === vertex || typeof at === "string" && `${path}/`.startsWith(`${at}/`);
+  });
+}
+
 /** Returns the newest of what is held of each node's directories, by user: what counts where several hosts have some. */
 export function newestByUser(
   held: readonly HeldData[],

@@ -30,6 +30,7 @@ export {
   type HeldData,
   type HeldDirectory,
   isDirectoryNode,
+  isMountedByService,
   mayHoldData,
   mountedType,
 } from "./held_data.ts";

@@ -4,7 +4,7 @@ import type { FakeMachine, FakeProcess } from "./fake_machine.ts";
 const lookEveryMs = 100;
 const gateMsMax = 60_000;
 
-/** How long a start script takes that cannot open a secret. */
+/** How long a start script takes that cannot open a secret or find a disk. */
 const retryMs = 10_000;
 
 /**
@@ -26,7 +26,7 @@ export function gateLikeShell(machine: FakeMachine, gate: FakeProcess): boolean 
 }
 
 /**
- * Does what a start script does (`agent/boot/start_script.ts`): puts kept secrets where they are read, and waits at a boot for
+ * Does what a start script does (`agent/boot/start_script.ts`): checks data disks, puts kept secrets where they are read, and waits at a boot for
  * ports that are to be open before. Calls back with whether the program may start.
  */
 export function startLikeShell(
@@ -39,6 +39,12 @@ export function startLikeShell(
   const script = disk.find(path);
   if (script?.kind !== "file") return callback(false);
   const text = new TextDecoder().decode(script.bytes);
+  const table = disk.find("/proc/self/mountinfo");
+  const mounted = (table?.kind === "file" ? new TextDecoder().decode(table.bytes) : "")
+    .split("\n").map((line) => line.split(" ")[4]);
+  for (const [, at] of text.matchAll(/^mounted (\S+)$/gm)) {
+    if (!mounted.includes(at)) return void clock.schedule(retryMs, () => callback(false));
+  }
   const directory = text.match(/^directory=(.+)$/m)?.[1];
   for (const [, name, from] of text.matchAll(/^give (\S+) cat (\S+)/gm)) {
     const to = `${directory}/${name}`;

@@ -267,6 +267,26 @@ export interface MarkSpec extends HoldSpec {
   readonly leaves?: true;
 }
 
+/** A file system that this host has used for data. */
+export interface DiskSpec {
+  /** The mount point. */
+  readonly at: string;
+  readonly type: string;
+}
+
+/** A script folder whose node was removed while the folder's disk was not mounted. */
+export interface StaleFolderSpec {
+  readonly id: string;
+  readonly namespace: string;
+  readonly service: string;
+  readonly item: string;
+  readonly path: string;
+  /** The mount point of the disk. */
+  readonly mount: string;
+  /** The names of the files that the ledger listed in the folder. Absent until the removal is complete. */
+  readonly ownedFiles?: readonly string[];
+}
+
 export interface ObservedItem {
   readonly id: string;
   readonly phase: string;

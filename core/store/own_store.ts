@@ -65,6 +65,8 @@ class HostOwnStore implements OwnStore {
   readonly agent: OwnDocument<AgentSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
+  readonly disks: OwnStore["disks"];
+  readonly staleFolders: OwnStore["staleFolders"];
   readonly #context: StoreContext;
   readonly #placements: string;
   /** Each pass reads what the one before has written: of the services that change now, not of all. */
@@ -89,6 +91,16 @@ class HostOwnStore implements OwnStore {
     );
     this.ledger = new JournalLedger(this.#context);
     this.aside = new AsideRecords(this.#context);
+    this.disks = new ReplacedDocument(
+      this.#context,
+      `${directory}/disks.yaml`,
+      plainCodec("disks"),
+    );
+    this.staleFolders = new ReplacedDocument(
+      this.#context,
+      `${directory}/stale-folders.yaml`,
+      plainCodec("stale-folders"),
+    );
   }
 
   placements(ref: ServiceRef): OwnDocument<PlacementsSpec> {

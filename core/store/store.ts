@@ -6,6 +6,7 @@ import type {
   ClaimHolder,
   ClaimOwner,
   ClusterSpec,
+  DiskSpec,
   GraphSpec,
   HostDataSpec,
   HostSpec,
@@ -20,6 +21,7 @@ import type {
   SecretRef,
   SecretSpec,
   ServiceSpec,
+  StaleFolderSpec,
   StateDocument,
   StateEvent,
   TokenSpec,
@@ -314,6 +316,10 @@ export interface OwnStore {
   readonly agent: OwnDocument<AgentSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
+  /** The disks that this host has used for data. */
+  readonly disks: OwnDocument<{ readonly disks: readonly DiskSpec[] }>;
+  /** The script folders to clean up when their disks are mounted again. */
+  readonly staleFolders: OwnDocument<{ readonly folders: readonly StaleFolderSpec[] }>;
   /** What the host was asked last to make of a service: enough to take it away when the state no longer tells. */
   placements(ref: ServiceRef): OwnDocument<PlacementsSpec>;
   /** The directories of a service on this host that hold data. */

@@ -1,5 +1,5 @@
 import type { Clout } from "../../clout/mod.ts";
-import { contentKind, isDirectoryNode } from "../../plan/mod.ts";
+import { contentKind, isDirectoryNode, isMountedByService, mayHoldData } from "../../plan/mod.ts";
 import type { BootNeeds, Item } from "../../plugin/mod.ts";
 import type { HealthCheck } from "../items/health.ts";
 import type { BuiltItem } from "../items/items.ts";
@@ -12,13 +12,15 @@ export const scriptName = "start";
 export interface Preparation {
   /** Names of secrets. */
   readonly secrets: readonly string[];
+  /** Mount points of the disks that hold its data. */
+  readonly mounts: readonly string[];
   /** What is to be ready before, with its health check. */
   readonly awaited: readonly { readonly built: BuiltItem; readonly check: HealthCheck }[];
 }
 
 /** Returns what a program needs; `items` are those of its service on its host, `checks` the health checks by node. */
 export function preparationOf(
-  { item, needs }: Pick<BuiltItem, "item" | "needs">,
+  { item, needs, requiredMounts = [] }: Pick<BuiltItem, "item" | "needs" | "requiredMounts">,
   items: readonly BuiltItem[],
   checks: ReadonlyMap<string, HealthCheck>,
 ): Preparation {
@@ -28,7 +30,7 @@ export function preparationOf(
     const isAwaited = needs.includes(id) && kind === "instance" && want === "running";
     return isAwaited && check ? [{ built, check }] : [];
   });
-  return { secrets: secretNamesOf(item), awaited };
+  return { secrets: secretNamesOf(item), awaited, mounts: requiredMounts };
 }
 
 /** Returns the names of the nodes that are directories. */
@@ -43,7 +45,7 @@ export function directoryNodes({ vertexes }: Clout): ReadonlySet<string> {
  */
 export function bootNeedsOf(
   item: Item,
-  { secrets, awaited }: Preparation,
+  { secrets, awaited, mounts: checked }: Preparation,
   nodes: ReadonlySet<string>,
   directory: string,
 ): BootNeeds | undefined {
@@ -51,7 +53,7 @@ export function bootNeedsOf(
   // A job may have run elsewhere by now, and be due here at once as its host was off.
   const isChecked = secrets.length > 0 || directories.some(({ isData }) => isData) ||
     item.properties.job !== undefined;
-  const script = secrets.length + awaited.length > 0
+  const script = secrets.length + awaited.length + checked.length > 0
     ? `${directory}/${item.name}/${scriptName}`
     : undefined;
   const mounts = [...directories.map(({ path }) => path), ...script ? [directory] : []];
@@ -59,13 +61,21 @@ export function bootNeedsOf(
   return { ...(isChecked && { isChecked }), mounts, ...(script && { script }) };
 }
 
+/** Returns the paths of an item's data directories, except those on a file system that the service itself mounts. */
+export function dataPathsOf(item: Item, clout: Clout): string[] {
+  return directoriesOf(item, directoryNodes(clout)).filter(({ node, path }) => {
+    const vertex = clout.vertexes.get(node);
+    return vertex !== undefined && mayHoldData(vertex) && !isMountedByService(clout, node, path);
+  }).map(({ path }) => path);
+}
+
 /** The directories that an item uses. They are on its own host. */
 function directoriesOf({ relations }: Item, nodes: ReadonlySet<string>) {
   return relations.flatMap(({ side, other: { id, properties, attributes } }) => {
     const path = attributes.path ?? properties.path;
-    const isDirectory = nodes.has(id.slice(0, id.lastIndexOf("-")));
-    return side === "source" && isDirectory && typeof path === "string"
-      ? [{ path, isData: contentKind(properties.content) !== "scratch" }]
+    const node = id.slice(0, id.lastIndexOf("-"));
+    return side === "source" && nodes.has(node) && typeof path === "string"
+      ? [{ node, path, isData: contentKind(properties.content) !== "scratch" }]
       : [];
   }).sort((a, b) => a.path < b.path ? -1 : 1);
 }

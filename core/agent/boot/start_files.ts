@@ -1,3 +1,4 @@
+import type { ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { Step } from "../../plan/mod.ts";
 import type { HostFacts, Item } from "../../plugin/mod.ts";
@@ -8,7 +9,13 @@ import { type CheckPorts, commandOf, readHealthChecks } from "../items/health.ts
 import type { BuiltItem } from "../items/items.ts";
 import { secretReaderOf, secretsDirectory, secretsOf } from "../service/secrets_read.ts";
 import type { Encryption, HostEncryption } from "./host_encryption.ts";
-import { bootNeedsOf, directoryNodes, preparationOf, scriptName } from "./preparation.ts";
+import {
+  bootNeedsOf,
+  dataPathsOf,
+  directoryNodes,
+  preparationOf,
+  scriptName,
+} from "./preparation.ts";
 import {
   renderStartScript,
   type ScriptSecret,
@@ -27,6 +34,8 @@ export interface StartFilesParts {
   readonly encryption: Pick<HostEncryption, "find">;
   /** Returns when the value of a secret was set; nothing where there is no such secret. */
   readonly secretSetAt: (ref: SecretRef) => Promise<string | undefined>;
+  /** Returns the mount point that must be mounted before a program uses a directory. */
+  readonly requiredMount?: (ref: ServiceRef, path: string) => Promise<string | undefined>;
 }
 
 /** Steps that come before those of an item's plugin, and after them. */
@@ -75,6 +84,23 @@ export class StartFiles {
     });
   }
 
+  /** Returns the items with a start script for each program that has data on a separate disk. The script checks that disk. */
+  async withMountChecks(
+    items: readonly BuiltItem[],
+    { ref, clout }: { readonly ref: ServiceRef; readonly clout: Clout },
+  ): Promise<readonly BuiltItem[]> {
+    const { host, requiredMount } = this.#parts;
+    if (host.systemd === "none" || requiredMount === undefined) return items;
+    const checked = await Promise.all(items.map(async (built): Promise<BuiltItem> => {
+      if (!built.item.boot?.isChecked) return built;
+      const paths = dataPathsOf(built.item, clout);
+      const mounts = await Promise.all(paths.map((path) => requiredMount(ref, path)));
+      const requiredMounts = [...new Set(mounts.filter((each) => each !== undefined))];
+      return requiredMounts.length > 0 ? { ...built, requiredMounts } : built;
+    }));
+    return checked.some((each) => each.requiredMounts) ? this.describe(checked, clout) : items;
+  }
+
   /**
    * Returns steps of plugins with those that bring and remove start files. What a unit refers to is there before the unit, and
    * goes after it.
@@ -96,12 +122,15 @@ export class StartFiles {
     const prepared = asked.filter(({ item }) => item.boot?.script !== undefined);
     const frames = new Map<string, Frame>();
     for (const built of prepared) {
-      const { secrets, awaited } = preparationOf(built, items, checks);
+      const { secrets, awaited, mounts } = preparationOf(built, items, checks);
       const commands = await Promise.all(awaited.map(async ({ built, check }) => {
         const command = await commandOf(check, built, enter).catch(() => undefined);
         return command ? [{ item: built.item.id, command }] : [];
       }));
-      frames.set(built.item.id, await this.#frame(built.item, secrets, commands.flat()));
+      frames.set(
+        built.item.id,
+        await this.#frame(built.item, secrets, { awaited: commands.flat(), mounts }),
+      );
     }
     const names = new Set(prepared.map(({ item }) => item.name));
     for (const { item } of asked) {
@@ -141,7 +170,7 @@ export class StartFiles {
   async #frame(
     item: Item,
     secrets: readonly string[],
-    awaited: StartScript["awaited"],
+    conditions: Pick<StartScript, "awaited" | "mounts">,
   ): Promise<Frame> {
     const own = this.#directoryOf(item);
     const there = await this.#list(own);
@@ -162,7 +191,7 @@ export class StartFiles {
         do: { write: { path, mode: "0400", secret: source } },
       });
     }
-    const text = this.#scriptOf(item, kept, awaited);
+    const text = this.#scriptOf(item, kept, conditions);
     if (text !== known) {
       const path = `${own}/${scriptName}`;
       const step = stepOf(item, path, `write the start script of ${item.id}`);
@@ -207,7 +236,7 @@ export class StartFiles {
   #scriptOf(
     item: Item,
     secrets: readonly ScriptSecret[],
-    awaited: StartScript["awaited"],
+    conditions: Pick<StartScript, "awaited" | "mounts">,
   ): string {
     const { paths: { runtime }, systemd } = this.#parts.host;
     return renderStartScript({
@@ -222,7 +251,7 @@ export class StartFiles {
           values: secretsOf(item, "secret_values"),
         },
       }),
-      awaited,
+      ...conditions,
     });
   }
 

@@ -7,6 +7,8 @@ export interface StartScript {
   /** `redis-0 of shop` */
   readonly title: string;
   readonly mode: "system" | "user";
+  /** Mount points that must be mounted. */
+  readonly mounts?: readonly string[];
   readonly secrets?: {
     /** The directory where the program reads them, and those above it that are the agent's. */
     readonly directory: string;
@@ -35,14 +37,14 @@ export interface ScriptSecret {
 const awaitSecondsMax = 60;
 
 /**
- * How long a start lasts that fails for want of a secret. By then `systemctl status` shows why, and systemd starts it again
+ * How long a start lasts that fails for want of a secret or a disk. By then `systemctl status` shows why, and systemd starts it again
  * without ever counting that as too often (`StartLimitBurst=`).
  */
 const retrySeconds = 10;
 
 /**
  * Returns a shell script that does what the agent does before it starts a program: puts secrets where they are read, with the
- * same owner and mode, and waits for what has to be ready. It fails where a secret cannot be opened. What is there already is
+ * same owner and mode, and waits for what has to be ready. It fails if a data disk is not mounted or a secret cannot be opened. What is there already is
  * left as it is, for the agent keeps it.
  */
 export function renderStartScript(script: StartScript): string {
@@ -51,6 +53,7 @@ export function renderStartScript(script: StartScript): string {
     `# ${visibleLine(`Runs before each start of ${script.title}. It needs nothing of Khutulun.`)}`,
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "unset LD_LIBRARY_PATH LD_PRELOAD",
+    ...script.mounts?.length ? mountLines(script.mounts) : [],
     ...script.secrets ? secretLines(script.secrets) : [],
     ...script.awaited.length > 0 ? awaitLines(script) : [],
     "",
@@ -60,6 +63,22 @@ export function renderStartScript(script: StartScript): string {
 /** Returns the line by which a script opens a secret: one that differs opens another value. */
 export function secretLine({ name, setAt, open }: ScriptSecret): string {
   return `give ${quote(name)} ${open.map(quote).join(" ")} # ${visibleLine(`set ${setAt}`)}`;
+}
+
+/** `RequiresMountsFor=` is not enough: it has no effect in a user's manager, or for a disk that was mounted by hand. */
+function mountLines(mounts: readonly string[]): string[] {
+  // The mount table has octal escapes for these characters: see proc_pid_mountinfo(5).
+  const escaped = (at: string): string =>
+    at.replaceAll(/[ \t\n\\]/g, (each) => `\\${each.charCodeAt(0).toString(8).padStart(3, "0")}`);
+  return [
+    "",
+    "mounted() {",
+    `  cut -d ' ' -f 5 /proc/self/mountinfo | grep -qxF -- "$1" && return`,
+    `  printf 'Not started: the data disk "%s" is not mounted. Tries again in ${retrySeconds} seconds\\n' "$1" >&2`,
+    `  sleep ${retrySeconds}; exit 1`,
+    "}",
+    ...mounts.map((at) => `mounted ${quote(escaped(at))}`),
+  ];
 }
 
 function secretLines(

@@ -1,18 +1,23 @@
-import type { Problem } from "../../base/mod.ts";
-import { type Instance, mayHoldData } from "../../plan/mod.ts";
+import type { Problem, ServiceRef } from "../../base/mod.ts";
+import { type Instance, isMountedByService, mayHoldData } from "../../plan/mod.ts";
 import type { HoldSpec, MarkSpec } from "../../store/mod.ts";
 import type { ServiceState } from "../service/service_state.ts";
 import type { DataContext } from "./data_context.ts";
+import type { DataDisk } from "./data_disks.ts";
 import { DirectoryUsers } from "./directory_users.ts";
 import { LocalDirectories } from "./local_directories.ts";
 import { MarkEnds } from "./mark_ends.ts";
 import { MarkRecords, withMark } from "./mark_records.ts";
 import { missingData } from "./missing_data.ts";
+import { isEmptyKey, needsDisk } from "./restore_keys.ts";
 
 type Parts = Pick<
   DataContext,
-  "copies" | "files" | "host" | "options" | "own" | "recorder" | "store"
+  "copies" | "disks" | "files" | "host" | "options" | "own" | "recorder" | "store"
 >;
+
+/** Returns the path of a directory instance, or `undefined` if the path is not known yet. */
+export type PathOf = (directory: string) => string | undefined;
 
 /**
  * The directories on this host that one service has written to, or is about to.
@@ -120,18 +125,23 @@ export class DataMarks {
    */
   async bind(
     users: ReadonlySet<string>,
-    pathOf: (directory: string) => string | undefined,
+    pathOf: PathOf,
   ): Promise<void> {
     let marks = this.#records.all;
     for (const directory of this.#users.usedBy(users)) {
       const path = pathOf(directory.id);
-      if (path === undefined || !await this.#directories.isKept(path)) continue;
+      if (path === undefined) continue;
+      await this.#rememberDisk(directory, path);
+      if (!await this.#directories.isKept(path)) continue;
       const known = marks.find((each) => each.directory.id === directory.id);
       const isSame = known?.path === path;
+      const disk = isSame ? undefined : await this.#diskToRecord(directory, path);
+      if (disk?.isShared) continue;
       // The files could not be renamed: a program would start on an empty directory.
       if (!isSame && await this.leftAt(directory.id) !== undefined) continue;
       marks = withMark(marks, {
         ...await this.#markOf(directory, path, known?.restored),
+        ...(disk && { mount: disk.at }),
         ...(isSame && known.mount !== undefined && { mount: known.mount }),
         ...(isSame && known.inode !== undefined && { inode: known.inode }),
         ...(isSame && known.hadFiles && { hadFiles: known.hadFiles }),
@@ -163,16 +173,37 @@ export class DataMarks {
   async accept(directory: Instance, path: string, restored: string): Promise<void> {
     if (!await this.#directories.isKept(path)) return;
     const before = this.#records.of(directory.id);
-    if (before) await this.#ends.awaitDisk(before);
+    // A directory that is still waiting for its disk has never been created, so there is nothing to set aside.
+    const isUnused = before?.inode === undefined && needsDisk(before?.restored ?? "");
+    if (before && !isUnused) await this.#ends.awaitDisk(before);
+    const disk = isEmptyKey(restored) ? await this.#diskOf(directory, path) : undefined;
+    const mark = await this.#markOf(directory, path, restored);
+    const keepsDisk = disk !== undefined && (disk.isMounted || needsDisk(restored));
+    if (disk !== undefined && !keepsDisk) await this.#parts.disks.forget(disk.at);
     await this.#records.write(
-      withMark(this.#records.all, await this.#markOf(directory, path, restored)),
+      withMark(this.#records.all, keepsDisk ? { ...mark, mount: disk.at } : mark),
     );
     await this.#records.tell();
   }
 
-  /** Returns why items cannot be started now: their data is missing. */
-  async missing(items: ReadonlySet<string>): Promise<ReadonlyMap<string, Problem>> {
+  /**
+   * Returns why items cannot be started now: their data is missing. With `pathOf`, directories that have no mark yet are checked
+   * too.
+   */
+  async missing(
+    items: ReadonlySet<string>,
+    pathOf?: PathOf,
+  ): Promise<ReadonlyMap<string, Problem>> {
     const problems = new Map<string, Problem>();
+    for (const directory of pathOf && items.size > 0 ? this.#users.all() : []) {
+      const users = this.#users.of(directory).filter((id) => this.#users.isWantedRunning(id));
+      const concerned = [directory.id, ...users];
+      const path = pathOf!(directory.id);
+      if (path === undefined || this.pathOf(directory.id) === path) continue;
+      if (!concerned.some((each) => items.has(each))) continue;
+      const found = await this.#unmountedProblem(directory, path);
+      if (found) { for (const each of concerned) problems.set(each, found); }
+    }
     for (const mark of this.#records.all) {
       const { directory: { id }, users } = mark;
       const concerned = [id, ...users];
@@ -195,6 +226,49 @@ export class DataMarks {
     return problems;
   }
 
+  /** Returns a problem if the disk of a directory that an item uses is not mounted. */
+  async unmounted(item: string, pathOf: PathOf): Promise<Problem | undefined> {
+    for (const directory of this.#users.usedBy(new Set([item]))) {
+      const path = pathOf(directory.id);
+      const found = path === undefined ? undefined : await this.#unmountedProblem(directory, path);
+      if (found) return found;
+    }
+  }
+
+  async #unmountedProblem(directory: Instance, path: string): Promise<Problem | undefined> {
+    if (this.#isMountedByService(directory, path)) return undefined;
+    const mark = this.#records.of(directory.id);
+    const mount = mark?.path === path
+      ? (await this.#directories.isAway(mark) ? mark.mount : undefined)
+      : (await this.#parts.disks.missing(path))?.at;
+    if (mount === undefined) return undefined;
+    return missingData(
+      this.#state.ref,
+      directory.id,
+      this.#parts.options.hostName,
+      notMounted(mount),
+    );
+  }
+
+  async #diskOf(directory: Instance, path: string): Promise<DataDisk | undefined> {
+    return this.#isMountedByService(directory, path) ? undefined : await this.#parts.disks.of(path);
+  }
+
+  /** Returns the disk for a new mark. If an instance has already written below the mount point, its data stays there. */
+  async #diskToRecord(directory: Instance, path: string): Promise<DataDisk | undefined> {
+    const disk = await this.#diskOf(directory, path);
+    if (disk === undefined || disk.isMounted) return disk;
+    return (await this.#directories.lookAt(path)).hadFiles ? undefined : disk;
+  }
+
+  async #rememberDisk(directory: Instance, path: string): Promise<void> {
+    if (!this.#isMountedByService(directory, path)) await this.#parts.disks.remember(path);
+  }
+
+  #isMountedByService({ vertex }: Instance, path: string): boolean {
+    return isMountedByService(this.#state.graph!.spec.clout, vertex, path);
+  }
+
   /** Brings the marks up to date at the end of a pass. `left` says what the ledger still has of an item. */
   async settle(left: ReadonlyMap<string, readonly string[]>): Promise<void> {
     await this.#records.write(await this.#ends.settled(this.#records.all, left));
@@ -214,9 +288,7 @@ export class DataMarks {
 
   async #whyMissing(mark: MarkSpec): Promise<string | undefined> {
     const { path, mount, inode, hadFiles } = mark;
-    if (await this.#directories.isAway(mark)) {
-      return `It is on the file system of "${mount}", which is not mounted or cannot be read`;
-    }
+    if (await this.#directories.isAway(mark)) return notMounted(mount!);
     if (inode === undefined) return undefined;
     const now = await this.#directories.lookAt(path);
     if (now.inode === undefined) {
@@ -249,6 +321,10 @@ export class DataMarks {
   }
 }
 
+function notMounted(mount: string): string {
+  return `It is on the file system of "${mount}", which is not mounted or cannot be read`;
+}
+
 /** Returns the directories here that no instance uses now, and that wait for their users to come back. */
 export async function dataAtRest(
   { own }: Pick<DataContext, "own">,
@@ -260,4 +336,15 @@ export async function dataAtRest(
     return rests && node !== undefined && mayHoldData(node);
   });
   return new Set(resting.map(({ directory }) => directory.id));
+}
+
+/** Returns the mount point that must be mounted before a program uses a directory, or `undefined` if there is none. */
+export async function requiredMount(
+  { disks, own }: Pick<DataContext, "disks" | "own">,
+  ref: ServiceRef,
+  path: string,
+): Promise<string | undefined> {
+  const mark = (await own.marks(ref).read())?.marks.find((each) => each.path === path);
+  const mount = mark === undefined ? (await disks.of(path))?.at : mark.mount;
+  return mount === "/" ? undefined : mount;
 }

@@ -25,6 +25,18 @@ export class DirectoryUsers {
     });
   }
 
+  /** Returns the data directories on this host that an instance uses. */
+  all(): Instance[] {
+    return this.usedBy(new Set(this.#state.instances.map(({ id }) => id)));
+  }
+
+  /** Whether an instance should run on this host. */
+  isWantedRunning(id: string): boolean {
+    return this.#state.instances.some((each) =>
+      each.id === id && each.host === this.#host && each.want === "running"
+    );
+  }
+
   /** Returns the instances that use a directory. */
   of(directory: Instance): readonly string[] {
     const { clout } = this.#state.graph!.spec;

@@ -321,6 +321,9 @@ Deno.test("a copy of a move that was given up is not taken for the data once its
   await clock.advance(60_000);
   await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true, to }));
   await clock.advance(60_000);
+  deepEqual(cluster.running("web"), [], "the new host first reports its own missing disk");
+  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true, to }));
+  await clock.advance(60_000);
   deepEqual(cluster.running("web"), [to], `not on ${home}`);
   await cluster.powerOff(to);
   dataDisk!.mount();

@@ -7,9 +7,22 @@ export function restoreKey({ copy, at }: Pick<AsideSpec, "copy" | "at">): string
 
 const emptyPrefix = "empty ";
 
-/** Names a directory that is to begin without what is in it, in a graph. */
-export function emptyKey(at: string): string {
-  return emptyPrefix + at;
+const needsDiskSuffix = " on its disk";
+
+/**
+ * Returns the graph's key for a request to start with an empty directory. With `needsDisk`, the request does not permit a start
+ * while the directory's disk is not mounted.
+ */
+export function emptyKey(
+  at: string,
+  { needsDisk = false }: { readonly needsDisk?: boolean } = {},
+): string {
+  return emptyPrefix + at + (needsDisk ? needsDiskSuffix : "");
+}
+
+/** Whether a key requests an empty directory on the directory's own disk. */
+export function needsDisk(key: string): boolean {
+  return isEmptyKey(key) && key.endsWith(needsDiskSuffix);
 }
 
 export function isEmptyKey(key: string): boolean {

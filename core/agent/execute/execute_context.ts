@@ -1,5 +1,5 @@
 import type { ServiceRef } from "../../base/mod.ts";
-import type { RemoveEffect, SecretSource } from "../../plan/mod.ts";
+import type { RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
 import type { AgentContext } from "../context/agent_context.ts";
 import type { LastingCommands } from "./lasting_commands.ts";
 
@@ -15,6 +15,8 @@ export interface ExecuteContext extends AgentContext {
     ): Promise<boolean>;
     tell(): Promise<void>;
   };
+  /** Keeps scripts from using completion records that a removal has invalidated. */
+  readonly staleFolders: { beforeStep(ref: ServiceRef, step: Step): Promise<void> };
   readonly lasting: LastingCommands;
   readonly secrets: { open(source: SecretSource): Promise<Uint8Array> };
   /** What plugins answered a moment ago is no longer true once steps run. */

@@ -39,6 +39,7 @@ export async function executePlan(
     recent,
     recorder,
     secrets,
+    staleFolders,
     stateFiles,
   } = context;
   const asides: { readonly item: string; readonly aside: string }[] = [];
@@ -70,6 +71,7 @@ export async function executePlan(
     own: (steps) => own.ledger.add(ref, steps.map(({ item, owns }) => ({ item, resources: owns }))),
     run: async (step, stop) => {
       await before?.(step);
+      await staleFolders.beforeStep(ref, step);
       const carryOut = () =>
         runStep(step, ports, stop).catch(async (error) => {
           const explained = explain ? await explain(step, error) : error;

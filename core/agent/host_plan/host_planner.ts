@@ -21,6 +21,7 @@ import {
   type PlannedRemovals,
   removalsOfKept,
 } from "../data/directory_ends.ts";
+import type { StaleScriptFolders } from "../data/stale_script_folders.ts";
 import { farEnds } from "../items/far_ends.ts";
 import { buildItems, type BuiltItem, type ServiceSnapshot } from "../items/items.ts";
 import type { Invoker } from "../packages/invoker.ts";
@@ -67,6 +68,7 @@ export class HostPlanner {
   readonly #host: HostFacts;
   readonly #recent: RecentAnswers | undefined;
   readonly #ends: DirectoryEnds | undefined;
+  readonly #staleFolders: Pick<StaleScriptFolders, "cleanUp"> | undefined;
   readonly #startFiles: StartFiles | undefined;
   readonly #renderedFiles: RenderedFiles | undefined;
   readonly #trustedFiles: ItemsDescriber | undefined;
@@ -77,9 +79,10 @@ export class HostPlanner {
   constructor(
     invoker: Invoker,
     host: HostFacts,
-    { recent, ends, startFiles, renderedFiles, trustedFiles }: {
+    { recent, ends, staleFolders, startFiles, renderedFiles, trustedFiles }: {
       readonly recent?: RecentAnswers;
       readonly ends?: DirectoryEnds;
+      readonly staleFolders?: Pick<StaleScriptFolders, "cleanUp">;
       readonly startFiles?: StartFiles;
       readonly renderedFiles?: RenderedFiles;
       readonly trustedFiles?: ItemsDescriber;
@@ -89,6 +92,7 @@ export class HostPlanner {
     this.#host = host;
     this.#recent = recent;
     this.#ends = ends;
+    this.#staleFolders = staleFolders;
     this.#startFiles = startFiles;
     this.#renderedFiles = renderedFiles;
     this.#trustedFiles = trustedFiles;
@@ -168,8 +172,9 @@ export class HostPlanner {
     answers: Answers;
   }> {
     const built = this.items(snapshot);
-    const { items, texts } = await this.#renderedFiles?.render(built, snapshot) ??
+    const { items: rendered, texts } = await this.#renderedFiles?.render(built, snapshot) ??
       { items: built, texts: new Map() };
+    const items = await this.#startFiles?.withMountChecks(rendered, snapshot) ?? rendered;
     const later: HostPlan["later"][number][] = items.flatMap(({ item, waitsFor }) =>
       waitsFor === undefined ? [] : [{ item: item.id, code: "WAIT_VALUE", why: waitsFor }]
     );
@@ -292,6 +297,8 @@ export class HostPlanner {
     question: Omit<Question, "seen">,
     items: readonly BuiltItem[],
   ): Promise<Answers> {
+    // A disk can return at any moment, and no plugin may read the stale records on it.
+    if (items.length > 0) await this.#staleFolders?.cleanUp();
     const groups = new Map<PinnedPlugin, Item[]>();
     for (const { plugin, item } of items) {
       groups.set(plugin, [...groups.get(plugin) ?? [], item]);

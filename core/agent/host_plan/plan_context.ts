@@ -7,6 +7,7 @@ import type { RecentAnswers } from "./recent_answers.ts";
 /** An agent's parts, with those that plan for this host. */
 export interface PlanContext extends ItemsContext, DataContext, ExecuteContext {
   readonly copies: DataContext["copies"];
+  readonly staleFolders: DataContext["staleFolders"];
   readonly planner: HostPlanner;
   /** Asks plugins on a host on which there is nothing. */
   readonly freshPlanner: HostPlanner;

@@ -72,6 +72,8 @@ export interface ServiceSnapshot {
 
 /** An item with what the agent has to know beside it. */
 export interface BuiltItem {
+  /** Mount points that the start script checks. */
+  readonly requiredMounts?: readonly string[];
   readonly item: Item;
   readonly plugin: PinnedPlugin;
   /** Items that have to be ready before this one is started, on whichever host. */

@@ -102,13 +102,15 @@ export class DataDesk {
     }
     const { clock, membership, store } = this.#context;
     const chosen = to === undefined ? undefined : await findHost(store, to);
-    const key = emptyKey(timeText(clock.nowMs()));
+    const at = timeText(clock.nowMs());
     return await this.#deployer.restoreData(ref, (state) => {
       const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
       if (now === undefined) refuseUnused(ref, [{ item: directory }]);
       const host = chosen ?? now!.host;
       const liveness = membership.liveness(host);
       if (liveness === "dead" || liveness === "left") refuseDown(host, directory);
+      // The user can only give up a disk that the host has reported as missing.
+      const key = emptyKey(at, { needsDisk: !isReportedMissing(state, host, directory) });
       return [restored(state, { item: directory, host }, key)];
     }, { by });
   }
@@ -219,4 +221,11 @@ export class DataDesk {
       fix: `Start host "${host}", then try again`,
     }));
   }
+}
+
+/** Whether a host has reported that the data or the disk of a directory is missing. */
+function isReportedMissing({ observed }: ServiceState, host: string, directory: string): boolean {
+  const { holds = [], items = [] } = observed.get(host) ?? {};
+  return holds.some((each) => each.directory.id === directory && each.unmounted !== undefined) ||
+    items.some(({ id, code }) => id === directory && code === "AGENT_DATA_MISSING");
 }

@@ -7,11 +7,11 @@ import {
   toProblem,
 } from "../../base/mod.ts";
 import type { CopyProgress } from "../../copy/mod.ts";
-import type { Instance } from "../../plan/mod.ts";
+import { type Instance, isMountedByService } from "../../plan/mod.ts";
 import { FileError } from "../../ports/mod.ts";
 import type { MarkSpec } from "../../store/mod.ts";
 import type { MoveStage } from "../context/happenings.ts";
-import { type CopiedService, copyOf } from "../data/copy_of.ts";
+import { type CopiedService, copyOf, pathOf } from "../data/copy_of.ts";
 import { movedKey, movedWith, sharedId } from "../data/moved_data.ts";
 import type { DeployContext } from "../deploy/deploy_context.ts";
 import type { PeerUseCases } from "../members/peers.ts";
@@ -145,6 +145,7 @@ export class IncomingMoves {
     if (there?.moves?.id !== move) return;
     const peer = await this.#peerOf(there);
     const { directories } = movedWith(now, there);
+    for (const { directory } of directories) await this.#checkDisk(now, directory);
     const copies = directories.map(({ directory }) =>
       copyOf(this.#context, serviceOf(now), { move, directory: directory.id, peer })
     );
@@ -193,6 +194,24 @@ export class IncomingMoves {
     } finally {
       over.abort();
     }
+  }
+
+  /** Fails if the disk of a directory is not mounted: a copy below the mount point would be hidden when the disk returns. */
+  async #checkDisk(
+    state: ServiceState,
+    { id, vertex }: Pick<Instance, "id" | "vertex">,
+  ): Promise<void> {
+    const { disks, options } = this.#context;
+    const service = serviceOf(state);
+    const path = pathOf(service, id, options.paths.data);
+    if (isMountedByService(service.clout, vertex, path)) return;
+    const disk = await disks.missing(path);
+    if (disk === undefined) return;
+    fail("COPY_UNMOUNTED", {
+      what: `Cannot copy to "${path}"`,
+      why: `It is on the file system of "${disk.at}", which is not mounted`,
+      fix: "Mount it: the copy then starts automatically",
+    });
   }
 
   /** Has the other host stop what writes to the data. Returns what names the time since when it is. */

@@ -42,6 +42,7 @@ export async function keepHouse(
       try {
         if (beat % beatsPerLook === 1) await publishListeners(context);
         if (beat % beatsPerLook === 0) await reviewClaims(context, deployer, review);
+        if (beat % beatsPerLook === 0) await context.staleFolders.cleanUp();
         if (beat % beatsPerTables === 0) await tellLostTables(context);
       } catch (error) {
         if (error instanceof ProblemError) isolation.consider(error.problem);

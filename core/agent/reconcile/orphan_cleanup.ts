@@ -222,6 +222,7 @@ export class OrphanCleanup {
           await this.#context.sockets.remove(name);
           await this.#context.startFiles.remove(name);
         }
+        if ((after ?? []).length === 0) await this.#context.staleFolders.beforeRelease(ref, [id]);
         await this.#context.own.ledger.set(ref, [{ item: id, resources: after ?? [] }]);
         if ((after ?? []).length === 0) done.add(id);
       }

@@ -1,4 +1,4 @@
-import { problem, sameJson, type WaitReason } from "../../base/mod.ts";
+import { problem, ProblemError, sameJson, type WaitReason } from "../../base/mod.ts";
 import { type HostPlan, type Instance, stepText } from "../../plan/mod.ts";
 import { DataMarks } from "../data/data_marks.ts";
 import type { Answers } from "../host_plan/host_planner.ts";
@@ -198,10 +198,18 @@ export class Pass {
 
   /** Has what these items write stay with them, from now on. */
   #bindData(items: readonly BuiltItem[]): Promise<void> {
-    return this.#marks.bind(new Set(items.map(({ item }) => item.id)), (directory) => {
-      const path = this.#state.attributes.get(directory)?.path;
-      return typeof path === "string" ? path : undefined;
-    });
+    return this.#marks.bind(new Set(items.map(({ item }) => item.id)), this.#pathOf);
+  }
+
+  readonly #pathOf = (directory: string): string | undefined => {
+    const path = this.#state.attributes.get(directory)?.path;
+    return typeof path === "string" ? path : undefined;
+  };
+
+  /** Checks the disks again just before a start: a disk can be unmounted while the start waits for earlier steps. */
+  async #checkDisks(item: string): Promise<void> {
+    const found = await this.#marks.unmounted(item, this.#pathOf);
+    if (found !== undefined) throw new ProblemError(found);
   }
 
   #hasRun(id: string): boolean {
@@ -212,7 +220,7 @@ export class Pass {
   /** Plans, and executes what is planned. Returns whether nothing is left to do. */
   async #round(): Promise<boolean> {
     const snapshot = await this.#state.snapshot();
-    const found = await this.#planner.planWithData(snapshot, this.#marks);
+    const found = await this.#planner.planWithData(snapshot, this.#marks, this.#pathOf);
     const { items, answers } = found;
     const plan = withoutVainStarts(found.plan, items, (id) => this.#state.serves(id));
     this.#state.update(snapshot, items);
@@ -230,7 +238,7 @@ export class Pass {
     }
     if (this.#state.endings.isNews()) await this.#notes.tellEndings();
     await this.#tellRepairs(plan);
-    const result = await this.#run.execute(plan);
+    const result = await this.#run.execute(plan, (item) => this.#checkDisks(item));
     await this.#run.settle(plan, result);
     return ![...result.outcomes.values()].some((each) => each.kind === "done");
   }

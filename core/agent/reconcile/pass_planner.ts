@@ -1,4 +1,4 @@
-import type { DataMarks } from "../data/data_marks.ts";
+import type { DataMarks, PathOf } from "../data/data_marks.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import type { ServiceSnapshot } from "../items/items.ts";
 import { needingStopped } from "../items/needing_stopped.ts";
@@ -24,9 +24,12 @@ export class PassPlanner {
   }
 
   /** Plans without what would begin anew, as what it has written is not there. */
-  async planWithData(snapshot: ServiceSnapshot, marks: DataMarks) {
+  async planWithData(snapshot: ServiceSnapshot, marks: DataMarks, pathOf: PathOf) {
     const planned = await this.#planWithoutEnded(snapshot);
-    const missing = await marks.missing(new Set(planned.plan.steps.map(({ item }) => item)));
+    const missing = await marks.missing(
+      new Set(planned.plan.steps.map(({ item }) => item)),
+      pathOf,
+    );
     if (missing.size === 0) return planned;
     for (const [id, found] of missing) this.#state.records.of(id).problem = found;
     this.#state.hold(

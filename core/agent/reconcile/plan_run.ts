@@ -30,7 +30,8 @@ export class PlanRun {
     this.#notes = notes;
   }
 
-  execute(plan: HostPlan): Promise<ExecutionResult> {
+  /** `checkStart` runs immediately before each start step, and throws if the item may not start. */
+  execute(plan: HostPlan, checkStart?: (item: string) => Promise<void>): Promise<ExecutionResult> {
     this.#state.foreseen.forget();
     let done = 0;
     // Rules of several firewalls open a port: it is open once all of its steps are done.
@@ -44,6 +45,7 @@ export class PlanRun {
       before: async (step) => {
         await this.#state.endings.quiet(step, this.#state.signal);
         await this.#state.fenced.pass(step);
+        if (step.gate === "start") await checkStart?.(step.item);
         await noteLeaving(this.#state.context.own, this.#state.subject.state.ref, step);
         await this.#starts.begins(step, this.#startFacts(step.item));
       },
@@ -230,7 +232,10 @@ export class PlanRun {
         ? [{ item, resources }]
         : [];
     });
-    await this.#state.context.own.ledger.set(this.#state.subject.state.ref, struck);
+    const { context: { own, staleFolders }, subject: { state: { ref } } } = this.#state;
+    const released = struck.filter(({ resources }) => resources.length === 0);
+    await staleFolders.beforeRelease(ref, released.map(({ item }) => item));
+    await own.ledger.set(ref, struck);
   }
 
   async #awaitReady(id: string): Promise<void> {

@@ -53,6 +53,7 @@ export async function finishTombstones(
   const keeping = facts.items.filter(({ item, plugin }) =>
     plugin.manifest.contract > 1 && gone.some(({ id, rests }) => !rests && isPartOf(item.id, id))
   );
+  await context.staleFolders.beforeRelease(state.ref, cleared);
   await own.ledger.set(state.ref, cleared.map((item) => ({ item, resources: [] })));
   for (const instance of gone) {
     await context.fence.forget(state.ref, instance.id);
