@@ -47,8 +47,6 @@ export class DataHistory {
   readonly #acknowledged = new Map<number, Acknowledged>();
   readonly #choices = new Set<Choice>();
   readonly #purges = new Set<Purge>();
-  /** Programs that have begun anew below the mount point of a missing disk: once that is back, there are two directories for one path. */
-  readonly #below = new WeakSet<FakeProcess>();
 
   /** `stays` tells whether what a service writes is to stay with it. */
   constructor(cluster: SimulatedCluster, client: DataClient, stays: (service: string) => boolean) {
@@ -58,7 +56,7 @@ export class DataHistory {
       host.machine.onStart((process) => this.#begins(host, process));
     }
     client.onAcknowledged = (line, process) => {
-      if (!stays(line.service) || this.#below.has(process)) return;
+      if (!stays(line.service)) return;
       const lineage = this.#of(line.service, line.instance);
       const isLate = lineage.latest?.process !== process;
       this.#acknowledged.set(line.number, { line, atMs: this.#nowMs(), isLate });
@@ -87,8 +85,7 @@ export class DataHistory {
   /** Whether a line may be gone for good: somebody had chosen other data, and deleted what was set aside. */
   mayBeGone({ service, instance, directory, number }: AcknowledgedLine): boolean {
     if (!this.#stays(service)) return true;
-    const written = this.#acknowledged.get(number);
-    if (written === undefined) return true;
+    const written = this.#acknowledged.get(number)!;
     const { taken } = this.#of(service, instance);
     const left = [...this.#choices].filter((each) =>
       isMeant(each, service, directory) &&
@@ -155,8 +152,9 @@ export class DataHistory {
       lineage.owed.clear();
       for (const line of found) if (this.#acknowledged.has(line)) lineage.owed.add(line);
     }
-    const goesOn = latest?.host === host && this.#below.has(latest.process);
-    if (!host.machine.dataDisk!.isMounted && (found.size === 0 || goesOn)) this.#below.add(process);
+    if (!host.machine.dataDisk!.isMounted) {
+      this.#find(`${where} is started while its data disk is not mounted`);
+    }
     lineage.latest = { host, process };
   }
 

@@ -104,19 +104,10 @@ export class OperationWatch {
     return folder && this.#places.get(folder)?.version;
   }
 
-  /**
-   * Whether what comes before an operation has succeeded. What is done in a folder counts, though a deletion has run in another one
-   * while its disk was not mounted: see the limits in `docs/design/operations.md`.
-   */
+  /** Whether the operation that must precede this one has succeeded, and has not been undone since. */
   #isInTurn(operation: Operation): boolean {
     const before = firstOf(operation);
-    if (before === undefined || this.succeeded.get(before)?.size) return true;
-    const [item, name] = before.split(" ");
-    const path = this.#paths.get(item);
-    return path !== undefined && (this.#cluster?.hosts ?? []).some(({ machine }) => {
-      const folder = machine.disk.find(path);
-      return folder !== undefined && this.#places.get(folder)?.done.has(name);
-    });
+    return before === undefined || Boolean(this.succeeded.get(before)?.size);
   }
 }
 
