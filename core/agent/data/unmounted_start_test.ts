@@ -63,17 +63,20 @@ Deno.test("data restore --empty starts a first deploy without a disk that is rep
 });
 
 Deno.test("data restore --empty does not give up a disk that goes missing after the request", async () => {
-  const { cluster, clock, machine, deploy, restoreEmpty } = await started();
+  const { cluster, clock, deploy } = await started(2);
   await deploy();
-  await restoreEmpty();
-  await cluster.powerOff("alpha");
-  machine.dataDisk!.unmount();
-  await cluster.boot("alpha");
+  const [home] = cluster.running("web");
+  const { dataDisk } = cluster.of(home).host.machine;
+  const { data } = cluster.agent(home === "alpha" ? "bravo" : "alpha").useCases;
+  await cluster.powerOff(home);
+  await clock.run(data.restore(helloRef, { directory: "site-0", empty: true }));
+  dataDisk!.unmount();
+  await cluster.boot(home);
   await clock.advance(10_000);
   deepEqual(cluster.running("web"), []);
-  machine.dataDisk!.mount();
+  dataDisk!.mount();
   await clock.advance(60_000);
-  deepEqual(cluster.running("web"), ["alpha"]);
+  deepEqual(cluster.running("web"), [home]);
   await cluster.close();
 });
 
@@ -82,7 +85,11 @@ Deno.test("a program does not start if its disk is unmounted between the plan an
   const makeDirectory = disk.makeDirectory.bind(disk);
   disk.makeDirectory = (path, ...rest) => {
     const made = makeDirectory(path, ...rest);
-    if (path === site) dataDisk!.unmount();
+    if (path === site && dataDisk!.isMounted) {
+      dataDisk!.unmount();
+      // With a directory below the mount point, the plugin still reports the directory as ready.
+      makeDirectory(path, ...rest);
+    }
     return made;
   };
   await deploy();

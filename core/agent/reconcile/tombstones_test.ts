@@ -48,6 +48,7 @@ Deno.test("finishTombstones() leaves on the share what an instance has that is w
   const nothing = () => Promise.resolve();
   const context = {
     host: "a",
+    staleFolders: { beforeRelease: () => Promise.resolve() },
     own: { ledger: { set: nothing } },
     fence: { forget: nothing },
     recorder: { record: nothing },
