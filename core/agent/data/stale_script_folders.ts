@@ -137,10 +137,12 @@ export class StaleScriptFolders {
     }
   }
 
-  /** Lists a folder as stale. The new id also invalidates any earlier replacement of the folder. */
+  /** Lists a folder as stale. A complete removal gets a new id, which also invalidates any earlier replacement of the folder. */
   #add(folder: Omit<StaleFolderSpec, "id">): Promise<void> {
     return this.#serialize(async (folders) => {
       const earlier = folders.find(({ path }) => path === folder.path);
+      // A removal script can be retried many times.
+      if (earlier !== undefined && folder.ownedFiles === undefined) return;
       const ownedFiles = [...new Set([...earlier?.ownedFiles ?? [], ...folder.ownedFiles ?? []])];
       await this.#write([
         ...folders.filter((each) => each !== earlier),

@@ -25,7 +25,7 @@ async function deletedWithoutDisk(prepare?: (meshed: MeshedCluster) => void) {
     await meshed.ask(({ useCases }) => useCases.services.deploy(request));
     await clock.advance(30_000);
   };
-  return { clock, host, disk, dataDisk: dataDisk!, operations, deploy };
+  return { meshed, clock, host, disk, dataDisk: dataDisk!, operations, deploy };
 }
 
 Deno.test("a node that was deleted without its disk runs create and add_source when it is deployed again", async () => {
@@ -56,7 +56,7 @@ Deno.test("files that scripts wrote into a stale folder are set aside when the d
 });
 
 Deno.test("the records of a later deployment remain valid if they are copied to a new disk", async () => {
-  const { clock, disk, dataDisk, deploy } = await deletedWithoutDisk();
+  const { meshed, clock, disk, dataDisk, deploy } = await deletedWithoutDisk();
   await deploy();
   const record = disk.find(`${folder}/create.done`);
   ok(record);
@@ -64,4 +64,7 @@ Deno.test("the records of a later deployment remain valid if they are copied to 
   await clock.advance(65_000);
   equal(disk.find(`${folder}/create.done`), record);
   equal(disk.find("/own/stale-folders.yaml"), undefined);
+  await meshed.ask(({ useCases }) => useCases.services.delete(refOf(meshed.service), {}));
+  await clock.advance(25_000);
+  deepEqual(disk.list("/own/data").filter((name) => name.includes(".zone")), []);
 });
