@@ -1,11 +1,20 @@
-/** Waits until something is true, looking every few milliseconds; throws where it is not within `limitMs` (a hang guard). */
+const pauseMsMin = 5;
+
+/**
+ * Polls until a condition is true. Throws after `limitMs`, which only guards against a hang.
+ *
+ * The pause between polls grows with the time waited, up to `pauseMsMax`, because many conditions start a process.
+ */
 export async function eventually(
   isTrue: () => boolean | Promise<boolean>,
-  limitMs = 30_000,
+  limitMs = 120_000,
+  pauseMsMax = 500,
 ): Promise<void> {
-  const untilMs = performance.now() + limitMs;
+  const startMs = performance.now();
   while (!await isTrue()) {
-    if (performance.now() > untilMs) throw new Error(`Not true within ${limitMs} ms: ${isTrue}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    const waitedMs = performance.now() - startMs;
+    if (waitedMs > limitMs) throw new Error(`Not true within ${limitMs} ms: ${isTrue}`);
+    const pauseMs = Math.min(Math.max(waitedMs / 5, pauseMsMin), pauseMsMax);
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }

@@ -2,7 +2,7 @@
 import { equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const examples = new URL("../../../examples", import.meta.url).pathname;
 
@@ -14,26 +14,21 @@ interface Request {
 
 async function withExample(
   name: string,
-  work: (agent: StartedAgent) => Promise<void>,
+  work: (agent: RealAgent) => Promise<void>,
 ): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
-    const { code, stderr } = await agent.run(["service", "deploy", "shop", `${examples}/${name}`]);
-    equal(code, 0, stderr);
+  await RealAgent.withRunning(async (agent) => {
+    await agent.must("service", "deploy", "shop", `${examples}/${name}`);
     await work(agent);
-  } finally {
-    await agent.close();
-  }
+  });
 }
 
 /** Waits for the first request that an instance has made. */
-async function proposed(agent: StartedAgent): Promise<Request> {
+async function proposed(agent: RealAgent): Promise<Request> {
   let found: Request | undefined;
   await eventually(async () => {
     const requests: Request[] = await agent.ask("service", "history", "shop");
     return (found = requests.find(({ why }) => why !== undefined)) !== undefined;
-  }, 90_000);
+  });
   return found!;
 }
 

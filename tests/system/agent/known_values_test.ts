@@ -1,6 +1,7 @@
 /** Values of a template that hang on what is known only later, with a real agent and the included plugins. */
 import { equal, match } from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
@@ -28,9 +29,7 @@ service_template:
 `;
 
 Deno.test("a command may name a port that is reserved, or what is known once another process runs; a check runs as its process", async () => {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
+  await RealAgent.withRunning(async (agent) => {
     const file = await agent.write("service.yaml", template);
     const plan = await agent.run(["service", "plan", "shop", file]);
     equal(plan.code, 0, plan.stderr);
@@ -41,10 +40,12 @@ Deno.test("a command may name a port that is reserved, or what is known once ano
     const instances: { id: string; claims: string[]; attributes: { pid: number } }[] = await agent
       .ask("instance", "list");
     const of = (id: string) => instances.find((each) => each.id === id)!;
-    const log = (await agent.run(["service", "logs", "shop"])).stdout;
+    let log = "";
+    await eventually(async () => {
+      log = await agent.must("service", "logs", "shop");
+      return /port \d/.test(log) && /pid \d/.test(log);
+    });
     match(log, new RegExp(`port ${of("http-0").claims[0].replace("tcp/", "")}\n`));
     match(log, new RegExp(`pid ${of("web-0").attributes.pid}\n`));
-  } finally {
-    await agent.close();
-  }
+  });
 });

@@ -1,7 +1,7 @@
 /** Scripts of nodes and relationships, run by a real agent. */
 import { deepEqual, doesNotMatch, equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const head = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -15,7 +15,7 @@ class Story {
   readonly log: string;
   #template = "";
 
-  constructor(readonly agent: StartedAgent) {
+  constructor(readonly agent: RealAgent) {
     this.log = `${agent.directory}/told`;
   }
 
@@ -27,14 +27,16 @@ class Story {
     }
   }
 
-  async run(...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.agent.run(args);
-    equal(code, 0, stderr);
-    return stdout;
-  }
-
   deploy(...args: string[]): Promise<string> {
-    return this.run("service", "deploy", "shop", this.#template, "-i", `log=${this.log}`, ...args);
+    return this.agent.must(
+      "service",
+      "deploy",
+      "shop",
+      this.#template,
+      "-i",
+      `log=${this.log}`,
+      ...args,
+    );
   }
 
   /** Returns what was written since the last look. */
@@ -44,6 +46,12 @@ class Story {
     return text.split("\n").filter(Boolean);
   }
 
+  /** Like `news()`, after a process has written "runs". A process can be ready before its first command has run. */
+  async newsOnceRunning(): Promise<string[]> {
+    await eventually(async () => await this.last() === "runs");
+    return await this.news();
+  }
+
   async last(): Promise<string | undefined> {
     const text = await Deno.readTextFile(this.log).catch(() => "");
     return text.trimEnd().split("\n").at(-1);
@@ -51,13 +59,9 @@ class Story {
 }
 
 async function withStory(work: (story: Story) => Promise<void>): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
+  await RealAgent.withRunning(async (agent) => {
     await work(new Story(agent));
-  } finally {
-    await agent.close();
-  }
+  });
 }
 
 const tables = `
@@ -81,7 +85,7 @@ const tables = `
 `;
 
 const scripts = {
-  "create.sh": 'echo create >>"$LOG"; [ ! -e "$LOG.slow" ] || sleep 4\n' +
+  "create.sh": 'echo create >>"$LOG"; while [ -e "$LOG.hold" ]; do sleep 0.05; done\n' +
     'echo id=7 >>"$KHUTULUN_OUTPUTS"; echo created >>"$LOG"',
   "configure.sh": 'echo "configure $SIZE of $id" >>"$LOG"',
   "delete.sh": '[ ! -e "$LOG.bad" ] || { echo "somebody is there" >&2; exit 1; }\n' +
@@ -93,28 +97,31 @@ Deno.test("scripts run once, again after a change, and when their node goes", ()
     await story.write(tables, scripts);
     await story.deploy();
     deepEqual(await story.news(), ["create", "created", "configure 1 of 7"]);
-    equal(await story.run("service", "exec", "shop", "reader-0", "--", "printenv", "ID"), "7\n");
+    equal(
+      await story.agent.must("service", "exec", "shop", "reader-0", "--", "printenv", "ID"),
+      "7\n",
+    );
     await story.deploy("-i", "size=2");
     deepEqual(await story.news(), ["configure 2 of 7"]);
     await Deno.writeTextFile(`${story.log}.bad`, "");
     const refused = await story.agent.run(["service", "delete", "shop", "--timeout", "5s"]);
     notEqual(refused.code, 0);
-    match(await story.run("why", "shop"), /somebody is there/);
+    match(await story.agent.must("why", "shop"), /somebody is there/);
     await Deno.remove(`${story.log}.bad`);
-    doesNotMatch(await story.run("service", "delete", "shop"), /set aside/);
+    doesNotMatch(await story.agent.must("service", "delete", "shop"), /set aside/);
     deepEqual(await story.news(), ["delete 7"]);
   }));
 
 Deno.test("a script goes on while its agent is killed, and does not run again", () =>
   withStory(async (story) => {
     await story.write(tables, scripts);
-    await Deno.writeTextFile(`${story.log}.slow`, "");
-    const deploying = story.deploy("--timeout", "2s").catch(() => {});
+    await Deno.writeTextFile(`${story.log}.hold`, "");
+    await story.deploy("--no-wait");
     await eventually(async () => await story.last() === "create");
     await story.agent.stop("SIGKILL");
-    await deploying;
     await story.agent.start();
-    await eventually(async () => await story.last() === "configure 1 of 7", 60_000);
+    await Deno.remove(`${story.log}.hold`);
+    await eventually(async () => await story.last() === "configure 1 of 7");
     deepEqual(await story.news(), ["create", "created", "configure 1 of 7"]);
   }));
 
@@ -141,14 +148,14 @@ Deno.test("scripts of a process run before its start, and after its stop", () =>
       },
     );
     await story.deploy();
-    deepEqual(await story.news(), ["configure 1", "runs"]);
+    deepEqual(await story.newsOnceRunning(), ["configure 1", "runs"]);
     await story.deploy("-i", "size=2");
-    deepEqual(await story.news(), ["configure 2", "runs"]);
-    await story.run("service", "stop", "shop");
+    deepEqual(await story.newsOnceRunning(), ["configure 2", "runs"]);
+    await story.agent.must("service", "stop", "shop");
     deepEqual(await story.news(), ["stop"]);
-    await story.run("service", "start", "shop");
-    deepEqual(await story.news(), ["configure 2", "runs"]);
-    await story.run("service", "delete", "shop");
+    await story.agent.must("service", "start", "shop");
+    deepEqual(await story.newsOnceRunning(), ["configure 2", "runs"]);
+    await story.agent.must("service", "delete", "shop");
     deepEqual(await story.news(), ["stop"]);
   }));
 
@@ -181,8 +188,8 @@ Deno.test("scripts of a relationship run when its target is ready, and when its 
       },
     );
     await story.deploy();
-    deepEqual(await story.news(), ["grant web-0", "use db-0", "runs"]);
-    await story.run("service", "delete", "shop");
+    deepEqual(await story.newsOnceRunning(), ["grant web-0", "use db-0", "runs"]);
+    await story.agent.must("service", "delete", "shop");
     deepEqual(await story.news(), ["revoke web-0"]);
   }));
 

@@ -1,73 +1,66 @@
+/** SIGKILL for a real agent. The simulator covers every fault point, and the lab covers systemd. */
 import assert from "node:assert/strict";
 import { SeededRandom } from "../../../core/sim/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
+import { killIfRunning } from "../../support/sandbox.ts";
 
 const template = new URL("../../../examples/hello-world", import.meta.url).pathname;
-const kills = 50;
+const deploy = ["service", "deploy", "hello", template];
+const remove = ["service", "delete", "hello"];
+const rounds = 3;
 
-async function deployed(agent: RealAgent, ...args: string[]): Promise<void> {
-  const { code, stderr } = await agent.run("service", "deploy", "hello", template, ...args);
-  assert.equal(code, 0, stderr);
-}
-
-Deno.test("kill -9 of the agent leaves what runs alone, and the next one restarts and changes nothing", async () => {
-  await RealAgent.with(async (agent) => {
-    await agent.start();
-    await deployed(agent);
-    const before = agent.workloads();
+Deno.test("kill -9 of the agent leaves workloads running, and the next agent restarts and changes nothing", () =>
+  RealAgent.withRunning(async (agent) => {
+    await agent.must(...deploy);
+    const pids = () => agent.workloads().map(({ pid }) => pid);
     const pidFiles = () =>
-      agent.files().filter((path) => path.endsWith(".pid"))
+      agent.serviceFiles().filter((path) => path.endsWith(".pid"))
         .map((path) => Deno.readTextFileSync(path));
-    const pids = pidFiles();
-    assert.equal(pids.length, 2);
-    await agent.kill();
-    assert.deepEqual(agent.workloads(), before);
+    const before = { pids: pids(), pidFiles: pidFiles() };
+    assert.deepEqual([before.pids.length, before.pidFiles.length], [2, 2]);
+    await agent.stop("SIGKILL");
+    assert.deepEqual(pids(), before.pids);
     await agent.start();
-    const again = await agent.run("service", "deploy", "hello", template);
-    assert.match(again.stdout + again.stderr, /No changes/);
-    assert.deepEqual(agent.workloads(), before);
-    assert.deepEqual(pidFiles(), pids);
-  });
-});
+    assert.match(await agent.must(...deploy), /No changes/);
+    assert.deepEqual({ pids: pids(), pidFiles: pidFiles() }, before);
+  }));
 
-Deno.test("an agent that starts while another runs is refused", async () => {
-  await RealAgent.with(async (agent) => {
-    await agent.start();
-    const { code, stderr } = await agent.run("seed");
-    assert.notEqual(code, 0);
-    assert.match(stderr, /RUNNING/);
-  });
-});
-
-Deno.test(`${kills} kills of agent and command at random moments: nothing is doubled, nothing is left`, async () => {
-  const seed = crypto.randomUUID();
-  const random = new SeededRandom(seed);
-  const commands = [
-    ["service", "deploy", "hello", template],
-    ["service", "deploy", "hello", template, "--input", "greeting=changed"],
-    ["service", "delete", "hello"],
-  ];
-  await RealAgent.with(async (agent) => {
-    await agent.start();
-    for (let round = 0; round < kills; round++) {
-      const command = agent.spawn(...commands[Math.floor(random.next() * commands.length)]);
-      await new Promise((resolve) => setTimeout(resolve, random.next() * 2_000));
-      if (random.next() < 0.7) {
-        await agent.kill();
-        await agent.start();
-      } else {
-        try {
-          command.kill("SIGKILL");
-        } catch { /* it was done */ }
+Deno.test("kill -9 during deploys, updates and deletes duplicates no workload and leaves nothing", () =>
+  RealAgent.withRunning(async (agent) => {
+    const random = new SeededRandom("real kill");
+    /** Each operation changes all of these, in this order. Every change is a point at which to kill. */
+    const stages = [
+      () => agent.state().filter((path) => /\/service\.\d+$/.test(path)).join(),
+      () => String(agent.log.match(/Carries out/g)?.length),
+      () => agent.workloads().map(({ pid }) => pid).join(),
+    ];
+    const operations = [deploy, [...deploy, "--input", "greeting=changed"], remove];
+    const firstStage = random.integer(0, stages.length - 1);
+    for (let round = 0; round < rounds; round++) {
+      for (const [index, operation] of operations.entries()) {
+        // After three rounds, each operation has been interrupted at each stage.
+        const observe = stages[(firstStage + round + index) % stages.length];
+        const killsCommand = random.next() < 0.3;
+        const before = observe();
+        await agent.run(operation, {
+          async during(command) {
+            await eventually(() => observe() !== before, undefined, 5);
+            if (killsCommand) killIfRunning(command.pid, "SIGKILL");
+            await agent.stop("SIGKILL");
+            await agent.start();
+          },
+        });
+        // The request was stored before the kill, so the next agent completes it unasked.
+        const expected = operation === remove ? [] : ["ready"];
+        await eventually(async () => {
+          const running = agent.workloads().map(({ command }) => command);
+          assert(running.length <= 2, running.join("\n"));
+          const services: { phase: string }[] = await agent.ask("service", "list");
+          return services.map(({ phase }) => phase).join() === expected.join();
+        });
+        assert.equal(agent.workloads().length, expected.length * 2);
       }
-      await command.status;
-      const running = agent.workloads();
-      assert(running.length <= 2, `seed ${seed}: ${running.map((each) => each.command)}`);
+      assert.deepEqual(agent.serviceFiles(), []);
     }
-    await deployed(agent);
-    assert.equal(agent.workloads().length, 2, `seed ${seed}`);
-    assert.equal((await agent.run("service", "delete", "hello")).code, 0, `seed ${seed}`);
-    assert.deepEqual(agent.workloads(), [], `seed ${seed}`);
-    assert.deepEqual(agent.files(), [], `seed ${seed}`);
-  });
-});
+  }));

@@ -1,7 +1,7 @@
 /** Operations and workflows that a real agent runs once, when it is asked to or when something happens. */
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -53,14 +53,14 @@ service_template:
 const scripts = {
   "backup.sh": '[ ! -e "$LOG.bad" ] || { echo "no room" >&2; exit 1; }\n' +
     'echo "backup to $TO" >>"$LOG"; echo size=12 >>"$KHUTULUN_OUTPUTS"\n' +
-    '[ ! -e "$LOG.slow" ] || sleep 4; echo saved >>"$LOG"',
+    'while [ -e "$LOG.hold" ]; do sleep 0.05; done; echo saved >>"$LOG"',
   "check.sh": 'echo "check $SIZE" >>"$LOG"',
 };
 
 class Story {
   readonly log: string;
 
-  constructor(readonly agent: StartedAgent) {
+  constructor(readonly agent: RealAgent) {
     this.log = `${agent.directory}/told`;
   }
 
@@ -69,13 +69,7 @@ class Story {
     for (const [name, script] of Object.entries(scripts)) {
       await this.agent.write(`shop/${name}`, `#!/bin/sh\n${script}\n`);
     }
-    await this.run("service", "deploy", "shop", path, "-i", `log=${this.log}`);
-  }
-
-  async run(...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await this.agent.run(args);
-    equal(code, 0, stderr);
-    return stdout;
+    await this.agent.must("service", "deploy", "shop", path, "-i", `log=${this.log}`);
   }
 
   /** Returns what was written since the last look. */
@@ -86,33 +80,37 @@ class Story {
   }
 
   async attributes(id: string): Promise<Record<string, unknown>> {
-    const all = JSON.parse(await this.run("instance", "list", "shop", "-o", "json"));
+    const all = JSON.parse(await this.agent.must("instance", "list", "shop", "-o", "json"));
     return all.find((each: { id: string }) => each.id === id).attributes;
   }
 }
 
 async function withStory(work: (story: Story) => Promise<void>): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
+  await RealAgent.withRunning(async (agent) => {
     await work(new Story(agent));
-  } finally {
-    await agent.close();
-  }
+  });
 }
 
 Deno.test("an operation runs once, where it is asked to, and its outputs become attributes", () =>
   withStory(async (story) => {
     await story.deploy();
     deepEqual(await story.news(), [], "nothing runs by itself");
-    const told = await story.run("service", "run", "shop", "admin.backup", "db-1", "-i", "TO=/mnt");
+    const told = await story.agent.must(
+      "service",
+      "run",
+      "shop",
+      "admin.backup",
+      "db-1",
+      "-i",
+      "TO=/mnt",
+    );
     match(told, /^"admin.backup" of "shop" is done \(run \w+\)\n {2}db-1 size: 12\n$/);
     deepEqual(await story.news(), ["backup to /mnt", "saved"]);
     await eventually(async () => (await story.attributes("db-1")).size === 12);
-    equal(await story.run("service", "output", "shop", "size"), "12\n");
-    await story.run("service", "run", "shop", "admin.backup");
+    equal(await story.agent.must("service", "output", "shop", "size"), "12\n");
+    await story.agent.must("service", "run", "shop", "admin.backup");
     deepEqual(await story.news(), ["backup to /srv", "backup to /srv", "saved", "saved"]);
-    const runs = JSON.parse(await story.run("service", "runs", "shop", "-o", "json"));
+    const runs = JSON.parse(await story.agent.must("service", "runs", "shop", "-o", "json"));
     deepEqual(
       runs.map((each: { name: string; state: string }) => `${each.name} ${each.state}`),
       ["admin.backup done", "admin.backup done"],
@@ -146,20 +144,23 @@ service_template:
 Deno.test("outputs of scripts that run at a deploy set attributes, which others read", () =>
   withStory(async (story) => {
     await story.deploy(tables);
-    equal(await story.run("service", "exec", "shop", "reader-0", "--", "printenv", "N"), "12\n");
+    equal(
+      await story.agent.must("service", "exec", "shop", "reader-0", "--", "printenv", "N"),
+      "12\n",
+    );
   }));
 
 Deno.test("the steps of a workflow follow each other, and a failure leads where it is to", () =>
   withStory(async (story) => {
     await story.deploy();
-    await story.run("service", "run", "shop", "admin.backup");
+    await story.agent.must("service", "run", "shop", "admin.backup");
     await story.news();
-    await story.run("service", "run", "shop", "safe", "-i", "to=/one");
+    await story.agent.must("service", "run", "shop", "safe", "-i", "to=/one");
     deepEqual(await story.news(), ["backup to /one", "check 12", "check 12", "saved"]);
     await eventually(async () => (await story.attributes("db-0")).state === "saved");
     equal((await story.attributes("db-1")).state, undefined, "its filter leaves it out");
     await Deno.writeTextFile(`${story.log}.bad`, "");
-    await story.run("service", "run", "shop", "safe", "-i", "to=/one", "-i", "limit=2");
+    await story.agent.must("service", "run", "shop", "safe", "-i", "to=/one", "-i", "limit=2");
     await eventually(async () => (await story.attributes("db-1")).state === "broken");
     const failed = await story.agent.run(["service", "run", "shop", "admin.backup", "db-0"]);
     equal(failed.code, 1);
@@ -183,7 +184,7 @@ Deno.test("what cannot be run is refused with what there is", () =>
     match(await refused("safe", "-i", "to=a", "-i", "limit=x"), /must be of the type "integer"/);
     match(await refused("safe", "db-0", "-i", "to=a"), /Leave the instances out/);
     match(await refused("safe", "--parallel", "1", "-i", "to=a"), /Leave out --parallel/);
-    const plan = await story.run("service", "run", "shop", "admin.backup", "--dry-run");
+    const plan = await story.agent.must("service", "run", "shop", "admin.backup", "--dry-run");
     match(plan, /db-0 .*admin\.backup .*waiting/);
     deepEqual(await story.news(), []);
   }));
@@ -191,14 +192,15 @@ Deno.test("what cannot be run is refused with what there is", () =>
 Deno.test("a script that runs as its agent is killed has run once in the end", () =>
   withStory(async (story) => {
     await story.deploy();
-    await Deno.writeTextFile(`${story.log}.slow`, "");
-    await story.run("service", "run", "shop", "admin.backup", "db-0", "--no-wait");
+    await Deno.writeTextFile(`${story.log}.hold`, "");
+    await story.agent.must("service", "run", "shop", "admin.backup", "db-0", "--no-wait");
     await eventually(async () => /backup/.test(await Deno.readTextFile(story.log).catch(() => "")));
     await story.agent.stop("SIGKILL");
     await story.agent.start();
+    await Deno.remove(`${story.log}.hold`);
     await eventually(async () => {
-      const [run] = JSON.parse(await story.run("service", "runs", "shop", "-o", "json"));
+      const [run] = JSON.parse(await story.agent.must("service", "runs", "shop", "-o", "json"));
       return run.state === "done";
-    }, 60_000);
+    });
     deepEqual(await story.news(), ["backup to /srv", "saved"]);
   }));

@@ -1,12 +1,12 @@
 /** Templates of the community's Simple Profile 2.0, as they are written for any orchestrator, run by a real agent. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const templates = new URL("../../lab/templates/simple/", import.meta.url);
 
 /** A host with these templates, whose scripts note what they are told in a file of the test. */
 class Story {
-  constructor(readonly agent: StartedAgent) {}
+  constructor(readonly agent: RealAgent) {}
 
   get #log(): string {
     return `${this.agent.directory}/told`;
@@ -39,15 +39,11 @@ class Story {
 }
 
 async function withStory(work: (story: Story) => Promise<void>): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
+  await RealAgent.withRunning(async (agent) => {
     const story = new Story(agent);
     await story.prepare();
     await work(story);
-  } finally {
-    await agent.close();
-  }
+  });
 }
 
 Deno.test("a shop and its database are set up in their order, changed, and taken away", () =>

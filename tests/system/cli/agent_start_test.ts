@@ -1,25 +1,16 @@
 /** What may keep an agent from starting, and commands from finding it: said with its cause, and nothing is changed. */
 import assert from "node:assert/strict";
-import { type CommandEnd, StartedAgent } from "../../support/started_agent.ts";
+import { type CommandResult, RealAgent } from "../../support/real_agent.ts";
 import { testWith } from "../../support/needs.ts";
 
-async function withDirectory(test: (agent: StartedAgent) => Promise<void>): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await test(agent);
-  } finally {
-    await agent.close();
-  }
-}
-
-function check({ code, stderr }: CommandEnd, expected: number, what: RegExp): void {
+function check({ code, stderr }: CommandResult, expected: number, what: RegExp): void {
   assert.equal(code, expected, stderr);
   assert.match(stderr, what);
   assert.doesNotMatch(stderr, /^ +at .*:\d+:\d+/m, "no stack is shown");
 }
 
 Deno.test("a command says that no agent runs, and how to start one", () =>
-  withDirectory(async (agent) => {
+  RealAgent.with(async (agent) => {
     const start = new RegExp(`khutulun seed --root ${agent.directory}`);
     check(await agent.run(["service", "list"]), 6, /API_AGENT_NOT_RUNNING/);
     check(await agent.run(["service", "list"]), 6, start);
@@ -33,7 +24,7 @@ testWith(
   ["root", "setpriv"],
   "a command says that another user's socket is not for this one",
   () =>
-    withDirectory(async (agent) => {
+    RealAgent.with(async (agent) => {
       await agent.start();
       // Root without capabilities is a user like any other, and the only other one who can read this checkout for sure.
       const through = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"];
@@ -44,15 +35,15 @@ testWith(
 );
 
 Deno.test("seed refuses a second agent for the same directory, and the first runs on", () =>
-  withDirectory(async (agent) => {
+  RealAgent.with(async (agent) => {
     await agent.start();
     check(await agent.run(["seed"]), 5, /_RUNNING\n.*\n.*agent/);
     assert.equal((await agent.run(["service", "list"])).code, 0);
   }));
 
 Deno.test("seed starts the agent of the cluster that is there", () =>
-  withDirectory(async (agent) => {
-    await agent.start("--name", "first");
+  RealAgent.with(async (agent) => {
+    await agent.start(["--name", "first"]);
     const before = await Deno.readTextFile(`${agent.directory}/state/cluster.yaml`);
     await agent.stop();
     await agent.start();
@@ -60,7 +51,7 @@ Deno.test("seed starts the agent of the cluster that is there", () =>
   }));
 
 Deno.test("seed makes no second cluster of a state that is empty, missing, or another's", () =>
-  withDirectory(async (agent) => {
+  RealAgent.with(async (agent) => {
     await agent.start();
     await agent.stop();
     const { directory } = agent;
@@ -82,10 +73,10 @@ Deno.test("seed makes no second cluster of a state that is empty, missing, or an
   }));
 
 Deno.test("seed makes no cluster where something else is", () =>
-  withDirectory(async (agent) => {
+  RealAgent.with(async (agent) => {
     await agent.write("state/photos/one.jpg", "x");
     check(await agent.run(["seed"]), 1, /STATE_NOT_A_CLUSTER/);
-    assert.deepEqual(await agent.state(), ["/state/photos/one.jpg"]);
+    assert.deepEqual(agent.state(), ["/state/photos/one.jpg"]);
     await Deno.remove(`${agent.directory}/state`, { recursive: true });
     await agent.start();
   }));

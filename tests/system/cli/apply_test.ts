@@ -1,8 +1,9 @@
 /** A folder of services, applied to a real agent. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import type { ServiceView } from "../../../core/api/mod.ts";
-import type { StartedAgent } from "../../support/started_agent.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import type { RealAgent } from "../../support/real_agent.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -12,7 +13,7 @@ service_template:
     web: { type: Process, properties: { command: [ sleep, { $get_input: seconds } ] } }
 `;
 
-async function folderOn(agent: StartedAgent) {
+async function folderOn(agent: RealAgent) {
   await agent.write("git/sleep.yaml", template);
   return {
     agent,
@@ -25,7 +26,7 @@ async function folderOn(agent: StartedAgent) {
 }
 
 const withFolder = (work: (folder: Awaited<ReturnType<typeof folderOn>>) => Promise<void>) =>
-  StartedCluster.with(["one"], async (cluster) => work(await folderOn(cluster.of("one"))));
+  RealCluster.with(["one"], async (cluster) => work(await folderOn(cluster.of("one"))));
 
 const [shop, wiki] = ["shop: { template: sleep.yaml }", "wiki: { template: sleep.yaml }"];
 
@@ -96,14 +97,12 @@ Deno.test("apply --watch follows the folder, and does not repeat a change that w
     const history = () => agent.ask("service", "history", "shop");
     const { code, stderr } = await agent.run(words, {
       async during(process) {
-        await eventuallyDone(async () =>
-          (await agent.ask("service", "list"))[0]?.phase === "ready"
-        );
+        await eventually(async () => (await agent.ask("service", "list"))[0]?.phase === "ready");
         const broken = "shop: { template: sleep.yaml, inputs: { seconds: never } }";
         await describe(broken);
-        await eventuallyDone(async () => (await history()).length === 3);
+        await eventually(async () => (await history()).length === 3);
         await describe(`${broken}, ${wiki}`);
-        await eventuallyDone(async () => (await names()).includes("wiki"));
+        await eventually(async () => (await names()).includes("wiki"));
         process.kill("SIGINT");
       },
     });

@@ -1,6 +1,7 @@
 /** An archive of a template, from a person's folder to the program that was in it. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
@@ -15,8 +16,7 @@ service_template:
 `;
 
 Deno.test("an archive is unpacked beside its program, which runs anew with each other one", async () => {
-  const agent = await StartedAgent.prepare();
-  try {
+  await RealAgent.with(async (agent) => {
     const pack = async (said: string) => {
       const script = `#!/bin/sh\necho "${said} in $0"\nexec sleep 1000\n`;
       await Deno.chmod(await agent.write("app-1/bin/run", script), 0o755);
@@ -38,7 +38,10 @@ Deno.test("an archive is unpacked beside its program, which runs anew with each 
       await pack(said);
       const { code, stderr } = await deploy();
       equal(code, 0, stderr);
-      const { stdout } = await agent.run(["service", "logs", "shop"]);
+      let stdout = "";
+      await eventually(async () =>
+        (stdout = await agent.must("service", "logs", "shop")).includes(said)
+      );
       const folder = new RegExp(`${said} in (\\S+/khutulun.shop.app-0)/app-[0-9a-f]{8}/bin/run`);
       match(stdout, folder);
       const found = Array.from(Deno.readDirSync(folder.exec(stdout)![1]));
@@ -46,7 +49,5 @@ Deno.test("an archive is unpacked beside its program, which runs anew with each 
     }
     equal((await agent.run(["service", "delete", "shop"])).code, 0);
     deepEqual(await agent.ask("data", "list"), []);
-  } finally {
-    await agent.close();
-  }
+  });
 });

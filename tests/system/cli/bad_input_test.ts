@@ -1,6 +1,7 @@
 /** What a person may get wrong: each has one clear problem and an exit code, and changes nothing. */
 import assert from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
+import { requiredStep } from "../../support/required_step.ts";
 
 const head = `tosca_definitions_version: tosca_2_0
 imports:
@@ -27,20 +28,18 @@ interface Expected {
 }
 
 Deno.test("khutulun tells what is wrong with what it is given, and changes nothing", async (context) => {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
-    const before = await agent.state();
+  await RealAgent.withRunning(async (agent) => {
+    const before = agent.state();
 
     const check = (name: string, args: readonly string[], expected: Expected) =>
-      context.step(name, async () => {
+      requiredStep(context, name, async () => {
         const { code, stdout, stderr } = await agent.run(args);
         assert.deepEqual([code, stdout], [expected.code, ""], stderr);
         const [first] = stderr.split("\n");
         assert.match(first, expected.head, stderr);
         assert.equal(stderr.match(/^ {2}what: /gm)?.length, 1, stderr);
         if (expected.says) assert.match(stderr, expected.says);
-        assert.deepEqual(await agent.state(), before);
+        assert.deepEqual(agent.state(), before);
       });
     const checkTemplate = async (name: string, text: string, expected: Expected) => {
       const path = await agent.write(`in/${name.replaceAll(" ", "-")}.yaml`, text);
@@ -121,7 +120,5 @@ Deno.test("khutulun tells what is wrong with what it is given, and changes nothi
       code: 4,
       head: /^AGENT_SERVICE_UNKNOWN$/,
     });
-  } finally {
-    await agent.close();
-  }
+  });
 });

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
+import { bundledProgram, launcherScript } from "../../support/bundled_program.ts";
 import { type Need, testWith } from "../../support/needs.ts";
 import { personAtTerminal } from "../../support/person_at_terminal.ts";
-
-const main = new URL("../../../main.ts", import.meta.url).pathname;
 
 interface Shell {
   readonly needs: readonly Need[];
@@ -35,7 +34,7 @@ for (const [name, { needs, start, prepare }] of Object.entries(shells)) {
     try {
       await Deno.writeTextFile(
         `${folder}/khutulun`,
-        `#!/bin/sh\nexec "${Deno.execPath()}" run --quiet -A "${main}" "$@"\n`,
+        launcherScript,
         { mode: 0o755 },
       );
       const { code, stdout } = await new Deno.Command(`${folder}/khutulun`, {
@@ -69,9 +68,8 @@ for (const [name, { needs, start, prepare }] of Object.entries(shells)) {
 }
 
 Deno.test("completion bash answers through its function, also within a word that bash splits", async () => {
-  const { stdout } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "--quiet", "-A", main, "completion", "bash"],
-  }).output();
+  const [program, ...args] = [...bundledProgram, "completion", "bash"];
+  const { stdout } = await new Deno.Command(program, { args }).output();
   const script = `
     khutulun() { printf '%s\\t-\\n' org.khutulun:1.0 org.khutulun:1.1; }
     COMP_LINE="khutulun profile show org.khutulun:1" COMP_POINT=\${#COMP_LINE}

@@ -1,6 +1,6 @@
 /** What people do to the state with an editor: told by doctor, with how to take it back. */
 import assert from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports:
@@ -12,9 +12,7 @@ service_template:
 `;
 
 Deno.test("doctor names documents that were edited by hand, and how to take the edit back", async () => {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
+  await RealAgent.withRunning(async (agent) => {
     const path = await agent.write("in/a.yaml", template);
     assert.equal((await agent.run(["service", "deploy", "a", path])).code, 0);
     assert.match((await agent.run(["doctor"])).stdout, /^hand edits +ok /m);
@@ -43,7 +41,5 @@ Deno.test("doctor names documents that were edited by hand, and how to take the 
       /^services +failed +Cannot read "[^"]*service\.1": the file is damaged/m,
     );
     await Deno.writeTextFile(document, written);
-  } finally {
-    await agent.close();
-  }
+  });
 });

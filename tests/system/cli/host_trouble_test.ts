@@ -1,6 +1,7 @@
 /** What a host may have against a deploy: said once, with its cause, and with an exit code. */
 import assert from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const head = `tosca_definitions_version: tosca_2_0
 imports:
@@ -9,31 +10,21 @@ service_template:
   node_templates:
 `;
 
-async function withAgent(test: (agent: StartedAgent) => Promise<void>): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
-    await test(agent);
-  } finally {
-    await agent.close();
-  }
-}
-
 Deno.test("service deploy refuses a command that is not on the host, before anything is changed", () =>
-  withAgent(async (agent) => {
+  RealAgent.withRunning(async (agent) => {
     const path = await agent.write(
       "in/a.yaml",
       `${head}    web: {type: Process, properties: {command: [no-such-command]}}\n`,
     );
-    const before = await agent.state();
+    const before = agent.state();
     const { code, stderr } = await agent.run(["service", "deploy", "a", path]);
     assert.equal(code, 1);
     assert.match(stderr, /PLAN_REFUSED\n.*"web-0".*\n.*"no-such-command" is not installed\n/);
-    assert.deepEqual(await agent.state(), before);
+    assert.deepEqual(agent.state(), before);
   }));
 
 Deno.test("service deploy names who holds a port that is wanted", () =>
-  withAgent(async (agent) => {
+  RealAgent.withRunning(async (agent) => {
     const listener = Deno.listen({ port: 0 });
     const { port } = listener.addr as Deno.NetAddr;
     const path = await agent.write(
@@ -45,7 +36,7 @@ Deno.test("service deploy names who holds a port that is wanted", () =>
       requirements: [{port: http}]
 `,
     );
-    const before = await agent.state();
+    const before = agent.state();
     const { code, stderr } = await agent.run(["service", "deploy", "a", path]);
     listener.close();
     assert.equal(code, 1);
@@ -53,11 +44,11 @@ Deno.test("service deploy names who holds a port that is wanted", () =>
       stderr,
       new RegExp(`PLAN_REFUSED\\n.*\\n.*port ${port} is held by .*pid ${Deno.pid}`),
     );
-    assert.deepEqual(await agent.state(), before);
+    assert.deepEqual(agent.state(), before);
   }));
 
 Deno.test("service deploy shows the last ten lines of a process that dies at once", () =>
-  withAgent(async (agent) => {
+  RealAgent.withRunning(async (agent) => {
     const script = "for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo line $i; done; exit 7";
     const path = await agent.write(
       "in/a.yaml",
@@ -73,7 +64,7 @@ Deno.test("service deploy shows the last ten lines of a process that dies at onc
   }));
 
 Deno.test("service deploy leaves the work to the agent at Ctrl-C, and says so", () =>
-  withAgent(async (agent) => {
+  RealAgent.withRunning(async (agent) => {
     const path = await agent.write(
       "in/a.yaml",
       `${head}    slow: {type: Process, properties: {command: [sleep, "1000"]}}
@@ -85,9 +76,9 @@ Deno.test("service deploy leaves the work to the agent at Ctrl-C, and says so", 
 `,
     );
     const { code, stderr } = await agent.run(["service", "deploy", "a", path], {
-      during: async (child) => {
-        await until(async () => (await agent.ask("instance", "list")).length > 0);
-        await new Promise((resolve) => setTimeout(resolve, 500)); // it follows by then
+      during: async (child, output) => {
+        // Once the command prints progress, the agent has accepted the deploy.
+        await eventually(() => /slow-0/.test(output().stderr));
         child.kill("SIGINT");
       },
     });
@@ -97,18 +88,11 @@ Deno.test("service deploy leaves the work to the agent at Ctrl-C, and says so", 
       /The deploy continues in the agent\. To follow it: .*\nTo undo it: .* delete a\n$/,
     );
     const why = async () => (await agent.run(["why", "a"])).stdout;
-    await until(async () => /health check/.test(await why()));
+    await eventually(async () => /health check/.test(await why()));
     assert.match(
       await why(),
       /slow-0 is starting since \d{4}-\S+Z: its health check says: "test -e \S+" .*1/,
     );
     await agent.write("allowed", "");
-    await until(async () => (await agent.ask("service", "show", "a")).phase === "ready");
+    await eventually(async () => (await agent.ask("service", "show", "a")).phase === "ready");
   }));
-
-async function until(isSo: () => Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 60_000; !await isSo();) {
-    assert.ok(Date.now() < deadline, "it becomes so within a minute");
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-}

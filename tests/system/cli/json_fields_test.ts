@@ -5,7 +5,7 @@
  * never written anew from a later one.
  */
 import assert from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const root = new URL("../../../", import.meta.url).pathname;
 const golden = `${root}tests/golden/json_fields.txt`;
@@ -69,10 +69,9 @@ const commands: readonly (readonly string[])[] = [
 ];
 
 Deno.test('"-o json" of every command has all fields that the released commit had', async () => {
-  const agent = await StartedAgent.prepare();
   const found: string[] = [];
-  try {
-    await agent.start("--name", "test");
+  await RealAgent.with(async (agent) => {
+    await agent.start(["--name", "test"]);
     const [{ id: host }] = await agent.ask("host", "list");
     for (const words of commands) {
       const asked = words.map((word) => word === "HOST" ? host : word);
@@ -81,10 +80,7 @@ Deno.test('"-o json" of every command has all fields that the released commit ha
       assert.equal(code, 0, `${name}: ${stderr}`);
       for (const line of fieldsOf(JSON.parse(stdout))) found.push(`${name}: ${line}`);
     }
-  } finally {
-    await agent.run(["service", "delete", "hello"]);
-    await agent.close();
-  }
+  });
   if (Deno.env.has("UPDATE_GOLDEN")) await Deno.writeTextFile(golden, `${found.join("\n")}\n`);
   const wanted = (await Deno.readTextFile(golden)).trimEnd().split("\n");
   assert.deepEqual(wanted.filter((line) => !found.includes(line)), []);

@@ -1,7 +1,8 @@
 /** An artifact that no request can carry, from a person's folder to the process that reads it. */
 import { equal, match } from "node:assert/strict";
 import { createHash } from "node:crypto";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
@@ -15,9 +16,7 @@ service_template:
 `;
 
 Deno.test("a large artifact is sent piece by piece, once, and reaches its process whole", async () => {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
+  await RealAgent.withRunning(async (agent) => {
     const file = await agent.write("shop/service.yaml", template);
     const jar = new Uint8Array(66 * 1024 * 1024).map((_, at) => at % 251);
     await Deno.writeFile(`${agent.directory}/shop/app.jar`, jar);
@@ -26,9 +25,10 @@ Deno.test("a large artifact is sent piece by piece, once, and reaches its proces
     const { code, stderr } = await agent.run(["service", "deploy", "shop", file]);
     equal(code, 0, stderr);
     equal(/^send /m.test(stderr), false, "the agent has it already");
-    const { stdout } = await agent.run(["service", "logs", "shop"]);
+    let stdout = "";
+    await eventually(async () =>
+      /[0-9a-f]{64}/.test(stdout = await agent.must("service", "logs", "shop"))
+    );
     match(stdout, new RegExp(createHash("sha256").update(jar).digest("hex")));
-  } finally {
-    await agent.close();
-  }
+  });
 });

@@ -1,7 +1,8 @@
 /** A user whom no systemd manager serves, as in a shell made by su, sudo or ssh: told why, and what mends it. */
 import assert from "node:assert/strict";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 /** Runs a command where systemd is the init and this user has no runtime directory: in a `/run` of its own. */
 const without = [
@@ -11,19 +12,15 @@ const without = [
 ];
 
 async function withAgent(
-  test: (agent: StartedAgent, env: Readonly<Record<string, string>>) => Promise<void>,
+  test: (agent: RealAgent, env: Readonly<Record<string, string>>) => Promise<void>,
 ): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
+  await RealAgent.with(async (agent) => {
     await agent.write("bin/systemctl", "#!/bin/sh\nexit 1\n");
     await agent.write("home/.keep", "");
     await Deno.chmod(`${agent.directory}/bin/systemctl`, 0o755);
-    const path = `${Deno.env.get("PATH")}:${agent.directory}/bin`;
     const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
-    await test(agent, { PATH: path, XDG_RUNTIME_DIR: "/run/user/0", DENO_DIR: cache });
-  } finally {
-    await agent.close();
-  }
+    await test(agent, { XDG_RUNTIME_DIR: "/run/user/0", DENO_DIR: cache });
+  });
 }
 
 testWith(
@@ -52,11 +49,8 @@ testWith(
   "seed without a user bus supervises by itself, and its log and doctor name linger",
   () =>
     withAgent(async (agent, env) => {
-      await agent.startWith({ through: without, env }, "--mode", "user");
-      for (let left = 600; !/loginctl enable-linger root/.test(await agent.log()); left--) {
-        assert.ok(left > 0, await agent.log());
-        await new Promise((resolve) => setTimeout(resolve, 50));
-      }
+      await agent.start(["--mode", "user"], { through: without, env });
+      await eventually(() => /loginctl enable-linger root/.test(agent.log));
       const { code, stdout } = await agent.run(["doctor"]);
       assert.equal(code, 0, stdout);
       assert.match(stdout, /no runtime directory/);

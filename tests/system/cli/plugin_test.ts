@@ -1,6 +1,6 @@
 /** A plugin of one's own, registered and used through the command line: what it may look up, and what it may not import. */
 import assert from "node:assert/strict";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 import { compileGuest } from "../../support/plugins.ts";
 import { name, parts, section, wasmModule } from "../../support/wasm_builder.ts";
 
@@ -76,11 +76,9 @@ service_template:
 ${of === undefined ? "" : `    census: {type: "census:Census", properties: {of: "${of}"}}\n`}`;
 
 async function withCensus(
-  test: (agent: StartedAgent, register: (sees: string) => Promise<string>) => Promise<void>,
+  test: (agent: RealAgent, register: (sees: string) => Promise<string>) => Promise<void>,
 ): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await agent.start();
+  await RealAgent.withRunning(async (agent) => {
     const path = await agent.write("in/profile/census.yaml", profile);
     assert.equal((await agent.run(["profile", "register", path])).code, 0);
     const wasm = await compileGuest(guest);
@@ -92,9 +90,7 @@ async function withCensus(
       assert.equal(code, 0, stderr);
       return stdout + stderr;
     });
-  } finally {
-    await agent.close();
-  }
+  });
 }
 
 Deno.test("a plugin looks up instances of its own service as planned, and of others as they are", () =>
@@ -140,7 +136,7 @@ Deno.test("a plugin sees no further than its manifest says, and the deploy says 
 
 Deno.test("plugin register refuses a module that imports what no host offers, and stores nothing", () =>
   withCensus(async (agent) => {
-    const before = await agent.state();
+    const before = agent.state();
     const folder = `${agent.directory}/in/plugin`;
     await agent.write("in/plugin/plugin.yaml", manifest(""));
     const imports = section(2, 1, ...name("extism:host/user"), ...name("propose"), 0, 0);
@@ -154,5 +150,5 @@ Deno.test("plugin register refuses a module that imports what no host offers, an
       (await agent.run(["plugin", "register", `${agent.directory}/in/profile`])).code,
       3,
     );
-    assert.deepEqual(await agent.state(), before);
+    assert.deepEqual(agent.state(), before);
   }));

@@ -3,51 +3,55 @@ import assert from "node:assert/strict";
 import { Client } from "../../../core/api/mod.ts";
 import { contract } from "../../../core/api/server/mod.ts";
 import { connectToSocket } from "../../../core/platform/http/mod.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealAgent } from "../../support/real_agent.ts";
+import { requiredStep } from "../../support/required_step.ts";
 
 const example = new URL("../../../examples/hello-world", import.meta.url).pathname;
 
 Deno.test("khutulun deploys, explains, changes and deletes a service", async (context) => {
-  const agent = await StartedAgent.prepare();
-  const shown = async (...args: string[]) => {
-    const { code, stdout, stderr } = await agent.run(args);
-    assert.equal(code, 0, stderr);
-    return stdout;
-  };
-  try {
-    await agent.start("--name", "test");
-    await context.step("deploy says where the page is", async () => {
-      const stdout = await shown("service", "deploy", "hello", example);
+  await RealAgent.with(async (agent) => {
+    await agent.start(["--name", "test"]);
+    await requiredStep(context, "deploy says where the page is", async () => {
+      const stdout = await agent.must("service", "deploy", "hello", example);
       assert.match(stdout, /^"hello" is ready \(generation 1, .*\)\n {2}url: http:/);
-      const page = await fetch((await shown("service", "output", "hello", "url")).trim());
+      const page = await fetch((await agent.must("service", "output", "hello", "url")).trim());
       assert.match(await page.text(), /Hello, world/);
     });
-    await context.step(
+    await requiredStep(
+      context,
       "every answer is of the form that the API documents",
       () => checkAnswers(agent),
     );
-    await context.step("the same again has nothing to do", async () => {
-      const stdout = await shown("service", "deploy", "hello", example);
+    await requiredStep(context, "the same again has nothing to do", async () => {
+      const stdout = await agent.must("service", "deploy", "hello", example);
       assert.equal(stdout, `No changes: "hello" is up to date (generation 1)\n`);
-      assert.match(await shown("service", "plan", "hello"), /^No changes/);
+      assert.match(await agent.must("service", "plan", "hello"), /^No changes/);
     });
-    await context.step(
+    await requiredStep(
+      context,
       "a saved plan is carried out once, and refused when it is stale",
       async () => {
         const plan = `${agent.directory}/plan.json`;
         const change = ["--input", "greeting=Good morning"];
-        const text = await shown("service", "plan", "hello", ...change, "--save", plan);
+        const text = await agent.must("service", "plan", "hello", ...change, "--save", plan);
         assert.deepEqual(text.match(/^ {2}[+~>-] .*?(?= on)/gm), ["  ~ web-0      update"]);
-        assert.match(await shown("service", "deploy", "hello", "--plan", plan), /generation 2/);
+        assert.match(
+          await agent.must("service", "deploy", "hello", "--plan", plan),
+          /generation 2/,
+        );
         const again = await agent.run(["service", "deploy", "hello", "--plan", plan]);
         assert.equal(again.code, 5);
         assert.match(again.stderr, /^AGENT_STALE_PLAN\n/);
       },
     );
-    await context.step("rollback asks again what was asked before", async () => {
-      assert.match(await shown("service", "rollback", "hello", "--dry-run"), /web-0/);
-      assert.match(await shown("service", "rollback", "hello"), /"hello" is ready \(generation 3/);
-      assert.match(await shown("service", "rollback", "hello", "--to", "2"), /generation 4/);
+    await requiredStep(context, "rollback asks again what was asked before", async () => {
+      assert.match(await agent.must("service", "rollback", "hello", "--dry-run"), /web-0/);
+      assert.match(
+        await agent.must("service", "rollback", "hello"),
+        /"hello" is ready \(generation 3/,
+      );
+      assert.match(await agent.must("service", "rollback", "hello", "--to", "2"), /generation 4/);
       const history = await agent.ask("service", "history", "hello");
       assert.deepEqual(
         history.map((
@@ -61,60 +65,68 @@ Deno.test("khutulun deploys, explains, changes and deletes a service", async (co
         ],
       );
     });
-    await context.step("exec runs where the instance runs, with its environment", async () => {
-      const script = 'echo "$GREETING"; echo wrong >&2; exit 3';
-      const ended = await agent.run([
-        "service",
-        "exec",
-        "hello",
-        "web-0",
-        "--",
-        "sh",
-        "-c",
-        script,
-      ]);
-      assert.deepEqual(ended, { code: 3, stdout: "Good morning\n", stderr: "wrong\n" });
-    });
-    await context.step("logs shows what the instances said", async () => {
+    await requiredStep(
+      context,
+      "exec runs where the instance runs, with its environment",
+      async () => {
+        const script = 'echo "$GREETING"; echo wrong >&2; exit 3';
+        const ended = await agent.run([
+          "service",
+          "exec",
+          "hello",
+          "web-0",
+          "--",
+          "sh",
+          "-c",
+          script,
+        ]);
+        assert.deepEqual(ended, { code: 3, stdout: "Good morning\n", stderr: "wrong\n" });
+      },
+    );
+    await requiredStep(context, "logs shows what the instances said", async () => {
       await eventually(async () =>
-        /visitor-0 \| .*says: /.test(await shown("service", "logs", "hello"))
+        /visitor-0 \| .*says: /.test(await agent.must("service", "logs", "hello"))
       );
     });
-    await context.step("script is a script that a shell reads", async () => {
-      const path = await agent.write("script.sh", await shown("service", "script", "hello"));
+    await requiredStep(context, "script is a script that a shell reads", async () => {
+      const path = await agent.write("script.sh", await agent.must("service", "script", "hello"));
       const { success } = await new Deno.Command("sh", { args: ["-n", path] }).output();
       assert.ok(success);
     });
-    await context.step("a killed process comes back, and why tells of it", async () => {
+    await requiredStep(context, "a killed process comes back, and why tells of it", async () => {
       const pid = await pidOf(agent);
       Deno.kill(pid, "SIGKILL");
       await eventually(async () => ![pid, undefined].includes(await pidOf(agent)));
-      await eventually(async () => /restarted/.test(await shown("why", "web-0")));
+      await eventually(async () => /restarted/.test(await agent.must("why", "web-0")));
     });
-    await context.step("a second agent takes over what the first left running", async () => {
-      const before = await pidOf(agent);
-      await agent.stop("SIGKILL");
-      await agent.start();
-      await eventually(async () => (await agent.ask("service", "show", "hello")).phase === "ready");
-      assert.equal(await pidOf(agent), before);
-    });
-    await context.step("delete leaves nothing", async () => {
+    await requiredStep(
+      context,
+      "a second agent takes over what the first left running",
+      async () => {
+        const before = await pidOf(agent);
+        await agent.stop("SIGKILL");
+        await agent.start();
+        await eventually(async () =>
+          (await agent.ask("service", "show", "hello")).phase === "ready"
+        );
+        assert.equal(await pidOf(agent), before);
+      },
+    );
+    await requiredStep(context, "delete leaves nothing", async () => {
       const pids = (await agent.ask("instance", "list")).flatMap(
         (each: { attributes: { pid?: number } }) => each.attributes.pid ?? [],
       );
       assert.ok(pids.length >= 2);
-      assert.match(await shown("service", "delete", "hello"), /^Deleted "hello"/);
+      assert.match(await agent.must("service", "delete", "hello"), /^Deleted "hello"/);
       assert.deepEqual(pids.filter(runs), []);
-      assert.deepEqual((await agent.state()).filter((path) => /claims|service/.test(path)), []);
+      assert.deepEqual((agent.state()).filter((path) => /claims|service/.test(path)), []);
       assert.equal((await agent.run(["service", "show", "hello"])).code, 4);
     });
-  } finally {
-    await agent.close();
-  }
+  });
 });
 
 // deno-lint-ignore no-explicit-any -- looked at by this test alone
-async function pidOf(agent: StartedAgent): Promise<any> {
+async function pidOf(agent: RealAgent): Promise<any> {
   const rows = await agent.ask("instance", "list", "hello");
   return rows.find((each: { id: string }) => each.id === "web-0")?.attributes.pid;
 }
@@ -129,7 +141,7 @@ function runs(pid: number): boolean {
 }
 
 /** The schemas take nothing that they do not name, so an answer with more than is documented fails too. */
-async function checkAnswers(agent: StartedAgent): Promise<void> {
+async function checkAnswers(agent: RealAgent): Promise<void> {
   const socket = `${agent.directory}/run/khutulun/agent.sock`;
   const client = new Client(connectToSocket(socket, { startCommand: "" }));
   const path = { namespace: "default", name: "hello" };
@@ -161,11 +173,4 @@ async function checkAnswers(agent: StartedAgent): Promise<void> {
     assert.ok(parsed.success, `${name}: ${parsed.error}`);
   }
   client.close();
-}
-
-async function eventually(isSo: () => Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 60_000; !await isSo();) {
-    assert.ok(Date.now() < deadline, "it becomes so within a minute");
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
 }

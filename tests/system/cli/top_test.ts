@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 import { personAtTerminal } from "../../support/person_at_terminal.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
+import { requiredStep } from "../../support/required_step.ts";
 
 const template = `
 tosca_definitions_version: tosca_2_0
@@ -17,18 +20,16 @@ testWith(
   ["python3"],
   "top shows what happens, explains it, and leaves the terminal as it was",
   async (context) => {
-    const agent = await StartedAgent.prepare();
-    const play = (script: readonly string[], env: Record<string, string> = {}) =>
-      personAtTerminal({
-        argv: agent.argvOf(["top"]),
-        env: { ...agent.environment, NO_COLOR: "1", TERM: "xterm", ...env },
-        script,
-      });
-    try {
-      await agent.start();
+    await RealAgent.withRunning(async (agent) => {
+      const play = (script: readonly string[], env: Record<string, string> = {}) =>
+        personAtTerminal({
+          argv: agent.argvOf(["top"]),
+          env: { ...agent.environment, NO_COLOR: "1", TERM: "xterm", ...env },
+          script,
+        });
       const path = await agent.write("shop/shop.yaml", template);
 
-      await context.step("a deploy is seen, and q ends it", async () => {
+      await requiredStep(context, "a deploy is seen, and q ends it", async () => {
         const there = `${agent.directory}/there`;
         const watching = play([
           "wait No services",
@@ -39,16 +40,14 @@ testWith(
           "type q",
           "type q",
         ]);
-        while (!await Deno.stat(there).catch(() => undefined)) {
-          await new Promise((resolve) => setTimeout(resolve, 100));
-        }
+        await eventually(() => existsSync(there));
         assert.equal((await agent.run(["service", "deploy", "shop", path])).code, 0);
         const { said, code, restored } = await watching;
         assert.deepEqual([code, restored], [0, true], said);
         assert.ok(said.includes(otherScreen) && said.endsWith(firstScreen), said);
       });
 
-      await context.step("Ctrl-C and signals end it too", async () => {
+      await requiredStep(context, "Ctrl-C and signals end it too", async () => {
         const ends = [["type \\x03", 0], ["signal SIGINT", 0], ["signal SIGTERM", 143]] as const;
         for (const [end, wanted] of ends) {
           const { said, code, restored } = await play(["wait q quit", end]);
@@ -57,14 +56,12 @@ testWith(
         }
       });
 
-      await context.step("a dumb terminal and a pipe get it once", async () => {
+      await requiredStep(context, "a dumb terminal and a pipe get it once", async () => {
         const { said, code } = await play([], { TERM: "dumb" });
         assert.deepEqual([code, said.includes("\x1b")], [0, false], said);
         const { stdout } = await agent.run(["top"]);
         assert.match(stdout, /\n {2}shop +ready +1\/1 +\S+\n$/);
       });
-    } finally {
-      await agent.close();
-    }
+    });
   },
 );

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 import { personAtTerminal } from "../../support/person_at_terminal.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const template = `
 tosca_definitions_version: tosca_2_0
@@ -11,21 +13,11 @@ service_template:
     web: { type: Process, properties: { command: [sleep, "100000"] } }
 `;
 
-/** Waits for a file that somebody makes within a minute. */
-async function untilThere(path: string): Promise<void> {
-  for (let looks = 0; looks < 600; looks++) {
-    if (await Deno.stat(path).catch(() => undefined)) return;
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
-}
-
 testWith(
   ["python3"],
   "a list that is watched at a terminal outlives the agent, and ends with Ctrl-C",
   async () => {
-    const agent = await StartedAgent.prepare();
-    try {
-      await agent.start();
+    await RealAgent.withRunning(async (agent) => {
       const path = await agent.write("shop/shop.yaml", template);
       const watching = personAtTerminal({
         argv: agent.argvOf(["service", "list", "--watch"]),
@@ -43,9 +35,9 @@ testWith(
       const deploy = async (name: string) =>
         assert.equal((await agent.run(["service", "deploy", name, path])).code, 0);
       await deploy("shop");
-      await untilThere(`${agent.directory}/listed`);
+      await eventually(() => existsSync(`${agent.directory}/listed`));
       await agent.stop();
-      await untilThere(`${agent.directory}/missed`);
+      await eventually(() => existsSync(`${agent.directory}/missed`));
       await agent.start();
       await deploy("other");
       const { said, code, restored } = await watching;
@@ -53,8 +45,6 @@ testWith(
       // A path is not broken.
       const isNarrow = (line: string) => line.length <= 80 || !line.includes(" ");
       assert.ok(said.split(/[\r\n]+/).every(isNarrow), said);
-    } finally {
-      await agent.close();
-    }
+    });
   },
 );

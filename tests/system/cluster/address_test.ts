@@ -2,23 +2,15 @@ import assert from "node:assert/strict";
 import type { HostView } from "../../../core/api/mod.ts";
 import { defaultAddress } from "../../../core/platform/world/mod.ts";
 import { LocalFiles } from "../../../core/platform/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 /** Of TEST-NET-1 (RFC 5737): no machine has it. */
 const gone = "192.0.2.7";
 
-async function withAgent(work: (agent: StartedAgent) => Promise<void>): Promise<void> {
-  const agent = await StartedAgent.prepare();
-  try {
-    await work(agent);
-  } finally {
-    await agent.close();
-  }
-}
-
 /** Lets the host's address be one that it has lost. */
-async function loseAddress(agent: StartedAgent): Promise<void> {
+async function loseAddress(agent: RealAgent): Promise<void> {
   const path = `${agent.directory}/etc/agent.yaml`;
   const text = await Deno.readTextFile(path);
   await Deno.writeTextFile(path, text.replace(/address: .*/, `address: ${gone}`));
@@ -28,12 +20,12 @@ testWith(
   ["route"],
   "an agent whose address is gone takes that of the default route, and tells",
   () =>
-    withAgent(async (agent) => {
+    RealAgent.with(async (agent) => {
       const usual = await defaultAddress(new LocalFiles());
-      await agent.start();
+      await agent.launch(["seed"]);
       await agent.stop();
       await loseAddress(agent);
-      await agent.start();
+      await agent.launch(["seed"]);
       const [host]: HostView[] = await agent.ask("host", "list");
       assert.equal(host.address, usual);
       assert.ok(host.api!.startsWith(`${usual}:`), host.api);
@@ -43,8 +35,8 @@ testWith(
 );
 
 Deno.test("an agent that is refused because another runs changes nothing of the host", async () => {
-  await withAgent(async (agent) => {
-    await agent.start();
+  await RealAgent.with(async (agent) => {
+    await agent.launch(["seed"]);
     await loseAddress(agent);
     const path = `${agent.directory}/etc/agent.yaml`;
     const before = await Deno.readTextFile(path);
@@ -56,16 +48,13 @@ Deno.test("an agent that is refused because another runs changes nothing of the 
 });
 
 Deno.test("an agent waits for an address that was chosen, says so, and ends when it is told to", async () => {
-  await withAgent(async (agent) => {
-    await agent.start("--address", "127.0.0.1");
+  await RealAgent.with(async (agent) => {
+    await agent.start();
     await agent.stop();
     await loseAddress(agent);
-    const starting = agent.start().then(() => "started", () => "ended");
-    for (let tries = 0; !/AGENT_ADDRESS_GONE|Cannot listen on/.test(await agent.log()); tries++) {
-      assert.ok(tries < 600, "it says that it waits");
-      await new Promise((resolve) => setTimeout(resolve, 100));
-    }
-    assert.match(await agent.log(), /Cannot listen on 192\.0\.2\.7: no interface/);
+    const starting = agent.launch(["seed"]).then(() => "started", () => "ended");
+    await eventually(() => /AGENT_ADDRESS_GONE|Cannot listen on/.test(agent.log));
+    assert.match(agent.log, /Cannot listen on 192\.0\.2\.7: no interface/);
     await agent.stop();
     assert.equal(await starting, "ended");
   });

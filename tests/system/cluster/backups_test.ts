@@ -1,8 +1,9 @@
 /** Backups by the real tools, with real agents. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import type { BackupView, ClusterStatus, DataView } from "../../../core/api/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 const templateOf = (policy: object) =>
   `tosca_definitions_version: tosca_2_0
@@ -24,7 +25,7 @@ service_template:
 `;
 
 /** Deploys a database on the first host. `policy` is given the folder for backups. */
-async function databaseOn(cluster: StartedCluster, others: string[], policy: PolicyFor) {
+async function databaseOn(cluster: RealCluster, others: string[], policy: PolicyFor) {
   const one = cluster.of("one");
   const to = `${one.directory}/backups`;
   await Deno.mkdir(to);
@@ -52,7 +53,7 @@ const withDatabase = (
   hosts: string[],
   policy: PolicyFor,
   work: (database: Awaited<ReturnType<typeof databaseOn>>) => Promise<void>,
-) => StartedCluster.with(hosts, async (it) => work(await databaseOn(it, hosts.slice(1), policy)));
+) => RealCluster.with(hosts, async (it) => work(await databaseOn(it, hosts.slice(1), policy)));
 
 for (const tool of ["tar", "restic", "borg"] as const) {
   const policy = () => ({
@@ -98,7 +99,7 @@ for (const tool of ["tar", "restic", "borg"] as const) {
           await must("why", "shop"),
           /data-0 was restored at \S+ from backup \w+, which was .* old/,
         );
-        await eventuallyDone(async () =>
+        await eventually(async () =>
           (await data()).filter(({ state }) => state !== "used")
             .every(({ state, host }) => state === "aside" && host === "one")
         );
@@ -137,16 +138,16 @@ Deno.test("a backup is made when it is due, and cleaned up where its agent is ki
     ["one"],
     (to) => ({
       schedule: "*:*:0/5",
-      before: told(to, "before", `; test -e ${to}.quick || sleep 3`),
+      before: told(to, "before", `; until [ -e ${to}.go ]; do sleep 0.05; done`),
       after: told(to, "after"),
     }),
-    async ({ cluster, one, to }) => {
+    async ({ one, to }) => {
       const lines = () => Deno.readTextFile(`${to}.told`).catch(() => "");
-      await eventuallyDone(async () => (await lines()).endsWith("before\n"));
+      await eventually(async () => (await lines()).endsWith("before\n"));
       await one.stop("SIGKILL");
-      await Deno.writeTextFile(`${to}.quick`, "");
-      await cluster.start("one");
-      await eventuallyDone(async () => (await one.ask("data", "backups"))[1].kept.length >= 2);
+      await Deno.writeTextFile(`${to}.go`, "");
+      await one.start();
+      await eventually(async () => (await one.ask("data", "backups"))[1].kept.length >= 2);
       match(await lines(), /^(before\nafter\n){3}/);
     },
   ));

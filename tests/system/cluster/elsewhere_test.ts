@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 /** A job that fails at once, on a host that is named, and is started three times at most. */
 const template = (command: string) =>
@@ -25,7 +26,7 @@ service_template:
 `;
 
 Deno.test("what fails on another host is told at once where it was asked for, and started no more than its policy allows", async () => {
-  await StartedCluster.with(["alpha", "beta"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const beta = cluster.of("beta");
     const starts = `${beta.directory}/starts`;
@@ -33,10 +34,8 @@ Deno.test("what fails on another host is told at once where it was asked for, an
       "job/service.yaml",
       template(`echo once >>${starts}; echo no such table >&2; exit 3`),
     );
-    const seen = `${alpha.directory}/seen`;
     await alpha.run(["event", "list", "--watch"], {
-      through: ["sh", "-c", `exec "$@" >${seen}`, "sh"],
-      during: async (child) => {
+      during: async (child, output) => {
         const deployed = await alpha.run(["service", "deploy", "job", source, "--timeout", "2m"]);
         assert.equal(deployed.code, 1, deployed.stderr);
         assert.match(deployed.stderr, /AGENT_INSTANCE_FAILED/);
@@ -44,10 +43,10 @@ Deno.test("what fails on another host is told at once where it was asked for, an
         assert.match(deployed.stderr, /no such table/);
         const why = async () => (await alpha.run(["why", "job-0"])).stdout;
         const givenUp = /not started again: policy "calm" allows 3 starts within 1h/;
-        await eventuallyDone(async () => givenUp.test(await why()));
+        await eventually(async () => givenUp.test(await why()));
         // What another host wrote is seen by who watches here.
         const told = /^\S+ {2}beta {2}(default\/)?job {2}job-0 {2}failed {2}/m;
-        await eventuallyDone(async () => told.test(await Deno.readTextFile(seen)));
+        await eventually(() => told.test(output().stdout));
         child.kill("SIGINT");
       },
     });

@@ -1,84 +1,85 @@
-/** Three real agents on one machine: what a small cluster does for a person, from joining to the last deletion. */
+/** Three real agents on one machine: the life of a small cluster, from joining to the last deletion. */
 import assert from "node:assert/strict";
-import { LoopbackCluster } from "../../support/loopback_cluster.ts";
-import { testWith } from "../../support/needs.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
+import { requiredStep } from "../../support/required_step.ts";
 
-testWith(["unsupervised"], "three hosts are one cluster", async (context) => {
-  await LoopbackCluster.with(async (cluster) => {
-    const one = await cluster.template("one");
-    await context.step("seed, join and join: every host knows all three", async () => {
-      for (const name of ["alpha", "bravo", "charlie"] as const) {
-        await cluster.until(`${name} sees all alive`, async () => {
-          const hosts = await cluster.of(name).ask("host", "list");
-          return hosts.filter(({ liveness }: { liveness: string }) => liveness === "alive")
-            .length === 3;
-        });
-      }
+const names = ["alpha", "bravo", "charlie"];
+
+const template = (version: string) =>
+  `tosca_definitions_version: tosca_2_0
+imports:
+- profile: org.khutulun:1.0
+service_template:
+  node_templates:
+    web:
+      type: Process
+      properties:
+        command: [ sleep, "100000" ]
+        environment:
+          TEST_HOST: { $get_attribute: [ SELF, host ] }
+          TEST_VERSION: "${version}"
+  policies:
+  - many: { type: Redundancy, targets: [ web ], properties: { min: 2, max: 3 } }
+  - apart: { type: Scattering, targets: [ web ] }
+`;
+
+Deno.test("three hosts are one cluster", (context) =>
+  RealCluster.with(names, async (cluster) => {
+    const [alpha, bravo, charlie] = cluster.agents;
+    const workloads = () => cluster.agents.flatMap((agent) => agent.workloads());
+    /** Returns the host of each workload. */
+    const hosts = () => workloads().map(({ environment }) => environment.TEST_HOST).sort();
+    /** Samples the number of workloads while `work` runs, and returns the minimum. */
+    const fewestDuring = async (work: Promise<unknown>) => {
+      let fewest = workloads().length;
+      const timer = setInterval(() => fewest = Math.min(fewest, workloads().length), 25);
+      await work.finally(() => clearInterval(timer));
+      return fewest;
+    };
+
+    await requiredStep(context, "a service is scattered over the hosts", async () => {
+      const path = await alpha.write("one.yaml", template("one"));
+      assert.match(await alpha.must("service", "deploy", "shop", path), /"shop" is ready/);
+      assert.deepEqual(hosts(), names);
+      const instances: { phase: string }[] = await charlie.ask("instance", "list");
+      assert.deepEqual(instances.map(({ phase }) => phase), ["ready", "ready", "ready"]);
     });
-    await context.step("a service is scattered over the hosts", async () => {
-      const stdout = await cluster.must("alpha", "service", "deploy", "shop", one);
-      assert.match(stdout, /"shop" is ready/);
-      assert.deepEqual(cluster.hosts(), ["alpha", "bravo", "charlie"]);
-      const instances = await cluster.of("charlie").ask("instance", "list");
-      assert.deepEqual(instances.map(({ phase }: { phase: string }) => phase), [
-        "ready",
-        "ready",
-        "ready",
-      ]);
-    });
-    await context.step("a command runs on whichever host the instance is", async () => {
-      const said: string[] = [];
+    await requiredStep(context, "a command runs on the host of its instance", async () => {
+      const printed: string[] = [];
       for (const id of ["web-0", "web-1", "web-2"]) {
         const words = ["service", "exec", "shop", id, "--", "sh", "-c", "echo $TEST_HOST"];
-        said.push((await cluster.must("bravo", ...words)).trim());
+        printed.push((await bravo.must(...words)).trim());
       }
-      assert.deepEqual(said.sort(), ["alpha", "bravo", "charlie"]);
+      assert.deepEqual(printed.sort(), names);
     });
-    await context.step("an update rolls, with one away at a time", async () => {
-      const two = await cluster.template("two");
-      const fewest = await cluster.fewestDuring(async () => {
-        await cluster.must("charlie", "service", "update", "shop", two);
-      });
+    await requiredStep(context, "a rolling update stops one replica at a time", async () => {
+      const path = await alpha.write("two.yaml", template("two"));
+      const fewest = await fewestDuring(charlie.must("service", "update", "shop", path));
       assert.ok(fewest >= 2, `${fewest} ran at one moment`);
-      assert.deepEqual(cluster.workloads().map(({ version }) => version), ["two", "two", "two"]);
-      assert.deepEqual(cluster.hosts(), ["alpha", "bravo", "charlie"]);
+      const versions = workloads().map(({ environment }) => environment.TEST_VERSION);
+      assert.deepEqual(versions, ["two", "two", "two"]);
+      assert.deepEqual(hosts(), names);
     });
-    await context.step("a drained host is free, and nothing was away meanwhile", async () => {
-      const fewest = await cluster.fewestDuring(async () => {
-        await cluster.must("alpha", "host", "drain", "charlie");
-      });
+    await requiredStep(context, "a drain empties a host without losing a replica", async () => {
+      const fewest = await fewestDuring(alpha.must("host", "drain", "charlie"));
       assert.ok(fewest >= 3, `${fewest} ran at one moment`);
-      const hosts = cluster.hosts();
-      assert.deepEqual([hosts.length, hosts.includes("charlie")], [3, false]);
-      await cluster.must("alpha", "host", "uncordon", "charlie");
+      assert.deepEqual([hosts().length, hosts().includes("charlie")], [3, false]);
+      await alpha.must("host", "uncordon", "charlie");
     });
-    await context.step(
-      "what ran on a host that is killed runs elsewhere, and why tells",
-      async () => {
-        await cluster.kill("bravo");
-        await cluster.until("three run without bravo", () => {
-          const hosts = cluster.hosts();
-          return hosts.length === 3 && !hosts.includes("bravo");
-        });
-        await cluster.until("the service is ready", async () => {
-          const [{ phase }] = await cluster.of("charlie").ask("service", "list");
-          return phase === "ready";
-        });
-        assert.match(await cluster.must("alpha", "cluster", "status"), /^bravo is down .* ago$/m);
-      },
-    );
-    await context.step("the host comes back with nothing on it", async () => {
-      await cluster.boot("bravo");
-      await cluster.until("bravo is alive", async () => {
-        const hosts = await cluster.of("alpha").ask("host", "list");
-        return hosts.every(({ liveness }: { liveness: string }) => liveness === "alive");
-      });
-      assert.deepEqual([cluster.hosts().length, cluster.hosts().includes("bravo")], [3, false]);
+    await requiredStep(context, "the replicas of a failed host move to other hosts", async () => {
+      await bravo.powerOff();
+      await eventually(() => hosts().length === 3);
+      await eventually(async () => (await charlie.ask("service", "list"))[0].phase === "ready");
+      assert.match(await alpha.must("cluster", "status"), /^bravo is down .* ago$/m);
     });
-    await context.step("deleted from any host, nothing is left", async () => {
-      const stdout = await cluster.must("bravo", "service", "delete", "shop");
-      assert.match(stdout, /Deleted "shop"/);
-      assert.deepEqual(cluster.workloads(), []);
+    await requiredStep(context, "the failed host returns without replicas", async () => {
+      await bravo.start();
+      await cluster.untilAllAlive();
+      assert.deepEqual([hosts().length, hosts().includes("bravo")], [3, false]);
     });
-  });
-});
+    await requiredStep(context, "a delete from any host leaves nothing", async () => {
+      assert.match(await bravo.must("service", "delete", "shop"), /Deleted "shop"/);
+      assert.deepEqual(workloads(), []);
+    });
+  }));

@@ -1,6 +1,6 @@
 /** Scripts of relationships whose ends are on two hosts. */
 import { deepEqual, equal } from "node:assert/strict";
-import { StartedCluster } from "../../support/started_cluster.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 /** Of these nodes `web` is on the host "one", and depends on one of the others. */
 const template = (target: string) =>
@@ -36,7 +36,7 @@ service_template:
 const script = (word: string) => `#!/bin/sh\necho "${word} $SIZE in $PWD" >>"$TOLD"\n`;
 
 Deno.test("the source of a relationship starts after the scripts at its target's host", () =>
-  StartedCluster.with(["one", "two"], async (cluster) => {
+  RealCluster.with(["one", "two"], async (cluster) => {
     const [one, two] = [cluster.of("one"), cluster.of("two")];
     const told = `${one.directory}/told`;
     for (const each of ["grant", "revoke", "use"]) {
@@ -89,7 +89,7 @@ service_template:
 `;
 
 Deno.test("what moves to another host is set up there, and is not deleted where it was", () =>
-  StartedCluster.with(["one", "two"], async (cluster) => {
+  RealCluster.with(["one", "two"], async (cluster) => {
     const one = cluster.of("one");
     const told = `${one.directory}/told`;
     const path = await one.write("shop/shop.yaml", tables);

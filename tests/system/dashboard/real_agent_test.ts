@@ -1,7 +1,7 @@
 /** The dashboard as a person uses it: the command, a real agent, and a browser that opens the printed address. */
 import { equal, match } from "node:assert/strict";
-import { buildDashboard } from "../../../scripts/build_dashboard.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 import { openPage, testInBrowser } from "./support/browser.ts";
 
 const template = `
@@ -19,35 +19,22 @@ service_template:
 
 /** Runs `khutulun dashboard` while `work` uses the address that it prints. */
 async function withDashboard(
-  agent: StartedAgent,
+  agent: RealAgent,
   work: (address: string) => Promise<void>,
 ): Promise<void> {
-  const [program, ...args] = agent.argvOf(["dashboard", "--no-open"]);
-  const child = new Deno.Command(program, {
-    args,
-    env: agent.environment,
-    stdin: "null",
-    stdout: "piped",
-    stderr: "null",
-  }).spawn();
-  const output = child.stdout.pipeThrough(new TextDecoderStream()).getReader();
-  try {
-    await work((await output.read()).value!.trim());
-  } finally {
-    try {
+  await agent.run(["dashboard", "--no-open"], {
+    async during(child, output) {
+      await eventually(() => output().stdout.endsWith("\n"));
+      await work(output().stdout.trim());
       child.kill("SIGINT");
-    } catch { /* it has ended by itself */ }
-    await child.status;
-    await output.cancel();
-  }
+    },
+  });
 }
 
 testInBrowser("khutulun dashboard shows and changes what a real agent runs", {
   async "from the printed address to a change, past a restart of the agent"(browser) {
-    await buildDashboard();
-    const agent = await StartedAgent.prepare();
-    try {
-      await agent.start("--name", "office");
+    await RealAgent.with(async (agent) => {
+      await agent.start(["--name", "office"]);
       const path = await agent.write("clock.yaml", template);
       await withDashboard(agent, async (address) => {
         await using open = await openPage(browser, address);
@@ -82,8 +69,6 @@ testInBrowser("khutulun dashboard shows and changes what a real agent runs", {
         equal((await agent.run(["service", "delete", "clock"])).code, 0);
         await page.getByText("Service clock is gone").waitFor();
       });
-    } finally {
-      await agent.close();
-    }
+    });
   },
 });

@@ -1,4 +1,5 @@
 import { equal, match } from "node:assert/strict";
+import { launcherScript } from "../../support/bundled_program.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 
@@ -25,9 +26,9 @@ class Neovim {
 
   constructor(folder: string) {
     const cache = Deno.env.get("XDG_CACHE_HOME") ?? `${Deno.env.get("HOME")}/.cache`;
-    // Packages of the checkout are where they always are.
-    const packages = Deno.env.get("DENO_DIR") ?? `${cache}/deno`;
-    const env = { DENO_DIR: packages, HOME: folder, PATH: `${folder}/bin:${Deno.env.get("PATH")}` };
+    // Deno's code cache stays in its default place.
+    const denoDir = Deno.env.get("DENO_DIR") ?? `${cache}/deno`;
+    const env = { DENO_DIR: denoDir, HOME: folder, PATH: `${folder}/bin:${Deno.env.get("PATH")}` };
     const kinds = ["CACHE", "CONFIG", "DATA", "RUNTIME", "STATE"];
     const folders = kinds.map((
       each,
@@ -69,8 +70,7 @@ testWith(
     await Deno.writeTextFile(`${folder}/init.lua`, /```lua\n([^]*?)```/.exec(manual)![1]);
     await Deno.writeTextFile(`${folder}/shop.yaml`, template);
     await Deno.mkdir(`${folder}/bin`);
-    const program = `exec '${Deno.execPath()}' run --quiet -A --no-prompt '${project}main.ts' "$@"`;
-    await Deno.writeTextFile(`${folder}/bin/khutulun`, `#!/bin/sh\n${program}\n`, { mode: 0o755 });
+    await Deno.writeTextFile(`${folder}/bin/khutulun`, launcherScript, { mode: 0o755 });
     const editor = new Neovim(folder);
     const problems = () =>
       editor.value(

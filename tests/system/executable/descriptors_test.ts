@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
-import { build, lockBuild } from "../../../scripts/build.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
-const bundle = fileURLToPath(new URL("../../../build/bundle", import.meta.url));
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
 service_template:
@@ -25,28 +22,10 @@ function openStats(pid: number): number {
   return descriptors.filter((each) => /^\/proc\/\d+\/stat$/.test(each)).length;
 }
 
-Deno.test("an agent from the bundle closes what it opens to look at its processes", async () => {
-  const folder = await Deno.makeTempDir();
-  {
-    using _lock = await lockBuild();
-    await build();
-    await new Deno.Command("cp", { args: ["-r", `${bundle}/.`, folder] }).output();
-  }
-  const flags = ["--quiet", "-A", "--unstable-net", "--no-config", "--no-lock", "--cached-only"];
-  const agent = await StartedAgent.prepare([
-    Deno.execPath(),
-    ...["run", ...flags, `${folder}/main.js`],
-  ]);
-  try {
-    await agent.start();
-    const path = await agent.write("service.yaml", template);
-    const { code, stderr } = await agent.run(["service", "deploy", "sleepers", path]);
-    assert.equal(code, 0, stderr);
-    // Each second it looks at each of the five.
-    await new Promise((resolve) => setTimeout(resolve, 4_000));
+Deno.test("an agent from the bundle closes the files that it opens to check its processes", () =>
+  RealAgent.withRunning(async (agent) => {
+    await agent.must("service", "deploy", "sleepers", await agent.write("service.yaml", template));
+    // The deploy has checked each of the five processes, and the plan checks them again.
+    await agent.must("service", "plan", "sleepers");
     assert.ok(openStats(agent.pid) < 5, `${openStats(agent.pid)} are open`);
-  } finally {
-    await agent.close();
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+  }));

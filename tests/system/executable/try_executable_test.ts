@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
-import { checkoutProgram } from "../../../demo/session.ts";
-import { buildPlugins } from "../../../scripts/build_plugins.ts";
 import { whyNotWorking } from "../../../scripts/executable/try_executable.ts";
+import { bundledProgram } from "../../support/bundled_program.ts";
 
 Deno.test("whyNotWorking() believes a program that answers and calls its plugins, and no other", async () => {
-  await buildPlugins();
-  assert.equal(await whyNotWorking(checkoutProgram.argv), undefined);
+  assert.equal(await whyNotWorking(bundledProgram), undefined);
   const folder = await Deno.makeTempDir();
   try {
     const other = `${folder}/khutulun`;

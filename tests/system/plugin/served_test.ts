@@ -2,9 +2,9 @@
 import { equal, match, rejects } from "node:assert/strict";
 import { ServedPlugins } from "../../../core/platform/served_plugins.ts";
 import type { PluginRuntime } from "../../../core/ports/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
-import { eventuallyDone } from "../../support/started_cluster.ts";
+import { RealAgent } from "../../support/real_agent.ts";
 
 const example = new URL("../../../examples/served-plugin", import.meta.url).pathname;
 
@@ -12,9 +12,7 @@ testWith(
   ["python3"],
   "a program serves a plugin within its manifest, and items wait while it is away",
   async () => {
-    const agent = await StartedAgent.prepare();
-    try {
-      await agent.startWith({});
+    await RealAgent.withRunning(async (agent) => {
       const said = async (...args: string[]) => {
         const { stdout, stderr } = await agent.run(args);
         return stdout + stderr;
@@ -31,12 +29,10 @@ testWith(
       await said("service", "stop", "banners");
       match(await said("service", "deploy", "hello", "--input", "text=hi"), /PLUGIN_AWAY/);
       await said("service", "delete", "hello", "--no-wait");
-      await eventuallyDone(async () =>
-        /waits for plugin "banners"/.test(await said("why", "hello"))
-      );
+      await eventually(async () => /waits for plugin "banners"/.test(await said("why", "hello")));
       equal(await Deno.readTextFile(path), "hello");
       await said("service", "start", "banners");
-      await eventuallyDone(async () => (await agent.ask("service", "list")).length === 1);
+      await eventually(async () => (await agent.ask("service", "list")).length === 1);
       await rejects(Deno.stat(path));
 
       const manifest = await Deno.readTextFile(`${example}/plugin.yaml`);
@@ -46,9 +42,7 @@ testWith(
         await agent.write("plugin.yaml", manifest.replace(".txt", ".md")),
       );
       match(await said("service", "deploy", "hello", `${example}/hello.yaml`), /PLUGIN_PERMISSION/);
-    } finally {
-      await agent.close();
-    }
+    });
   },
 );
 

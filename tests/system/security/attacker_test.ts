@@ -11,7 +11,8 @@ import {
   parseRing,
   ringKeys,
 } from "../../../core/trust/mod.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 import { anAuthority, credentialsOf } from "../../support/trust_material.ts";
 
 /**
@@ -19,10 +20,10 @@ import { anAuthority, credentialsOf } from "../../support/trust_material.ts";
  * tries changes nothing, and is in the log.
  */
 Deno.test("an attacker on the network changes nothing, and is in the log", async () => {
-  await StartedCluster.with(["alpha", "beta"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const hosts: HostView[] = await alpha.ask("host", "list");
-    const before = await stateOf(cluster);
+    const before = cluster.stateFiles();
     const [, id] = /^id: "?(\w+)/m.exec(await Deno.readTextFile(`${cluster.state}/cluster.yaml`))!;
     const authority = await authorityOf(alpha.directory);
     const target = parseEndpoint(hosts.find(({ name }) => name === "alpha")!.api)!;
@@ -40,9 +41,9 @@ Deno.test("an attacker on the network changes nothing, and is in the log", async
       after.map(({ name, address }) => [name, address]),
       [["alpha", "127.0.0.1"], ["beta", "127.0.0.1"]],
     );
-    assert.deepEqual(await stateOf(cluster), before);
+    assert.deepEqual(cluster.stateFiles(), before);
     let refused = new Set<string>();
-    await eventuallyDone(async () => {
+    await eventually(async () => {
       const audit: AuditEntry[] = await alpha.ask("audit", "--limit", "1000");
       refused = new Set(
         audit.filter(({ outcome }) => outcome === "refused").map(({ code, what }) => code ?? what),
@@ -60,7 +61,7 @@ Deno.test("an attacker on the network changes nothing, and is in the log", async
         "GOSSIP_OTHER_CLUSTER",
       ]
     ) assert(refused.has(code), `${code} is in the audit log: ${[...refused]}`);
-    await eventuallyDone(async () => /GOSSIP_\w+/.test(await alpha.log()));
+    await eventually(() => /GOSSIP_\w+/.test(alpha.log));
     const audit: AuditEntry[] = await alpha.ask("audit", "--limit", "1000");
     const gossiped = audit.filter(({ what }) => what === "gossip");
     assert(gossiped.every(({ who, from }) => who === "nobody" && from.includes("127.0.0.1")));
@@ -189,21 +190,4 @@ async function authorityOf(root: string): Promise<Authority> {
 
 async function keysOf(root: string): Promise<Uint8Array[]> {
   return ringKeys(parseRing(await Deno.readTextFile(`${root}/var/trust/gossip.keys`)));
-}
-
-/** What is in the state, but for what every agent writes by itself. */
-async function stateOf(cluster: StartedCluster): Promise<string[]> {
-  const found: string[] = [];
-  const walk = async (directory: string): Promise<void> => {
-    for await (const { name, isDirectory } of Deno.readDir(directory)) {
-      if (name.startsWith(".") || /^(heartbeat|listeners\.yaml|events.*|audit)$/.test(name)) {
-        continue;
-      }
-      const path = `${directory}/${name}`;
-      if (isDirectory) await walk(path);
-      else found.push(path);
-    }
-  };
-  await walk(cluster.state);
-  return found.sort();
 }

@@ -1,18 +1,20 @@
 /** Certificate nodes, with real agents and a real ACME server. */
 import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { existsSync } from "node:fs";
 import {
   createAuthority,
   createKeyPair,
   exportKey,
   issueForEdge,
 } from "../../../core/trust/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { StartedAgent } from "../../support/started_agent.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { RealAgent } from "../../support/real_agent.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 /** Each copy of `web` copies its file to `shown` when it starts. */
-async function deploy(agent: StartedAgent, certificate: object, more = "") {
+async function deploy(agent: RealAgent, certificate: object, more = "") {
   const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
 service_template:
@@ -27,7 +29,8 @@ ${more}`;
   return await agent.run(["service", "deploy", "shop", await agent.write("shop.yaml", template)]);
 }
 
-async function shownBy({ directory }: StartedAgent): Promise<X509Certificate> {
+async function shownBy({ directory }: RealAgent): Promise<X509Certificate> {
+  await eventually(() => existsSync(`${directory}/shown`));
   const text = await Deno.readTextFile(`${directory}/shown`);
   const certificate = new X509Certificate(text.slice(text.indexOf("-----")));
   ok(certificate.checkPrivateKey(createPrivateKey(text.slice(text.indexOf("-----BEGIN PRIV")))));
@@ -35,7 +38,7 @@ async function shownBy({ directory }: StartedAgent): Promise<X509Certificate> {
 }
 
 Deno.test("the cluster's own authority issues a certificate, which a host that joins later has too", () =>
-  StartedCluster.with(["one"], async (cluster) => {
+  RealCluster.with(["one"], async (cluster) => {
     const one = cluster.of("one");
     for (const wrong of [{ names: ["a b"] }, { names: ["*.a"], acme: "https://a/" }]) {
       match((await deploy(one, { properties: wrong })).stderr, /PLAN_CERTIFICATE/);
@@ -59,19 +62,35 @@ Deno.test("the cluster's own authority issues a certificate, which a host that j
     const there =
       "  policies: [ there: { type: Placement, targets: [ web ], properties: { hosts: [ two ] } } ]";
     await deploy(one, { properties }, there);
-    await eventuallyDone(() => shownBy(one).then(() => true, () => false));
     equal((await shownBy(one)).fingerprint256, first.fingerprint256);
   }));
 
-function freePort(): number {
-  const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  listener.close();
-  return listener.addr.port;
+/** Returns free ports below the ranges from which the kernel and agents assign ports, so that no other test takes them meanwhile. */
+function freePorts(count: number): number[] {
+  const ports: number[] = [];
+  for (
+    let port = 10_000 + Deno.pid % 2_000 * count;
+    ports.length < count && port < 20_000;
+    port++
+  ) {
+    try {
+      Deno.listen({ hostname: "127.0.0.1", port }).close();
+      ports.push(port);
+    } catch { /* The port is in use. */ }
+  }
+  return ports;
+}
+
+function isListening(port: number): Promise<boolean> {
+  return Deno.connect({ hostname: "127.0.0.1", port }).then(
+    (it) => (it.close(), true),
+    () => false,
+  );
 }
 
 /** Starts pebble, with a name server that knows every name as this machine. */
-async function startPebble(agent: StartedAgent) {
-  const [port, httpPort, dnsPort, dnsApi] = Array.from({ length: 4 }, freePort);
+async function startPebble(agent: RealAgent) {
+  const [port, httpPort, dnsPort, dnsApi] = freePorts(4);
   const [nowMs, pair] = [Date.now(), await createKeyPair()];
   const authority = await createAuthority({ cluster: "pebble", nowMs });
   const certificate = await issueForEdge(authority, pair.publicKey, {
@@ -86,35 +105,41 @@ async function startPebble(agent: StartedAgent) {
     certificateValidityPeriod: 45,
   };
   const config = await agent.write("pebble.json", JSON.stringify({ pebble }));
-  const env = { PEBBLE_VA_NOSLEEP: "1", PEBBLE_WFE_NONCEREJECT: "15", PEBBLE_AUTHZREUSE: "0" };
-  const children = [
+  const env = {
+    ...agent.environment,
+    PEBBLE_VA_NOSLEEP: "1",
+    PEBBLE_WFE_NONCEREJECT: "0",
+    PEBBLE_AUTHZREUSE: "0",
+  };
+  const commands = [
     ["pebble", "-config", config, "-dnsserver", `127.0.0.1:${dnsPort}`],
     [
       ...["pebble-challtestsrv", "-dns01", `127.0.0.1:${dnsPort}`, "-defaultIPv6", ""],
       ...["-management", `127.0.0.1:${dnsApi}`, "-http01", "", "-https01", "", "-tlsalpn01", ""],
     ],
-  ].map(([name, ...args]) =>
-    new Deno.Command(name, { args, env, stdout: "null", stderr: "null" }).spawn()
-  );
+  ];
+  // The agent's environment makes the servers part of its sandbox, which kills them afterwards.
+  for (const [name, ...args] of commands) {
+    new Deno.Command(name, { args, env, stdout: "null", stderr: "null" }).spawn();
+  }
+  for (const each of [port, dnsPort, dnsApi]) await eventually(() => isListening(each));
   return {
     ...{ acme: `https://127.0.0.1:${port}/dir`, httpPort, dnsApi },
     trusted: await agent.write("pebble-ca.crt", authority.certificate),
-    stop: () => Promise.all(children.map((each) => (each.kill(), each.status))),
   };
 }
 
 testWith(
   ["pebble"],
   "an ACME server issues and renews certificates by HTTP and by DNS",
-  async () => {
-    const agent = await StartedAgent.prepare();
-    const { acme, httpPort, dnsApi, trusted, stop } = await startPebble(agent);
-    try {
-      await agent.startWith({ env: { DENO_CERT: trusted } });
+  () =>
+    RealAgent.with(async (agent) => {
+      const { acme, httpPort, dnsApi, trusted } = await startPebble(agent);
+      await agent.start([], { env: { DENO_CERT: trusted } });
       const listed = async () => (await agent.ask("certificate", "list"))[0];
       const causes = async () => (await agent.ask("cluster", "status")).causes;
       const issuedFor = async (name: string, before?: X509Certificate) => {
-        await eventuallyDone(async () => {
+        await eventually(async () => {
           const { issuer, subjectAltName, serialNumber } = await shownBy(agent);
           return /Pebble/.test(issuer) && subjectAltName === `DNS:${name}` &&
             serialNumber !== before?.serialNumber;
@@ -123,7 +148,7 @@ testWith(
       };
       const byHttp = { names: ["shop.example.org"], acme, challenge_port: httpPort };
       equal((await deploy(agent, { properties: byHttp })).code, 0);
-      await eventuallyDone(async () => (await causes()).length > 0);
+      await eventually(async () => (await causes()).length > 0);
       match((await listed()).why, /It has terms of service/);
       match((await agent.run(["why", "shop"])).stdout, /"tls" is not issued yet/);
       await deploy(agent, { properties: { ...byHttp, agree_to_terms: true } });
@@ -149,9 +174,5 @@ exec curl -fsS -d "{\\"host\\": \\"$2.\\", \\"value\\": \\"$3\\"}" 127.0.0.1:${d
         artifacts: { script: { type: "Script", file: "dns.sh" } },
       });
       await issuedFor("*.example.org");
-    } finally {
-      await stop();
-      await agent.close();
-    }
-  },
+    }),
 );

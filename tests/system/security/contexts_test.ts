@@ -3,7 +3,8 @@ import { Client, type HostView } from "../../../core/api/mod.ts";
 import { parseEndpoint } from "../../../core/base/mod.ts";
 import { connectByTls } from "../../../core/platform/tls/mod.ts";
 import { clusterServerName, parseToken } from "../../../core/trust/mod.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 import { anAuthority } from "../../support/trust_material.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
@@ -18,7 +19,7 @@ service_template:
 `;
 
 Deno.test("a context does far away what the agent's socket does here, as long as it is good", async () => {
-  await StartedCluster.with(["alpha", "beta"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const config = await Deno.makeTempDir({ prefix: "khutulun-test-" });
     // Another person's machine: it has no agent, and contexts of its own.
@@ -39,8 +40,8 @@ Deno.test("a context does far away what the agent's socket does here, as long as
 
       const source = await alpha.write("job/service.yaml", template);
       await good("--context", "laptop", "service", "deploy", "job", source);
-      const logs = await good("--context", "laptop", "service", "logs", "job");
-      assert.match(logs, /hello from the job/);
+      const logs = () => good("--context", "laptop", "service", "logs", "job");
+      await eventually(async () => /hello from the job/.test(await logs()));
       const ran = await far(
         "--context",
         "laptop",
@@ -67,9 +68,7 @@ Deno.test("a context does far away what the agent's socket does here, as long as
       // One whose time is over, and one of another cluster.
       await alpha.run(["context", "create", "short", "--ttl", "1s", "--to", `${file}.short`]);
       await good("context", "add", `${file}.short`);
-      await eventuallyDone(async () =>
-        (await far("--context", "short", "host", "list")).code !== 0
-      );
+      await eventually(async () => (await far("--context", "short", "host", "list")).code !== 0);
       const late = await far("--context", "short", "host", "list");
       assert.deepEqual([late.code, /TRUST_CERTIFICATE_EXPIRED/.test(late.stderr)], [6, true]);
       const context = JSON.parse(await Deno.readTextFile(file));
@@ -81,7 +80,7 @@ Deno.test("a context does far away what the agent's socket does here, as long as
       const unknown = await far("--context", "laptpo", "host", "list");
       assert.match(unknown.stderr, /^TRUST_CONTEXT_UNKNOWN/);
       assert.match(await good("context", "remove", "laptop"), /^Removed context "laptop"/);
-      await cluster.start("beta");
+      await cluster.of("beta").start();
     } finally {
       await Deno.remove(config, { recursive: true });
     }
@@ -89,7 +88,7 @@ Deno.test("a context does far away what the agent's socket does here, as long as
 });
 
 Deno.test("a host leaves when nothing is on it, and joins again; one whose clock is off does not join", async () => {
-  await StartedCluster.with(["alpha", "beta"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const beta = cluster.of("beta");
     await alpha.write("job/service.yaml", template);
@@ -102,7 +101,7 @@ Deno.test("a host leaves when nothing is on it, and joins again; one whose clock
     await alpha.run(["service", "delete", "job"]);
     const left = await beta.run(["leave"]);
     assert.equal(left.code, 0, left.stderr);
-    await eventuallyDone(async () => (await beta.run(["host", "list"])).code !== 0);
+    await eventually(async () => (await beta.run(["host", "list"])).code !== 0);
     assert.equal(await Deno.stat(`${beta.directory}/var/trust`).catch(() => undefined), undefined);
     const alone = await alpha.run(["leave"]);
     assert.match(alone.stderr, /TRUST_HOST_USED[^]*last live host/);

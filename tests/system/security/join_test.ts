@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { formatToken, type JoinToken, parseToken } from "../../../core/trust/mod.ts";
-import { StartedCluster } from "../../support/started_cluster.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 import { anAuthority } from "../../support/trust_material.ts";
 
 Deno.test("join refuses each wrong token and place with one problem, and leaves nothing behind", async () => {
-  await StartedCluster.with(["alpha"], async (cluster) => {
-    const beta = await cluster.prepare("beta");
+  await RealCluster.with(["alpha"], async (cluster) => {
+    const beta = cluster.add("beta");
     const token = parseToken(await cluster.token(), Date.now());
     const other = await anAuthority();
     const word = (parts: Partial<JoinToken>) => formatToken({ ...token, ...parts });
@@ -47,12 +47,11 @@ Deno.test("join refuses each wrong token and place with one problem, and leaves 
 });
 
 Deno.test("a token for one use lets one host in; one that is revoked lets nobody in", async () => {
-  await StartedCluster.with(["alpha"], async (cluster) => {
+  await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const word = await cluster.token("--single-use");
-    const beta = await cluster.prepare("beta");
-    await beta.launch(["join", word, "--address", "127.0.0.1"], { env: { KHUTULUN_HOST: "beta" } });
-    await cluster.prepare("gamma");
+    await cluster.join("beta", word);
+    cluster.add("gamma");
     assert.match((await cluster.tryJoin("gamma", word)).stderr, /TRUST_TOKEN_USED/);
     const other = await cluster.token();
     const { id } = parseToken(other, Date.now());
@@ -65,18 +64,17 @@ Deno.test("a token for one use lets one host in; one that is revoked lets nobody
 });
 
 Deno.test("a host that has left, or has tried to seed what is there already, joins as if nothing had been", async () => {
-  await StartedCluster.with(["alpha", "beta"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const beta = cluster.of("beta");
-    const env = { KHUTULUN_HOST: "beta" };
     assert.equal((await beta.run(["leave"])).code, 0);
     await beta.stop();
     // The unit of an installed agent starts it again.
-    const again = await beta.run(["seed", "--state", cluster.state], { env });
+    const again = await beta.run(["seed", "--state", cluster.state]);
     assert.match(again.stderr, /AGENT_ALREADY_SEEDED[^]*khutulun join TOKEN/);
     assert.deepEqual([...Deno.readDirSync(`${beta.directory}/etc`)], []);
     // One that fails later has written that it was begun.
     await beta.write("photos/one.jpg", "x");
-    const strange = await beta.run(["seed", "--state", `${beta.directory}/photos`], { env });
+    const strange = await beta.run(["seed", "--state", `${beta.directory}/photos`]);
     assert.match(strange.stderr, /STATE_NOT_A_CLUSTER/);
     await cluster.join("beta");
     await cluster.untilAllAlive();
@@ -84,7 +82,7 @@ Deno.test("a host that has left, or has tried to seed what is there already, joi
       "agent.yaml",
     ]);
     await beta.stop();
-    await cluster.start("beta");
+    await beta.start();
     await cluster.untilAllAlive();
   });
 });

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { HostView, KeysView } from "../../../core/api/mod.ts";
 import { addKey, formatRing, parseRing } from "../../../core/trust/mod.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 const random = {
   next: () => 0.5,
@@ -9,7 +10,7 @@ const random = {
 };
 
 Deno.test("key rotate replaces the key everywhere, goes on where it was cut short, and reaches who was away", async () => {
-  await StartedCluster.with(["alpha", "beta", "gamma"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta", "gamma"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const gamma = cluster.of("gamma");
     const first: KeysView = await alpha.ask("cluster", "key", "list");
@@ -20,7 +21,7 @@ Deno.test("key rotate replaces the key everywhere, goes on where it was cut shor
     const path = `${cluster.of("beta").directory}/var/trust/gossip.keys`;
     const ring = parseRing(await Deno.readTextFile(path));
     await Deno.writeTextFile(path, formatRing(addKey(ring, random)));
-    await cluster.start("beta");
+    await cluster.of("beta").start();
     await cluster.untilAllAlive();
     const second: KeysView = await alpha.ask("cluster", "key", "rotate");
     assert.deepEqual([second.rotation, second.keys.length], ["none", 1]);
@@ -31,11 +32,11 @@ Deno.test("key rotate replaces the key everywhere, goes on where it was cut shor
     await gamma.stop("SIGKILL");
     const early = await alpha.run(["cluster", "key", "rotate"]);
     if (early.code !== 0) assert.match(early.stderr, /TRUST_KEYS_UNFINISHED[^]*gamma/);
-    await eventuallyDone(async () => await livenessOf(alpha, "gamma") === "dead");
+    await eventually(async () => await livenessOf(alpha, "gamma") === "dead");
     const third: KeysView = await alpha.ask("cluster", "key", "rotate");
     assert.deepEqual([third.rotation, third.keys.length], ["none", 1]);
-    await cluster.start("gamma");
-    await eventuallyDone(async () => await livenessOf(alpha, "gamma") === "alive");
+    await gamma.start();
+    await eventually(async () => await livenessOf(alpha, "gamma") === "alive");
     const last: KeysView = await gamma.ask("cluster", "key", "list");
     assert.deepEqual(new Set(last.hosts.map(({ generation }) => generation)).size, 1);
   });

@@ -3,7 +3,8 @@ import { Client, type DoctorFinding, type HostView, type KeysView } from "../../
 import { parseEndpoint } from "../../../core/base/mod.ts";
 import { connectByTls } from "../../../core/platform/tls/mod.ts";
 import { hostServerName } from "../../../core/trust/mod.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 /** Copies what a host shows and trusts, as a thief would. */
 async function stolen(directory: string) {
@@ -17,7 +18,7 @@ async function stolen(directory: string) {
 }
 
 Deno.test("what was revoked is refused by all hosts: a context, and a host that was removed, until it joins again", async () => {
-  await StartedCluster.with(["alpha", "beta", "gamma"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta", "gamma"], async (cluster) => {
     const [alpha, beta, gamma] = ["alpha", "beta", "gamma"].map((name) => cluster.of(name));
     const file = `${alpha.directory}/laptop.json`;
     const made = await alpha.run(["context", "create", "laptop", "--to", file]);
@@ -57,7 +58,7 @@ Deno.test("what was revoked is refused by all hosts: a context, and a host that 
     const loot = await stolen(gamma.directory);
     assert.equal(await refusal(by("alpha", loot)), "none");
     await gamma.stop("SIGKILL");
-    await eventuallyDone(async () => (await alpha.run(["host", "remove", "gamma"])).code === 0);
+    await eventually(async () => (await alpha.run(["host", "remove", "gamma"])).code === 0);
     assert.equal(await refusal(by("alpha", loot)), "TRUST_CERTIFICATE_REVOKED");
     assert.equal(await refusal(by("beta", loot)), "TRUST_CERTIFICATE_REVOKED");
     const after: KeysView = await beta.ask("cluster", "key", "list");
@@ -68,20 +69,20 @@ Deno.test("what was revoked is refused by all hosts: a context, and a host that 
     ]);
 
     // Started again it is told, and so are the others; nothing but leaving and joining helps.
-    await cluster.start("gamma");
+    await gamma.start();
     const finding = async (agent: typeof alpha, check: string) => {
       const { stdout } = await agent.run(["doctor", "-o", "json"]); // fails where something is wrong
       const findings: DoctorFinding[] = JSON.parse(stdout);
       return findings.find((each) => each.check === check && each.status !== "ok");
     };
-    await eventuallyDone(async () => await finding(gamma, "certificate") !== undefined);
+    await eventually(async () => await finding(gamma, "certificate") !== undefined);
     const told = (await finding(gamma, "certificate"))!;
     assert.match(told.message, /^Other hosts refuse this one: .* was removed from the cluster$/);
     assert.match(told.fix!, /khutulun leave there, then khutulun join/);
     assert.match((await finding(alpha, "removed hosts"))!.message, /^Host "gamma" was removed/);
     const left = await gamma.run(["leave"]);
     assert.equal(left.code, 0, left.stderr);
-    await eventuallyDone(async () => {
+    await eventually(async () => {
       const listed: HostView[] = await alpha.ask("host", "list");
       return listed.find(({ name }) => name === "gamma")?.liveness === "dead";
     });

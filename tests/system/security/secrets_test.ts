@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { eventually } from "../../support/eventually.ts";
 import { hardValues } from "../../support/hard_values.ts";
-import type { StartedAgent } from "../../support/started_agent.ts";
-import { eventuallyDone, StartedCluster } from "../../support/started_cluster.ts";
+import type { RealAgent } from "../../support/real_agent.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 const script = [
   'sum=$(sha256sum < "$PASSWORD_FILE")',
@@ -36,7 +37,7 @@ service_template:
 `;
 
 Deno.test("a secret reaches the process that needs it, and stands nowhere else", async () => {
-  await StartedCluster.with(["alpha", "beta"], async (cluster) => {
+  await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const beta = cluster.of("beta");
     const first = `first-${crypto.randomUUID()}`;
@@ -52,7 +53,7 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
     const plan = await alpha.run(["service", "plan", "shop", file, "-o", "json"]);
     assert.match(plan.stdout, /PASSWORD_FILE/);
     const script = await alpha.run(["service", "script", "shop", file]);
-    await done(alpha, ...deploy);
+    await alpha.must(...deploy);
     const [instance] = await beta.ask("instance", "list");
     const holder = cluster.of(instance.host);
     const other = holder === alpha ? beta : alpha;
@@ -62,8 +63,8 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
     // Another value is there for the next start.
     await set(beta, second);
     const path = `${holder.directory}/run/secrets/khutulun.shop.job-0/db-password`;
-    await eventuallyDone(async () => await Deno.readTextFile(path) === second);
-    await done(alpha, ...deploy, "--input", "round=second");
+    await eventually(async () => await Deno.readTextFile(path) === second);
+    await alpha.must(...deploy, "--input", "round=second");
     await logged(alpha, `digest ${await digestOf(second)} mode 400`);
 
     const told = await Promise.all([
@@ -75,7 +76,9 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
       ["service", "logs", "shop"],
     ].map(async (words) => (await alpha.run(words)).stdout));
     for (const value of [first, second]) {
-      for (const text of [plan.stdout, script.stdout, ...told]) assertAbsent(text, value, "output");
+      for (const text of [plan.stdout, script.stdout, ...told, alpha.log, beta.log]) {
+        assertAbsent(text, value, "output");
+      }
       const places = [cluster.state, alpha.directory, beta.directory];
       // Where there is a systemd that cannot encrypt, the host keeps it for the next boot.
       const kept = `${holder.directory}/var/boot/khutulun.shop.job-0/db-password.secret`;
@@ -87,9 +90,9 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
       for (const text of processTexts()) assertAbsent(text, value, "process");
     }
 
-    await done(alpha, "service", "delete", "shop");
+    await alpha.must("service", "delete", "shop");
     assert.deepEqual(await filesWith(holder.directory, second), []);
-    await done(alpha, "secret", "remove", "db-password");
+    await alpha.must("secret", "remove", "db-password");
     assert.match(
       (await beta.run(["secret", "show", "db-password"])).stderr,
       /TRUST_SECRET_UNKNOWN/,
@@ -98,33 +101,33 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
 });
 
 Deno.test("a program has the value of a secret in a variable, byte for byte", async () => {
-  await StartedCluster.with(["alpha"], async (cluster) => {
+  await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const value = hardValues.join("");
     await set(alpha, value);
     const file = await alpha.write("shop/service.yaml", valueTemplate);
     const plan = await alpha.run(["service", "plan", "shop", file, "-o", "json"]);
-    await done(alpha, "service", "deploy", "shop", file);
+    await alpha.must("service", "deploy", "shop", file);
     await logged(alpha, `digest ${await digestOf(value)}`);
     const why = await alpha.run(["why", "shop/job-0"]);
     assert.match(why.stdout, /"PASSWORD" has the value of secret "db-password"/);
     for (const text of [plan.stdout, why.stdout]) assertAbsent(text, "# no comment", "output");
-    await done(alpha, "service", "delete", "shop");
+    await alpha.must("service", "delete", "shop");
     assert.deepEqual([...Deno.readDirSync(`${alpha.directory}/run/secrets`)], []);
   });
 });
 
 Deno.test("a secret is sealed to who joins later, and to nobody but --host where that is said", async () => {
-  await StartedCluster.with(["alpha"], async (cluster) => {
+  await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     await set(alpha, "for everybody");
     const path = await alpha.write("value", "for alpha");
-    await done(alpha, "secret", "set", "own", "--file", path, "--host", "alpha");
+    await alpha.must("secret", "set", "own", "--file", path, "--host", "alpha");
     await cluster.join("beta");
     const beta = cluster.of("beta");
     const hostsOf = async (name: string) =>
       (await beta.ask("secret", "list")).find((each: { name: string }) => each.name === name).hosts;
-    await eventuallyDone(async () => (await hostsOf("db-password")).includes("beta"));
+    await eventually(async () => (await hostsOf("db-password")).includes("beta"));
     const shown = await beta.run(["secret", "show", "db-password", "--reveal"]);
     assert.equal(shown.stdout, "for everybody");
     assert.deepEqual(await hostsOf("own"), ["alpha"]);
@@ -135,19 +138,14 @@ Deno.test("a secret is sealed to who joins later, and to nobody but --host where
   });
 });
 
-async function set(agent: StartedAgent, value: string): Promise<void> {
+async function set(agent: RealAgent, value: string): Promise<void> {
   const path = await agent.write("value", value);
-  await done(agent, "secret", "set", "db-password", "--file", path);
+  await agent.must("secret", "set", "db-password", "--file", path);
   await Deno.remove(path);
 }
 
-async function done(agent: StartedAgent, ...words: string[]): Promise<void> {
-  const { code, stderr } = await agent.run(words);
-  assert.equal(code, 0, stderr);
-}
-
-async function logged(agent: StartedAgent, line: string): Promise<void> {
-  await eventuallyDone(async () =>
+async function logged(agent: RealAgent, line: string): Promise<void> {
+  await eventually(async () =>
     (await agent.run(["service", "logs", "shop"])).stdout.includes(line)
   );
 }
