@@ -53,6 +53,7 @@ export class RealAgent {
   static withRunning(work: (agent: RealAgent) => Promise<void>): Promise<void> {
     return RealAgent.with(async (agent) => {
       await agent.start();
+      await untilPublished(`${agent.directory}/state`);
       await work(agent);
     });
   }
@@ -204,6 +205,14 @@ export class RealAgent {
       stderr: "piped",
     }).spawn();
   }
+}
+
+/** Waits until every host has published its sealing key, which is the last file that a new agent adds to the state. */
+export function untilPublished(state: string): Promise<void> {
+  return eventually(() =>
+    [...Deno.readDirSync(`${state}/hosts`)]
+      .every(({ name }) => existsSync(`${state}/hosts/${name}/seal.yaml`))
+  );
 }
 
 /** Returns the files in `directory/state`, except temporary files and those that agents write periodically. */

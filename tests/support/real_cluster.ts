@@ -1,7 +1,7 @@
 /** Several real agents on this machine that share one state directory and communicate over loopback. */
 import type { HostView } from "../../core/api/mod.ts";
 import { eventually } from "./eventually.ts";
-import { type CommandResult, RealAgent, stateFiles } from "./real_agent.ts";
+import { type CommandResult, RealAgent, stateFiles, untilPublished } from "./real_agent.ts";
 import { Sandbox } from "./sandbox.ts";
 
 const loopback = ["--address", "127.0.0.1"];
@@ -22,6 +22,7 @@ export class RealCluster {
       await cluster.add(first).start(["--state", cluster.state]);
       for (const host of others) await cluster.join(host);
       await cluster.untilAllAlive();
+      await untilPublished(cluster.state);
       await work(cluster);
     } catch (error) {
       for (const agent of cluster.agents) agent.printLog();

@@ -1,4 +1,4 @@
-/** SIGKILL for a real agent. The simulator covers every fault point, and the lab covers systemd. */
+/** SIGKILL for a real agent. The simulator covers every fault point, including those before the graph is stored, and the lab covers systemd. */
 import assert from "node:assert/strict";
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -29,9 +29,9 @@ Deno.test("kill -9 of the agent leaves workloads running, and the next agent res
 Deno.test("kill -9 during deploys, updates and deletes duplicates no workload and leaves nothing", () =>
   RealAgent.withRunning(async (agent) => {
     const random = new SeededRandom("real kill");
-    /** Each operation changes all of these, in this order. Every change is a point at which to kill. */
+    /** Stages of every operation: the graph is stored, steps begin, a process starts or stops. */
     const stages = [
-      () => agent.state().filter((path) => /\/service\.\d+$/.test(path)).join(),
+      () => agent.state().filter((path) => /\/clout\.\d+$/.test(path)).join(),
       () => String(agent.log.match(/Carries out/g)?.length),
       () => agent.workloads().map(({ pid }) => pid).join(),
     ];
@@ -51,7 +51,7 @@ Deno.test("kill -9 during deploys, updates and deletes duplicates no workload an
             await agent.start();
           },
         });
-        // The request was stored before the kill, so the next agent completes it unasked.
+        // The graph was stored before the kill, so the next agent completes the operation unasked.
         const expected = operation === remove ? [] : ["ready"];
         await eventually(async () => {
           const running = agent.workloads().map(({ command }) => command);

@@ -13,7 +13,7 @@ realises:
   nodes: ["org.example.census:1.0::Census"]
 ${sees}`;
 
-const guest = `import { Answer, Json, lookup, Plugin, Query, Request, serve } from "../../kit/mod";
+const guest = `import { Answer, Json, lookup, Plugin, Query, Request, serve } from "../kit/mod";
 
 class Census extends Plugin {
   describe(): string {
