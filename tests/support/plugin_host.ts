@@ -28,6 +28,8 @@ import { hostFacts, request } from "./plugin_requests.ts";
 import { builtPlugins } from "./plugins.ts";
 
 export interface PluginHostOptions {
+  /** A runtime that several hosts share, so that its threads start and compile only once. The caller closes it. */
+  readonly runtime?: ExtismRuntime;
   readonly systemd?: HostFacts["systemd"];
   /** Which release of it; 252 unless told. */
   readonly systemdVersion?: number;
@@ -98,11 +100,11 @@ export class PluginHost {
     run: (host: PluginHost) => Promise<void>,
   ): Promise<void> {
     const plugins = await builtPlugins();
-    const runtime = new ExtismRuntime();
+    const runtime = options.runtime ?? new ExtismRuntime();
     try {
       await run(new PluginHost(runtime, plugins, options));
     } finally {
-      await runtime.close();
+      if (!options.runtime) await runtime.close();
     }
   }
 
