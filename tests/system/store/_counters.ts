@@ -12,8 +12,17 @@ export interface CountersSpec {
 export function counters(options: StoreOptions): LinkedGenerations<CountersSpec> {
   const directory = `${options.root}/counters`;
   const codec = plainCodec<CountersSpec>("counters");
-  // Kept for seconds, not an hour: pruning, and readers and writers that are late for it, are part of the test.
+  // Old generations are pruned at once instead of after an hour, so that every run has readers and writers that race with pruning.
   return new LinkedGenerations(contextOf(options), directory, "counters", codec, {
-    historyMs: 3_000,
+    historyMs: 0,
   });
+}
+
+/** Returns the last count in a writer's file of acknowledged changes, or 0 if there is no such file yet. */
+export function lastAcknowledged(path: string): number {
+  try {
+    return Number(Deno.readTextFileSync(path).trimEnd().split("\n").at(-1));
+  } catch {
+    return 0;
+  }
 }

@@ -8,9 +8,11 @@
  */
 import { ProblemError } from "../../../core/base/mod.ts";
 import { LocalFiles, LocalLocks, systemClock, systemRandom } from "../../../core/platform/mod.ts";
-import { counters } from "./_counters.ts";
+import { SeededRandom } from "../../../core/sim/seeded_random.ts";
+import { counters, lastAcknowledged } from "./_counters.ts";
 
 const [root, name, count, lockMode, acknowledgedPath] = Deno.args;
+const backoff = new SeededRandom(name);
 const documents = counters({
   clock: systemClock,
   random: systemRandom,
@@ -22,7 +24,7 @@ const documents = counters({
   lockWaitMs: lockMode === "locks" ? 5_000 : 0,
 });
 
-for (let acknowledged = lastAcknowledged();;) {
+for (let acknowledged = lastAcknowledged(acknowledgedPath);;) {
   const now = await documents.listed();
   const mine = now?.spec.counters[name] ?? 0;
   if (mine < acknowledged || mine > acknowledged + 1) {
@@ -38,7 +40,7 @@ for (let acknowledged = lastAcknowledged();;) {
     await documents.write(spec, now?.generation ?? 0);
   } catch (error) {
     if (!(error instanceof ProblemError) || error.problem.code !== "STATE_CONFLICT") throw error;
-    await systemClock.sleep(systemRandom.next() * 20);
+    await systemClock.sleep(backoff.next() * 20);
     continue;
   }
   acknowledged = mine + 1;
@@ -47,12 +49,4 @@ for (let acknowledged = lastAcknowledged();;) {
 
 function note(acknowledged: number): void {
   Deno.writeTextFileSync(acknowledgedPath, `${acknowledged}\n`, { append: true });
-}
-
-function lastAcknowledged(): number {
-  try {
-    return Number(Deno.readTextFileSync(acknowledgedPath).trimEnd().split("\n").at(-1));
-  } catch {
-    return 0;
-  }
 }

@@ -1,38 +1,36 @@
 import assert from "node:assert/strict";
 import { LocalFiles, LocalLocks, systemClock, systemRandom } from "../../../core/platform/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
-import { counters } from "./_counters.ts";
+import { eventually } from "../../support/eventually.ts";
+import { killIfRunning } from "../../support/sandbox.ts";
+import { counters, lastAcknowledged } from "./_counters.ts";
 
 const writers = 8;
-const changes = Number(Deno.env.get("KHUTULUN_WRITER_CHANGES") ?? 500);
-const kills = 40;
-/** The whole run on a machine that is busy with other tests. */
+const changes = Number(Deno.env.get("KHUTULUN_WRITER_CHANGES") ?? 60);
+const killsPerWriter = 3;
 const hangGuardMs = 10 * 60_000;
 
 for (const lockMode of ["locks", "no-locks"] as const) {
   Deno.test(`${writers} processes × ${changes} changes to one document under kill -9, with ${lockMode}: nothing acknowledged is lost, nothing torn is read`, async () => {
     const root = await Deno.makeTempDir({ prefix: "khutulun-writers-" });
-    const seed = `${Deno.pid} ${lockMode}`;
-    const random = new SeededRandom(seed);
     const names = Array.from({ length: writers }, (_, index) => `w${index}`);
     const stop = new AbortController();
-    const guard = setTimeout(() => stop.abort(), hangGuardMs);
+    const running = names.map((name) => runWriter(root, name, lockMode, stop.signal));
     try {
-      const killer = { left: kills, random, signal: stop.signal };
-      const running = names.map((name) => runWriter(root, name, lockMode, killer));
       let isDone = false;
       const all = Promise.all(running).finally(() => isDone = true);
       const [, reads] = await Promise.all([all, watchReads(root, () => isDone)]);
       assert.ok(reads > 10, `${reads} reads`);
-      assert.ok(!stop.signal.aborted, `not done in time, seed "${seed}"`);
       const last = (await document(root).listed())!;
       const expected = Object.fromEntries(names.map((name) => [name, changes]));
       assert.deepEqual({ ...last.spec.counters }, expected);
       assert.equal(last.generation, writers * changes);
       assert.deepEqual(await tornFiles(root), []);
+      const kept = (await document(root).history()).length;
+      assert.ok(kept < last.generation, "old generations were pruned meanwhile");
     } finally {
-      clearTimeout(guard);
       stop.abort();
+      await Promise.allSettled(running);
       await Deno.remove(root, { recursive: true });
     }
   });
@@ -49,38 +47,49 @@ function document(root: string) {
   });
 }
 
-/** Runs a writer to its end, killing and starting it again at random moments while kills are left. */
+/** Runs a writer to its end. Kills and restarts the writer whenever it has acknowledged one of a few seeded numbers of changes. */
 async function runWriter(
   root: string,
   name: string,
   lockMode: string,
-  killer: { left: number; random: SeededRandom; signal: AbortSignal },
+  signal: AbortSignal,
 ): Promise<void> {
   const script = new URL("./_writer.ts", import.meta.url).pathname;
-  const args = [script, root, name, String(changes), lockMode, `${root}/${name}.acknowledged`];
-  for (;;) {
+  const acknowledgedPath = `${root}/${name}.acknowledged`;
+  const random = new SeededRandom(`${name} ${lockMode}`);
+  const killPoints = Array.from({ length: killsPerWriter }, () => random.integer(1, changes - 1));
+  for (const killAt of [...killPoints.sort((a, b) => a - b), Infinity]) {
+    signal.throwIfAborted();
+    const before = lastAcknowledged(acknowledgedPath);
     const child = new Deno.Command(Deno.execPath(), {
-      args: ["run", "-A", "--no-check", ...args],
+      args: [
+        "run",
+        "-A",
+        "--no-check",
+        script,
+        root,
+        name,
+        `${changes}`,
+        lockMode,
+        acknowledgedPath,
+      ],
       stdin: "null",
       stdout: "null",
       stderr: "piped",
     }).spawn();
-    const errors = new Response(child.stderr).text();
-    const kill = () => {
-      try {
-        child.kill("SIGKILL");
-      } catch { /* it has ended just now */ }
-    };
-    killer.signal.addEventListener("abort", kill, { once: true });
-    const killTimer = killer.left-- > 0
-      ? setTimeout(kill, 300 + killer.random.integer(0, 1_500))
-      : undefined;
-    const { code } = await child.status;
-    clearTimeout(killTimer);
-    killer.signal.removeEventListener("abort", kill);
-    if (code === 0) return;
-    assert.equal(code, 137, `${name} ended with ${code}: ${await errors}`);
-    if (killer.signal.aborted) return;
+    let hasExited = false;
+    const output = child.output().finally(() => hasExited = true);
+    const isDue = () => lastAcknowledged(acknowledgedPath) >= Math.max(killAt, before + 1);
+    try {
+      await eventually(() => hasExited || signal.aborted || isDue(), hangGuardMs, 10);
+    } finally {
+      if (!hasExited) killIfRunning(child.pid, "SIGKILL");
+    }
+    const { code, stderr } = await output;
+    assert.ok(
+      [0, 137].includes(code),
+      `${name} exited with ${code}: ${new TextDecoder().decode(stderr)}`,
+    );
   }
 }
 

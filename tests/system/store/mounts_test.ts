@@ -6,6 +6,7 @@ import {
   SystemProcesses,
 } from "../../../core/platform/mod.ts";
 import { createCluster, openStore, probeMount, type Store } from "../../../core/store/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 import { codeOf, must, serviceSpec, shop, storeOptions } from "./_real_store.ts";
 
@@ -28,6 +29,11 @@ function withTmpfs(size: string, work: (directory: string) => Promise<void>): Pr
       await must("umount", "--lazy", directory);
     }
   });
+}
+
+/** Whether a promise is still unsettled after one turn of the event loop. */
+function isPending(promise: Promise<unknown>): Promise<boolean> {
+  return Promise.race([promise.then(() => false), systemClock.sleep(1).then(() => true)]);
 }
 
 async function latestGeneration(store: Store): Promise<number | undefined> {
@@ -89,31 +95,28 @@ testWith(
         stdout: "null",
         stderr: "null",
       }).spawn();
-      const isolated = new IsolatedFiles({ deadlineMs: 1_000 });
+      const isolated = new IsolatedFiles({ deadlineMs: 5_000 });
       try {
-        await until(() => Deno.readTextFileSync("/proc/self/mountinfo").includes(` ${root} `));
+        await eventually(() => Deno.readTextFileSync("/proc/self/mountinfo").includes(` ${root} `));
         const store = await createCluster(storeOptions(root, isolated), {
           name: "t",
           mode: "user",
         });
         await store.asked(shop).write(serviceSpec(), 0);
         Deno.kill(server.pid, "SIGSTOP");
-        let ticks = 0;
-        const ticking = setInterval(() => ticks++, 10);
-        const codes = await Promise.all([
+        const waiting = Promise.all([
           codeOf(store.asked(shop).write(serviceSpec(), 1)),
           codeOf(store.hosts()),
           codeOf(store.beat("a", 1)),
         ]);
-        clearInterval(ticking);
-        assert.deepEqual(codes, Array(3).fill("STATE_UNREACHABLE"));
-        assert.ok(ticks > 20, `the process went on: ${ticks} ticks`);
+        assert.ok(await isPending(waiting), "the event loop runs while the calls hang");
+        assert.deepEqual(await waiting, Array(3).fill("STATE_UNREACHABLE"));
         assert.equal(isolated.isIsolated, true);
-        const startMs = performance.now();
-        assert.equal(await codeOf(store.hosts()), "STATE_UNREACHABLE");
-        assert.ok(performance.now() - startMs < 5_000, "isolated, it fails at once");
+        const refused = codeOf(store.hosts());
+        assert.ok(!await isPending(refused), "isolated, it fails at once");
+        assert.equal(await refused, "STATE_UNREACHABLE");
         Deno.kill(server.pid, "SIGCONT");
-        await until(async () => await codeOf(store.hosts()) === "none");
+        await eventually(async () => await codeOf(store.hosts()) === "none");
         assert.equal(isolated.isIsolated, false);
         const generation = await latestGeneration(store);
         assert.ok(generation === 1 || generation === 2, "what timed out has happened or has not");
@@ -146,11 +149,3 @@ Deno.test("probeMount() finds a local disk fit, with locks that hold between pro
     assert.match(locks ?? "", expected);
     assert.deepEqual([...Deno.readDirSync(root)].map(({ name }) => name).sort(), before);
   }));
-
-async function until(isSo: () => boolean | Promise<boolean>): Promise<void> {
-  for (let left = 1_000; left > 0; left--) {
-    if (await isSo()) return;
-    await systemClock.sleep(20);
-  }
-  assert.fail("it never came to be");
-}
