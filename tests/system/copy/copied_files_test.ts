@@ -246,7 +246,8 @@ Deno.test("IncomingCopy keeps to a rate, and ends when it is told to", async () 
       },
     });
     await assert.rejects(round, /enough after 0/);
-    assert.ok(performance.now() - startMs > 900, "faster than it may");
+    const bytesPerSecond = 1_000_000 / (performance.now() - startMs) * 1_000;
+    assert.ok(bytesPerSecond < 1_100_000, "a busy machine can only lower the rate");
     assert.ok(rates.length > 1 && rates.every((each) => each < 1_500_000), String(rates));
     await copy.discard();
     assert.throws(() => Deno.statSync(incoming), Deno.errors.NotFound);

@@ -20,7 +20,7 @@ testWith(
       }
       large.close();
       const notes = `${to}.notes`;
-      await killOnce([from, to, notes], () => sizeOf(`${incoming}/large`) > 20_000_000);
+      await copyUntilKilled(from, to, notes, `${incoming}/large`, "20000000");
 
       const { receivedBytes } = await open({ notes }).round(signal, { isLast: true });
       assert.ok(receivedBytes < 60_000_000, `${receivedBytes}`);
@@ -29,28 +29,11 @@ testWith(
   },
 );
 
-/** Lets a program copy until it has come somewhere, and kills it there. */
-async function killOnce(args: readonly string[], isThere: () => boolean): Promise<void> {
+async function copyUntilKilled(...args: string[]): Promise<void> {
   const program = new URL("copying_program.ts", import.meta.url).pathname;
   const config = new URL("../../../deno.json", import.meta.url).pathname;
-  const child = new Deno.Command(Deno.execPath(), {
+  const { signal, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", "--config", config, program, ...args],
-    stdout: "null",
-  }).spawn();
-  let isOver = false;
-  child.status.then(() => isOver = true);
-  while (!isThere()) {
-    assert.ok(!isOver, "it ended by itself");
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-  child.kill("SIGKILL");
-  await child.status;
-}
-
-function sizeOf(path: string): number {
-  try {
-    return Deno.statSync(path).size;
-  } catch {
-    return 0;
-  }
+  }).output();
+  assert.equal(signal, "SIGKILL", new TextDecoder().decode(stderr));
 }

@@ -1,8 +1,8 @@
-"""Changes a directory at random until its input ends: random_writer.py DIRECTORY SEED.
+"""Makes a fixed sequence of changes to a directory, drawn from a seed: random_writer.py DIRECTORY SEED.
 
 Some files are written by mmap, which changes their times only now and then.
 """
-import mmap, os, random, select, shutil, socket, stat, struct, sys
+import mmap, os, random, shutil, socket, stat, struct, sys, time
 
 directory, seed = sys.argv[1:]
 is_root = os.geteuid() == 0
@@ -139,15 +139,13 @@ changes = [
     lambda: shutil.rmtree(some("directory")) if choose.random() < 0.1 else None,
     lambda: os.chmod(some(choose.choice(["file", "directory"])), choose.choice([0o600, 0o644, 0o755, 0o2750, 0o4711])),
 ]
-count = 0
-while True:
+for count in range(1, 801):
     try:
         choose.choice(changes)()
     except (OSError, TypeError, shutil.Error):
         pass  # it cannot be done just now
     write_maps()
-    count += 1
     if count == 400:
-        print("begun", flush=True)
-    if count >= 400 and select.select([sys.stdin], [], [], choose.choice([0, 0, 0.001, 0.01]))[0]:
-        break
+        os.write(1, b"begun\n")  # in one write, because the reader closes the pipe after it
+    if count >= 400:
+        time.sleep(choose.choice([0, 0, 0.001, 0.01]))  # spreads the changes over the rounds of the copy
