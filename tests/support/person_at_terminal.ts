@@ -55,7 +55,7 @@ def hear(seconds):
         said += os.read(master, 65536).decode(errors="replace")
 
 def wait(text):
-    deadline = time.time() + 60
+    deadline = time.time() + 120
     while text not in said and time.time() < deadline:
         hear(0.1)
     if text not in said:
@@ -74,7 +74,7 @@ for line in sys.argv[1].splitlines():
         os.kill(pid, getattr(signal, rest))
     elif verb == "touch":
         open(rest, "w").close()
-deadline = time.time() + 60
+deadline = time.time() + 120
 while time.time() < deadline:
     ended, status = os.waitpid(pid, os.WNOHANG)
     if ended:

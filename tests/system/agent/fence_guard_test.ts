@@ -33,24 +33,31 @@ Deno.test("guardScript leaves processes alone while it is fed, and ends the list
     ];
     await Deno.writeTextFile(`${directory}/list`, list.join(""));
     await Deno.writeTextFile(`${directory}/feed`, "0\n");
+    // This `sleep` reports each pause of the guard, and returns when the test writes a line or closes the input.
+    await Deno.writeTextFile(`${directory}/sleep`, "#!/bin/sh\nprintf .\nread -r _\n", {
+      mode: 0o755,
+    });
     const guard = new Deno.Command("/bin/sh", {
       args: ["-c", guardScript, "fence", `${directory}/feed`, `${directory}/list`, "1", "5"],
-      stdin: "null",
+      env: { PATH: `${directory}:${Deno.env.get("PATH")}` },
+      stdin: "piped",
+      stdout: "piped",
       stderr: "null",
     }).spawn();
     all.push(guard);
-    let [fedMs, gapMsMax] = [performance.now(), 0];
+    const [pauses, input] = [guard.stdout.getReader(), guard.stdin.getWriter()];
+    const resume = () => input.write(new TextEncoder().encode("\n"));
     for (let feeds = 1; feeds <= 15; feeds++) {
-      await Deno.writeTextFile(`${directory}/feed.new`, `${feeds}\n`);
-      await Deno.rename(`${directory}/feed.new`, `${directory}/feed`);
-      gapMsMax = Math.max(gapMsMax, performance.now() - fedMs);
-      fedMs = performance.now();
-      await new Promise((resolve) => setTimeout(resolve, 200));
+      await pauses.read();
+      await Deno.writeTextFile(`${directory}/feed`, `${feeds}\n`);
+      await resume();
     }
-    // Where this machine stood still for a second between two feeds, the guard was right to act.
-    if (gapMsMax < 900) assert.ok(isSleep(listed));
-    await guard.status;
+    await pauses.read();
+    assert.ok(isSleep(listed));
+    await resume();
     assert.equal((await listed.status).signal, "SIGTERM");
+    await input.close();
+    await guard.status;
     assert.ok(isSleep(reused) && isSleep(other));
   } finally {
     for (const child of all) {

@@ -1,5 +1,5 @@
 /** Scripts of nodes and relationships, run by a real agent. */
-import { deepEqual, doesNotMatch, equal, match, notEqual } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 
@@ -104,9 +104,9 @@ Deno.test("scripts run once, again after a change, and when their node goes", ()
     await story.deploy("-i", "size=2");
     deepEqual(await story.news(), ["configure 2 of 7"]);
     await Deno.writeTextFile(`${story.log}.bad`, "");
-    const refused = await story.agent.run(["service", "delete", "shop", "--timeout", "5s"]);
+    const refused = await story.agent.run(["service", "delete", "shop", "--timeout", "1s"]);
     notEqual(refused.code, 0);
-    match(await story.agent.must("why", "shop"), /somebody is there/);
+    await eventually(async () => /somebody is there/.test(await story.agent.must("why", "shop")));
     await Deno.remove(`${story.log}.bad`);
     doesNotMatch(await story.agent.must("service", "delete", "shop"), /set aside/);
     deepEqual(await story.news(), ["delete 7"]);

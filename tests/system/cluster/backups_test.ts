@@ -32,6 +32,9 @@ async function databaseOn(cluster: RealCluster, others: string[], policy: Policy
   const must = async (...args: string[]) => {
     const { code, stdout, stderr } = await one.run(args);
     equal(code, 0, stderr);
+    // The database can be ready before it has recorded its start. It does that before it becomes `sleep`.
+    const isStarting = ({ command }: { command: string }) => command.includes("echo start");
+    await eventually(() => !cluster.agents.some((agent) => agent.workloads().some(isStarting)));
     return stdout + stderr;
   };
   await must("secret", "set", "key", "--file", await one.write("key", "sesame\n"));

@@ -1,5 +1,6 @@
 /** Scripts of relationships whose ends are on two hosts. */
 import { deepEqual, equal } from "node:assert/strict";
+import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
 /** Of these nodes `web` is on the host "one", and depends on one of the others. */
@@ -45,6 +46,10 @@ Deno.test("the source of a relationship starts after the scripts at its target's
     const run = async (...args: string[]) => {
       const { code, stderr } = await one.run(args);
       equal(code, 0, stderr);
+      // The process can be ready before it has written its line. It writes the line before it becomes `sleep`.
+      await eventually(() =>
+        one.workloads().every(({ command }) => !command.includes("echo runs"))
+      );
       const text = await Deno.readTextFile(told);
       await Deno.remove(told);
       return text.trimEnd().split("\n").map((line) => {

@@ -33,10 +33,10 @@ for (const host of ["127.0.0.1", "::1"]) {
         bravo.gossip.join([alpha.gossip.local]);
         charlie.gossip.join([alpha.gossip.local]);
         await eventually(() => peers.every((peer) => peer.gossip.members().length === 3));
-        assert.ok(
+        await eventually(() =>
           bravo.notifications.some((it) =>
             it.kind === "userState" && text(it.state) === "state of alpha"
-          ),
+          )
         );
 
         const large = crypto.getRandomValues(new Uint8Array(65_536));
