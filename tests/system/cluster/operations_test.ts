@@ -1,6 +1,7 @@
 /** Scripts of relationships whose ends are on two hosts. */
 import { deepEqual, equal } from "node:assert/strict";
-import { StartedCluster } from "../../support/started_cluster.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RealCluster } from "../../support/real_cluster.ts";
 
 /** Of these nodes `web` is on the host "one", and depends on one of the others. */
 const template = (target: string) =>
@@ -36,7 +37,7 @@ service_template:
 const script = (word: string) => `#!/bin/sh\necho "${word} $SIZE in $PWD" >>"$TOLD"\n`;
 
 Deno.test("the source of a relationship starts after the scripts at its target's host", () =>
-  StartedCluster.with(["one", "two"], async (cluster) => {
+  RealCluster.with(["one", "two"], async (cluster) => {
     const [one, two] = [cluster.of("one"), cluster.of("two")];
     const told = `${one.directory}/told`;
     for (const each of ["grant", "revoke", "use"]) {
@@ -45,6 +46,10 @@ Deno.test("the source of a relationship starts after the scripts at its target's
     const run = async (...args: string[]) => {
       const { code, stderr } = await one.run(args);
       equal(code, 0, stderr);
+      // The process can be ready before it has written its line. It writes the line before it becomes `sleep`.
+      await eventually(() =>
+        one.workloads().every(({ command }) => !command.includes("echo runs"))
+      );
       const text = await Deno.readTextFile(told);
       await Deno.remove(told);
       return text.trimEnd().split("\n").map((line) => {
@@ -89,7 +94,7 @@ service_template:
 `;
 
 Deno.test("what moves to another host is set up there, and is not deleted where it was", () =>
-  StartedCluster.with(["one", "two"], async (cluster) => {
+  RealCluster.with(["one", "two"], async (cluster) => {
     const one = cluster.of("one");
     const told = `${one.directory}/told`;
     const path = await one.write("shop/shop.yaml", tables);
