@@ -1,20 +1,26 @@
-import { fail, formatServiceRef, type JsonObject, type ServiceRef } from "../../base/mod.ts";
+import { fail, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
+import type { JobRunSpec } from "../../store/mod.ts";
 import type { AgentContext } from "../context/agent_context.ts";
 import { readJobs, runsOf } from "./read_jobs.ts";
 
-/** The last lines of a program reach the journal a moment after its end. */
-const lateMs = 2_000;
+/** How long before its recorded start a run's first lines can appear in the journal. */
+const earlyMsMax = 1_000;
+
+type RunTimes = Pick<JobRunSpec, "begun" | "ended">;
+
+/** A time range of the journal. `untilMs` is absent while the run is in progress. */
+type LogSpan = { readonly sinceMs: number; readonly untilMs?: number };
 
 /**
- * Returns the time of a run, as plugins are asked for its log. Runs of a job never overlap; that each line is of its run is not known by
- * anything else, as the journal does not find out the invocation of what ends at once.
+ * Returns the time range of a run's log. Lines are selected by time, because journald cannot determine the invocation of a
+ * process that has already exited.
  */
 export async function findRunSpan(
-  { host, options, store }: AgentContext,
+  { clock, host, options, store }: AgentContext,
   ref: ServiceRef,
   id: string,
   number: number,
-): Promise<JsonObject> {
+): Promise<LogSpan> {
   const runs = runsOf(await readJobs(store, ref), id);
   const job = `${formatServiceRef(ref)} ${id}`;
   const at = runs.findIndex((run) => run.number === number);
@@ -41,8 +47,24 @@ export async function findRunSpan(
           `_SYSTEMD_INVOCATION_ID=${run.invocation}`,
     });
   }
-  const sinceMs = Date.parse(run.begun);
-  const nextMs = runs[at + 1] ? Date.parse(runs[at + 1].begun) - 1 : Infinity;
-  const untilMs = run.ended === undefined ? undefined : Date.parse(run.ended) + lateMs;
-  return { sinceMs, ...(untilMs !== undefined && { untilMs: Math.min(untilMs, nextMs) }) };
+  return logSpan(runs, at, clock.nowMs());
+}
+
+/**
+ * Divides the journal between consecutive runs, without gaps. The recorded start and end are not usable as limits: journald
+ * timestamps output when it reads it, which can be before it reads systemd's start message, or long after the run has ended.
+ */
+export function logSpan(runs: readonly RunTimes[], index: number, nowMs: number): LogSpan {
+  const [previous, run, next] = [runs[index - 1], runs[index], runs[index + 1]];
+  const sinceMs = logStartMs(run, previous);
+  if (next) return { sinceMs, untilMs: logStartMs(next, run) - 1 };
+  if (run.ended === undefined) return { sinceMs };
+  return { sinceMs, untilMs: Math.max(nowMs, Date.parse(run.ended)) };
+}
+
+/** A run's log starts `earlyMsMax` before the run, but not before the middle of the gap after the previous run. */
+function logStartMs(run: RunTimes, previous: RunTimes | undefined): number {
+  const begunMs = Date.parse(run.begun);
+  const gapMs = previous ? begunMs - Date.parse(previous.ended ?? previous.begun) : Infinity;
+  return begunMs - Math.min(earlyMsMax, Math.max(0, Math.floor(gapMs / 2)));
 }

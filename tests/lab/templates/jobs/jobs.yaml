@@ -33,7 +33,7 @@ service_template:
         command: [
           sh,
           -c,
-          'echo "try $(date +%s)"; sleep 0.3; test -e "$NOTES/ready" || exit 3; sleep "$(cat "$NOTES/ready")"',
+          'echo "try $(date +%s)"; test -e "$NOTES/ready" || exit 3; sleep "$(cat "$NOTES/ready")"',
         ]
         environment: { NOTES: { $get_input: notes } }
         schedule: by-hand
