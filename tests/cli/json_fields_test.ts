@@ -1,8 +1,8 @@
 /**
  * What "-o json" answers has every field that the released commit answered with, of the same kind; more may be added.
  *
- * `tests/golden/json_fields.txt` was written by this very file in a checkout of the released commit, with UPDATE_GOLDEN=1. It is
- * never written anew from a later one.
+ * `tests/golden/json_fields.txt` lists the fields of both released commits, recorded in a checkout of each with UPDATE_GOLDEN=1.
+ * Fields whose presence depends on timing, such as a host's load, are left out. Never regenerate it from an unreleased commit.
  */
 import assert from "node:assert/strict";
 import { StartedAgent } from "../support/started_agent.ts";

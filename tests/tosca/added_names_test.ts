@@ -3,7 +3,8 @@
  * they were there keep their meaning.
  *
  * `tests/golden/released_names.txt` has the names of its release, a section and a name on each line, and what its types
- * define or inherit, as `node_types Port properties from`. It is never changed.
+ * define or inherit, as `node_types Port properties from`. It is never changed. `released_names_6d3d4ea0.txt` has the
+ * names that the second release added.
  */
 import { deepEqual } from "node:assert/strict";
 import { firstNames, ownNames, whole } from "../../core/clout/mod.ts";
@@ -76,7 +77,8 @@ Deno.test("the profile marks each name that it has gained since its release, and
     const added = [...file.metadata?.["khutulun.added"] ?? []].sort();
     deepEqual({ [name]: { "khutulun.added": added } }, { [name]: { "khutulun.added": itsOwn } });
   }
-  deepEqual([...released].filter((each) => !there.has(each)), []);
+  const later = await Deno.readTextFile(`${root}/tests/golden/released_names_6d3d4ea0.txt`);
+  deepEqual([...released, ...later.trimEnd().split("\n")].filter((each) => !there.has(each)), []);
 });
 
 const service = `tosca_definitions_version: tosca_2_0
