@@ -91,13 +91,15 @@ async function compileQueued(queue: OutdatedPlugin[], target: string): Promise<v
 export async function compilePlugin(
   entry: string,
   sources: ReadonlyMap<string, string>,
+  { isOptimized = true }: { readonly isOptimized?: boolean } = {},
 ): Promise<Uint8Array> {
   // Imported lazily: loading the compiler takes about a second, and most callers have nothing to compile.
   const { default: asc } = await import("assemblyscript/asc");
   let wasm: Uint8Array | undefined;
   const { error, stderr } = await asc.main([
     entry,
-    ...["--outFile", "plugin.wasm", "--runtime", "stub", "-O3", "--converge"],
+    ...["--outFile", "plugin.wasm", "--runtime", "stub"],
+    ...isOptimized ? ["-O3", "--converge"] : [],
     ...["--use", `abort=${kit}/panic/abort`, "--disable", "bulk-memory"],
   ], {
     readFile: (path: string) => sources.get(path) ?? null,

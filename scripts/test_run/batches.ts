@@ -9,7 +9,7 @@ export interface Batch {
 }
 
 /** Enough batches to keep all processors busy to the end, and few enough that loading modules costs little. */
-const sharedBatchCount = 12;
+const sharedBatchCount = 8;
 
 /**
  * Files of the fast tier share processes, so that the agent's modules are loaded and optimised once per batch. A hash of the

@@ -12,10 +12,10 @@ Deno.test("every test file is in exactly one batch of one tier", () => {
 });
 
 Deno.test("the fast tier has tests in every module of core/", () => {
-  const untested = [...Deno.readDirSync(`${root}core`)].map(({ name }) => name).filter((name) =>
-    !fastFiles.some((path) => path.startsWith(`core/${name}/`))
-  );
-  assert.deepEqual(untested, []);
+  const tested = new Set(fastFiles.map((path) => path.split("/")[1]));
+  const modules = [...Deno.readDirSync(`${root}core`)].map(({ name }) => name);
+  // The ports are interfaces. Their implementations are in core/platform/ and core/sim/.
+  assert.deepEqual(modules.filter((name) => !tested.has(name)), ["ports"]);
 });
 
 Deno.test("no test of the fast tier needs a tool or a privilege", () => {

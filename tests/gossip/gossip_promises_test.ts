@@ -7,8 +7,9 @@ import {
   type NetworkFaults,
   partition,
 } from "../../core/sim/gossip/mod.ts";
+import { testSize } from "../support/test_size.ts";
 
-const seeds = 20;
+const seeds = testSize({ sample: 3, full: 20 });
 
 function cluster(
   seed: number,

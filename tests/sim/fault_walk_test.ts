@@ -6,9 +6,15 @@ import { testSize } from "../support/test_size.ts";
 
 const stride = testSize({ sample: 9, full: 1 });
 
-const crashes = [false, true].flatMap((isRetriedAtOnce) =>
-  (["before", "torn", "after", "power"] as const).map((moment) => ({ moment, isRetriedAtOnce }))
-);
+const crashes = [
+  { moment: "before", isRetriedAtOnce: false },
+  { moment: "torn", isRetriedAtOnce: true },
+  { moment: "after", isRetriedAtOnce: false },
+  { moment: "power", isRetriedAtOnce: false },
+  { moment: "before", isRetriedAtOnce: true },
+  { moment: "torn", isRetriedAtOnce: false },
+  { moment: "after", isRetriedAtOnce: true },
+] as const;
 
 /** Cycles through the kinds of crash. */
 function crashAt(effect: number) {

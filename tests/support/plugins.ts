@@ -59,9 +59,9 @@ export async function withModule(manifest: Manifest, wasm: Uint8Array): Promise<
   return { manifest, digest, module: { name: manifest.name, digest, load } };
 }
 
-/** Compiles AssemblyScript that imports the kit from `"../kit/mod"`. */
+/** Compiles AssemblyScript that imports the kit from `"../kit/mod"`, without the slow optimiser. */
 export function compileGuest(source: string): Promise<Uint8Array> {
   const text = source.replaceAll("../kit/", "../../plugin-pdk/assemblyscript/");
   const entry = "plugins-wasm/guest/plugin.ts";
-  return compilePlugin(entry, new Map([...kitSources(), [entry, text]]));
+  return compilePlugin(entry, new Map([...kitSources(), [entry, text]]), { isOptimized: false });
 }

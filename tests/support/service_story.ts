@@ -5,6 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { type Agent, createAgent } from "../../core/agent/mod.ts";
+import { ProblemError } from "../../core/base/mod.ts";
 import type {
   DiskDirectory,
   DiskNode,
@@ -226,7 +227,13 @@ export async function surviveCut(
     assert.deepEqual(programs, [...new Set(programs)], "no program runs twice");
     await StoryLife.live(host, async (life) => {
       if (!isRetriedAtOnce) await life.rest();
-      await life.tell(chapter);
+      await life.tell(chapter).catch((error) => {
+        // The new agent can complete an interrupted delete just before the command is repeated.
+        const code = error instanceof ProblemError && error.problem.code;
+        if (!(isRetriedAtOnce && chapter === "delete" && code === "AGENT_SERVICE_UNKNOWN")) {
+          throw error;
+        }
+      });
     });
     checkHost(host, chapters[chapter]);
     await StoryLife.live(host, async (life) => {

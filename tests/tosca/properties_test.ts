@@ -2,6 +2,7 @@ import { deepEqual, equal } from "node:assert/strict";
 import fc from "fast-check";
 import { difference, isEmptyDifference, readClout, writeClout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
+import { testSize } from "../support/test_size.ts";
 import { folderFiles, readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
@@ -68,14 +69,15 @@ Deno.test("compile() then writeClout() and readClout() is the identity, and comp
   );
 });
 
-Deno.test("compile() gives the same bytes for a thousand runs of the example", async () => {
+Deno.test("compile() gives the same bytes for repeated runs of the example", async () => {
   const options = {
     files: folderFiles(`${root}/examples/hello-world`),
     entry: "hello-world.yaml",
     profiles: findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" }),
   };
   const seen = new Set<string>();
-  for (let run = 0; run < 1_000; run++) seen.add(writeClout((await compile(options)).value!));
+  const runs = testSize({ sample: 20, full: 1_000 });
+  for (let run = 0; run < runs; run++) seen.add(writeClout((await compile(options)).value!));
   equal(seen.size, 1);
 });
 
