@@ -6,7 +6,11 @@ import {
   plan,
   serveInMemory,
 } from "../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../tests/support/fake_surroundings.ts";
+import {
+  type CliWorld,
+  interruptOnOutput,
+  runInMemory,
+} from "../../tests/support/fake_surroundings.ts";
 
 /** Runs a line of words against a fake agent. */
 async function run(line: string, overrides: FakeAnswers = {}, world: CliWorld = {}) {
@@ -341,16 +345,23 @@ Deno.test("runCli() gives up waiting after --timeout, and says that the work goe
   );
 });
 
-Deno.test("runCli() says at Ctrl-C that the deploy goes on, how to follow and how to undo it", async () => {
-  const { code, stderr } = await run("service deploy hello tiny", {
+/** Presses Ctrl-C while the command follows an accepted deploy. */
+function interruptDeploy(generation: number) {
+  const following = Promise.withResolvers<void>();
+  return run("service deploy hello tiny", {
     services: {
-      deploy: () => Promise.resolve({ generation: 1, changed: true, problems: [] }),
+      deploy: () => Promise.resolve({ generation, changed: true, problems: [] }),
       // deno-lint-ignore require-yield
       async *follow(_ref, _generation, signal) {
+        following.resolve();
         await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
       },
     },
-  }, { interrupt: (press) => setTimeout(press, 1) });
+  }, { interrupt: (press) => following.promise.then(press) });
+}
+
+Deno.test("runCli() says at Ctrl-C that the deploy goes on, how to follow and how to undo it", async () => {
+  const { code, stderr } = await interruptDeploy(1);
   assert.equal(code, 130);
   assert.equal(
     stderr,
@@ -362,32 +373,25 @@ Deno.test("runCli() says at Ctrl-C that the deploy goes on, how to follow and ho
 Deno.test("runCli() says at Ctrl-C before the answer that the agent may have accepted the change", async () => {
   const changes = ["deploy hello tiny", "restart hello", "stop hello", "delete hello"];
   for (const change of [...changes.map((each) => `service ${each}`), "data restore hello"]) {
-    const never = () => new Promise<never>(() => {});
+    const requested = Promise.withResolvers<void>();
+    const never = () => new Promise<never>(() => requested.resolve());
     const { code, stderr } = await run(change, {
       services: { deploy: never, restart: never, stop: never, delete: never },
       data: { restore: never },
-    }, { interrupt: (press) => setTimeout(press, 1) });
+    }, { interrupt: (press) => requested.promise.then(press) });
     assert.equal(code, 130, change);
     assert.match(stderr, /may have accepted.*"hello"\n.*See: khutulun event list hello\n/);
   }
 });
 
 Deno.test("runCli() does not advise at Ctrl-C to delete a service that was there before", async () => {
-  const { stderr } = await run("service deploy hello tiny", {
-    services: {
-      deploy: () => Promise.resolve({ generation: 3, changed: true, problems: [] }),
-      // deno-lint-ignore require-yield
-      async *follow(_ref, _generation, signal) {
-        await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
-      },
-    },
-  }, { interrupt: (press) => setTimeout(press, 1) });
+  const { stderr } = await interruptDeploy(3);
   assert.match(stderr, /\nTo undo it: khutulun service rollback hello\n$/);
 });
 
 Deno.test("runCli() prints each event that comes as a document of its own", async () => {
   const watch = (form: string) =>
-    run(`event list --watch -o ${form}`, {}, { interrupt: (press) => setTimeout(press, 100) });
+    run(`event list --watch -o ${form}`, {}, interruptOnOutput(/\bid\b/));
   const yaml = await watch("yaml");
   assert.match(yaml.stdout, /^---\nid: \S+\n(\w+: .+\n)+$/);
   const json = await watch("json");

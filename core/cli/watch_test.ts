@@ -9,7 +9,11 @@ import {
   fakeProcess,
   serveInMemory,
 } from "../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../tests/support/fake_surroundings.ts";
+import {
+  type CliWorld,
+  interruptOnOutput,
+  runInMemory,
+} from "../../tests/support/fake_surroundings.ts";
 
 /** What an agent says when it is asked for the first, second, … time; Ctrl-C is pressed after the last. */
 type Answers = readonly (readonly Partial<ServiceView>[] | "away")[];
@@ -132,7 +136,7 @@ Deno.test("events that came while the agent was away are printed when it is back
   });
   const { code, stdout } = await runInMemory(["event", "list", "--watch", "-o", "name"], {
     connection,
-    interrupt: (press) => setTimeout(press, 2_000),
+    ...interruptOnOutput(/c-1/),
   });
   assert.deepEqual([code, stdout], [0, "b-1\nb-2\nc-1\n"]);
 });

@@ -1,11 +1,14 @@
-/** More seeds than the quick tests take; `scripts/gossip_chaos.ts` runs any number. */
+/** Fixed seeds; `scripts/gossip_chaos.ts` runs any number. */
 import assert from "node:assert/strict";
 import { runSeeds } from "../../scripts/gossip_chaos.ts";
+import { testSize } from "../support/test_size.ts";
 
-Deno.test("chaos: 60 seeds of ten minutes of trouble each end in agreement", () => {
-  const { failures, agreedMs } = runSeeds({ first: 10_000, seeds: 60, members: 5, minutes: 10 });
+const seeds = testSize({ sample: 10, full: 60 });
+
+Deno.test(`chaos: ${seeds} seeds of ten minutes of faults each end in agreement`, () => {
+  const { failures, agreedMs } = runSeeds({ first: 10_000, seeds, members: 5, minutes: 10 });
   assert.equal(failures.join("\n"), "");
-  assert.equal(agreedMs.length, 60);
+  assert.equal(agreedMs.length, seeds);
 });
 
 Deno.test("chaos: a larger cluster in trouble ends in agreement too", () => {

@@ -34,6 +34,8 @@ export interface CliWorld {
   readonly typed?: string;
   /** Called with what Ctrl-C would call. */
   readonly interrupt?: (press: () => void) => void;
+  /** Called after each write to stdout, with all output so far. */
+  readonly onStdout?: (text: string) => void;
   readonly seed?: Surroundings["seed"];
   readonly install?: Surroundings["install"];
   readonly installNames?: Surroundings["installNames"];
@@ -61,7 +63,7 @@ export interface CliWorld {
 
 /** Runs one command line in a world of its own. */
 export async function runInMemory(args: readonly string[], world: CliWorld = {}): Promise<CliRun> {
-  const stdout = output(world.isTerminal ?? false);
+  const stdout = output(world.isTerminal ?? false, world.onStdout);
   const stderr = output(world.isTerminal ?? false);
   const written = new Map<string, string>();
   const files = new Map(Object.entries(world.files ?? {}));
@@ -199,6 +201,15 @@ export async function runInMemory(args: readonly string[], world: CliWorld = {})
   return { code, stdout: stdout.text, stderr: stderr.text, written };
 }
 
+/** Presses Ctrl-C once stdout matches. */
+export function interruptOnOutput(pattern: RegExp): Pick<CliWorld, "interrupt" | "onStdout"> {
+  const matched = Promise.withResolvers<void>();
+  return {
+    interrupt: (press) => void matched.promise.then(press),
+    onStdout: (text) => pattern.test(text) && matched.resolve(),
+  };
+}
+
 /** Contexts as files among those that were written. */
 function fakeContexts(written: Map<string, string>): ContextFiles {
   let current: string | undefined;
@@ -218,7 +229,10 @@ function fakeContexts(written: Map<string, string>): ContextFiles {
   };
 }
 
-function output(isTerminal: boolean): TextOutput & { text: string } {
+function output(
+  isTerminal: boolean,
+  onWrite?: (text: string) => void,
+): TextOutput & { text: string } {
   return {
     text: "",
     isTerminal,
@@ -226,6 +240,7 @@ function output(isTerminal: boolean): TextOutput & { text: string } {
     rows: () => 24,
     write(text) {
       this.text += text;
+      onWrite?.(this.text);
     },
     writeBytes(bytes) {
       this.text += new TextDecoder().decode(bytes);

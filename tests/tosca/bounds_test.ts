@@ -1,4 +1,5 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
+import { cpuUsage } from "node:process";
 import { compile, memoryFiles, type SourceFiles, validate } from "../../core/tosca/mod.ts";
 
 const version = "tosca_definitions_version: tosca_2_0\n";
@@ -208,10 +209,12 @@ ${machines.join("")}` +
   const filter = "{ $greater_or_equal: [ { $get_property: [ SELF, CAPABILITY, slots ] }, 4 ] }";
   const named = serviceOf((at) => `node: m${Math.floor(at / 9)}, `);
   const timeOf = async (files: SourceFiles) => {
-    const before = performance.now();
+    // Processor time, so that other work on the machine does not change the ratio.
+    const before = cpuUsage();
     const { value, problems } = await validate({ files, entry: "main.yaml", profiles: [] });
     deepEqual([value?.relationships, problems], [2_700, []]);
-    return performance.now() - before;
+    const { user, system } = cpuUsage(before);
+    return user + system;
   };
   await timeOf(named);
   for (const written of ["", `node_filter: ${filter}, `, "optional: true, "]) {
