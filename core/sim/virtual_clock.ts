@@ -39,6 +39,8 @@ export class VirtualClock implements Timers {
   #wallStepMs = 0;
   #activity = 0;
   #holds = 0;
+  /** Drivers that wait for the last hold to be released. */
+  readonly #parked: (() => void)[] = [];
   /** A timer that was cancelled stays, and is passed over. */
   readonly #timers = new EventQueue<Timer>();
   readonly #chain = new TimeChain();
@@ -109,6 +111,7 @@ export class VirtualClock implements Timers {
     return () => {
       if (isHeld) this.#holds--;
       isHeld = false;
+      if (this.#holds === 0) this.#parked.splice(0).forEach((resume) => setImmediate(resume));
     };
   }
 
@@ -171,10 +174,16 @@ export class VirtualClock implements Timers {
           return reject(error);
         }
         seen = this.#activity;
-        turn(look, this.#holds > 0);
+        this.#afterTurn(look);
       };
-      turn(look, this.#holds > 0);
+      this.#afterTurn(look);
     });
+  }
+
+  /** Calls back after one turn of the event loop. During a hold, waits for its release instead of spinning. */
+  #afterTurn(callback: () => void): void {
+    if (this.#holds > 0) this.#parked.push(callback);
+    else setImmediate(callback);
   }
 
   /** When the next timer fires; those that were cancelled are forgotten on the way. */
@@ -192,12 +201,6 @@ export class VirtualClock implements Timers {
     this.#chain.fire(link, this.#elapsedMs);
     callback!();
   }
-}
-
-/** Calls back after one turn of the event loop; where a thread is waited for, without spinning. */
-function turn(callback: () => void, isSlow: boolean): void {
-  if (isSlow) setTimeout(callback, 1);
-  else setImmediate(callback);
 }
 
 interface Timer {
