@@ -79,12 +79,17 @@ Deno.test("copyData comes as fast as it is read, and ends there when it is cance
     let bytes = 0;
     while (bytes < 1_000_000) bytes += (await reader.read()).value!.length;
     assert.deepEqual(sent.asked, [["7f3c", request]]);
+    // Polls at a fixed, short interval until the sender has stalled.
     let [before, looks] = [-1, 0];
-    await eventually(() => {
-      looks = sent.bytes === before ? looks + 1 : 0;
-      before = sent.bytes;
-      return looks > 50;
-    });
+    await eventually(
+      () => {
+        looks = sent.bytes === before ? looks + 1 : 0;
+        before = sent.bytes;
+        return looks > 50;
+      },
+      undefined,
+      5,
+    );
     assert.ok(sent.bytes < 25_000_000, `${sent.bytes} bytes are on their way`);
     assert.ok(!sent.isCancelled);
     await reader.cancel();

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import { IsolatedFiles } from "../../core/platform/mod.ts";
 import { FileError } from "../../core/ports/mod.ts";
+import { eventually } from "../support/eventually.ts";
+
+/** The deadline includes the start of a worker, which is slow on a busy machine. */
+const deadlineMs = 4_000;
 
 /** A FIFO stands for a mount that hangs: opening it for reading blocks in the kernel until somebody writes. */
 async function withFifo(work: (fifo: string, directory: string) => Promise<void>): Promise<void> {
@@ -16,8 +20,7 @@ async function withFifo(work: (fifo: string, directory: string) => Promise<void>
 
 /** Lets every reader that hangs on the FIFO go on. */
 async function unblock(fifo: string): Promise<void> {
-  const file = await Deno.open(fifo, { write: true, read: true });
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  const file = await Deno.open(fifo, { write: true }); // Waits for the reader.
   file.close();
 }
 
@@ -32,7 +35,7 @@ Deno.test("IsolatedFiles gives a hung operation and those behind it up at the de
   withFifo(async (fifo, directory) => {
     const changes: boolean[] = [];
     const isolated = new IsolatedFiles({
-      deadlineMs: 200,
+      deadlineMs,
       onChange: (isIsolated) => void changes.push(isIsolated),
     });
     try {
@@ -47,10 +50,7 @@ Deno.test("IsolatedFiles gives a hung operation and those behind it up at the de
       assert.equal(isolated.isIsolated, true);
       assert.equal(await codeOf(isolated.files.list(directory)), "ETIMEDOUT");
       await unblock(fifo);
-      for (let left = 200; isolated.isIsolated && left > 0; left--) {
-        await codeOf(isolated.files.list(directory));
-        await new Promise((resolve) => setTimeout(resolve, 20));
-      }
+      await eventually(async () => await codeOf(isolated.files.list(directory)) === "answered");
       assert.deepEqual(changes, [true, false]);
       assert.deepEqual(await isolated.files.list(directory), ["fifo"]);
     } finally {
@@ -62,12 +62,12 @@ Deno.test("IsolatedFiles does not take a file system for hung that answers many 
   withFifo(async (_, directory) => {
     const paths = Array.from({ length: 10 }, (_, index) => `${directory}/slow${index}`);
     await new Deno.Command("mkfifo", { args: paths }).output();
-    const isolated = new IsolatedFiles({ deadlineMs: 1_000 });
+    const isolated = new IsolatedFiles({ deadlineMs });
     try {
       const read = Promise.all(paths.map((path) => codeOf(isolated.files.readText(path))));
       for (const path of paths) {
         const file = await Deno.open(path, { write: true }); // waits for who reads it
-        await new Promise((resolve) => setTimeout(resolve, 150));
+        await new Promise((resolve) => setTimeout(resolve, deadlineMs / 8));
         file.close();
       }
       assert.deepEqual(await read, paths.map(() => "answered"));
@@ -102,7 +102,7 @@ Deno.test("IsolatedFiles gets much text in several messages", async () => {
 
 Deno.test("IsolatedFiles lets go of the locks of a worker that hung", () =>
   withFifo(async (fifo, directory) => {
-    const isolated = new IsolatedFiles({ deadlineMs: 200 });
+    const isolated = new IsolatedFiles({ deadlineMs });
     try {
       const lock = await isolated.locks.tryLock(`${directory}/lock`);
       assert.ok(lock);
@@ -111,13 +111,11 @@ Deno.test("IsolatedFiles lets go of the locks of a worker that hung", () =>
       await unblock(fifo);
       const other = new IsolatedFiles();
       try {
-        let taken = await other.locks.tryLock(`${directory}/lock`);
-        for (let left = 200; !taken && left > 0; left--) {
-          await new Promise((resolve) => setTimeout(resolve, 20));
-          taken = await other.locks.tryLock(`${directory}/lock`);
-        }
-        assert.ok(taken);
-        await taken.release();
+        await eventually(async () => {
+          const taken = await other.locks.tryLock(`${directory}/lock`);
+          await taken?.release();
+          return taken !== undefined;
+        });
       } finally {
         other.close();
       }
@@ -143,12 +141,7 @@ Deno.test("IsolatedFiles replaces workers that die, however many", async () => {
     },
   });
   try {
-    let code = "";
-    for (let left = 1_000; code !== "answered" && left > 0; left--) {
-      code = await codeOf(isolated.files.list("/"));
-      if (code !== "answered") await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-    assert.equal(code, "answered");
+    await eventually(async () => await codeOf(isolated.files.list("/")) === "answered");
     assert.ok(deaths > 4);
   } finally {
     isolated.close();
