@@ -5,5 +5,6 @@ await runTier({
   tier: "fast",
   task: "deno task test",
   about: "Runs the fast tier: all tests outside tests/system/ and tests/release/. Needs only Deno.",
-  concurrency: navigator.hardwareConcurrency,
+  // Tests of plugins and sockets spend much of their time waiting for other threads.
+  concurrency: 2 * navigator.hardwareConcurrency,
 });

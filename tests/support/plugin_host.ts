@@ -27,9 +27,10 @@ import {
 import { hostFacts, request } from "./plugin_requests.ts";
 import { builtPlugins } from "./plugins.ts";
 
+/** All hosts share one runtime, so that its threads start and compile only once. Idle threads exit by themselves. */
+const sharedRuntime = new ExtismRuntime();
+
 export interface PluginHostOptions {
-  /** A runtime that several hosts share, so that its threads start and compile only once. The caller closes it. */
-  readonly runtime?: ExtismRuntime;
   readonly systemd?: HostFacts["systemd"];
   /** Which release of it; 252 unless told. */
   readonly systemdVersion?: number;
@@ -99,13 +100,7 @@ export class PluginHost {
     options: PluginHostOptions,
     run: (host: PluginHost) => Promise<void>,
   ): Promise<void> {
-    const plugins = await builtPlugins();
-    const runtime = options.runtime ?? new ExtismRuntime();
-    try {
-      await run(new PluginHost(runtime, plugins, options));
-    } finally {
-      if (!options.runtime) await runtime.close();
-    }
+    await run(new PluginHost(sharedRuntime, await builtPlugins(), options));
   }
 
   /** Calls a plugin with the ledger's say put into the items. */

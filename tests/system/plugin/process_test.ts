@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { JsonObject, ProblemCode, ProblemError } from "../../../core/base/mod.ts";
-import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import { sha256 } from "../../../core/store/sha256.ts";
 import type { Item } from "../../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../../core/sim/mod.ts";
@@ -39,14 +38,11 @@ function web(properties: Item["properties"] = {}, parts: Partial<Item> = {}): It
   });
 }
 
-const runtime = new ExtismRuntime();
-Deno.test.afterAll(() => runtime.close());
-
 async function onHost(
   options: PluginHostOptions,
   run: (host: PluginHost) => Promise<void>,
 ): Promise<void> {
-  await PluginHost.with({ ...options, runtime }, async (host) => {
+  await PluginHost.with(options, async (host) => {
     host.machine.disk.makeDirectory("/mnt/khutulun/templates/hello", 0o755, true);
     host.machine.disk.writeNew(scriptPath, new TextEncoder().encode(script), 0o644);
     await run(host);
