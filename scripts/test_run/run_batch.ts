@@ -70,7 +70,8 @@ async function runDeno(
   const imports = files.map((path) => new URL(path, pathToFileURL(root)))
     .map((url) => `await import(${JSON.stringify(url)});\n`);
   await Deno.writeTextFile(`${folder}/batch.js`, imports.join(""));
-  await Deno.writeTextFile(`${folder}/junit.xml`, ""); // Deno writes no report if it crashes.
+  // A process that crashes or is killed early does not create these files.
+  for (const name of ["junit.xml", "output"]) await Deno.writeTextFile(`${folder}/${name}`, "");
   const argv = [
     ...[Deno.execPath(), "test", "-A", "--no-check", `--junit-path=${folder}/junit.xml`],
     ...coverage === undefined ? [] : [`--coverage=${coverage}`, "--coverage-raw-data-only"],
