@@ -46,7 +46,12 @@ for (const [name, { needs, start, prepare }] of Object.entries(shells)) {
       const lines = [...prepare, "cd FOLDER"].map((line) => line.replaceAll("FOLDER", folder));
       const played = await personAtTerminal({
         argv: start.split(" "),
-        env: { PATH: `${folder}:${Deno.env.get("PATH")}`, HOME: folder, KHUTULUN_ROOT: folder },
+        env: {
+          PATH: `${folder}:${Deno.env.get("PATH")}`,
+          HOME: folder,
+          TMPDIR: folder,
+          KHUTULUN_ROOT: folder,
+        },
         script: [
           ...lines.map((line) => `type ${line}\\r`),
           "type echo pre''pared\\r",
