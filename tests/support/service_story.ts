@@ -234,6 +234,8 @@ export async function surviveCut(
           throw error;
         }
       });
+      // If the agent died between removing the service and releasing its ports, the periodic sweep releases them.
+      if (isRetriedAtOnce && chapter === "delete") await life.rest();
     });
     checkHost(host, chapters[chapter]);
     await StoryLife.live(host, async (life) => {
