@@ -27,7 +27,7 @@ const needs = {
   lab: () =>
     Deno.uid() === 0 && commandExists("systemd-nspawn") && labRootExists()
       ? undefined
-      : "needs root, systemd-nspawn and the hosts' root file system (deno task lab makes it)",
+      : "needs root, systemd-nspawn and the hosts' root file system (deno task lab --prepare makes it)",
   aarch64: () =>
     commandExists("qemu-aarch64") && exists("/usr/aarch64-linux-gnu/lib/libc.so.6")
       ? undefined
