@@ -1,12 +1,12 @@
 /** Kills the agent at the fault points of a deploy, a change and a delete, and repeats the command with a new agent. */
 import assert from "node:assert/strict";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { countEffects, story, surviveCut } from "../support/service_story.ts";
+import { countEffects, type Cut, story, surviveCut } from "../support/service_story.ts";
 import { testSize } from "../support/test_size.ts";
 
 const stride = testSize({ sample: 9, full: 1 });
 
-const crashes = [
+const crashes: Pick<Cut, "moment" | "isRetriedAtOnce">[] = [
   { moment: "before", isRetriedAtOnce: false },
   { moment: "torn", isRetriedAtOnce: true },
   { moment: "after", isRetriedAtOnce: false },
@@ -14,7 +14,7 @@ const crashes = [
   { moment: "before", isRetriedAtOnce: true },
   { moment: "torn", isRetriedAtOnce: false },
   { moment: "after", isRetriedAtOnce: true },
-] as const;
+];
 
 /** Cycles through the kinds of crash. */
 function crashAt(effect: number) {
