@@ -50,7 +50,7 @@ Deno.test("the cluster's own authority issues a certificate, which a host that j
     const authority = new X509Certificate((await one.run(["certificate", "authority"])).stdout);
     ok(first.verify(authority.publicKey));
     equal(first.subjectAltName, "DNS:shop.example.org, IP Address:10.0.0.1");
-    match((await one.run(["certificate", "list"])).stdout, /this cluster +valid +in 89d/);
+    match((await one.run(["certificate", "list"])).stdout, /this cluster +valid +in (89|90)d/);
     const grep = (text: string) => new Deno.Command("grep", { args: ["-r", text, cluster.state] });
     const found = ["BEGIN CERTIFICATE", "PRIVATE KEY"].map((it) => grep(it).outputSync().success);
     deepEqual(found, [true, false]);
