@@ -3,6 +3,7 @@
  * test file, or one lab scenario in one mode on one distribution.
  */
 import { must } from "../tests/lab/command.ts";
+import { printResult } from "../tests/lab/report.ts";
 import { allScenarios, idOf, runScenarios, type Scenario } from "../tests/lab/run.ts";
 import { fullSizeVariable } from "../tests/support/test_size.ts";
 import { ensureBuilt } from "./build.ts";
@@ -67,8 +68,11 @@ async function runPendingParts(): Promise<readonly string[]> {
   const pendingScenarios = scenarios.filter((scenario) => pending.has(partOf(scenario)));
   if (pendingScenarios.length === 0) return [];
   const { leftovers } = await runScenarios(pendingScenarios, {
-    onResult: ({ scenario, outcome, seconds }) =>
-      ledger.record({ part: partOf(scenario), hasPassed: outcome === "passed", seconds }),
+    onResult: (result) => {
+      const { scenario, outcome, seconds } = result;
+      ledger.record({ part: partOf(scenario), hasPassed: outcome === "passed", seconds });
+      printResult(result);
+    },
   });
   return leftovers;
 }

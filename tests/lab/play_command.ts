@@ -3,9 +3,9 @@ import { nearest } from "../../core/base/mod.ts";
 import { readArguments, refuse } from "../../scripts/read_arguments.ts";
 import { coreScenarios } from "./core_list.ts";
 import { debians, defaultDebian } from "./machine.ts";
-import { reportOf } from "./report.ts";
+import { printIndented, printResult, reportOf } from "./report.ts";
 import { lanesMax, runScenarios } from "./run.ts";
-import { allScenarios, idOf, type Result, type Scenario, scenarioNames } from "./scenarios.ts";
+import { allScenarios, type Scenario, scenarioNames } from "./scenarios.ts";
 
 const usage = {
   task: "deno task lab",
@@ -75,13 +75,4 @@ function applyFilters(
     refuse(usage, `no scenario has "${filter}" in its name (${hint})`);
   }
   return scenarios.filter(({ name }) => filters.some((filter) => name.includes(filter)));
-}
-
-function printResult({ scenario, outcome, seconds, detail }: Result): void {
-  console.log(`${idOf(scenario)}: ${outcome} in ${seconds.toFixed(1)} s`);
-  if (detail) printIndented(detail);
-}
-
-function printIndented(text: string): void {
-  console.log(text.replace(/^/gm, "    "));
 }

@@ -42,3 +42,13 @@ function failureOf({ scenario, outcome, detail }: Result): string[] {
   const [typed] = detail.split(/^--- /m);
   return ["", failureAgain(`${idOf(scenario)}\n${typed}`)];
 }
+
+/** Prints the outcome of a scenario. For a failure, also prints the transcript and the journals of the hosts. */
+export function printResult({ scenario, outcome, seconds, detail }: Result): void {
+  console.log(`${idOf(scenario)}: ${outcome} in ${seconds.toFixed(1)} s`);
+  if (detail) printIndented(detail);
+}
+
+export function printIndented(text: string): void {
+  console.log(text.replace(/^/gm, "    "));
+}
