@@ -9,10 +9,21 @@ import {
   type Transports,
 } from "../../core/ports/mod.ts";
 import { problem, ProblemError } from "../../core/base/mod.ts";
-import { joinCluster, type Peers, type PeerUseCases } from "../../core/agent/mod.ts";
+import {
+  type Embedded,
+  joinCluster,
+  type Language,
+  type Peers,
+  type PeerUseCases,
+} from "../../core/agent/mod.ts";
 import type { PluginModel, Program } from "../../core/sim/mod.ts";
 import { MemoryDisk, MemoryFiles, VirtualClock } from "../../core/sim/mod.ts";
-import { type HostSurroundings, type Life, SimulatedHost } from "./simulated_host.ts";
+import {
+  type HostSurroundings,
+  type Life,
+  modelLanguage,
+  SimulatedHost,
+} from "./simulated_host.ts";
 
 const names = ["alpha", "bravo", "charlie", "delta", "echo"];
 const packetMs = 1;
@@ -145,6 +156,9 @@ export class SimulatedCluster {
   readonly hosts: ClusterHost[] = [];
   /** What hosts that are added from now on have besides. */
   surroundingsOf: (name: string) => HostSurroundings = () => ({});
+  /** The language and the profiles of hosts that are added from now on. */
+  language: Language = modelLanguage;
+  profiles: Embedded["profiles"] = new Map();
 
   /** Seeds on the first host, joins with the others and starts all agents. Each host may have a second disk, at `dataDisk`. */
   static async started(
@@ -173,6 +187,7 @@ export class SimulatedCluster {
       address,
       clock: this.clock,
     });
+    host.language = this.language;
     const well = { isStoreAway: false, isUnmounted: false, isRestart: false };
     const entry: ClusterHost = { host, name, address, ...well };
     host.surroundings = {
@@ -184,7 +199,7 @@ export class SimulatedCluster {
       stateFiles: (files) => hanging(mounted(files, entry), () => entry.isStoreAway),
     };
     this.hosts.push(entry);
-    if (this.hosts.length === 1) await host.seed();
+    if (this.hosts.length === 1) await host.seed(this.profiles);
     else {
       const { ports } = host.ports();
       await this.clock.run(joinCluster(ports, host.options, { address }));

@@ -84,13 +84,13 @@ export class Endings {
   /** Returns which copies these steps would end though others send work to them, and why they are left as they are for now. */
   stillUsed(
     steps: readonly Step[],
-    serves: (id: string) => boolean,
+    isReady: (id: string) => boolean,
   ): ReadonlyMap<string, WaitReason> {
     const found = new Map<string, WaitReason>();
     if (!hasCopyUsers(this.#state.graph!.spec.clout)) return found;
     for (const id of new Set(steps.filter(endsProgram).map(({ item }) => item))) {
       const copy = this.#here(id);
-      if (copy === undefined || copy.want === "running" && !serves(id)) continue;
+      if (copy === undefined || copy.want === "running" && !isReady(id)) continue;
       const why = this.#whyNotYet(copy);
       if (why !== undefined) found.set(id, why);
     }

@@ -67,7 +67,7 @@ export class PassPlanner {
   async #planWithoutUsed(snapshot: ServiceSnapshot) {
     const { endings } = this.#state;
     const planned = await this.planInTurn(snapshot);
-    const used = endings.stillUsed(planned.plan.steps, (id) => this.#state.serves(id));
+    const used = endings.stillUsed(planned.plan.steps, (id) => this.#state.isReady(id));
     if (used.size === 0) return planned;
     this.#state.hold(this.#state.turns.withUsed(used), planned.items);
     for (const [id, why] of used) this.#state.records.of(id).outdated = why;
@@ -86,9 +86,9 @@ export class PassPlanner {
     this.#lookAgain(barred.size > 0);
     const planned = await this.#planWithoutIdle(snapshot);
     const changing = new Set(
-      [...itemsChanged(planned.plan.steps, planned.items)].filter((id) => this.#state.serves(id)),
+      [...itemsChanged(planned.plan.steps, planned.items)].filter((id) => this.#state.isReady(id)),
     );
-    const waiting = this.#state.turns.notYet(changing, (id) => this.#state.serves(id));
+    const waiting = this.#state.turns.notYet(changing, (id) => this.#state.isReady(id));
     if (waiting.size === 0 && serving.size === 0) return planned;
     this.#state.isInTurn = true;
     if (waiting.size === 0) return planned;

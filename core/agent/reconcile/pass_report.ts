@@ -283,7 +283,10 @@ export class PassReport {
     const wasReady = before === "ready" || before === "degraded";
     const why = `its health check says: ${verdict.detail}`;
     const phase = wasReady ? "degraded" : "starting";
-    return { phase, why, code: "AGENT_UNHEALTHY", attributes };
+    // A replica that has become unhealthy no longer has to wait for its turn.
+    if (outdated !== undefined && before === "ready") this.#again(0);
+    const unhealthy = { phase, why, code: "AGENT_UNHEALTHY", attributes } as const;
+    return { ...unhealthy, ...(outdated && { outdated: outdated.why }) };
   }
 
   /** Returns in parts how an item has ended, where that is its problem. */

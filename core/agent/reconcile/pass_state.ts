@@ -141,6 +141,15 @@ export class PassState {
       this.records.of(id).observation?.phase === "ready";
   }
 
+  /**
+   * Whether an instance runs and passed its last health check. Only such an instance is protected by the rolling update and by
+   * connection draining: replacing an unhealthy replica costs no availability, and may be the repair.
+   */
+  isReady(id: string): boolean {
+    const reported = this.subject.before?.items.find((each) => each.id === id)?.phase;
+    return reported === "ready" && this.serves(id);
+  }
+
   /** Whether an item was found not to run when it was looked at last. What cannot be restarted may run on all the same. */
   isDown(id: string): boolean {
     const { observation } = this.records.of(id);

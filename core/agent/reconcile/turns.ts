@@ -87,12 +87,12 @@ export class Turns {
   }
 
   /**
-   * Returns which of these instances, which serve and are to change, have to wait, and why. Those that may go count as away
-   * for those after them.
+   * Returns which of the ready instances in `changing` must wait for their turn, and why. An instance whose turn has come counts as
+   * unavailable for the instances after it.
    */
   notYet(
     changing: ReadonlySet<string>,
-    serves: (id: string) => boolean,
+    isReadyHere: (id: string) => boolean,
   ): ReadonlyMap<string, WaitReason> {
     const waiting = new Map<string, WaitReason>();
     for (const id of changing) {
@@ -102,7 +102,7 @@ export class Turns {
       const peers = [self, ...this.#peersOf(self)].map((each) => ({
         id: each.id,
         index: each.index,
-        isReady: each.host === this.#context.host ? serves(each.id) : this.#isReady(each),
+        isReady: each.host === this.#context.host ? isReadyHere(each.id) : this.#isReady(each),
         isDone: this.#isDone(each, rule, changing),
       }));
       const why = whyNotYet(id, peers, rule);

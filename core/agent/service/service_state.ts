@@ -245,8 +245,8 @@ export function phaseOf(state: ServiceState, instance: Instance): string {
   return seen !== undefined && seen.epoch >= instance.epoch ? seen.phase : "pending";
 }
 
-/** Whether an instance has failed, or its host is down: who has others like it does not wait for it. */
+/** Whether an instance has failed, is unhealthy, or is on a host that is down. A client of several replicas does not wait for it. */
 export function isOut(state: ServiceState, instance: Instance): boolean {
   const phase = phaseOf(state, instance);
-  return phase === "failed" || phase === "lost";
+  return phase === "failed" || phase === "degraded" || phase === "lost";
 }

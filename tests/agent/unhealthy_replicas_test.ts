@@ -1,0 +1,62 @@
+/** The rolling update protects healthy replicas, and never delays the repair of unhealthy ones. */
+import { deepEqual, equal, match } from "node:assert/strict";
+import { appTemplate, refOf, WebCluster } from "../support/web_cluster.ts";
+
+function passwords(web: WebCluster): string[] {
+  return [...web.servers().values()].map(({ env }) => env.PASSWORD);
+}
+
+Deno.test("one deploy repairs replicas that are unhealthy on all hosts", async () => {
+  const web = await WebCluster.started(3);
+  await web.deploy("shop", appTemplate(3));
+  web.passwords = ["new"];
+  await web.cluster.clock.advance(5_000);
+  equal((await web.run(web.useCases.why("shop", "default"))).phase, "degraded");
+  equal((await web.deploy("shop", { password: "new" })).at(-1)?.kind, "settled");
+  deepEqual(passwords(web), ["new", "new", "new"]);
+  await web.cluster.close();
+});
+
+Deno.test("replicas that become unhealthy during a rolling update do not wait for their turn", async () => {
+  const web = await WebCluster.started(3);
+  await web.deploy("shop", appTemplate(3));
+  const request = { ref: refOf("shop"), inputs: { password: "new" } };
+  const { generation } = await web.run(web.useCases.services.deploy(request));
+  await web.cluster.clock.advance(5_000);
+  deepEqual(passwords(web).sort(), ["new", "old", "old"]);
+  web.passwords = ["new"];
+  await web.cluster.clock.advance(3_000);
+  deepEqual(passwords(web), ["new", "new", "new"]);
+  equal((await web.follow("shop", generation)).at(-1)?.kind, "settled");
+  await web.cluster.close();
+});
+
+Deno.test("the restart that why suggests restarts an unhealthy replica while the others are unhealthy too", async () => {
+  const web = await WebCluster.started(2);
+  await web.deploy("shop", appTemplate(2));
+  web.passwords = [];
+  await web.cluster.clock.advance(5_000);
+  const { fix } = await web.run(web.useCases.why("shop", "default"));
+  match(fix!, /khutulun service restart shop web-\d$/);
+  const instance = fix!.split(" ").at(-1)!;
+  const pid = () => [...web.servers().values()].find(({ unit }) => unit?.endsWith(instance))!.pid;
+  const before = pid();
+  await web.run(web.useCases.services.restart(refOf("shop"), [instance]));
+  await web.cluster.clock.advance(3_000);
+  equal(pid() === before, false);
+  await web.cluster.close();
+});
+
+Deno.test("a proxy restarts while one of its backends is unhealthy", async () => {
+  const web = await WebCluster.started(2);
+  await web.deploy("shop", appTemplate(2, { hasProxy: true }));
+  web.unhealthyHosts.add("bravo");
+  await web.cluster.clock.advance(10_000);
+  const pid = () =>
+    web.cluster.of("alpha").host.machine.running().find(({ argv }) => argv[0] === "client")?.pid;
+  const before = pid();
+  await web.run(web.useCases.services.restart(refOf("shop"), ["proxy-0"]));
+  await web.cluster.clock.advance(5_000);
+  equal(pid() !== undefined && pid() !== before, true);
+  await web.cluster.close();
+});
