@@ -35,7 +35,9 @@ export function readElsewhere(
   name: string,
   copies: CopiesElsewhere,
 ): string | number | readonly string[] | undefined {
-  const { all } = ledElsewhere(edge, copies);
+  const { to, all: wanted } = ledElsewhere(edge, copies);
+  // While a replica moves, `to` has its previous address until it is ready at the new one.
+  const all = wanted.map((each) => to.find(({ instance }) => instance === each.instance) ?? each);
   if (name === "address") return all[0]?.address;
   if (name === "port") return all[0]?.port;
   if (name !== "endpoints" || all.some(({ port }) => port === undefined)) return undefined;

@@ -22,6 +22,8 @@ export interface ObservedService extends PlacedService {
   readonly isEnding?: (instance: Instance) => boolean;
   /** Which observations count already; all do where absent. */
   readonly steadiness?: Pick<Steadiness, "isServing">;
+  /** Returns the attributes that one host has reported. For a replica that moves, `attributes` has only those of the new host. */
+  readonly attributesOn?: (host: string) => ReadonlyMap<string, JsonObject>;
 }
 
 /** All that views are made of. */
@@ -41,8 +43,12 @@ export interface KnownService extends ObservedService {
  * until then. What the graph says holds at once, and what is observed once it has lasted.
  */
 export function takesNewWork(service: ObservedService, instance: Instance): boolean {
+  return instance.want === "running" && isServing(service, instance);
+}
+
+function isServing(service: ObservedService, instance: Instance): boolean {
   const isReady = service.steadiness?.isServing(instance) ?? service.phaseOf(instance) === "ready";
-  return isReady && instance.want === "running" && !service.isEnding?.(instance);
+  return isReady && !service.isEnding?.(instance);
 }
 
 /** Returns what one instance may know: nothing of what no relationship of its own leads to. */
@@ -113,17 +119,35 @@ function seenCopies(
   const all: Record<string, readonly Copy[]> = {};
   const to: Record<string, readonly Copy[]> = {};
   const byNode = Map.groupBy(wanted.values(), ({ target }) => nodeOf(target));
+  const moving = service.instances.filter(({ handsOver }) => handsOver);
   for (const node of nodes) {
     const copies = (byNode.get(node) ?? []).sort((a, b) => a.target.index - b.target.index)
-      .map(({ target, edge }) => ({ target, copy: copyAt(service, { target, edge }) }));
-    const serving = copies.filter(({ target }) => takesNewWork(service, target));
+      .map(({ target, edge }) => ({ target, edge, copy: copyAt(service, { target, edge }) }));
+    const serving = copies.flatMap(({ copy, ...end }) =>
+      takesNewWork(service, end.target) ? copy : predecessorAt(service, end, moving) ?? []
+    );
     const running = copies.filter(({ target }) => target.want === "running");
     all[node] = copies.map(({ copy }) => copy);
     to[node] = serving.length > 0
-      ? serving.map(({ copy }) => copy)
+      ? serving
       : running.map(({ copy }) => ({ ...copy, doubtful: true }));
   }
   return { to, all };
+}
+
+/** Returns the replica on the previous host of a replica that moves, if it still serves there. */
+function predecessorAt(
+  service: ObservedService,
+  { target, edge }: End,
+  moving: readonly Instance[],
+): Copy | undefined {
+  const previous = moving.find((each) => each.id === target.id && isServing(service, each));
+  if (previous === undefined || target.want !== "running" || !service.attributesOn) {
+    return undefined;
+  }
+  // Relationships lead to the ports on the new host, which have the same ids as those on the previous host.
+  const attributes = service.attributesOn(previous.host);
+  return copyAt({ ...service, attributes }, { target: previous, edge });
 }
 
 function nodeOf({ id }: Instance): string {

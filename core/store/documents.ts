@@ -147,7 +147,10 @@ export interface ObservedSpec {
    * sends work to them leaves them out, and says so.
    */
   readonly ending?: readonly string[];
-  /** Those of them, here and on other hosts, to which nothing on this host sends work any more. */
+  /**
+   * The draining replicas, on any host, to which no instance on this host sends work any more. The entry for a replica of another
+   * service starts with that service's name: `shop/web-2@81234`.
+   */
   readonly letGo?: readonly string[];
 }
 

@@ -159,6 +159,9 @@ Deno.test("a service goes on and can be changed while another one that it connec
   deepEqual([changed, problems.map(({ code }) => code)], [true, ["AGENT_ELSEWHERE"]]);
   equal(host.machine.running().filter(({ argv }) => argv[0] === "client").length, 3);
   equal(list(), before, "nobody is told of an empty list");
+  const why = await host.clock.run(next.agent.useCases.why("shop/balancer-0", "default"));
+  equal(why.phase, "degraded");
+  match(why.lines[0], /its configuration cannot be updated: cannot connect "stock"/);
   await next.stop();
 });
 

@@ -85,7 +85,11 @@ export class WebCluster {
   passwords = ["old"];
   /** Hosts on which every health check fails. */
   readonly unhealthyHosts = new Set<string>();
+  /** How long a web server that is seen for the first time takes to pass its health check. */
+  startMs = 0;
   readonly cluster = new SimulatedCluster();
+  /** From when each web server is healthy, by host and pid. */
+  readonly #readyAtMs = new Map<string, number>();
 
   static async started(hosts: number): Promise<WebCluster> {
     const web = new WebCluster();
@@ -150,9 +154,17 @@ export class WebCluster {
     );
   }
 
+  hostsOfServers(): string[] {
+    return [...this.servers().values()].map(({ host }) => host);
+  }
+
   isHealthy(endpoint: string): boolean {
     const server = this.servers().get(endpoint);
-    return server !== undefined && this.passwords.includes(server.env.PASSWORD) &&
+    if (server === undefined) return false;
+    const nowMs = this.cluster.clock.monotonicMs();
+    const key = `${server.host} ${server.pid}`;
+    if (!this.#readyAtMs.has(key)) this.#readyAtMs.set(key, nowMs + this.startMs);
+    return nowMs >= this.#readyAtMs.get(key)! && this.passwords.includes(server.env.PASSWORD) &&
       !this.unhealthyHosts.has(server.host);
   }
 

@@ -224,7 +224,7 @@ export class HostPlanner {
     }
     const { steps, stays } = await this.keepData({
       ref: snapshot.ref,
-      steps: tellUsers(withTexts(answers.steps, texts), snapshot, this.#host),
+      steps: await tellUsers(withTexts(answers.steps, texts), snapshot, this.#host),
       items: items.map(({ item }) => item),
       moved,
       purged: new Set(here.filter(({ purges }) => purges).map(({ id }) => id)),

@@ -7,7 +7,7 @@ import {
   stableJson,
 } from "../../base/mod.ts";
 import { type KnownService, type View, viewFrom } from "../../mesh/mod.ts";
-import { type Instance, standsFor, type Step } from "../../plan/mod.ts";
+import type { Instance, Step } from "../../plan/mod.ts";
 import type { HostFacts, ItemArtifact } from "../../plugin/mod.ts";
 import type { Files, Renderer } from "../../ports/mod.ts";
 import { sha256 } from "../../store/mod.ts";
@@ -87,15 +87,15 @@ export class RenderedFiles {
   /** An item whose file cannot be rendered is left as it is, with the file that it has. */
   async #renderFor(
     built: BuiltItem,
-    { service, unstored }: Pick<ServiceSnapshot, "unstored"> & { readonly service: KnownService },
+    { service, unstored, ...snapshot }: ServiceSnapshot & { readonly service: KnownService },
     texts: Map<string, RenderedText>,
   ): Promise<BuiltItem> {
     const { item } = built;
     const instance = service.instances.find(({ id, epoch }) =>
       id === item.id && epoch === item.epoch
     )!;
-    const unknown = unknownElsewhere(service, instance);
-    if (unknown !== undefined) return { ...built, waitsFor: `its files wait for "${unknown}"` };
+    const unknown = unreadableTarget(snapshot, instance);
+    if (unknown !== undefined) return { ...built, ...heldBack(`its files wait for "${unknown}"`) };
     const values = valuesOf(viewFrom(service, instance), built.trusted?.shown);
     const artifacts: Record<string, ItemArtifact> = { ...item.artifacts };
     for (const [name, artifact] of Object.entries(item.artifacts)) {
@@ -139,13 +139,13 @@ export class RenderedFiles {
   }
 }
 
-/** Returns a node of another service that an instance leads to and nothing is known of: no file says that it has no copies. */
-function unknownElsewhere(
-  { clout: { vertexes }, elsewhere }: KnownService,
+/** Returns a target of an instance whose service cannot be read. Rendering it as an empty list would cut off its running replicas. */
+function unreadableTarget(
+  { clout, remote }: Pick<ServiceSnapshot, "clout" | "remote">,
   { vertex }: Instance,
 ): string | undefined {
-  const targets = vertexes.get(vertex)?.edges.map(({ target }) => target) ?? [];
-  return targets.find((each) => standsFor(vertexes.get(each)!) && !elsewhere?.has(each));
+  const edges = clout.vertexes.get(vertex)?.edges ?? [];
+  return edges.find(({ target }) => remote?.unreadable.has(target))?.target;
 }
 
 /**
@@ -164,11 +164,15 @@ function valuesOf(
   } as unknown as JsonObject;
 }
 
+function heldBack(waitsFor: string): Pick<BuiltItem, "waitsFor" | "isFileHeldBack"> {
+  return { waitsFor, isFileHeldBack: true };
+}
+
 function obstacleOf(
   { fileName }: ItemArtifact,
   { problem: { code, what, where, why } }: ProblemError,
-): Pick<BuiltItem, "problem" | "waitsFor"> {
-  if (code !== "PLATFORM_TEMPLATE") return { waitsFor: `file "${fileName}": ${why ?? what}` };
+): Pick<BuiltItem, "problem" | "waitsFor" | "isFileHeldBack"> {
+  if (code !== "PLATFORM_TEMPLATE") return heldBack(`file "${fileName}": ${why ?? what}`);
   const place = where?.position ? formatPosition(where.position) : `file "${fileName}"`;
   return { problem: `${place}: ${why}` };
 }

@@ -80,7 +80,8 @@ export async function explainByName(
     ...(waitsFor.length > 0 && { waitsFor }),
   };
   if (missing.length === 0) return explained;
-  const more = missing.map(sentenceOf);
+  const shown = lines.join().toLowerCase();
+  const more = missing.map(sentenceOf).filter((each) => !shown.includes(each.toLowerCase()));
   return { ...explained, lines: [...explained.lines, ...more], fix: missing[0].fix };
 }
 

@@ -40,7 +40,8 @@ function instance(id: string, want: Instance["want"] = "running"): Instance {
 function usersOf(copy: Instance, systemd: "system" | "none" = "system", ...others: Instance[]) {
   const nodes = ["other", "operator", "reader", "writer", "balancer"];
   const instances = [copy, ...others, ...nodes.map((name) => instance(`${name}-0`))];
-  return usersOfCopy(copy, { clout, instances }, { systemd }).map(({ vertex }) => vertex).join();
+  const service = { ref: { namespace: "default", service: "shop" }, clout, instances };
+  return usersOfCopy(copy, service, service, { systemd }).map(({ vertex }) => vertex).join();
 }
 
 Deno.test("usersOfCopy() finds who can do without a copy, and none where there is no other", () => {

@@ -1,18 +1,11 @@
-import { mapAtOnce, type ServiceRef } from "../../base/mod.ts";
+import type { ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import { showsCopies } from "../../mesh/mod.ts";
 import { otherNodesIn } from "../../plan/mod.ts";
 import type { Store } from "../../store/mod.ts";
 import { type CallerElsewhere, isOpenToConnections } from "../service/open_ports.ts";
-import {
-  isAsWanted,
-  type Presence,
-  readServiceState,
-  type ServiceState,
-} from "../service/service_state.ts";
-
-/** How many graphs are read at the same time. */
-const readsMax = 16;
+import { isAsWanted, type Presence, type ServiceState } from "../service/service_state.ts";
+import { readConsumerServices } from "./consumer_services.ts";
 
 /** Whether programs of other services may be let in at a port of a service, because they connect to its user. */
 export function isOpenToOthers({ vertexes }: Clout): boolean {
@@ -25,7 +18,7 @@ export function isOpenToOthers({ vertexes }: Clout): boolean {
 export async function findCallers(
   ref: ServiceRef,
   clout: Clout,
-  { store, presence }: { readonly store: Store; readonly presence: Presence },
+  sources: { readonly store: Store; readonly presence: Presence },
 ): Promise<readonly CallerElsewhere[]> {
   if (!isOpenToOthers(clout)) return [];
   const open = new Set(
@@ -33,19 +26,11 @@ export async function findCallers(
       [...each.capabilities.values()].some(({ isExternal }) => isExternal)
     ).map(({ name }) => name),
   );
-  const others = (await store.services(ref.namespace)).filter((each) =>
-    each.service !== ref.service
-  );
-  const callers = await mapAtOnce(others, readsMax, async (other) => {
-    const graph = await store.graph(other).listed();
-    const named = graph ? [...otherNodesIn(graph.spec.clout)] : [];
-    const nodes = new Map(
-      named.filter(([, { service, node }]) => service === ref.service && open.has(node))
-        .map(([vertex, { node }]) => [vertex, node]),
-    );
-    return nodes.size === 0 ? [] : callersIn(await readServiceState(store, other, presence), nodes);
+  return (await readConsumerServices(ref, sources)).flatMap((state) => {
+    const named = [...otherNodesIn(state.graph!.spec.clout)]
+      .filter(([, { service, node }]) => service === ref.service && open.has(node));
+    return callersIn(state, new Map(named.map(([vertex, { node }]) => [vertex, node])));
   });
-  return callers.flat();
 }
 
 /** Returns the programs of a service that connect to nodes of another one, which are given by the vertexes that stand for them. */

@@ -1,6 +1,11 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
 import type { Clout, Edge } from "../../clout/mod.ts";
-import { type CopiesElsewhere, copiesOfAll, type ServiceView } from "../../mesh/mod.ts";
+import {
+  type CopiesElsewhere,
+  copiesOfAll,
+  type ObservedService,
+  type ServiceView,
+} from "../../mesh/mod.ts";
 import { type Instance, type OtherNode, otherNodesIn } from "../../plan/mod.ts";
 import { isDamaged, type Store } from "../../store/mod.ts";
 import { copiesLedTo, portOpenedBy } from "../service/open_ports.ts";
@@ -25,13 +30,29 @@ export interface FoundElsewhere {
   readonly problems: readonly Problem[];
 }
 
+/** The other services that a graph names. */
+export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
+  /** The services that exist. */
+  readonly services: readonly RemoteService[];
+  /** The vertexes whose service cannot be read. Such a node may have replicas, unlike a node that is known to be missing. */
+  readonly unreadable: ReadonlySet<string>;
+}
+
+export interface RemoteService {
+  readonly state: ServiceState;
+  readonly observed: ObservedService;
+  /** The names of its nodes that can be connected to, by the vertexes that stand for them. */
+  readonly nodes: ReadonlyMap<string, string>;
+}
+
 /** Finds the nodes of other services that a graph names. Where there are none, nothing is read. */
 export async function findElsewhere(
   ref: ServiceRef,
   clout: Clout,
   { store, presence, addressesOf }: ElsewhereSources,
-): Promise<FoundElsewhere> {
-  const copies = new Map<string, CopiesElsewhere>();
+): Promise<FoundElsewhere & RemoteServices> {
+  const services: RemoteService[] = [];
+  const unreadable = new Set<string>();
   const openedBy = new Map<Edge, readonly string[]>();
   const problems: Problem[] = [];
   const wanted = Map.groupBy(otherNodesIn(clout), ([, { service }]) => service);
@@ -43,21 +64,39 @@ export async function findElsewhere(
       const { what: why, fix } = error.problem;
       problems.push(...nodes.map((each) => cannotConnect(other, each, { why, fix })));
     });
-    if (state === undefined) continue;
-    const { to, all } = await copiesOf(state, addressesOf);
+    if (state === undefined) {
+      for (const [vertex] of nodes) unreadable.add(vertex);
+      continue;
+    }
+    const usable = new Map<string, string>();
     for (const [vertex, { node }] of nodes) {
       const why = whyNot(state, node);
       if (why) {
         problems.push(cannotConnect(other, [vertex, { node }], why));
         continue;
       }
-      copies.set(vertex, { to: to[node] ?? [], all: all[node] ?? [] });
+      usable.set(vertex, node);
       for (const [edge, ports] of portsOpened(state, node, edgesTo(clout, vertex))) {
         openedBy.set(edge, ports.map((port) => `${service}/${port}`));
       }
     }
+    if (usable.size === 0) continue;
+    services.push({ state, observed: await observedOf(state, addressesOf), nodes: usable });
   }
-  return { copies, openedBy, problems };
+  return { copies: remoteReplicas(services), openedBy, problems, services, unreadable };
+}
+
+/** Returns the replicas of the nodes of other services, by the vertexes that stand for those nodes. */
+export function remoteReplicas(
+  services: readonly RemoteService[],
+  dampingOf?: (state: ServiceState) => ObservedService["steadiness"],
+): ReadonlyMap<string, CopiesElsewhere> {
+  return new Map(services.flatMap(({ state, observed, nodes }) => {
+    const { to, all } = copiesOfAll({ ...observed, steadiness: dampingOf?.(state) });
+    return [...nodes].map(([vertex, node]) =>
+      [vertex, { to: to[node] ?? [], all: all[node] ?? [] }] as const
+    );
+  }));
 }
 
 function edgesTo({ vertexes }: Clout, target: string): readonly Edge[] {
@@ -99,8 +138,15 @@ export async function copiesOf(
   state: ServiceState,
   addressesOf: ElsewhereSources["addressesOf"],
 ): Promise<Pick<ServiceView, "to" | "all">> {
+  if (state.graph === undefined) return { to: {}, all: {} };
+  return copiesOfAll(await observedOf(state, addressesOf));
+}
+
+async function observedOf(
+  state: ServiceState,
+  addressesOf: ElsewhereSources["addressesOf"],
+): Promise<ObservedService> {
   const { graph, instances } = state;
-  if (graph === undefined) return { to: {}, all: {} };
   const attributes = observedAttributes(state);
   // The port is taken from the claim: this host is not told when the other host has observed it.
   for (const { id, want, claims } of instances) {
@@ -109,9 +155,7 @@ export async function copiesOf(
     attributes.set(id, { ...attributes.get(id), port: Number(port) });
   }
   const addresses = await addressesOf(instances);
-  return copiesOfAll(
-    observedService({ clout: graph.spec.clout, instances, addresses, attributes }, state),
-  );
+  return observedService({ clout: graph!.spec.clout, instances, addresses, attributes }, state);
 }
 
 function whyNot(
@@ -119,7 +163,10 @@ function whyNot(
   name: string,
 ): { readonly why: string; readonly fix: string } | undefined {
   if (graph === undefined) {
-    return { why: "There is no such service", fix: "Deploy that service: this one waits for it" };
+    return {
+      why: "There is no such service",
+      fix: "Deploy that service, or remove the connection from this template",
+    };
   }
   const found = [...graph.spec.clout.vertexes.values()].find((each) => each.name === name);
   if (found === undefined) {

@@ -19,6 +19,7 @@ import type { ServiceState } from "../service/service_state.ts";
 import type { TrustedNeeds } from "../service/trusted_ends.ts";
 import type { KnownValues } from "../service/values.ts";
 import { edgeItems } from "./edge_items.ts";
+import type { RemoteServices } from "./find_elsewhere.ts";
 import { socketOf } from "./find_socket.ts";
 import { ItemValues, obstacleOf, withParts } from "./item_values.ts";
 import { type MeshSocket, withSocket } from "./mesh_socket.ts";
@@ -45,6 +46,10 @@ export interface ServiceSnapshot {
   readonly failed?: () => ReadonlySet<string>;
   /** The copies of other services' nodes, by the vertexes that stand for these. */
   readonly elsewhere?: ReadonlyMap<string, CopiesElsewhere>;
+  /** The services that `elsewhere` was made from. */
+  readonly remote?: RemoteServices;
+  /** Reads the other services that connect to this one, on the first call. Absent if the template allows no such connection. */
+  readonly consumers?: () => Promise<readonly ServiceState[]>;
   /** See `FoundElsewhere`. */
   readonly openedBy?: ReadonlyMap<Edge, readonly string[]>;
   /** Programs of other services that connect to nodes of this one. */
@@ -92,6 +97,8 @@ export interface BuiltItem {
   readonly evaluate?: (values: ReadonlyMap<string, Value>) => KnownValues;
   /** Why it cannot be reconciled yet: a value that is not known. */
   readonly waitsFor?: string;
+  /** `waitsFor` is the reason why one of its files cannot be rendered. */
+  readonly isFileHeldBack?: boolean;
   /** Why it cannot be reconciled at all, until the service is changed. */
   readonly problem?: string;
   /** Of a port that is open to connections: the hosts that it will refuse once they have made the newest change. */

@@ -17,6 +17,8 @@ export function observedService(
     relatedTo: (instance) => outgoing.get(placeOf(instance)) ?? [],
     phaseOf: (instance) => phaseOf(state, instance) as ReturnType<ObservedService["phaseOf"]>,
     isEnding: (instance) => isEnding(state, instance),
+    attributesOn: (host) =>
+      new Map(state.observed.get(host)?.items.map(({ id, attributes }) => [id, attributes])),
   };
 }
 

@@ -7,16 +7,22 @@ import {
 } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import { type ServiceView, Zone } from "../../mesh/mod.ts";
-import { type Instance, resourceName } from "../../plan/mod.ts";
-import { digestOfFile, type PackageRef, type Store } from "../../store/mod.ts";
+import { type Instance, isOpenToServices, resourceName } from "../../plan/mod.ts";
+import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../store/mod.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Language } from "../packages/language.ts";
 import type { Realisers } from "../packages/realisers.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 import type { ServiceState } from "../service/service_state.ts";
+import { readConsumerServices } from "./consumer_services.ts";
 import { findCallers } from "./find_callers.ts";
-import { copiesOf, findElsewhere, type FoundElsewhere } from "./find_elsewhere.ts";
+import {
+  copiesOf,
+  findElsewhere,
+  type FoundElsewhere,
+  type RemoteServices,
+} from "./find_elsewhere.ts";
 import type { ServiceSnapshot } from "./items.ts";
 
 /** Files of a package with where they are in the state. */
@@ -69,12 +75,14 @@ export class SnapshotMaker {
   async make(parts: SnapshotParts): Promise<ServiceSnapshot> {
     const { artifacts, ...rest } = parts;
     await this.#language.load();
-    const { copies, openedBy } = await this.elsewhere(parts);
+    const { copies, openedBy, ...remote } = await this.elsewhere(parts);
     return {
       ...rest,
       zone: this.#zone,
       addresses: await this.#addressesOf(parts.instances),
       elsewhere: copies,
+      remote,
+      consumers: this.#consumersOf(parts),
       openedBy,
       callers: await findCallers(parts.ref, parts.clout, {
         store: this.#store,
@@ -86,8 +94,18 @@ export class SnapshotMaker {
     };
   }
 
+  #consumersOf({ ref, clout }: SnapshotParts): ServiceSnapshot["consumers"] {
+    if (![...clout.vertexes.values()].some(isOpenToServices)) return undefined;
+    // A damaged service must not block the updates of this one.
+    const sources = { store: this.#store, presence: this.#membership, onError: skipDamaged };
+    let consumers: Promise<readonly ServiceState[]> | undefined;
+    return () => consumers ??= readConsumerServices(ref, sources);
+  }
+
   /** Finds the nodes of other services that a graph names. */
-  elsewhere({ ref, clout }: Pick<SnapshotParts, "ref" | "clout">): Promise<FoundElsewhere> {
+  elsewhere(
+    { ref, clout }: Pick<SnapshotParts, "ref" | "clout">,
+  ): Promise<FoundElsewhere & RemoteServices> {
     return findElsewhere(ref, clout, {
       store: this.#store,
       presence: this.#membership,

@@ -8,8 +8,17 @@ import {
 import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../plan/mod.ts";
 import type { ObservedSpec } from "../../store/mod.ts";
 import { abortedProblem } from "../execute/execution.ts";
-import { endsProgram, hasCopyUsers, hasFilesRead, usersOfCopy } from "../items/copy_users.ts";
-import { copyOfEnding, isEnding, phaseOf, type ServiceState } from "../service/service_state.ts";
+import {
+  endsProgram,
+  hasCopyUsers,
+  hasFilesRead,
+  placedCopiesOf,
+  qualifiedName,
+  usersOfCopy,
+} from "../items/copy_users.ts";
+import type { ServiceSnapshot } from "../items/items.ts";
+import { isEnding, phaseOf, type ServiceState } from "../service/service_state.ts";
+import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
 import { fallQuiet } from "./fall_quiet.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 
@@ -36,11 +45,20 @@ export interface EndingMemory {
   readonly unread: Set<string>;
 }
 
+/** An instance that sends work to a replica, and the service to which the instance belongs. */
+interface Client {
+  readonly instance: Instance;
+  readonly service: ServiceState;
+}
+
 /**
- * Lets no copy end that others send work to: its host tells that it is about to end, who uses it leaves it out and says so, and
- * once nobody connects any more it is stopped. None of that takes longer than its `drain_timeout`.
+ * Connection draining: delays stopping a replica until its clients, in this service and in others, have switched to other replicas.
  *
- * As with turns, hosts do not speak to each other about it: each reads what all have written. A host that is down is not waited for.
+ * 1. The replica's host lists the replica as draining in its status file (`ObservedSpec.ending`).
+ * 2. Each client's host removes the replica from the client's configuration and acknowledges (`ObservedSpec.letGo`).
+ * 3. After the last acknowledgement, the replica's host waits for open connections to close, then stops the replica.
+ *
+ * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
  */
 export class Endings {
   readonly #context: ReconcileContext;
@@ -51,9 +69,18 @@ export class Endings {
   /** Copies that all have let go of, and that this pass ends once nobody connects to them. */
   readonly #free = new Set<string>();
   readonly #quiet = new Map<string, Promise<boolean>>();
+  readonly #related: Pick<ServiceSnapshot, "consumers" | "remote">;
+  /** The other services that connect to this one. They are read only if a replica is to stop. */
+  #consumers: readonly ServiceState[] = [];
   #isNews = false;
 
-  constructor(context: ReconcileContext, state: ServiceState, memory: EndingMemory) {
+  constructor(
+    context: ReconcileContext,
+    state: ServiceState,
+    memory: EndingMemory,
+    related: Pick<ServiceSnapshot, "consumers" | "remote"> = {},
+  ) {
+    this.#related = related;
     this.#context = context;
     this.#state = state;
     this.#memory = memory;
@@ -82,13 +109,16 @@ export class Endings {
   }
 
   /** Returns which copies these steps would end though others send work to them, and why they are left as they are for now. */
-  stillUsed(
+  async stillUsed(
     steps: readonly Step[],
     isReady: (id: string) => boolean,
-  ): ReadonlyMap<string, WaitReason> {
+  ): Promise<ReadonlyMap<string, WaitReason>> {
     const found = new Map<string, WaitReason>();
-    if (!hasCopyUsers(this.#state.graph!.spec.clout)) return found;
-    for (const id of new Set(steps.filter(endsProgram).map(({ item }) => item))) {
+    const stopping = new Set(steps.filter(endsProgram).map(({ item }) => item));
+    if (stopping.size === 0) return found;
+    this.#consumers = await this.#related.consumers?.() ?? [];
+    if (this.#consumers.length === 0 && !hasCopyUsers(this.#state.graph!.spec.clout)) return found;
+    for (const id of stopping) {
       const copy = this.#here(id);
       if (copy === undefined || copy.want === "running" && !isReady(id)) continue;
       const why = this.#whyNotYet(copy);
@@ -133,27 +163,15 @@ export class Endings {
     else if (hasFilesRead(step)) this.#memory.unread.delete(step.item);
   }
 
-  /**
-   * Returns what this host writes of it at the end of a pass, and how soon a copy here may end that all have let go of.
-   *
-   * @param isUpToDate Whether a program here has read the files that this pass has made for it.
-   * @param isOutdated Whether it serves on as before until its turn comes. If that is after the copy's, it cannot let go of that.
-   */
+  /** Returns the draining part of this host's status, and how soon a replica that no client uses any more may be stopped. */
   settle(
-    isUpToDate: (item: string) => boolean,
-    isOutdated: (item: string) => boolean,
+    clients: LocalClients,
   ): Pick<ObservedSpec, "ending" | "letGo"> & { readonly againMs?: number } {
     const memory = this.#memory;
     for (const id of memory.ending.keys()) if (!this.#waiting.has(id)) memory.ending.delete(id);
-    memory.letGo = [...this.seen.observed].flatMap(([host, { ending = [] }]) =>
-      ending.filter((entry) => {
-        const copy = this.#copy(copyOfEnding(entry), host);
-        const users = copy ? this.#usersOf(copy) : [];
-        const own = users.filter((each) => each.host === this.#context.host);
-        const isAfter = (id: string) => isOutdated(id) && nodeOf({ id }) === nodeOf(copy!);
-        return own.length > 0 && own.every(({ id }) => isUpToDate(id) || isAfter(id));
-      })
-    );
+    const { seen } = this;
+    const owners = [seen, ...this.#related.remote?.services.map(({ state }) => state) ?? []];
+    memory.letGo = drainAcknowledgements(seen, owners, this.#context.planner.host, clients);
     const { entries } = this;
     const free = [...memory.ending.keys()].map((id) => this.#here(id)!)
       .filter((copy) => this.#using(copy).length === 0);
@@ -180,9 +198,13 @@ export class Endings {
       this.#free.add(copy.id);
       return undefined;
     }
-    const names = awaitedNames(using.map(({ id }) => id)).join(", ");
+    const names = awaitedNames(
+      using.map(({ instance, service }) =>
+        qualifiedName(instance.id, service.ref, this.#state.ref)
+      ),
+    ).join(", ");
     if (this.#leftMs(copy) <= 0) {
-      const hosts = [...new Set(using.map(({ host }) => host))].join(", ");
+      const hosts = [...new Set(using.map(({ instance }) => instance.host))].join(", ");
       logger.log("warning", `${copy.id} ends though ${names} may still use it`, { hosts });
       return undefined;
     }
@@ -205,22 +227,24 @@ export class Endings {
     return this.#free.has(copy.id) ? Math.max(0, Math.min(this.#leftMs(copy), quietAgainMs)) : 0;
   }
 
-  /** Returns who uses a copy that is about to end, and has not let go of it. */
-  #using(copy: Instance): Instance[] {
+  /** Returns the clients of a draining replica whose hosts have not acknowledged the drain. */
+  #using(copy: Instance): Client[] {
     const { entry } = this.#memory.ending.get(copy.id)!;
-    return this.#usersOf(copy).filter(({ host }) => {
-      const letGo = host === this.#context.host
+    return this.#usersOf(copy).filter(({ instance: { host }, service }) => {
+      const letGo = service === this.#state && host === this.#context.host
         ? this.#memory.letGo
-        : this.#state.observed.get(host)?.letGo;
-      return !letGo?.includes(entry);
+        : service.observed.get(host)?.letGo;
+      return !letGo?.includes(qualifiedName(entry, this.#state.ref, service.ref));
     });
   }
 
-  #usersOf(copy: Instance): Instance[] {
-    const { away, graph, instances } = this.#state;
-    const placed = { clout: graph!.spec.clout, instances };
-    return usersOfCopy(copy, placed, this.#context.planner.host)
-      .filter(({ host }) => !away.has(host));
+  #usersOf(copy: Instance): Client[] {
+    const owner = placedCopiesOf(this.#state);
+    return [this.#state, ...this.#consumers].flatMap((service) =>
+      usersOfCopy(copy, owner, placedCopiesOf(service), this.#context.planner.host)
+        .filter(({ host }) => !service.away.has(host))
+        .map((instance) => ({ instance, service }))
+    );
   }
 
   /** Whether there is another copy to send work to. */
@@ -254,11 +278,7 @@ export class Endings {
   }
 
   #here(id: string): Instance | undefined {
-    return this.#copy(id, this.#context.host);
-  }
-
-  #copy(id: string, host: string): Instance | undefined {
-    return this.#state.instances.find((each) => each.id === id && each.host === host);
+    return this.#state.instances.find((each) => each.id === id && each.host === this.#context.host);
   }
 }
 

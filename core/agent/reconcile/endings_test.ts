@@ -30,6 +30,7 @@ const ids = ["web-0", "web-1", "web-2"];
 
 function stateOf(wants: readonly string[]): ServiceState {
   return {
+    ref: { namespace: "default", service: "shop" },
     graph: { generation: 1, spec: { clout } },
     instances: [
       ...ids.map((id, index) => ({
@@ -55,19 +56,20 @@ function endingsOf(
   clock = new VirtualClock(),
   connections = "",
 ) {
-  const planner = { host: { systemd: "system" } };
+  const planner = { host: { id: "a", systemd: "system" } };
   const files = { readText: () => Promise.resolve(connections) };
   const context = { host: "a", clock, files, planner, options: { hostName: "a" } };
   return new Endings(context as unknown as ReconcileContext, state, memory);
 }
 
-Deno.test("a copy does not wait for copies of its own node whose turn to restart comes after it", () => {
+Deno.test("a copy does not wait for copies of its own node whose turn to restart comes after it", async () => {
   const memory: EndingMemory = { ending: new Map(), letGo: [], unread: new Set() };
   const endings = endingsOf(stateOf(["running", "running", "running"]), memory);
-  const used = endings.stillUsed([ending("web-1", "restart")], () => true);
+  const used = await endings.stillUsed([ending("web-1", "restart")], () => true);
   deepEqual([...used.keys()], ["web-1"]);
   const againMs = (upToDate: string, outdated: string) =>
-    endings.settle((id) => id === upToDate, (id) => id === outdated).againMs;
+    endings.settle({ isUpToDate: (id) => id === upToDate, isOutdated: (id) => id === outdated })
+      .againMs;
   equal(againMs("web-0", "none"), undefined);
   equal(againMs("web-0", "web-2"), 0);
 });
@@ -84,12 +86,16 @@ async function endFreed(wants: readonly string[], connections?: string) {
   };
   const endings = endingsOf(stateOf(wants), memory, clock, connections);
   const step = ending("web-1", "stop");
-  equal(endings.stillUsed([step], () => true).size, 0);
+  equal((await endings.stillUsed([step], () => true)).size, 0);
   const code = await clock.run(
     endings.quiet(step, new AbortController().signal).then(() => "", toCode),
   );
   const afterMs = clock.monotonicMs() - begunMs;
-  return { afterMs, code, againMs: endings.settle(() => true, () => false).againMs };
+  return {
+    afterMs,
+    code,
+    againMs: endings.settle({ isUpToDate: () => true, isOutdated: () => false }).againMs,
+  };
 }
 
 function toCode(error: unknown): string {

@@ -73,6 +73,7 @@ export class Loop {
   readonly #idle: (() => void)[] = [];
   #signal = AbortSignal.abort();
   #busy = 0;
+  #away: ReadonlySet<string> = new Set();
   /** It is being seen to what comes before all starts; nothing else is begun meanwhile. */
   #isBeginning = false;
   #begun: Promise<void> = Promise.resolve();
@@ -101,10 +102,12 @@ export class Loop {
     const stopListening = this.#context.bus.listen((each) => {
       if (each.kind === "graph") this.#wantNewer(each.ref);
       if (each.kind === "ended") this.#want(each.ref);
+      if (each.kind === "reported") this.#wantConsumersOf(each.ref);
       if (each.kind === "unit") this.#unitChanged(each.unit);
     });
     const stopHints = this.#context.membership.onHint((hint) => void this.#takeHint(hint));
     const stopMoved = this.#context.membership.onMoved((host) => this.#wantUsersOf(host));
+    const stopLiveness = this.#context.membership.onChange(() => this.#checkLiveness());
     const stopLifted = this.#isolation.onLifted(() => void this.#begin());
     signal.addEventListener("abort", () => this.#abortAll(), { once: true });
     await this.#begin();
@@ -113,6 +116,7 @@ export class Loop {
     stopLifted();
     stopHints();
     stopMoved();
+    stopLiveness();
     await this.#begun;
     for (const entry of this.#entries.values()) this.#clear(entry);
     await this.#drained();
@@ -204,6 +208,25 @@ export class Loop {
     }
   }
 
+  /** Reconciles the services that connect to a service whose status has changed. */
+  #wantConsumersOf(ref: ServiceRef): void {
+    for (const entry of this.#entries.values()) {
+      if (entry.ref.service === ref.service || !entry.worker.followsStatusOf(ref)) continue;
+      this.#want(entry.ref);
+    }
+  }
+
+  /** Renders files again if a host has gone down or returned. Neither event has to change a graph or a status file. */
+  #checkLiveness(): void {
+    const away = new Set(this.#context.membership.away());
+    const changed = [...away.symmetricDifference(this.#away)];
+    this.#away = away;
+    if (changed.length === 0) return;
+    for (const { ref, worker } of this.#entries.values()) {
+      if (changed.some((host) => worker.listsReplicasOn(host))) this.#want(ref);
+    }
+  }
+
   /** Goes over services that have something on another host: it is reached at another address now. */
   #wantUsersOf(host: string): void {
     for (const entry of this.#entries.values()) this.#hear(entry, host);
@@ -222,6 +245,7 @@ export class Loop {
     if (observer !== undefined) {
       this.#context.bus.publish({ kind: "observed", ref, host: observer });
       if (entry) this.#hear(entry, observer);
+      this.#wantConsumersOf(ref);
       return;
     }
     // Where a service is removed and begun anew its numbers come again: one that is known is looked at all the same.

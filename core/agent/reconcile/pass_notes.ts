@@ -4,6 +4,7 @@ import type { HoldSpec, ObservedItem, ObservedSpec } from "../../store/mod.ts";
 import { timeText } from "../context/agent_context.ts";
 import type { Endings } from "./endings.ts";
 import type { ItemWatch } from "./item_watch.ts";
+import { notifyStatus } from "./notify_status.ts";
 import { isFailing } from "./observations.ts";
 import type { PassSubject } from "./pass_types.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
@@ -120,9 +121,8 @@ export class PassNotes {
   }
 
   #hint(): void {
-    const { host, membership } = this.#context;
     const { ref, graph } = this.#subject.state;
-    membership.hint({ ref, generation: graph!.generation, observer: host });
+    notifyStatus(this.#context, ref, graph!.generation);
   }
 
   #write(): Promise<void> {

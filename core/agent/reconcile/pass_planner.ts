@@ -67,7 +67,7 @@ export class PassPlanner {
   async #planWithoutUsed(snapshot: ServiceSnapshot) {
     const { endings } = this.#state;
     const planned = await this.planInTurn(snapshot);
-    const used = endings.stillUsed(planned.plan.steps, (id) => this.#state.isReady(id));
+    const used = await endings.stillUsed(planned.plan.steps, (id) => this.#state.isReady(id));
     if (used.size === 0) return planned;
     this.#state.hold(this.#state.turns.withUsed(used), planned.items);
     for (const [id, why] of used) this.#state.records.of(id).outdated = why;
@@ -82,6 +82,7 @@ export class PassPlanner {
     const barred = await this.#state.fenced.barred();
     const items = planner.items(snapshot);
     this.#state.hold(serving, items);
+    for (const [id, why] of serving) this.#state.records.of(id).outdated = why;
     this.#state.hold(barred, items);
     this.#lookAgain(barred.size > 0);
     const planned = await this.#planWithoutIdle(snapshot);

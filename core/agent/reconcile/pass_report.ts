@@ -13,12 +13,17 @@ import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
 import type { PassState } from "./pass_state.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 import { rememberPass } from "./remember_pass.ts";
+import { notifyStatus } from "./notify_status.ts";
 import { Setbacks } from "./setbacks.ts";
+import { staleConfiguration } from "./stale_configuration.ts";
 import { runningReplaced, stillThere } from "./still_there.ts";
 import { finishTombstones } from "./tombstones.ts";
 
 /** How soon files are rendered again that may name what has changed: mostly more changes then. */
 const renderedAgainMs = 1_000;
+
+/** How soon a configuration that could not be updated is tried again. */
+const staleRetryMs = 30_000;
 
 /** Writes down what a pass has found out, acknowledges what is gone, and says what happened. */
 export class PassReport {
@@ -69,10 +74,10 @@ export class PassReport {
     const acted = this.#state.generation;
     const items = this.#state.items;
     const { removed } = gone;
-    const { againMs, ...endings } = this.#state.endings.settle(
-      (id) => this.#isUpToDate(id),
-      (id) => this.#records.has(id, "outdated"),
-    );
+    const { againMs, ...endings } = this.#state.endings.settle({
+      isUpToDate: (id) => this.#isUpToDate(id),
+      isOutdated: (id) => this.#records.has(id, "outdated"),
+    });
     if (againMs !== undefined) this.#again(againMs);
     const facts = { acted, items, findings, removed, at, holds: this.#holds, endings };
     const found = observe(before, facts);
@@ -83,9 +88,7 @@ export class PassReport {
     const concernsUs = items.length > 0 || before !== undefined || removed.length > 0;
     if ((found.changed || this.#isNoted) && concernsUs) {
       await store.observed(state.ref, host).write(found.spec);
-      if (found.isNews || this.#isNoted) {
-        membership.hint({ ref: state.ref, generation: acted, observer: host });
-      }
+      if (found.isNews || this.#isNoted) notifyStatus(this.#context, state.ref, acted);
     }
     await this.#letGoOfClaims(findings);
     let { done } = settlementOf(this.#subject.state);
@@ -242,7 +245,8 @@ export class PassReport {
       }
       // What is known by its id may be of the copy that takes its place elsewhere.
       const seen = this.#subject.before?.items.find((each) => each.id === id);
-      return { phase: "ready", attributes: seen?.attributes ?? {}, outdated: outdated.why };
+      const phase = seen?.phase === "degraded" ? "degraded" : "ready";
+      return { phase, attributes: seen?.attributes ?? {}, outdated: outdated.why };
     }
     if (idle !== undefined) return { phase: "pending", ...idle, attributes };
     const waits = record.waiting ?? record.held;
@@ -267,6 +271,11 @@ export class PassReport {
       };
       const reason = observation.phase === "pending" ? waits ?? own : own ?? waits;
       return { phase: observation.phase, ...reason, attributes };
+    }
+    const stale = staleConfiguration(this.#state, id);
+    if (stale !== undefined) {
+      this.#again(staleRetryMs);
+      return { phase: "degraded", ...stale, attributes };
     }
     const { clock } = this.#context;
     const recoveredInMs = this.#memory.runs.recoveredInMs(id, clock.monotonicMs());

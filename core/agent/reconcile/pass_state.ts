@@ -1,9 +1,17 @@
 import { type JsonObject, sameJson, type WaitReason } from "../../base/mod.ts";
+import { Steadiness } from "../../mesh/mod.ts";
 import type { Happening } from "../context/happenings.ts";
 import { readHealthChecks } from "../items/health.ts";
 import { hasRendered } from "../items/artifact_names.ts";
+import { remoteReplicas } from "../items/find_elsewhere.ts";
 import type { BuiltItem, ServiceSnapshot } from "../items/items.ts";
-import { isEnding, isOut, phaseOf, runningPhases } from "../service/service_state.ts";
+import {
+  isEnding,
+  isOut,
+  phaseOf,
+  runningPhases,
+  type ServiceState,
+} from "../service/service_state.ts";
 import { Endings } from "./endings.ts";
 import { FencedInstances } from "./fenced_instances.ts";
 import { Foreseen } from "./foreseen.ts";
@@ -29,6 +37,8 @@ export class PassState {
   readonly fenced: FencedInstances;
   readonly foreseen: Foreseen;
   #failed: ReadonlySet<string> | undefined;
+  #steadiness: Steadiness | undefined;
+  #elsewhere: ServiceSnapshot["elsewhere"];
   /** What this host has to do with, as the last look made it. */
   items: readonly BuiltItem[] = [];
   /** Whether anything here waits for its turn, or for the copy that takes its place. */
@@ -53,29 +63,42 @@ export class PassState {
     const checks = readHealthChecks(graph.spec.clout);
     this.fenced = new FencedInstances(context, subject.state);
     this.turns = new Turns(context, subject.state, memory);
-    this.endings = new Endings(context, subject.state, memory);
-    this.#noteCopies();
+    this.endings = new Endings(context, subject.state, memory, subject.snapshot);
+    this.#elsewhere = subject.snapshot.elsewhere;
+    this.#dampReplicas();
     this.watch = new ItemWatch(context, subject.state, subject.snapshot.realisers, checks, memory);
   }
 
-  /** Where files are rendered, they are looked at again once an observation has lasted for long enough. */
-  #noteCopies(): void {
-    const state = this.endings.seen;
-    if (!hasRendered(state.graph!.spec.clout)) return;
-    // One that ends because it is to, and not by itself, gets work again as soon as it is back.
-    const afterMs = this.memory.steadiness.note(
+  /** Flap damping, if the service renders files: a replica's readiness counts only after it has lasted for a moment. */
+  #dampReplicas(): void {
+    const { snapshot } = this.subject;
+    const { steadiness } = this.memory;
+    if (!hasRendered(snapshot.clout)) return steadiness.clear();
+    const remote = snapshot.remote?.services ?? [];
+    const names = [snapshot.ref, ...remote.map(({ state }) => state.ref)].map((ref) => ref.service);
+    for (const name of steadiness.keys()) if (!names.includes(name)) steadiness.delete(name);
+    this.#steadiness = this.#damp(this.endings.seen);
+    this.#elsewhere = remoteReplicas(remote, (state) => this.#damp(state));
+  }
+
+  #damp(state: ServiceState): Steadiness {
+    const damping = this.memory.steadiness.get(state.ref.service) ?? new Steadiness();
+    this.memory.steadiness.set(state.ref.service, damping);
+    // A replica that was drained has not failed, so it gets work as soon as it is ready again.
+    const afterMs = damping.note(
       state.instances.filter((each) => !isEnding(state, each)),
       (each) => phaseOf(state, each) === "ready",
       this.context.clock.monotonicMs(),
     );
     if (afterMs !== undefined) this.again(afterMs);
+    return damping;
   }
 
   async snapshot(): Promise<ServiceSnapshot> {
     const owned = await this.context.own.ledger.of(this.subject.state.ref);
     const unwell = new Set(this.records.all("unwell").keys());
-    const { steadiness } = this.memory;
-    const seen = { state: this.endings.seen, failed: this.#findFailed, steadiness };
+    const damped = { steadiness: this.#steadiness, elsewhere: this.#elsewhere };
+    const seen = { state: this.endings.seen, failed: this.#findFailed, ...damped };
     const { orders: jobs } = this.memory.jobs;
     const found = { attributes: this.attributes, owned, unwell, jobs, ...seen };
     return await this.foreseen.of({ ...this.subject.snapshot, ...found });

@@ -46,8 +46,8 @@ export interface PassMemory extends TurnMemory, EndingMemory {
   readonly checked: CheckHistory;
   readonly runs: Runs;
   readonly jobs: JobKeeper;
-  /** Which copies rendered files name, for what is observed changes from one moment to the next. */
-  readonly steadiness: Steadiness;
+  /** Flap damping for the replicas that rendered files list, by the name of their service. */
+  readonly steadiness: Map<string, Steadiness>;
   readonly logs: ItemLogs;
   /** Since when (monotonic) something must not run here yet, as it may run elsewhere. */
   barredSinceMs?: number;

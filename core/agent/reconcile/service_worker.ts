@@ -1,5 +1,4 @@
 import type { ServiceRef } from "../../base/mod.ts";
-import { Steadiness } from "../../mesh/mod.ts";
 import { followsOf, type Instance, otherNodesIn } from "../../plan/mod.ts";
 import { bootChecks } from "../boot/boot_gate.ts";
 import { dataAtRest, DataMarks } from "../data/data_marks.ts";
@@ -49,6 +48,7 @@ export class ServiceWorker {
   /** The services of its namespace that its graph names. */
   #others: ReadonlySet<string> = new Set();
   #isOpen = false;
+  #runsHere = false;
   readonly #parent: ParentWatch;
 
   constructor(
@@ -74,7 +74,7 @@ export class ServiceWorker {
       checked: new CheckHistory(),
       runs,
       jobs: new JobKeeper(context, ref),
-      steadiness: new Steadiness(),
+      steadiness: new Map(),
       logs: new ItemLogs(context),
       trials: new Trials(runs),
       doneSince: new Map(),
@@ -123,6 +123,16 @@ export class ServiceWorker {
     return namespace === this.#ref.namespace && this.#others.has(service);
   }
 
+  /** Whether an instance on this host may have to react if a replica of another service changes its status. */
+  followsStatusOf(ref: ServiceRef): boolean {
+    return this.#runsHere && this.uses(ref);
+  }
+
+  /** Whether the rendered files on this host may list a replica on `host`. */
+  listsReplicasOn(host: string): boolean {
+    return this.#memory.steadiness.size > 0 && this.concerns(host);
+  }
+
   /** Whether it is a child of a service, and goes with that. */
   isChildOf(ref: ServiceRef): boolean {
     return this.#parent.isOf(ref);
@@ -157,6 +167,7 @@ export class ServiceWorker {
     this.#others = new Set(
       [...otherNodesIn(state.graph.spec.clout).values()].map((each) => each.service),
     );
+    this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
     this.#isOpen = isOpenToOthers(state.graph.spec.clout) ||
       isTrustedByOthers(state.graph.spec.clout);
     this.#incoming.see(state);
