@@ -26,6 +26,7 @@ import { LastingCommands } from "./execute/lasting_commands.ts";
 import { emptyFiles, idleProcesses } from "./execute/empty_host.ts";
 import { Fence } from "./fencing/fence.ts";
 import { Heartbeat } from "./fencing/heartbeat.ts";
+import { runHeartbeat } from "./fencing/heartbeat_controller.ts";
 import { Isolation } from "./fencing/isolation.ts";
 import { loadMeter } from "./fencing/load_meter.ts";
 import { tellRestart } from "./fencing/tell_restart.ts";
@@ -350,6 +351,7 @@ async function assemble(
           context.summaries.prepare(clock, both),
           keepFailingOver(context, deployer, isolation, both),
           keepTellingAbsences(context, isolation, heartbeatBefore, both),
+          runHeartbeat(context, isolation, both),
           keepHouse(context, deployer, isolation, both),
           keepBuiltIn(context, isolation, both),
           keepOwnWish(context, deployer, isolation, both),

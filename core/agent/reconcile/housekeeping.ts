@@ -5,17 +5,14 @@ import type { Isolation } from "../fencing/isolation.ts";
 import { tellLostTables } from "./lost_tables.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 
-const beatEveryMs = 2_000;
+const tickMs = 20_000;
 
-/** Claims and listeners are looked at every so many beats. */
-const beatsPerLook = 30;
-
-/** So are the rules of ports that are open to some alone. */
-const beatsPerTables = 10;
+/** Claims and listeners are checked at every third tick, and firewall rules at every tick. */
+const ticksPerReview = 3;
 
 /**
- * Writes the heartbeat, which also tells whether the shared state answers; publishes what listens on the host; frees claims
- * that were left by a deploy that was cut short; and finds out that somebody has removed the rules of a port.
+ * Periodic maintenance: publishes the sockets that listen on this host, frees the claims of interrupted deploys, and detects firewall
+ * rules that another program has removed.
  */
 export async function keepHouse(
   context: ReconcileContext,
@@ -23,27 +20,21 @@ export async function keepHouse(
   isolation: Isolation,
   signal: AbortSignal,
 ): Promise<void> {
-  const { bus, clock, heartbeat, logger } = context;
+  const { bus, clock, logger } = context;
   const review: ClaimReview = { forgotten: new Map(), looks: 0 };
   const stop = bus.listen(({ kind }) => {
     if (kind === "graph" || kind === "observed") review.placed = undefined;
   });
   signal.addEventListener("abort", stop, { once: true });
-  for (let beat = 1; !signal.aborted; beat++) {
+  for (let tick = 0; !signal.aborted; tick++) {
     if (!isolation.problem) {
       try {
-        await heartbeat.beat();
-      } catch (error) {
-        if (error instanceof ProblemError) isolation.consider(error.problem);
-        logger.log("warning", "The heartbeat could not be written", { error: String(error) });
-      }
-    }
-    if (!isolation.problem) {
-      try {
-        if (beat % beatsPerLook === 1) await publishListeners(context);
-        if (beat % beatsPerLook === 0) await reviewClaims(context, deployer, review);
-        if (beat % beatsPerLook === 0) await context.staleFolders.cleanUp();
-        if (beat % beatsPerTables === 0) await tellLostTables(context);
+        if (tick % ticksPerReview === 0) await publishListeners(context);
+        if (tick > 0 && tick % ticksPerReview === 0) {
+          await reviewClaims(context, deployer, review);
+          await context.staleFolders.cleanUp();
+        }
+        if (tick > 0) await tellLostTables(context);
       } catch (error) {
         if (error instanceof ProblemError) isolation.consider(error.problem);
         const { what, why } = toProblem(
@@ -53,7 +44,7 @@ export async function keepHouse(
         logger.log("warning", what, { why });
       }
     }
-    await clock.sleep(beatEveryMs, signal).catch(() => {});
+    await clock.sleep(tickMs, signal).catch(() => {});
   }
 }
 

@@ -27,7 +27,6 @@ function hostWithClaims(clock: VirtualClock, freed: string[]): ReconcileContext 
     host: "alpha",
     logger: new RecordingLogger(),
     membership: { liveness: () => "alive" },
-    heartbeat: { beat: nothing },
     listeners: { find: () => Promise.resolve([]) },
     own: {
       ledger: { of: () => Promise.resolve(new Map()), services: () => Promise.resolve([]) },
@@ -55,8 +54,6 @@ Deno.test("keepHouse() frees what nobody has any more, and leaves alone what a d
   const running = keepHouse(context, deployer, isolation, ended.signal);
   await clock.advance(200_000);
   assert.deepEqual([...new Set(freed)], ["81"]);
-  const { lines } = context.logger as RecordingLogger;
-  assert(lines.every(({ message }) => !message.includes("heartbeat")), "which is well");
   ended.abort();
   await clock.advance(5_000);
   await running;
