@@ -346,13 +346,13 @@ export class Manager extends Provider {
   }
 
   /**
-   * Stops a machine that keeps failing before its new unit is written; returns the step's key. Otherwise systemd may start the new one
-   * just before our restart. A system that has only begun to boot does not hear that it is to halt, and is killed in the end.
+   * Stops a unit in a crash loop before its new text is written, and returns the step's key. Otherwise systemd may start the new
+   * version just before our restart, which then interrupts its start-up, such as a database migration or the boot of a machine.
    */
   private endRestarts(item: Item, it: Definition): string[] {
     const state = this.stateOf(item);
     const isFailing = state.restarts > 0 && state.get("ActiveState") == "activating";
-    if (!isFailing || it.text.length == 0 || this.placeOf(item).isGenerated) return [];
+    if (!isFailing) return [];
     const unit = this.unitOf(item);
     this.step(item, `stop ${unit}`, `stop ${item.id}, which keeps failing`)
       .owning(this.dismissal(item)).needingAll(it.needs).within(stopTimeoutMs)

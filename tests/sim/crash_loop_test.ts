@@ -56,3 +56,18 @@ Deno.test("a crashing version is taken back at its first copy, and a deploy call
     await life.stop();
   });
 });
+
+Deno.test("an update stops a crash loop before it writes the unit, so that systemd cannot start the new version first", async () => {
+  await IncludedPluginsHost.with(async (seeded) => {
+    const host = await seeded(mortals);
+    const life = await host.start();
+    await deployHello(host, life, { isAlone: true, greeting: "dies after 100" });
+    while (greetings(host).length > 0) await host.clock.advance(10);
+    life.faults.add({ subject: /systemctl.* restart /, fault: { delayMs: 10_000 } });
+    const { answer, end } = await deployHello(host, life, { isAlone: true, greeting: "repaired" });
+    assert.equal(end?.kind, "settled");
+    assert.equal(answer.plan!.hosts[0].steps[0].why, "stop web-0, which keeps failing");
+    assert.equal(host.machine.started.filter(({ env }) => env.GREETING === "repaired").length, 1);
+    await life.stop();
+  });
+});
