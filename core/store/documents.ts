@@ -61,6 +61,8 @@ export interface AskedSpec {
   readonly why?: string;
   /** A program of a service has asked for it. */
   readonly isProposed?: true;
+  /** Of a rollback: the request that it has restored. */
+  readonly rollbackTo?: number;
   /** Set where the service is a child of another. */
   readonly parent?: ParentSpec;
   /** An earlier template let its programs have child services: there may be some, though this one lets them have none. */
@@ -152,6 +154,12 @@ export interface ObservedSpec {
    * service starts with that service's name: `shop/web-2@81234`.
    */
   readonly letGo?: readonly string[];
+}
+
+/** Announces a change that moves an instance whose data directory has not been reported. */
+export interface RelocationSpec {
+  /** The generation of the graph on which the change is based. */
+  readonly graph: number;
 }
 
 /** What the instances of a service on one host tell of themselves; written by that host alone. */

@@ -16,7 +16,8 @@ import type { PackageRef } from "./documents.ts";
  *     namespaces/<ns>/profile|template|plugin/<name>/<digest>/…
  *     namespaces/<ns>/service/<name>/service.<generation>, clout.<generation>, observed/<host>.yaml,
  *         reported/<host>.yaml, jobs/<host>.yaml, job.<generation>, kept/<item>/…, runs/<id>.<generation>,
- *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>
+ *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>,
+ *         relocation.<generation>
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
  *         absence.<generation>
  *     hosts/<host>/claims/<kind>/<key>

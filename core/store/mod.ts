@@ -37,6 +37,7 @@ export {
   type ObservedSpec,
   type PackageRef,
   type ParentSpec,
+  type RelocationSpec,
   type ReportedSpec,
   type SealSpec,
   type SecretRef,

@@ -30,6 +30,7 @@ import type {
   JobRequestsSpec,
   JobsSpec,
   ObservedSpec,
+  RelocationSpec,
   ReportedSpec,
   SealSpec,
   SecretRef,
@@ -168,6 +169,10 @@ export class SharedStore implements Store {
 
   graph(ref: ServiceRef): Generations<GraphSpec> {
     return this.#removal.graphs(ref);
+  }
+
+  relocation(ref: ServiceRef): Generations<RelocationSpec> {
+    return this.#generations(this.#layout.service(ref), "relocation", plainCodec("relocation"));
   }
 
   observed(ref: ServiceRef, host: string): OwnDocument<ObservedSpec> {

@@ -16,6 +16,7 @@ import type {
   MarkSpec,
   ObservedSpec,
   PackageRef,
+  RelocationSpec,
   ReportedSpec,
   SealSpec,
   SecretRef,
@@ -97,6 +98,7 @@ export interface Store {
   stamps(refs: readonly ServiceRef[]): Promise<(string | undefined)[]>;
   asked(ref: ServiceRef): Generations<ServiceSpec>;
   graph(ref: ServiceRef): Generations<GraphSpec>;
+  relocation(ref: ServiceRef): Generations<RelocationSpec>;
   observed(ref: ServiceRef, host: string): OwnDocument<ObservedSpec>;
   reported(ref: ServiceRef, host: string): OwnDocument<ReportedSpec>;
   /** What a host knows of the jobs that it has run. */

@@ -9,11 +9,21 @@ import { LocalDirectories } from "./local_directories.ts";
 import { MarkEnds } from "./mark_ends.ts";
 import { MarkRecords, withMark } from "./mark_records.ts";
 import { missingData } from "./missing_data.ts";
+import { supersedeRelocation } from "./relocation_guard.ts";
 import { isEmptyKey, needsDisk } from "./restore_keys.ts";
 
 type Parts = Pick<
   DataContext,
-  "copies" | "disks" | "files" | "host" | "options" | "own" | "recorder" | "store"
+  | "bus"
+  | "membership"
+  | "copies"
+  | "disks"
+  | "files"
+  | "host"
+  | "options"
+  | "own"
+  | "recorder"
+  | "store"
 >;
 
 /** Returns the path of a directory instance, or `undefined` if the path is not known yet. */
@@ -160,7 +170,13 @@ export class DataMarks {
   async isOutdated(users: ReadonlySet<string>): Promise<boolean> {
     if (this.#users.usedBy(users).length === 0) return false;
     const { ref, graph } = this.#state;
-    const newest = await this.#parts.store.graph(ref).newest();
+    const { bus, membership, store } = this.#parts;
+    if (await supersedeRelocation(store, this.#state)) {
+      bus.publish({ kind: "graph", ref });
+      membership.hint({ ref, generation: graph!.generation + 1 });
+      return true;
+    }
+    const newest = await store.graph(ref).newest();
     return newest?.generation !== graph?.generation;
   }
 

@@ -16,7 +16,10 @@ Deno.test("isOutdated() tells of instances with data once the service has a newe
     host: "a",
     copies: { takeReturned: () => Promise.resolve() },
     own: { marks: () => ({ read: () => Promise.resolve(undefined) }) },
-    store: { graph: () => ({ newest: () => Promise.resolve({ generation }) }) },
+    store: {
+      graph: () => ({ newest: () => Promise.resolve({ generation }) }),
+      relocation: () => ({ newest: () => Promise.resolve(undefined) }),
+    },
   } as unknown as Parameters<typeof DataMarks.of>[0];
   const state = {
     graph: { generation, spec: { clout } },

@@ -194,7 +194,8 @@ export class ChildProposals {
 
   /** Takes a child back whose parent has been deleted while it was made. */
   async #checkParent(parent: ServiceRef, child: ServiceRef): Promise<void> {
-    const asked = await this.#context.store.asked(parent).newest();
+    const { membership, store } = this.#context;
+    const { asked } = await readServiceState(store, parent, membership, "newest");
     if (asked && !asked.spec.deleting) return;
     const why = whyWithParent(parent);
     await this.#deployer.delete(child, { why, confirm: true });

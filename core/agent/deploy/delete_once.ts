@@ -10,7 +10,7 @@ import { removals } from "./placing.ts";
 import { refuseStale, unchangedPlan, viewOf } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
 import { refuseUsedElsewhere } from "./users_elsewhere.ts";
-import { askedNow, type RequestOrigin } from "./write_draft.ts";
+import { askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
 
 /** How a service is deleted, by whom and why. */
 export interface Deletion extends DeleteOptions, RequestOrigin {
@@ -81,22 +81,18 @@ export async function deleteOnce(
   if (dryRun) return { generation, changed: false, plan, problems };
   const { by, why, isProposed } = asking;
   const { parent, hadChildren } = state.asked.spec.asked;
-  const asked = await store.asked(ref).write(
-    {
-      ...before,
-      deleting: true,
-      ...(isEjected && { ejects: true }),
-      asked: {
-        ...askedNow(context, by),
-        ...(why !== undefined && { why }),
-        ...(isProposed && { isProposed }),
-        ...(parent && { parent }),
-        ...(hadChildren && { hadChildren }),
-      },
+  const asked = await writeRequest(context, state, {
+    ...before,
+    deleting: true,
+    ...(isEjected && { ejects: true }),
+    asked: {
+      ...askedNow(context, by),
+      ...(why !== undefined && { why }),
+      ...(isProposed && { isProposed }),
+      ...(parent && { parent }),
+      ...(hadChildren && { hadChildren }),
     },
-    state.asked.generation,
-    { read: state.asked },
-  );
+  });
   const written = await store.graph(ref).write(
     {
       serviceGeneration: asked.generation,

@@ -14,7 +14,7 @@ import type { ServiceSpec } from "../../store/mod.ts";
 import type { GenerationCause } from "../context/happenings.ts";
 import type { Asking } from "../context/progress.ts";
 import { isBeingDeleted } from "../service/being_deleted.ts";
-import { notRestarted, rolledBackProblem } from "../service/rolled_back.ts";
+import { notRestarted, rollingBackProblem } from "../service/rolled_back.ts";
 import { readServiceState, requireService, type ServiceState } from "../service/service_state.ts";
 import { announce } from "./announce.ts";
 import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
@@ -47,7 +47,7 @@ interface ChangeOptions extends RequestOrigin, PlannedChange {
 }
 
 /** What is to change, with the parent if the wish of its programs changes too. */
-type Decided = Redraft & Pick<RequestOrigin, "parent">;
+type Decided = Redraft & Pick<RequestOrigin, "parent" | "rollbackTo">;
 
 /** A child service to deploy. */
 interface ChildDeploy extends Drafting, Required<Pick<RequestOrigin, "parent">> {
@@ -161,7 +161,6 @@ export class Deployer {
   async takeOver(ref: ServiceRef, hosts: readonly string[]): Promise<DeployAnswer> {
     const { host: self, membership } = this.#context;
     const { asked } = await this.#newest(ref);
-    // A deletion that was interrupted before its graph was written: no other host would complete it.
     if (asked?.spec.deleting) return await this.delete(ref, {});
     const lost = hosts.map((host) => ({ host, hasLeft: membership.liveness(host) === "left" }));
     return await this.change(ref, { action: "fail-over", by: self, lost }, (state) => {
@@ -204,7 +203,8 @@ export class Deployer {
           before?.spec.asked.parent,
           askedNow(this.#context),
         );
-        return before && { spec: { ...before.spec, rolledBack }, keepsSet, parent };
+        const spec = before && { ...before.spec, rolledBack };
+        return spec && { spec, keepsSet, parent, rollbackTo: previous };
       }
       const revisions = notRestarted(state);
       if (revisions.size === 0) return undefined;
@@ -213,7 +213,7 @@ export class Deployer {
     }, { isRolledBack: true });
     if (!changed) return undefined;
     const { problem: cause, item } = failed;
-    const found = rolledBackProblem(ref, rolledBack, cause);
+    const found = rollingBackProblem(ref, rolledBack, cause);
     const data = { generation, why: `${found.what}: ${cause.what}` };
     await this.#context.recorder.record({ ref, item, type: "rolled-back", data });
     return found;
@@ -229,6 +229,7 @@ export class Deployer {
     const change = async (state: ServiceState) => ({
       spec: (await earlierSpec(store, state, generation)).spec,
       keepsSet: true,
+      rollbackTo: generation,
     });
     const answer = await withPartsOf(
       ref,
@@ -371,8 +372,8 @@ export class Deployer {
             isCarriedOut(state, { ...wanted.spec, inputs: draft.inputs }));
       if (isSame || dryRun) return { generation, changed: false, plan, problems };
       const { changes } = plan.service;
-      const { parent } = wanted;
-      const written = await writeDraft(this.#context, draft, { changes, parent, ...asking });
+      const origin = { parent: wanted.parent, rollbackTo: wanted.rollbackTo, ...asking };
+      const written = await writeDraft(this.#context, draft, { changes, ...origin });
       const by = asking.isProposed ? undefined : asking.by; // the cause names the instance
       await announce(this.#context, state, { generation: written, cause, changes, by });
       return { generation: written, changed: true, plan, problems };

@@ -59,8 +59,8 @@ export async function hasPersonAsked(
 }
 
 /**
- * Returns what was asked in an earlier generation, to be asked again: in `to`, or in the newest that is another than what is
- * asked now, but for inputs that instances have set. Its plugins are those of then.
+ * Returns the request that a rollback restores, with the plugins that it had. Without `to`, that is the newest request that differs
+ * from the current one and was not itself rolled back. Inputs that instances have set do not count as a difference.
  */
 export async function earlierSpec(
   store: Store,
@@ -75,9 +75,10 @@ export async function earlierSpec(
   const candidates = to === undefined
     ? generations.filter((each) => each < current).reverse()
     : generations.filter((each) => each === to);
+  const undone = to === undefined ? await undoneRequests(store, state.ref, current) : new Set();
   for (const generation of candidates) {
     const found = (await store.asked(state.ref).at(generation))?.spec;
-    if (found === undefined || found.deleting) continue;
+    if (found === undefined || found.deleting || undone.has(generation)) continue;
     const { rolledBack: _, ...spec } = found;
     const isOther = changesOf(without(now, set), without(spec, set)).length > 0;
     if (to !== undefined || isOther) return { generation, spec };
@@ -87,14 +88,35 @@ export async function earlierSpec(
       ? `Cannot roll service "${service}" back: there is no earlier request that differs`
       : `Cannot roll service "${service}" back to request ${to}`,
     why: to === undefined
-      ? whyNoOther(set)
+      ? whyNoOther(set, undone.size > 0)
       : "There is no such request to deploy: it never existed, is a " +
         "deletion, or was pruned (the newest 20, those younger than an hour and 10 older ones of users are kept)",
     fix: `See: khutulun service history ${service}`,
   });
 }
 
-function whyNoOther(set: readonly string[]): string | undefined {
+/** Returns the requests up to `current` that a rollback has undone. */
+async function undoneRequests(
+  store: Store,
+  ref: ServiceRef,
+  current: number,
+): Promise<Set<number>> {
+  const generations = (await generationsOf(store, ref)).filter((each) => each <= current);
+  const undone = new Set<number>();
+  let before: ServiceSpec | undefined;
+  for (const generation of generations) {
+    const spec = (await store.asked(ref).at(generation))?.spec;
+    // Earlier versions did not record `rollbackTo`. Their automatic rollback undid at least the preceding request.
+    const isAutomatic = spec?.rolledBack && !spec.rolledBack.isRestart && !before?.rolledBack;
+    const restored = spec?.asked.rollbackTo ?? (isAutomatic ? generation - 2 : generation);
+    for (const each of generations) if (each > restored && each < generation) undone.add(each);
+    before = spec;
+  }
+  return undone;
+}
+
+function whyNoOther(set: readonly string[], hasUndone: boolean): string | undefined {
+  if (hasUndone) return "Requests that were rolled back are skipped, unless you name one with --to";
   if (set.length === 0) return undefined;
   return `Inputs that its instances have set stay: ${set.map((each) => `"${each}"`).join(", ")}`;
 }

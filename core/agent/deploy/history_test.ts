@@ -73,6 +73,37 @@ Deno.test("rollback() makes what was asked before a new generation", async () =>
   await life.stop();
 });
 
+Deno.test("a second rollback() goes further back, and never returns to the version that was rolled back", async () => {
+  const { host, life } = await hostWith("first", "second", "bad");
+  await rollBack(host, life);
+  assert.equal(greeting(host), "second");
+  await rollBack(host, life);
+  assert.equal(greeting(host), "first");
+  const { why } = await problemOf(host, life.agent.useCases.services.rollback(helloRef, {}));
+  assert.match(why!, /rolled back are skipped, unless you name one with --to/);
+  await rollBack(host, life, 3);
+  assert.equal(greeting(host), "bad");
+  await life.stop();
+});
+
+Deno.test("a service keeps running and accepts changes after a delete that failed before its graph", async () => {
+  const { host, life } = await hostWith("hello", "good evening");
+  const { services, why } = life.agent.useCases;
+  const rule = { operations: ["link"], subject: /\/clout\.\d+\b/, times: 2 };
+  life.faults.add({ ...rule, fault: { fail: "EIO" } });
+  await problemOf(host, services.delete(helloRef, {}));
+  await problemOf(host, services.delete(helloRef, {}));
+  assert.equal((await host.clock.run(why("hello", "default"))).phase, "ready");
+  const { generation } = await host.clock.run(services.restart(helloRef, []));
+  assert.equal((await host.clock.run(follow(life.agent.useCases, generation)))?.kind, "settled");
+  await rollBack(host, life);
+  assert.equal(greeting(host), "hello");
+  const deleted = await host.clock.run(services.delete(helloRef, {}));
+  await host.clock.run(follow(life.agent.useCases, deleted.generation));
+  assert.equal(greeting(host), undefined);
+  await life.stop();
+});
+
 Deno.test("rollback() is carried out though another write comes between its request and its graph", async () => {
   const { host, life } = await hostWith("hello", "good evening");
   const rule = { operations: ["link"], subject: /\/clout\.3\b/, times: 1 };
@@ -88,7 +119,7 @@ Deno.test("rollback() goes to the generation that is named, and has nothing to d
   await rollBack(host, life, 1);
   assert.equal(greeting(host), "one");
   assert.equal((await rollBack(host, life, 1)).answer.changed, false);
-  await rollBack(host, life);
+  await rollBack(host, life, 3);
   assert.equal(greeting(host), "three");
   await life.stop();
 });

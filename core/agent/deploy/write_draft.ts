@@ -12,6 +12,7 @@ import { takeClaims } from "../claims/take_claims.ts";
 import { timeText } from "../context/agent_context.ts";
 import { type Asking, knownAsker } from "../context/progress.ts";
 import { heldData } from "../data/held_data.ts";
+import { recordRelocation } from "../data/relocation_guard.ts";
 import { isBeingDeleted } from "../service/being_deleted.ts";
 import { previousOf } from "../service/rolled_back.ts";
 import { readServiceState, type ServiceState } from "../service/service_state.ts";
@@ -45,14 +46,13 @@ export async function writeDraft(
   };
   const asked = isSameRequest(state.asked?.spec, spec)
     ? state.asked!
-    : await store.asked(state.ref).write(spec, state.asked?.generation ?? 0, {
-      read: state.asked,
-    });
+    : await writeRequest(context, state, spec);
   const taken = await takeClaims(context, state.ref, {
     instances: service.instances,
     before: state.instances,
   });
   try {
+    await recordRelocation(store, state, service.instances);
     if (state.graph) await checkData(context, state);
     const written = await store.graph(state.ref).write(
       {
@@ -72,6 +72,16 @@ export async function writeDraft(
     await freeTakenClaims(context, state.ref, taken);
     throw error;
   }
+}
+
+/** Writes the next request of a service. Fails with `STATE_CONFLICT` if another request was written since `state` was read. */
+export function writeRequest(
+  { store }: Pick<DeployContext, "store">,
+  { ref, asked, interruptedDeletion }: ServiceState,
+  spec: ServiceSpec,
+): Promise<StateDocument<ServiceSpec>> {
+  const newest = interruptedDeletion ?? asked;
+  return store.asked(ref).write(spec, newest?.generation ?? 0, { read: newest });
 }
 
 /**
@@ -121,13 +131,15 @@ export interface RequestOrigin extends Asking {
   readonly parent?: ParentSpec;
   /** What was asked before an update that has failed is taken up again. */
   readonly isRolledBack?: boolean;
+  /** See `AskedSpec`. */
+  readonly rollbackTo?: number;
 }
 
 /** Returns what a request says of who asked for it, with how inputs came to their values. */
 async function askedFor(
   context: DeployContext,
   { state, clout }: Draft,
-  { by, why, isProposed, isRolledBack, parent: given }: RequestOrigin,
+  { by, why, isProposed, isRolledBack, rollbackTo, parent: given }: RequestOrigin,
 ): Promise<AskedSpec> {
   const now = askedNow(context, by);
   // A service that is deployed again while it is deleted is another one.
@@ -147,6 +159,7 @@ async function askedFor(
     ...(why !== undefined && { why }),
     ...(isProposed && { isProposed }),
     ...(parent && { parent }),
+    ...(rollbackTo !== undefined && { rollbackTo }),
     ...(!isOther && mayHaveChildren(state) && { hadChildren: true }),
     ...(inputs && Object.keys(inputs).length > 0 && { inputs }),
   };

@@ -39,8 +39,10 @@ export function previousOf(
   );
   const replaced = wanted.filter((each) => changing.has(each.id) && isServing(state, each));
   if (replaced.length === 0) return {};
-  const isGood = replaced.every((each) => isAsAsked(state, each)) ||
-    state.asked?.spec.rolledBack !== undefined;
+  // A rollback whose graph was never written has restored nothing.
+  const isRestored = state.asked?.generation === current &&
+    state.asked.spec.rolledBack !== undefined;
+  const isGood = isRestored || replaced.every((each) => isAsAsked(state, each));
   const good = isGood ? current : previous;
   return good === undefined || good === next ? {} : { previous: good };
 }
@@ -68,6 +70,15 @@ export function notRestarted(state: ServiceState): ReadonlyMap<string, number> {
   }));
 }
 
+/** Returns the problem for a command whose change is rolled back. The command ends before the rollback is complete. */
+export function rollingBackProblem(...facts: Parameters<typeof rolledBackProblem>): Problem {
+  const [ref, { isRestart }] = facts;
+  const found = rolledBackProblem(...facts);
+  if (isRestart) return found;
+  const watch = `khutulun why ${formatServiceRef(ref)}`;
+  return { ...found, fix: `${found.fix}. The previous version is being restored; see: ${watch}` };
+}
+
 /** Returns the problem of a change that was taken back. */
 export function rolledBackProblem(
   ref: ServiceRef,
@@ -83,7 +94,7 @@ export function rolledBackProblem(
     why: `In generation ${from}: ${why}`,
     fix: isRestart
       ? "Fix the problem above, then restart again; the other instances keep running"
-      : "Fix the problem above, then update again; the previous version is restored",
+      : "Fix the problem above, then update again",
     ...(cause && { cause }),
   });
 }

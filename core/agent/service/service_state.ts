@@ -13,7 +13,10 @@ import type { Membership } from "../members/membership.ts";
 /** One service as the state has it. */
 export interface ServiceState {
   readonly ref: ServiceRef;
+  /** The newest request, apart from an interrupted deletion. */
   readonly asked?: StateDocument<ServiceSpec>;
+  /** The newest request, if it is a deletion whose graph was not written. It has no effect, but the next request must follow it. */
+  readonly interruptedDeletion?: StateDocument<ServiceSpec>;
   readonly graph?: StateDocument<GraphSpec>;
   /** What the graph's instances are, tombstones included. */
   readonly instances: readonly Instance[];
@@ -48,7 +51,8 @@ export async function readServiceState(
   ]);
   // A graph is of a wish that was written before it: one that is older is what a stale listing shows.
   const isStale = graph !== undefined && (latest?.generation ?? 0) < graph.spec.serviceGeneration;
-  const asked = isStale ? await store.asked(ref).newest() : latest;
+  const newest = isStale ? await store.asked(ref).newest() : latest;
+  const requests = await separateInterruptedDeletion(store, ref, newest, graph);
   const instances = instancesOf(graph);
   // Of a host that has only begun to observe, a stale listing does not tell: it may have data by now.
   const asNamed = reading === "newest" ? instances.map(({ host }) => host) : [];
@@ -61,7 +65,22 @@ export async function readServiceState(
   });
   const away = awayAmong([...new Set(instances.map((each) => each.host))], presence);
   const addressOf = (host: string) => presence.api?.(host)?.host;
-  return { ref, asked, graph, instances, observed, away: new Set(away), addressOf };
+  return { ref, ...requests, graph, instances, observed, away: new Set(away), addressOf };
+}
+
+/** A deletion takes effect with its graph. Until then the service runs, and accepts changes, as the request before it says. */
+async function separateInterruptedDeletion(
+  store: Store,
+  ref: ServiceRef,
+  newest: ServiceState["asked"],
+  graph: ServiceState["graph"],
+): Promise<Pick<ServiceState, "asked" | "interruptedDeletion">> {
+  let asked = newest;
+  while (graph && asked?.spec.deleting && asked.generation > graph.spec.serviceGeneration) {
+    asked = await store.asked(ref).at(asked.generation - 1);
+  }
+  const isInterrupted = asked !== newest && asked !== undefined && !asked.spec.deleting;
+  return isInterrupted ? { asked, interruptedDeletion: newest } : { asked: newest };
 }
 
 /** Returns those of some hosts that are dead or have left. */

@@ -100,15 +100,7 @@ export class MeshStory {
 
   async #change(change: { readonly part: Partial<ServiceInputs> }): Promise<void> {
     const wanted = this.#asked.add({ service: this.service, change });
-    const { generation, changed, problems } = await this.#deploy(change.part).catch((error) => {
-      // An agent can still complete a delete that was interrupted during the faults. Then there is no service to update.
-      // The witness reports a service that is removed without a request to delete it.
-      const isGone = error instanceof ProblemError &&
-        error.problem.code === "AGENT_TEMPLATE_MISSING" &&
-        this.#witness.current(this.service) === undefined;
-      if (!isGone) throw error;
-      return { generation: 0, changed: false, problems: [error.problem] };
-    });
+    const { generation, changed, problems } = await this.#deploy(change.part);
     // Hosts may be cordoned for good, and new copies need the data that earlier ones have left there.
     const refused = problems.find(({ severity }) => severity === "error");
     if (refused) {
