@@ -60,3 +60,24 @@ Deno.test("a proxy restarts while one of its backends is unhealthy", async () =>
   equal(pid() !== undefined && pid() !== before, true);
   await web.cluster.close();
 });
+
+Deno.test("a bad update reports the failing check and the waiting replica at once, and is skipped by a later rollback", async () => {
+  const web = await WebCluster.started(2);
+  web.passwords = ["old", "good"];
+  await web.deploy("shop", appTemplate(2));
+  await web.deploy("shop", { password: "good" });
+  const startMs = web.cluster.clock.nowMs();
+  const progress = await web.deploy("shop", { password: "bad" });
+  const [waiting, failing, end] = progress.filter(({ phase }) => phase === undefined).slice(-3);
+  match(waiting.message, /^web-1 on host "\w+" is not changed yet: it waits for its turn: web-0/);
+  match(failing.message, /^web-0 on host "\w+" is starting: its health check says: .*500$/);
+  equal(Date.parse(failing.at) - startMs < 10_000, true, "the rollback begins only after 20 s");
+  match(end.problem!.fix!, /The previous version is being restored; see: khutulun why shop$/);
+  await web.cluster.clock.advance(10_000);
+  deepEqual(passwords(web), ["good", "good"]);
+
+  const { generation } = await web.run(web.useCases.services.rollback(refOf("shop"), {}));
+  await web.follow("shop", generation);
+  deepEqual(passwords(web), ["old", "old"]);
+  await web.cluster.close();
+});

@@ -3,7 +3,7 @@ import { type Instance, readUpdateRules, scheduleOf } from "../../plan/mod.ts";
 import { timeText } from "../context/agent_context.ts";
 import type { Progress } from "../context/progress.ts";
 import type { PlanContext } from "../host_plan/plan_context.ts";
-import { notRestarted, rolledBackProblem } from "../service/rolled_back.ts";
+import { notRestarted, rollingBackProblem } from "../service/rolled_back.ts";
 import {
   haveActed,
   isLacking,
@@ -20,6 +20,7 @@ import { unkeptVolumes } from "../service/unkept_volumes.ts";
 import { waitingForOthers } from "../service/waiting.ts";
 import { whyNotReady } from "../service/why_not_ready.ts";
 import { newsElsewhere, seenElsewhere } from "./news_elsewhere.ts";
+import { describeWaits } from "./wait_progress.ts";
 
 /** How often the state is read for what other hosts did; this host's own doing is told at once. */
 const readEveryMs = 2_000;
@@ -71,6 +72,9 @@ async function* untilSettled(
   }, stop);
   const ticks = tick(context, stop);
   let seen: ReadonlyMap<string, string> | undefined;
+  // The causes of a wait are reported after a whole tick without other progress, and again only if they change.
+  let shownWaits: readonly string[] = [];
+  let quietTicks = 0;
   try {
     let next = own.next();
     let beat = ticks.next();
@@ -79,20 +83,29 @@ async function* untilSettled(
       const at = timeText(context.clock.nowMs());
       const { done, total } = settlementOf(state);
       for (const news of seen ? newsElsewhere(seen, state, context.host) : []) {
+        quietTicks = 0;
         yield { at, kind: "phase", ...news, done, total };
       }
       seen = seenElsewhere(state, context.host);
       const end = endOf(context, state, generation);
       if (end) return yield end;
+      if (quietTicks > 1) {
+        const waits = describeWaits(state);
+        const isNew = waits.some(({ message }) => !shownWaits.includes(message));
+        for (const wait of isNew ? waits : []) yield { at, kind: "phase", ...wait, done, total };
+        shownWaits = waits.map(({ message }) => message);
+      }
       for (;;) {
         const first = await Promise.race([next, beat]);
         if (first.done) return;
         if (first.value === "tick") {
           beat = ticks.next();
+          quietTicks++;
           break;
         }
         next = own.next();
         if (first.value === "look") break;
+        quietTicks = 0;
         yield first.value;
         if (first.value.kind === "settled" || first.value.kind === "failed") return;
       }
@@ -121,7 +134,7 @@ function endOf(
   }
   const { rolledBack } = state.asked?.spec ?? {};
   if (rolledBack !== undefined && rolledBack.from >= generation) {
-    const found = rolledBackProblem(state.ref, rolledBack);
+    const found = rollingBackProblem(state.ref, rolledBack);
     const { done, total } = settlementOf(state);
     return { at, kind: "failed", message: found.what, problem: found, done, total };
   }

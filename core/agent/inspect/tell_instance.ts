@@ -171,7 +171,10 @@ function fixOf(
       `khutulun host lost ${silent} --confirm`;
   }
   if (seen.code === "AGENT_UNHEALTHY") {
-    return `See its log: khutulun service logs ${service} ${id}. If it hangs: ` +
+    const update = state.graph?.spec.clout.service.inputs.size
+      ? `If an input is wrong: khutulun service update ${service} --input NAME=VALUE. `
+      : "";
+    return `See its log: khutulun service logs ${service} ${id}. ${update}If it hangs: ` +
       `khutulun service restart ${service} ${id}`;
   }
   return seen.fix ??
