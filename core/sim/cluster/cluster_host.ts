@@ -7,7 +7,7 @@ import {
   type Language,
 } from "../../agent/mod.ts";
 import type { Transport } from "../../ports/mod.ts";
-import { FakeMachine, type Program } from "../fake_machine.ts";
+import { FakeMachine, type FakeProcess, type Program } from "../fake_machine.ts";
 import { type FakeCommand, FakeProcesses, FakeUnitWatch } from "../fake_processes.ts";
 import { type FaultRule, Faults } from "../faults.ts";
 import { MemoryDisk } from "../memory_disk.ts";
@@ -28,6 +28,8 @@ export interface ClusterParts {
   readonly models: Readonly<Record<string, PluginModel>>;
   readonly commands: Readonly<Record<string, FakeCommand>>;
   readonly program: (host: string) => Program;
+  /** Whether a process that listens on its port passes its health check. By default, it does. */
+  readonly isHealthy?: (process: FakeProcess) => boolean;
   /** Makes files of Jinja files; they stay as they are where absent. */
   readonly renderer?: AgentPorts["renderer"];
   /** Wraps the ports of an agent's life: how mutation tests break it. */
@@ -307,6 +309,12 @@ export class ClusterHost implements NetworkHost {
   #probes(): AgentPorts["probes"] {
     const tcp = (port: number) => {
       const ok = this.machine.listeners().some(({ socket }) => socket === `tcp/${port}`);
+      const server = this.machine.running().find(({ behaviour }) =>
+        behaviour.listens?.includes(`tcp/${port}`)
+      );
+      if (server && this.#parts.isHealthy?.(server) === false) {
+        return Promise.resolve({ ok: false, detail: "status 500" });
+      }
       return Promise.resolve({ ok, detail: ok ? "accepts connections" : "connection refused" });
     };
     return {

@@ -11,6 +11,7 @@ import {
   isMeshProgram,
   meshFiles,
   meshGraph,
+  proxyVertexes,
   webInterfaces,
 } from "./mesh_parts.ts";
 import { scripts, scriptsManifest } from "./operation_model.ts";
@@ -66,6 +67,10 @@ export interface ServiceParts {
   readonly content?: "data" | "scratch";
   /** Programs that know of each other, and what runs once: see `mesh_parts.ts`. */
   readonly isMeshed?: boolean;
+  /** The web servers have a health check, and other services may connect to them. */
+  readonly isBackend?: boolean;
+  /** The service has a client whose file lists the web servers of this other service. */
+  readonly proxyOf?: string;
 }
 
 /**
@@ -74,7 +79,7 @@ export interface ServiceParts {
  */
 export function templateOf(
   service: string,
-  { boundTo, isEachHost, content, isMeshed }: ServiceParts,
+  { boundTo, isEachHost, content, isMeshed, isBackend, proxyOf }: ServiceParts,
 ): string {
   const mesh = isMeshed ? meshGraph(service) : undefined;
   const node = (name: string, types: readonly string[], parts: JsonObject): JsonObject => ({
@@ -104,6 +109,14 @@ export function templateOf(
         targets: ["web"],
       },
       { name: "apart", types: [type("Scattering")], properties: {}, targets: ["web"] },
+      ...isBackend
+        ? [{
+          name: "well",
+          types: [type("HealthCheck")],
+          properties: { path: "/", interval: "5 s", start: "30 s" },
+          targets: ["web"],
+        }]
+        : [],
       ...boundTo === undefined ? [] : [{
         name: "bound",
         types: [type("Placement")],
@@ -126,7 +139,9 @@ export function templateOf(
         properties: { from: 20_000, to: 20_020 },
       }),
       ...mesh?.vertexes ?? [],
+      ...proxyOf === undefined ? [] : proxyVertexes(service, proxyOf),
       node("web", ["Process"], {
+        ...isBackend && { capabilities: { feature: { types: [type("Node")], isExternal: true } } },
         ...mesh && { interfaces: webInterfaces },
         properties: {
           command: ["web"],
@@ -170,7 +185,10 @@ export function wholeRequest(
   inputs: ServiceInputs,
   parts: ServiceParts = {},
 ): DeployRequest {
-  const files = { "service.yaml": templateOf(service, parts), ...parts.isMeshed && meshFiles };
+  const files = {
+    "service.yaml": templateOf(service, parts),
+    ...(parts.isMeshed || parts.proxyOf) && meshFiles,
+  };
   const upload = uploadOf(files);
   return { ref: refOf(service), template: { upload }, inputs: { ...inputs } };
 }

@@ -25,8 +25,10 @@ import { dataFindings } from "./data_checkers.ts";
 import { DataClient } from "./data_client.ts";
 import { DataHistory } from "./data_history.ts";
 import { DataWishes } from "./data_wishes.ts";
+import { DependentServices } from "./dependent_services.ts";
 import { HostWishes } from "./host_wishes.ts";
 import { disagreements, IncarnationWatch } from "./membership_checkers.ts";
+import type { Asked } from "./mesh_programs.ts";
 import { MeshStory } from "./mesh_story.ts";
 import { ScriptWatch } from "./script_watch.ts";
 import { StateWitness } from "./state_witness.ts";
@@ -70,6 +72,11 @@ const meshedServices = ["alpha", "bravo"] as const;
 export function meshedIn(seed: ClusterStory["seed"]): string | undefined {
   const random = new SeededRandom(seed).stream("meshed");
   return random.chance(0.3) ? random.pick(meshedServices) : undefined;
+}
+
+/** Whether the run of a seed has the services of `dependent_services.ts`. */
+export function hasDependentServices(seed: ClusterStory["seed"]): boolean {
+  return meshedIn(seed) === undefined && new SeededRandom(seed).stream("dependent").chance(0.25);
 }
 
 /** What services write into, by their names: those that are not there have no directory. It is drawn for each story. */
@@ -126,6 +133,7 @@ class Teller {
   /** The service that changes itself. */
   readonly #meshed: string | undefined;
   #mesh?: MeshStory;
+  #dependent?: DependentServices;
   #isOver = false;
 
   constructor(story: ClusterStory) {
@@ -143,10 +151,11 @@ class Teller {
     const scripts = new ScriptWatch();
     const commands = { ...clusterParts.commands, ...scripts.commands };
     const models = { ...clusterParts.models, script: scripts.operations.model };
+    const isHealthy: ClusterParts["isHealthy"] = (each) => this.#dependent?.isHealthy(each) ?? true;
     const cluster = await SimulatedCluster.formed({
       seed,
       hosts,
-      parts: { ...clusterParts, commands, models, ...parts },
+      parts: { ...clusterParts, commands, models, isHealthy, ...parts },
       embedded,
     });
     this.#cluster = cluster;
@@ -169,6 +178,7 @@ class Teller {
       this.#say(`${service} has directories for ${content}`);
     }
     await this.#beginMesh(scripts);
+    await this.#beginDependent();
     this.#askLater();
     this.#administerLater();
     this.#seeToDataLater();
@@ -177,7 +187,8 @@ class Teller {
     await cluster.clock.advance(minutes * 60_000);
     this.#endAll();
     const settledMs = await this.#settle();
-    if (this.#mesh) await this.#awaitAnswers();
+    if (this.#mesh || this.#dependent) await this.#awaitAnswers();
+    await this.#dependent?.changeWithoutFaults(() => this.#settle());
     await this.#mesh?.changeInPeace(() => this.#settle());
     for (const host of cluster.hosts) host.stop();
     const acknowledged = this.#changes.filter((each) => each.acknowledged).length;
@@ -191,15 +202,29 @@ class Teller {
       witness: this.#witness,
       random: new SeededRandom(this.#story.seed).stream("mesh"),
       scripts,
-      asked: {
-        add: (change) => this.#note(change),
-        drop: (change) => this.#drop(change),
-        say: (line) => this.#say(line),
-        fails: (what, error) => this.#noteBug(what, error),
-      },
+      asked: this.#log,
     });
     await this.#mesh.begin();
   }
+
+  async #beginDependent(): Promise<void> {
+    const { seed } = this.#story;
+    if (!hasDependentServices(seed)) return;
+    this.#say("app needs db for its health check, and front connects to app");
+    this.#dependent = new DependentServices(this.#cluster, {
+      witness: this.#witness,
+      random: new SeededRandom(seed).stream("passwords"),
+      asked: this.#log,
+    });
+    await this.#dependent.begin();
+  }
+
+  readonly #log: Asked = {
+    add: (change) => this.#note(change),
+    drop: (change) => this.#drop(change),
+    say: (line) => this.#say(line),
+    fails: (what, error) => this.#noteBug(what, error),
+  };
 
   #note(change: Pick<Change, "service" | "change" | "by">): Change {
     const askedMs = this.#cluster.clock.monotonicMs();
@@ -262,6 +287,7 @@ class Teller {
     for (const host of this.#cluster.hosts) host.spare();
     this.#isOver = true;
     this.#mesh?.end();
+    this.#dependent?.end();
     this.#say("the faults stop");
     if (!this.#random.chance(0.3)) return;
     const host = this.#random.pick(this.#cluster.hosts);
@@ -444,6 +470,7 @@ class Teller {
       ...historyFindings(this.#witness, this.#changes),
       ...this.#history.findings,
       ...this.#mesh?.findings() ?? [],
+      ...this.#dependent?.findings ?? [],
       ...dataFindings(
         this.#cluster,
         this.#client.acknowledged,

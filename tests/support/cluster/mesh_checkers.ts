@@ -3,7 +3,7 @@ import type { JsonObject } from "../../../core/base/mod.ts";
 import type { FakeProcess } from "../../../core/sim/mod.ts";
 import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
-import { clientNode, countMax, countMin, drainMs, isChild } from "./mesh_parts.ts";
+import { backendNode, clientNode, countMax, countMin, drainMs, isChild } from "./mesh_parts.ts";
 import type { SeenLife, StateWitness } from "./state_witness.ts";
 
 /** So often programs that undo each other's changes may have a new generation in an hour. */
@@ -64,9 +64,11 @@ const copyName = (instance: string, host: string) => `${instance} ${host}`;
 
 /** Makes the file of a client: a line for each copy to send work to; one that may not take it is marked. */
 export function copiesText(to: unknown): string {
-  const { web = [] } = to as {
-    readonly web?: readonly { instance: string; host: string; doubtful?: true }[];
-  };
+  const nodes = to as Record<
+    string,
+    readonly { instance: string; host: string; doubtful?: true }[]
+  >;
+  const web = nodes[backendNode] ?? nodes.web ?? [];
   return web.map(({ instance, host, doubtful }) =>
     `${copyName(instance, host)}${doubtful ? " perhaps" : ""}\n`
   ).join("");
@@ -136,13 +138,15 @@ export class CopyWatch {
       if (!this.#told.has(key)) this.#told.set(key, this.#nowMs());
     }
     if (own?.letGo === undefined) return;
-    for (const [process, lines] of this.#clientsOf(service, host)) {
+    for (const [process, lines] of this.#clientsOn(host)) {
+      const { SERVICE, BACKEND: owner = service } = process.env;
+      if (SERVICE !== service) continue;
       for (const { name } of this.#cluster.hosts) {
-        const gone = (this.#specOf(service, name)?.ending ?? [])
-          .filter((entry) => own.letGo!.includes(entry))
+        const gone = (this.#specOf(owner, name)?.ending ?? [])
+          .filter((entry) => own.letGo!.includes(owner === service ? entry : `${owner}/${entry}`))
           .map((entry) => copyName(entry.split("@")[0], name));
         for (const copy of gone.filter((each) => lines.includes(each))) {
-          this.#find(`${host} has let go of ${service}/${copy}, and ${process.unit} still uses it`);
+          this.#find(`${host} has let go of ${owner}/${copy}, and ${process.unit} still uses it`);
         }
       }
     }
@@ -159,7 +163,7 @@ export class CopyWatch {
     // For one that only starts again no client is started again: it would be away for longer.
     if (this.#stays(service, instance, host)) return;
     const copy = copyName(instance, host);
-    const users = this.#cluster.hosts.flatMap(({ name }) => this.#clientsOf(service, name))
+    const users = this.clientsOf(service)
       .filter(([, lines]) => lines.includes(copy) && lines.length > 1);
     if (users.length === 0) return;
     const told = [...this.#told].filter(([key]) =>
@@ -179,9 +183,15 @@ export class CopyWatch {
     ) ?? false;
   }
 
-  #clientsOf(service: string, host: string): [FakeProcess, readonly string[]][] {
+  /** Returns the running clients of a service's web servers, in any service, with the lines that each has read. */
+  clientsOf(service: string): [FakeProcess, readonly string[]][] {
+    return this.#cluster.hosts.flatMap(({ name }) => this.#clientsOn(name))
+      .filter(([{ env }]) => (env.BACKEND ?? env.SERVICE) === service);
+  }
+
+  #clientsOn(host: string): [FakeProcess, readonly string[]][] {
     const { machine } = this.#cluster.hosts.find(({ name }) => name === host)!;
-    return machine.running().filter(({ env }) => env.SERVICE === service).flatMap((process) => {
+    return machine.running().flatMap((process) => {
       const lines = this.#read.get(process);
       return lines ? [[process, lines] as [FakeProcess, readonly string[]]] : [];
     });

@@ -167,6 +167,36 @@ export function meshGraph(service: string): {
   };
 }
 
+/** The node that stands for the web servers of another service. */
+export const backendNode = "backend";
+
+/** Returns a client whose file lists the web servers of the service `backend`. */
+export function proxyVertexes(service: string, backend: string): JsonObject[] {
+  const watch = {
+    ...{ name: "watch", index: 0, target: backendNode, capability: "feature" },
+    types: typed("Watch"),
+    metadata: { "khutulun.leads_to": "all" },
+  };
+  return [{
+    ...{ id: backendNode, name: backendNode, index: 0, count: 1, types: typed("Elsewhere") },
+    properties: { service: backend, node: "web" },
+  }, {
+    ...{
+      id: clientNode,
+      name: clientNode,
+      index: 0,
+      count: 1,
+      types: typed("Process", "Workload"),
+    },
+    properties: {
+      command: [clientNode, { $get_artifact: ["SELF", "config"] }],
+      environment: { SERVICE: service, VERSION: "${version}", BACKEND: backend },
+    },
+    artifacts: { config: { types: typed("RenderedFile", "File"), file: "web.j2" } },
+    edges: [watch],
+  }];
+}
+
 /** The model language, in whose templates the input "count" has bounds. */
 export const boundedLanguage: Language = {
   ...modelLanguage,
