@@ -88,11 +88,12 @@ export class DependentServices {
       const inputs = { version: this.#version, count };
       const isAccepted = await clock.run(this.#deploy(service, inputs, attemptsMax));
       await settle();
+      await clock.advance(service === "db" ? noticeMs : flappedMs);
       const wish = this.#witness.current(service)?.asked.at(-1)?.wish;
       if (isAccepted && (wish?.version !== inputs.version || wish.count !== count)) {
         throw new Error(`${service} was rolled back to ${JSON.stringify(wish)} without a fault`);
       }
-      await clock.advance(noticeMs);
+      this.#checkProxy();
       return isAccepted;
     };
     await clock.advance(flappedMs);
@@ -100,12 +101,9 @@ export class DependentServices {
     this.#checkProxy();
     await change("app", 3);
     await change("app", 2);
-    this.#checkProxy();
     this.#password++;
     this.#checksPassword = true;
-    if (!await change("db", 1) || !await change("app", 2)) return;
-    await clock.advance(flappedMs);
-    this.#checkProxy();
+    if (await change("db", 1)) await change("app", 2);
   }
 
   /** The proxy's file lists exactly the replicas that run and are healthy. */
