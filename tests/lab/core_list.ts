@@ -37,6 +37,7 @@ const coreList: readonly ScenarioKey[] = [
   { name: "cluster_update", mode: "system", debian: "12" },
   { name: "cluster_runs", mode: "system", debian: "13" },
   { name: "cluster_connections", mode: "system", debian: "13" },
+  { name: "game_day", mode: "system", debian: "13" },
 ];
 
 /** Throws if an entry names no existing scenario. */

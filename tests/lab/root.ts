@@ -98,7 +98,17 @@ rm -f /etc/libvirt/qemu/networks/autostart/default.xml
 `,
 };
 
-const companies: Readonly<Record<string, Company>> = { podman, "libvirt-daemon-system": libvirt };
+/** Scenarios run their own server, so the package's server would only slow down each boot. */
+const postgresql: Company = {
+  packages: [],
+  arrange: "echo manual | tee /etc/postgresql/*/main/start.conf\n",
+};
+
+const companies: Readonly<Record<string, Company>> = {
+  podman,
+  postgresql,
+  "libvirt-daemon-system": libvirt,
+};
 
 /** What nobody asked for in this time is removed. */
 const unusedMsMax = 24 * 3_600_000;
