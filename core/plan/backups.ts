@@ -37,11 +37,11 @@ const backupType = "org.khutulun:1.0::Backup";
 const fixed = ["to", "schedule", "tool", "password", "node"] as const;
 
 export function hasBackups(clout: Clout): boolean {
-  return policiesOf(clout).length > 0;
+  return backupPolicies(clout).length > 0;
 }
 
 export function readBackups(clout: Clout): readonly BackupRule[] {
-  const policies = policiesOf(clout);
+  const policies = backupPolicies(clout);
   if (policies.length === 0) return [];
   const index = new CloutIndex(clout);
   return policies.map((policy) => ruleOf(policy, index));
@@ -49,7 +49,7 @@ export function readBackups(clout: Clout): readonly BackupRule[] {
 
 /** Returns what is wrong with the Backup policies of a graph. */
 export function backupProblems(clout: Clout): readonly Problem[] {
-  const policies = policiesOf(clout);
+  const policies = backupPolicies(clout);
   if (policies.length === 0) return [];
   const index = new CloutIndex(clout);
   const rules = policies.map((policy) => ruleOf(policy, index));
@@ -163,6 +163,6 @@ function textsOf(value: Value | undefined): Record<string, string> {
   return Object.fromEntries(entries.filter(([, each]) => typeof each === "string"));
 }
 
-function policiesOf({ service }: Clout): readonly Policy[] {
+export function backupPolicies({ service }: Clout): readonly Policy[] {
   return service.policies.filter(({ types }) => types.includes(backupType));
 }

@@ -1,6 +1,7 @@
 import { deepStrictEqual as deepEqual, ok } from "node:assert/strict";
 import { parseCalendar } from "./calendar.ts";
-import { countTimes, dayLeftOut, nextTime } from "./calendar_times.ts";
+import { missedTimes, nextTimeWithoutGaps } from "./calendar_shifts.ts";
+import { countTimes, nextTime } from "./calendar_times.ts";
 
 /** What `systemd-analyze calendar` (252 and 257) says of the two times that follow 12:00 on Saturday, 2 January 2027. */
 const known: Readonly<Record<string, readonly string[]>> = {
@@ -9,6 +10,8 @@ const known: Readonly<Record<string, readonly string[]>> = {
   "Mon-Fri 9:00": ["2027-01-04 09:00", "2027-01-05 09:00"],
   "02:30 CET": ["2027-01-03 01:30", "2027-01-04 01:30"],
   "*-*~07/1": ["2027-01-25 00:00", "2027-01-26 00:00"],
+  "*-*~1..3 01:30": ["2027-01-29 01:30", "2027-01-30 01:30"],
+  "*-*~2..7/2": ["2027-01-26 00:00", "2027-01-28 00:00"],
   "*-02~03": ["2027-02-26 00:00", "2028-02-27 00:00"],
   "Mon *-*~07/1": ["2027-01-25 00:00", "2027-02-22 00:00"],
   "hourly UTC": ["2027-01-02 13:00", "2027-01-02 14:00"],
@@ -72,12 +75,37 @@ Deno.test("a time that summer time passes over is left out, and one that comes t
 });
 
 Deno.test("the day on which summer time leaves out a run is known before", () => {
-  const day = (text: string) => dayLeftOut(parseCalendar(text)!, Date.UTC(2026, 11, 24), "UTC");
+  const year = { afterMs: Date.UTC(2026, 11, 24), untilMs: Date.UTC(2027, 11, 24) };
+  const day = (text: string, kind = "skipped") =>
+    missedTimes(parseCalendar(text)!, year, "UTC").find((each) => each.kind === kind)?.day;
+  deepEqual(day("02,14:30 Europe/Berlin"), "2027-03-28");
+  deepEqual(day("*:0/15 Europe/Berlin", "repeated"), "2027-10-31");
+  deepEqual(day("02:30 Europe/Berlin", "repeated"), undefined);
   deepEqual(day("*-*-* 02:30 Europe/Berlin"), "2027-03-28");
   deepEqual(day("Mon 02:30 Europe/Berlin"), undefined);
   deepEqual(day("*-*-* 03:30 Europe/Berlin"), undefined);
   deepEqual(day("hourly Europe/Berlin"), undefined);
   deepEqual(day("*-*-* 02:30"), undefined);
+});
+
+Deno.test("nextTimeWithoutGaps() loses no run when the clocks change, and adds none", () => {
+  const times = (text: string, after: string) => timesOf(text, after, 3, nextTimeWithoutGaps);
+  deepEqual(times("01:30 Europe/London", "2027-03-27T00:00:00Z"), [
+    "2027-03-27 01:30",
+    "2027-03-28 01:00",
+    "2027-03-29 00:30",
+  ]);
+  deepEqual(times("01:30 Europe/London", "2027-10-30T00:00:00Z"), [
+    "2027-10-30 00:30",
+    "2027-10-31 00:30",
+    "2027-11-01 01:30",
+  ]);
+  for (const day of ["2027-03-28", "2027-10-31"]) {
+    deepEqual(
+      times("*:0/30 Europe/Berlin", `${day}T00:40:00Z`),
+      ["01:00", "01:30", "02:00"].map((time) => `${day} ${time}`),
+    );
+  }
 });
 
 Deno.test("times that were missed are counted, up to a limit", () => {
@@ -107,13 +135,13 @@ Deno.test("the next time is found without a look at those that are over", () => 
   ok(asked < 1_000, `clocks were asked ${asked} times`);
 });
 
-function timesOf(text: string, after: string, count: number): string[] {
+function timesOf(text: string, after: string, count: number, find = nextTime): string[] {
   const calendar = parseCalendar(text)!;
   const found: string[] = [];
-  let next = nextTime(calendar, Date.parse(after), "UTC");
+  let next = find(calendar, Date.parse(after), "UTC");
   while (next !== undefined && found.length < count) {
     found.push(new Date(next).toISOString().slice(0, 16).replace("T", " "));
-    next = nextTime(calendar, next, "UTC");
+    next = find(calendar, next, "UTC");
   }
   return found;
 }

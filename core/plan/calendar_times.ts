@@ -56,32 +56,13 @@ export function countTimes(
   return count;
 }
 
-/**
- * Returns the day on which summer time has clocks pass over a time at which something is due, within a year, as `2027-03-28`; nothing
- * where there is none. What is due several times in that hour, or at each hour, is not meant: it is due again soon.
- */
-export function dayLeftOut(
-  calendar: Calendar,
-  afterMs: number,
-  hostZone: string,
-): string | undefined {
-  const zone = calendar.zone ?? hostZone;
-  const times = timesOfDay(calendar);
-  const firstDay = Math.floor(toLocal(afterMs, zone) / dayMs) * dayMs;
-  let offset = toLocal(firstDay - dayMs, zone) - (firstDay - dayMs);
-  for (let day = firstDay; day < firstDay + 366 * dayMs; day += dayMs) {
-    const before = offset;
-    offset = toLocal(day, zone) - day;
-    if (offset <= before) continue;
-    // The clocks were put forward between two days in UTC: that may be on either of them in the zone.
-    for (const each of [day - dayMs, day]) {
-      const isLeftOut = times.every((time) => fromLocal(each + time, zone) === undefined);
-      if (isLeftOut && isDay(calendar, new Date(each))) {
-        return new Date(each).toISOString().slice(0, 10);
-      }
-    }
-  }
-  return undefined;
+/** Whether any date matches. The search starts at a fixed date, so that planning needs no clock. */
+export function isEverDue(calendar: Calendar): boolean {
+  return nextTime(calendar, Date.UTC(2_026, 0, 1), "UTC") !== undefined;
+}
+
+export function isEveryHour({ hours }: Calendar): boolean {
+  return valuesOf(hours, 23).length === 24;
 }
 
 /** Whether something is due on a day, given as its first moment in UTC. */
@@ -103,14 +84,14 @@ function has(field: Field, value: number): boolean {
     );
 }
 
-/** `~07/1` is the seventh last day, and each after it. */
+/** `~07/1` is the seventh last day and each later day. `~01..03` is the last three days. */
 function hasFromEnd(field: Field, day: number, last: number): boolean {
-  const spans = field?.map(({ from, to, step }) => ({
-    from: last + 1 - from,
-    ...(to !== undefined && { to: last + 1 - to }),
-    ...(step !== undefined && { step }),
-  }));
-  return has(spans, day);
+  return field === undefined ||
+    field.some((span) =>
+      span.to === undefined
+        ? has([{ ...span, from: last + 1 - span.from }], day)
+        : has([span], last + 1 - day)
+    );
 }
 
 /** Returns the times of a day at which something is due, in milliseconds after its begin. */

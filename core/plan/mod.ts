@@ -8,6 +8,7 @@ export { markAway } from "./away.ts";
 export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./backups.ts";
 export { type CertificateWish, certificateWishOf, isCertificate } from "./certificates.ts";
 export { type Calendar, parseCalendar, zoneNamed } from "./calendar.ts";
+export { nextTimeWithoutGaps } from "./calendar_shifts.ts";
 export { countTimes, nextTime } from "./calendar_times.ts";
 export { type ControlRule, readControls } from "./control.ts";
 export { arrangeHostPlan } from "./arrange_host_plan.ts";
@@ -91,7 +92,8 @@ export type {
   Wait,
 } from "./service_plan.ts";
 export { type ScalableNode, scalableNodes, type Scale } from "./scale.ts";
-export { clockChangeProblems, hasTimes, scheduleOf } from "./schedule.ts";
+export { hasTimes, scheduleOf } from "./schedule.ts";
+export { clockChangeProblems } from "./schedule_checks.ts";
 export {
   isEnded,
   progressOf,

@@ -15,6 +15,7 @@ import { dependencyProblem } from "./order.ts";
 import type { WantedService } from "./place_wanted.ts";
 import { readRunningRules } from "./running.ts";
 import { scheduleProblems } from "./schedule.ts";
+import { unusableSchedules } from "./schedule_checks.ts";
 import type { ServicePlanInput } from "./service_plan_input.ts";
 import { staysStopped } from "./stopped.ts";
 import type { Placement, RefusedUnit } from "./unit.ts";
@@ -47,6 +48,7 @@ export function graphProblems(
     ...notMade(clout),
     ...beyondLimits(clout),
     ...scheduleProblems(clout),
+    ...unusableSchedules(clout, input.before?.clout),
     ...problems,
     ...eachHostProblems({ ...wanted, sentTo: input.sentTo, unbound: input.unbound }),
     ...dataLeftBehind(wanted, now),

@@ -1,7 +1,7 @@
 import { type Problem, problem } from "../base/mod.ts";
 import type { Clout, Vertex } from "../clout/mod.ts";
 import { parseCalendar, zoneNamed } from "./calendar.ts";
-import { dayLeftOut, nextTime } from "./calendar_times.ts";
+import { isEverDue } from "./calendar_times.ts";
 import { fromCrontab } from "./crontab.ts";
 import { isWorkload } from "./workload.ts";
 
@@ -58,8 +58,7 @@ function wrongJob(vertex: Vertex, schedule: string): Problem | undefined {
       ...scheduleFix(schedule),
     });
   }
-  // Any year does for that, and no clock is asked.
-  if (nextTime(calendar, Date.UTC(2_026, 0, 1), "UTC") !== undefined) return undefined;
+  if (isEverDue(calendar)) return undefined;
   return wrong(vertex, `Node "${vertex.id}" would never run: "${schedule}" is no day to come`, {
     fix: "Write a day that comes, such as *-*~01 for the last one of each month",
   });
@@ -100,27 +99,4 @@ function wrong(
 ): Problem {
   const where = { subject: vertex.id, ...(vertex.source && { position: vertex.source }) };
   return problem("PLAN_SCHEDULE", { what, where, ...rest });
-}
-
-/** Warns of jobs that are not due on a day of the coming year, as clocks pass over their time when summer time begins. */
-export function clockChangeProblems(
-  { vertexes }: Clout,
-  nowMs: number,
-  hostZone: string,
-): readonly Problem[] {
-  return [...vertexes.values()].flatMap((vertex) => {
-    const schedule = scheduleOf(vertex);
-    const calendar = schedule && hasTimes(schedule) ? parseCalendar(schedule) : undefined;
-    const day = calendar && dayLeftOut(calendar, nowMs, hostZone);
-    if (calendar === undefined || day === undefined) return [];
-    return [problem("PLAN_CLOCK_CHANGE", {
-      severity: "warning",
-      what: `Job "${vertex.id}" will not run on ${day}`,
-      where: { subject: vertex.id, ...(vertex.source && { position: vertex.source }) },
-      why: `Summer time begins then in ${
-        calendar.zone ?? hostZone
-      }, and clocks pass over "${schedule}"`,
-      fix: "Choose a time outside of that hour, or name the time zone UTC in the schedule",
-    })];
-  });
 }

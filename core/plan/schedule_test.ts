@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fromCrontab } from "./crontab.ts";
-import { clockChangeProblems } from "./schedule.ts";
+import { clockChangeProblems, unusableSchedules } from "./schedule_checks.ts";
 import { graph, host, plan } from "./_shop.ts";
 
 const hosts = [host("alpha")];
@@ -50,4 +50,46 @@ Deno.test("a day without a run is told: clocks pass over its time when summer ti
   const tell = (zone: string) => clockChangeProblems(clout, Date.UTC(2026, 11, 24), zone);
   assert.equal(tell("Europe/Berlin")[0]?.what, 'Job "backup" will not run on 2027-03-28');
   assert.deepEqual(tell("UTC"), []);
+});
+
+function withBackup(schedule: string) {
+  return graph({ db: { to: { directory: "data" } }, data: { type: "Directory" } }, {
+    nightly: { type: "Backup", targets: ["data"], properties: { to: "/mnt/backup", schedule } },
+  });
+}
+
+Deno.test("the plan warns about a backup in the skipped hour, and about a job that pauses in autumn", () => {
+  const warnings = (clout: ReturnType<typeof graph>) =>
+    clockChangeProblems(clout, Date.UTC(2026, 11, 24), "Europe/London").map(({ what }) => what);
+  assert.deepEqual(warnings(withBackup("*-*-* 01:30")), [
+    'Backup policy "nightly" will run at the end of the skipped hour on 2027-03-28',
+  ]);
+  assert.deepEqual(warnings(graph({ poll: { properties: { schedule: "*:0/15" } } })), [
+    'Job "poll" will pause for an extra hour on 2027-10-31',
+  ]);
+  for (const schedule of ["*:0/15", "03:30", "01:30 UTC", "by-hand"]) {
+    assert.deepEqual(warnings(withBackup(schedule)), [], schedule);
+  }
+});
+
+Deno.test("a schedule that systemd rejects or that is never due is refused, unless it is already deployed", () => {
+  const fixes = {
+    "03:00 PST": "Write 03:00 America/Los_Angeles",
+    "03:00 us/pacific": "Write 03:00 US/Pacific",
+    "03:00 SystemV/AST4": "Write 03:00 UTC",
+  };
+  const severities = (schedule: string) =>
+    plan(withBackup(schedule), hosts).problems.map(({ severity }) => severity);
+  for (const [schedule, fix] of Object.entries(fixes)) {
+    assert.deepEqual(problemsOf({ schedule }), [{ code: "PLAN_SCHEDULE", fix }]);
+    assert.deepEqual(problemsOf({ schedule: fix.replace("Write ", "") }), []);
+  }
+  for (const schedule of ["03:00 PST", "*-02-30 01:30", "*-*~29", "*-*~3/5"]) {
+    assert.deepEqual(severities(schedule), ["error"], schedule);
+    const clout = withBackup(schedule);
+    assert.equal(unusableSchedules(clout, clout)[0].severity, "warning");
+  }
+  for (const schedule of ["*-*~1..3 01:30", "*-*~07/2", "03:00 CET", "03:00 Asia/Kolkata"]) {
+    assert.deepEqual(severities(schedule), [], schedule);
+  }
 });

@@ -33,6 +33,20 @@ function isUtc(zone: string): boolean {
   return /^utc$/i.test(zone);
 }
 
+/**
+ * Returns a zone's name as the IANA database spells it, or `undefined`. `Intl` also accepts aliases of its own, such as PST, which
+ * hosts do not have. `Temporal` accepts only the database's names.
+ */
+export function databaseZone(name: string): string | undefined {
+  const spell = (zone: string) => new Temporal.ZonedDateTime(0n, zone).timeZoneId;
+  for (const find of [() => name, () => formatOf(name).resolvedOptions().timeZone]) {
+    try {
+      return spell(find());
+    } catch { /* The name is unknown. */ }
+  }
+  return undefined;
+}
+
 let ownZone: string | undefined;
 
 /** Returns the time zone of this host: a process keeps the one that it began with. */

@@ -3,7 +3,7 @@ import {
   type BackupRule,
   hostZone,
   type Instance,
-  nextTime,
+  nextTimeWithoutGaps,
   parseCalendar,
   partsOfInstanceId,
   readBackups,
@@ -79,7 +79,7 @@ export function madeAt(backup: string): string {
 /** Returns when the next backup is due, which may have passed. What is in the future by a clock that was wrong counts as now. */
 export function dueMs({ schedule }: BackupRule, since: string, nowMs: number): number | undefined {
   const calendar = parseCalendar(schedule);
-  return calendar && nextTime(calendar, Math.min(Date.parse(since), nowMs), hostZone());
+  return calendar && nextTimeWithoutGaps(calendar, Math.min(Date.parse(since), nowMs), hostZone());
 }
 
 /** Returns the backups to delete once a new one is made. Those from its future were made by a wrong clock, and count as oldest. */

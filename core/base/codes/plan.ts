@@ -20,7 +20,7 @@ export const planCodes = {
   PLAN_NOT_MADE: "Nothing is done for a node of the Simple Profile, or for a part of it",
   PLAN_CERTIFICATE: "A certificate cannot be issued as its template has it",
   PLAN_SCHEDULE: "The schedule of a job is invalid",
-  PLAN_CLOCK_CHANGE: "A job does not run on the day on which summer time begins",
+  PLAN_CLOCK_CHANGE: "Daylight saving time affects the schedule of a job or a backup",
   PLAN_DEPENDENCY_CYCLE: "Instances wait for each other in a circle",
   PLAN_STEP_CYCLE: "Steps of a host wait for each other in a circle",
   PLAN_STEP_CONFLICT: "Two steps with the same key differ, or a step needs a missing step",
