@@ -92,7 +92,7 @@ export const innerRooms: Readonly<Record<string, Readonly<Record<string, readonl
     moving: ["members", "service", "context", "data", "restore", "deploy"],
     backups: [
       ...["members", "service", "context", "fencing", "items", "data", "board", "restore"],
-      ...["deploy", "moving"],
+      ...["metrics", "deploy", "moving"],
     ],
     security: ["members", "service", "context", "fencing", "packages"],
     certificates: ["members", "service", "context", "board", "security"],

@@ -103,12 +103,13 @@ export const wallTimeUses: readonly WallTimeUse[] = [
   {
     why:
       "Backups are due, and hours are quiet, by the clock on the wall, as jobs are. Backups are " +
-      "named by it, and kept by their number, never by their age",
+      "named by it, and kept by their number or by the number of periods that have one, never by their age",
     files: [
       "core/agent/alerts/alert_keeper.ts",
       "core/agent/backups/backup_desk.ts",
       "core/agent/backups/backup_keeper.ts",
       "core/agent/backups/make_backup.ts",
+      "core/agent/backups/retention.ts",
       "core/agent/backups/series.ts",
       "core/agent/backups/tell_backups.ts",
     ],

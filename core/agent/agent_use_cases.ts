@@ -59,6 +59,7 @@ export function agentUseCases(
     isolation,
     gauges: ports.gauges,
     board: () => board.board(),
+    backupAges: () => upkeep.backupAges(),
   });
   const stories = new StoryDesk(context);
   const services = answerServices(context, { deployer, isolation, moves, runs });

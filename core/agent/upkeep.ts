@@ -2,7 +2,8 @@ import { AlertDesk } from "./alerts/alert_desk.ts";
 import { AlertKeeper } from "./alerts/alert_keeper.ts";
 import { BackupDesk } from "./backups/backup_desk.ts";
 import { BackupKeeper } from "./backups/backup_keeper.ts";
-import { backupNotes, viewBackups } from "./backups/tell_backups.ts";
+import { BackupQueue } from "./backups/backup_queue.ts";
+import { backupAges, backupNotes, viewBackups } from "./backups/tell_backups.ts";
 import { BoardDesk } from "./board/board_desk.ts";
 import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
 import { ChallengeServer } from "./certificates/challenge_server.ts";
@@ -66,7 +67,7 @@ export class Upkeep {
     const causes = async () => withoutRebooting(context, await this.board.causes());
     this.#alerts = new AlertKeeper(context, { isolation, http, causes, openSecret });
     this.#backups = new BackupKeeper({
-      ...{ ...context, exports, openSecret },
+      ...{ ...context, exports, openSecret, queue: new BackupQueue(context, random) },
       inside: ({ ref }, instance, argv) => findExec(context, ref, instance, argv, { here: true }),
     }, isolation);
     this.#reboots = new RebootKeeper(context, { admin, deployer, control, isolation });
@@ -124,6 +125,10 @@ export class Upkeep {
   async notes(state: ServiceState): ReturnType<typeof backupNotes> {
     const notes = await backupNotes(this.#context, state);
     return { ...notes, lines: [...notes.lines, ...await certificateNotes(this.#context, state)] };
+  }
+
+  backupAges(): ReturnType<typeof backupAges> {
+    return backupAges(this.#context, this.#backups.services());
   }
 
   /** Is told of each service that this host goes over. */

@@ -36,7 +36,10 @@ export type RestoreFlags = ChangeFlags & {
   readonly confirm?: boolean;
 };
 
-export type BackupFlags = DataFlags & { readonly policy?: string };
+export type BackupFlags = DataFlags & {
+  readonly policy?: string;
+  readonly newRepository?: boolean;
+};
 
 export type ExportFlags = AgentFlags & NamespaceFlags & {
   readonly to: string;
@@ -176,7 +179,13 @@ const backup = command<BackupFlags, [string, string?]>({
     "Programs that use it may be stopped meanwhile. For the policy: khutulun type show Backup",
   load: async () => (await import("./commands/backups.ts")).makeBackup,
   parameters: {
-    flags: { ...flags, policy: textFlag("POLICY", "Use only this policy") },
+    flags: {
+      ...flags,
+      policy: textFlag("POLICY", "Use only this policy"),
+      newRepository: switchFlag(
+        "Back up even if the earlier backups are missing from the repository",
+      ),
+    },
     aliases,
     positional: {
       kind: "tuple",

@@ -16,6 +16,10 @@ export interface BackupRule {
   readonly to: string;
   readonly schedule: string;
   readonly keep: number;
+  /** The number of days, weeks and months whose newest backup is kept in addition. */
+  readonly keepDaily: number;
+  readonly keepWeekly: number;
+  readonly keepMonthly: number;
   /** Absent where what is at `to` decides. */
   readonly tool?: BackupTool;
   /** The name of a secret. */
@@ -135,6 +139,9 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
     to,
     schedule: text("schedule") ?? "by-hand",
     keep: Number(get("keep")) || Infinity,
+    keepDaily: periodsOf(get("keep_daily")),
+    keepWeekly: periodsOf(get("keep_weekly")),
+    keepMonthly: periodsOf(get("keep_monthly")),
     tool: text("tool") as BackupTool | undefined ?? toolOfAddress(to),
     password: text("password"),
     environment: textsOf(get("environment")),
@@ -145,6 +152,12 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
     node: text("node"),
     stops: typeof get("stop") === "boolean" ? get("stop") as boolean : get("before") === undefined,
   };
+}
+
+/** A count that is not known deletes nothing. */
+function periodsOf(value: Value | undefined): number {
+  const count = Number(value ?? 0);
+  return Number.isNaN(count) ? Infinity : count;
 }
 
 /** A machine stands for the directory with its disk or tree. */

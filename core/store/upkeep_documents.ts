@@ -96,20 +96,47 @@ export interface BackupsSpec {
 export interface SeriesSpec {
   /** What was due until then is not owed any more. */
   readonly since: string;
-  /** What its tool has listed last, oldest first. */
+  /** The backup age counts from here if no backup is newer: the record's creation, or the last run that found the directory empty. */
+  readonly ageFrom?: string;
+  /** This cluster's backups in the repository after the last backup, oldest first. */
   readonly kept: readonly string[];
   readonly last?: {
     readonly backup: string;
     readonly tool: string;
+    /** The repository, without its password. Absent in records of earlier releases. */
+    readonly to?: string;
     readonly tookMs: number;
     readonly isOnSameDisk?: true;
   };
   /** Why the last attempt has failed. */
   readonly why?: string;
+  /** A fault of the repository that the last successful backup found. */
+  readonly warning?: string;
   /** Set before anything is done for a backup: if its agent is killed, the next one cleans up. */
   readonly underway?: { readonly backup: string; readonly needsAfter?: true };
   /** The last trial restore that has succeeded. */
   readonly tried?: { readonly backup: string; readonly at: string; readonly tookMs: number };
+}
+
+/** The hosts that use a backup repository or wait for one, in order. */
+export interface BackupQueueSpec {
+  readonly claims: readonly BackupClaimSpec[];
+}
+
+export interface BackupClaimSpec {
+  readonly id: string;
+  readonly host: string;
+  readonly ref: ServiceRef;
+  readonly policy: string;
+  readonly purpose: "backup" | "trial" | "restore";
+  /** The policy's `to`, without its password. */
+  readonly repository: string;
+  /** The backup stops programs of the service. */
+  readonly stops?: true;
+  /** The claim is granted at once, and only delays later claims. */
+  readonly skipsQueue?: true;
+  /** The cause of a wait that occurs after the claim was granted. */
+  readonly waitsFor?: string;
 }
 
 /** A round of reboots, one host after the other. Each host does its own turn, and writes here how far it is. */

@@ -10,6 +10,7 @@ import { encodeName, type Layout } from "./layout.ts";
 import type { Generations } from "./store.ts";
 import type {
   AlertsSpec,
+  BackupQueueSpec,
   BackupsSpec,
   FailuresSpec,
   FolderSpec,
@@ -80,6 +81,10 @@ export class UpkeepFiles {
 
   failures(): Generations<FailuresSpec> {
     return this.#generations(this.#layout.upkeep("failures"), "failures");
+  }
+
+  backupQueue(): Generations<BackupQueueSpec> {
+    return this.#generations(this.#layout.upkeep("backups"), "queue", "backup-queue");
   }
 
   /** Goes with its service; a write is a conflict where that is gone. */

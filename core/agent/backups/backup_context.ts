@@ -8,13 +8,15 @@ import type { AttachCommand } from "../members/attach.ts";
 import type { DataExports } from "../moving/data_exports.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { ServiceState } from "../service/service_state.ts";
+import type { BackupQueue } from "./backup_queue.ts";
 import { openRepository } from "./open_repository.ts";
 import type { Repository } from "./repository.ts";
-import type { Series } from "./series.ts";
+import { type Series, storedName } from "./series.ts";
 
 /** An agent's parts, with those that backups need. */
 export interface BackupContext extends DeployContext {
   readonly exports: Pick<DataExports, "whileStopped">;
+  readonly queue: BackupQueue;
   readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;
   /** Returns the command that runs another one inside an instance of this host. */
   readonly inside: (
@@ -35,6 +37,10 @@ export function repositoryOf(
     openSecret: (name) => openSecret({ namespace, name }),
     signal,
   });
+}
+
+export function storedNameOf({ cluster }: BackupContext, series: Series): string {
+  return storedName(cluster.name, series);
 }
 
 /** Returns the instance in which the commands of a policy run; nothing where no program uses the directories. */

@@ -10,10 +10,11 @@ import { askUpkeep, type BackupResult, type BackupTask } from "../members/upkeep
 import { restored } from "../moving/restored_data.ts";
 import { requireService } from "../service/service_state.ts";
 import type { BackupKeeper } from "./backup_keeper.ts";
+import { describeWait, readClaims } from "./backup_queue.ts";
 import type { BackupOptions, BackupOutcome } from "./backup_use_cases.ts";
 import { type Series, seriesOf } from "./series.ts";
 
-const underway: BackupOutcome = { underway: true, results: [] };
+const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
 
 /** A series, and the host that is to do something with it. */
 interface Placed extends Series {
@@ -38,17 +39,11 @@ export class BackupDesk {
 
   async make(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
     const all = await this.#choose(ref, { ...options, to: undefined });
-    const results = await this.#ask("make", all, options);
-    return results ? { results } : underway;
+    return await this.#ask("make", all, options);
   }
 
   async trial(ref: ServiceRef, options: BackupOptions): Promise<BackupOutcome> {
-    const results = await this.#ask(
-      "trial",
-      firstOfEach(await this.#choose(ref, options)),
-      options,
-    );
-    return results ? { results } : underway;
+    return await this.#ask("trial", firstOfEach(await this.#choose(ref, options)), options);
   }
 
   async restore(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
@@ -62,8 +57,9 @@ export class BackupDesk {
     // A trial plan tells whether the hosts take it, before anything is read.
     const planned = await change(() => emptyKey("trial"), true);
     if (hasErrors(planned.problems)) return { results: [], change: planned };
-    const results = await this.#ask("fetch", all, options);
-    if (results === undefined) return underway;
+    const fetched = await this.#ask("fetch", all, options);
+    if (fetched.underway) return fetched;
+    const { results } = fetched;
     const copyOf = (id: string) => results.find(({ directory }) => directory === id)!.copy!;
     const { plan: _, ...changed } = await change((id) => restoreKey(copyOf(id)), false);
     if (changed.changed) await this.#noteRestored(ref, results);
@@ -80,22 +76,38 @@ export class BackupDesk {
     }));
   }
 
-  /** Returns nothing while any host is still at it. */
+  /** The outcome is `underway` until all hosts have finished. */
   async #ask(
     verb: BackupTask["do"],
     all: readonly Placed[],
-    { id, backup, by }: BackupOptions & Asking,
-  ): Promise<BackupResult[] | undefined> {
-    const groups = Map.groupBy(all, ({ host, rule }) => `${host} ${rule.policy}`).values();
-    const answers = await Promise.all([...groups].map(async (group) => {
+    { id, backup, by, newRepository }: BackupOptions & Asking,
+  ): Promise<BackupOutcome> {
+    const groups = [...Map.groupBy(all, ({ host, rule }) => `${host} ${rule.policy}`).values()];
+    const answers = await Promise.all(groups.map(async (group) => {
       const [{ host, ref, rule: { policy } }] = group;
       const directories = group.map(({ directory }) => directory.id);
-      const task = { id: `${id} ${policy}`, do: verb, ref, policy, directories, backup, by };
+      const task = {
+        id: `${id} ${policy}`,
+        do: verb,
+        ref,
+        policy,
+        directories,
+        backup,
+        by,
+        newRepository,
+      };
       if (host === this.#context.host) return await this.#keeper.answer(task);
       const doing = verb === "make" ? "make a backup" : "read a backup";
       return (await askUpkeep(this.#context, host, { ask: "backup", task }, doing)).backups;
     }));
-    return answers.every((each) => each !== undefined) ? answers.flat() : undefined;
+    if (answers.every((each) => each !== undefined)) return { results: answers.flat() };
+    const claims = await readClaims(this.#context.store);
+    const waits = groups.filter((_, index) => answers[index] === undefined)
+      .flatMap(([{ host, ref, rule: { policy } }]) => {
+        const waitsFor = describeWait(claims, { host, ref, policy, purpose: purposes[verb] }, true);
+        return waitsFor === undefined ? [] : [{ host, waitsFor }];
+      });
+    return { underway: true, results: [], ...(waits.length > 0 && { waits }) };
   }
 
   async #choose(ref: ServiceRef, { directory, policy, to }: BackupOptions): Promise<Placed[]> {

@@ -1,26 +1,23 @@
-import {
-  fail,
-  formatServiceRef,
-  ProblemError,
-  type ServiceRef,
-  toProblem,
-} from "../../base/mod.ts";
+import { formatServiceRef, ProblemError, type ServiceRef, toProblem } from "../../base/mod.ts";
 import { hasBackups } from "../../plan/mod.ts";
-import { noteFailure } from "../board/failures.ts";
 import { timeText } from "../context/agent_context.ts";
 import { LongTasks } from "../context/long_tasks.ts";
 import { Nudge } from "../context/nudge.ts";
 import type { Isolation } from "../fencing/isolation.ts";
 import type { BackupResult, BackupTask } from "../members/upkeep_requests.ts";
-import { readServiceState, requireService, type ServiceState } from "../service/service_state.ts";
+import { readServiceState, type ServiceState } from "../service/service_state.ts";
+import { clearCauses } from "./backup_alerts.ts";
 import type { BackupContext } from "./backup_context.ts";
+import { claimOf, isChanging, makeQueuedBackup } from "./queued_backup.ts";
 import { BackupRun } from "./make_backup.ts";
 import { readBackup } from "./read_backup.ts";
 import {
   changeSeries,
   dueMs,
+  findSeries,
   groupsOf,
   keyOf,
+  readRecord,
   type Series,
   seriesOf,
   wholeKeyOf,
@@ -51,6 +48,8 @@ export class BackupKeeper {
   readonly #services = new Map<string, { ref: ServiceRef; generation: number; nextMs: number }>();
   /** By series: how many attempts have failed, and when (monotonic) the next one is. */
   readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number }>();
+  /** By service: the run of `after` for the backups that the previous agent process left unfinished. */
+  readonly #recoveries = new Map<string, Promise<void>>();
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(context: BackupContext, isolation: Pick<Isolation, "problem" | "consider">) {
@@ -59,16 +58,24 @@ export class BackupKeeper {
     this.#tasks = new LongTasks(context.clock);
   }
 
-  see({ ref, graph }: ServiceState): void {
+  see(state: ServiceState): void {
+    const { ref, graph } = state;
     const name = formatServiceRef(ref);
     if (graph === undefined || !hasBackups(graph.spec.clout)) return;
     if (this.#services.get(name)?.generation === graph.generation) return;
     this.#services.set(name, { ref, generation: graph.generation, nextMs: 0 });
+    void this.#recover(state);
     this.#nudge.now();
   }
 
+  /** Returns the services that may have a directory to back up on this host. */
+  services(): ServiceRef[] {
+    return [...this.#services.values()].map(({ ref }) => ref);
+  }
+
   async run(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#context;
+    const { clock, queue } = this.#context;
+    const syncing = queue.run(signal);
     signal.addEventListener("abort", () => this.#ended.abort(), { once: true });
     while (!signal.aborted) {
       for (const [name, service] of [...this.#services]) {
@@ -85,7 +92,7 @@ export class BackupKeeper {
         ? this.#nudge.only(signal)
         : this.#nudge.unless((woken) => clock.sleep(leftMs, woken), signal));
     }
-    await this.#last;
+    await Promise.all([this.#last, syncing]);
   }
 
   /** Returns nothing while the task is running. A backup is finished even if the command that asked for it has ended. */
@@ -99,18 +106,20 @@ export class BackupKeeper {
   }
 
   async #make(task: BackupTask): Promise<BackupResult[]> {
-    const { state, series } = await this.#find(task);
+    const { state, series } = await findSeries(this.#context, task);
+    const { by, newRepository } = task;
+    const options = { by, newRepository, signal: this.#ended.signal };
     const results: BackupResult[] = [];
     for (const group of groupsOf(state, series)) {
       await this.#cleanUp(state, group);
-      results.push(...await this.#runOf(state, group).make(task.by));
+      results.push(...await makeQueuedBackup(this.#context, state, group, options));
       this.#failed.delete(wholeKeyOf(group[0]));
     }
     return results;
   }
 
   async #read(task: BackupTask, over: AbortSignal): Promise<BackupResult[]> {
-    const { state, series } = await this.#find(task);
+    const { state, series } = await findSeries(this.#context, task);
     const reading = {
       backup: task.backup ?? "latest",
       isTrial: task.do === "trial",
@@ -128,20 +137,6 @@ export class BackupKeeper {
     }
   }
 
-  async #find({ ref, policy, directories, do: verb }: BackupTask) {
-    const { host, membership, store } = this.#context;
-    const state = await requireService(store, ref, membership, "newest");
-    const series = seriesOf(state).filter(({ rule, directory }) =>
-      rule.policy === policy && directories.includes(directory.id) &&
-      (verb !== "make" || directory.host === host)
-    );
-    if (series.length === directories.length) return { state, series };
-    fail("STATE_CONFLICT", {
-      what: `Service "${formatServiceRef(ref)}" has changed meanwhile`,
-      fix: "Try again",
-    });
-  }
-
   /** Makes what is due of a service. Returns after how long to look again; nothing where this host has nothing of it to back up. */
   async #look(ref: ServiceRef): Promise<number | undefined> {
     const { host, logger, membership, store } = this.#context;
@@ -149,7 +144,10 @@ export class BackupKeeper {
     try {
       const state = await readServiceState(store, ref, membership, "newest");
       const here = seriesOf(state).filter(({ directory }) => directory.host === host);
-      if (here.length === 0) return undefined;
+      if (here.length === 0) {
+        this.#recoveries.delete(formatServiceRef(ref));
+        return undefined;
+      }
       const waits = [lookEveryMs];
       for (const group of groupsOf(state, here)) waits.push(await this.#lookAt(state, group));
       return Math.min(...waits);
@@ -172,7 +170,7 @@ export class BackupKeeper {
     if (isChanging(state, this.#context.host) && -leftMs < patienceMs) return busyMs;
     this.#failed.delete(key);
     try {
-      await this.#runOf(state, group).make();
+      await makeQueuedBackup(this.#context, state, group, { signal: this.#ended.signal });
     } catch {
       this.#ended.signal.throwIfAborted();
       const retryMs = retriesMs.at(count);
@@ -187,6 +185,7 @@ export class BackupKeeper {
   /** Begins records that are missing, and ends a backup that was cut short. Returns since when backups are owed. */
   async #cleanUp(state: ServiceState, group: readonly Series[]): Promise<string> {
     const { clock, store } = this.#context;
+    await this.#recover(state);
     const { series = {} } = (await store.upkeep.backups(state.ref).newest())?.spec ?? {};
     const now = timeText(clock.nowMs());
     const fresh = group.filter((each) => !(series[keyOf(each)]?.since <= now));
@@ -194,16 +193,36 @@ export class BackupKeeper {
       await changeSeries(this.#context, fresh, (was) => ({ ...was, since: now }));
     }
     for (const each of fresh.filter((one) => !(keyOf(one) in series))) {
-      await noteFailure(this.#context, wholeKeyOf(each), undefined); // of an earlier service of this name
+      await clearCauses(this.#context, each);
     }
     const records = group.flatMap((each) => series[keyOf(each)] ?? []);
     const underway = records.find((each) => each.underway)?.underway;
-    if (underway) await this.#runOf(state, group).cleanUp(underway);
+    if (underway) {
+      const { signal } = this.#ended;
+      const run = new BackupRun(this.#context, state, group, signal);
+      if (underway.needsAfter) await run.runAfter(underway.backup);
+      await this.#context.queue.hold(claimOf(group), signal, () => run.discard(underway.backup));
+    }
     return [now, ...records.map(({ since }) => since)].sort()[0];
   }
 
-  #runOf(state: ServiceState, group: readonly Series[]): BackupRun {
-    return new BackupRun(this.#context, state, group, this.#ended.signal);
+  /**
+   * Runs `after` for interrupted backups without waiting for other backups, because `before` may have locked a database. Runs once for
+   * each service, before this agent's first backup of the service. If that fails, `#cleanUp` retries.
+   */
+  #recover(state: ServiceState): Promise<void> {
+    const run = async () => {
+      const here = seriesOf(state).filter(({ directory }) => directory.host === this.#context.host);
+      for (const group of groupsOf(state, here)) {
+        const { underway } = await readRecord(this.#context.store, group[0]) ?? {};
+        if (!underway?.needsAfter) continue;
+        await new BackupRun(this.#context, state, group, this.#ended.signal)
+          .runAfter(underway.backup);
+      }
+    };
+    const name = formatServiceRef(state.ref);
+    if (!this.#recoveries.has(name)) this.#recoveries.set(name, run().catch(() => {}));
+    return this.#recoveries.get(name)!;
   }
 
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
@@ -211,12 +230,4 @@ export class BackupKeeper {
     this.#last = done.catch(() => {});
     return done;
   }
-}
-
-/** Whether the host has still to make what the newest generation says, which may be to put other data in place. */
-function isChanging({ graph, observed, instances }: ServiceState, host: string): boolean {
-  return (observed.get(host)?.acted ?? 0) < graph!.generation ||
-    instances.some((each) =>
-      each.host === host && (each.moves ?? each.stopped?.hold) !== undefined
-    );
 }

@@ -21,6 +21,10 @@ export interface BackupView {
   readonly tried?: string;
   /** Why the last attempt has failed. */
   readonly why?: string;
+  /** A fault of the repository that the last successful backup found. */
+  readonly warning?: string;
+  /** The cause of the current backup's wait. */
+  readonly waitsFor?: string;
   /** They are on the file system of the data, and are lost with it. */
   readonly isOnSameDisk?: true;
 }
@@ -36,10 +40,14 @@ export interface BackupOptions {
   readonly backup?: string;
   /** The host that reads it, by id or name; that of the directory where absent. */
   readonly to?: string;
+  /** Makes the backup even if the repository lacks the earlier backups. */
+  readonly newRepository?: boolean;
 }
 
 export interface BackupOutcome {
   readonly underway?: true;
+  /** With `underway`: the hosts that are waiting, and the cause of each wait. */
+  readonly waits?: readonly { readonly host: string; readonly waitsFor: string }[];
   readonly results: readonly BackupResult[];
   /** Of a restore. */
   readonly change?: DeployAnswer;

@@ -1,24 +1,41 @@
-import { fail, formatServiceRef, toProblem } from "../../base/mod.ts";
+import { fail, formatServiceRef, type Problem, toProblem } from "../../base/mod.ts";
 import { noteFailure } from "../board/failures.ts";
 import { timeText } from "../context/agent_context.ts";
 import { findShared, sharedId } from "../data/moved_data.ts";
 import type { BackupResult } from "../members/upkeep_requests.ts";
 import type { ServiceState } from "../service/service_state.ts";
-import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
-import { type Repository, whyFailed, withoutLogin } from "./repository.ts";
+import { recordFailure, recordWarning } from "./backup_alerts.ts";
+import {
+  type BackupContext,
+  repositoryOf,
+  storedNameOf,
+  userOf,
+  wordsOf,
+} from "./backup_context.ts";
+import {
+  type PreparedRepository,
+  type PrepareOptions,
+  prepareRepository,
+} from "./prepare_repository.ts";
+import { type Repository, type StoredBackup, whyFailed, withoutLogin } from "./repository.ts";
+import { ownBackups, surplusOf } from "./retention.ts";
 import {
   backupNamed,
   changeSeries,
+  keyOf,
   madeAt,
+  readRecord,
   type Series,
-  storedName,
-  surplusOf,
   wholeKeyOf,
 } from "./series.ts";
 
+export interface MakeOptions extends Omit<PrepareOptions, "signal"> {
+  readonly by?: string;
+}
+
 const commandMsMax = 6 * 60 * 60 * 1_000;
 
-/** One backup of directories of this host that belong together: all of them get it, or none. */
+/** One backup of directories of this host that belong together: all of them get it, or none. The caller holds the claim. */
 export class BackupRun {
   readonly #context: BackupContext;
   readonly #state: ServiceState;
@@ -39,25 +56,30 @@ export class BackupRun {
   }
 
   /** Makes the backup, and records how that went. A directory that nothing has written to yet gets none. */
-  async make(by?: string): Promise<BackupResult[]> {
+  async make(options: MakeOptions): Promise<BackupResult[]> {
     try {
-      const results = await this.#make(by);
+      const results = await this.#make(options);
       for (const each of this.#group) await noteFailure(this.#context, wholeKeyOf(each), undefined);
       return results;
     } catch (error) {
-      if (!this.#signal.aborted) await this.#noteFailed(error);
+      if (!this.#signal.aborted) await recordFailure(this.#context, this.#group, error);
       throw error;
     }
   }
 
-  /** Ends what an agent before has begun: runs `after`, and removes what there is of the backup. */
-  async cleanUp(
-    { backup, needsAfter }: { readonly backup: string; readonly needsAfter?: true },
-  ): Promise<void> {
-    if (needsAfter) await this.#after(backup).catch((error) => this.#warn(error));
+  /** Runs `after` for a backup that failed or was interrupted. This needs no claim. */
+  async runAfter(backup: string): Promise<void> {
+    await this.#after(backup).catch((error) => this.#warn(error));
+  }
+
+  /** Removes the parts of an incomplete backup. */
+  async discard(backup: string): Promise<void> {
     try {
       const repository = await repositoryOf(this.#context, this.#group[0], this.#signal);
-      for (const each of this.#group) await repository.remove(this.#nameOf(each), [backup]);
+      const parts = this.#group.map((each) => this.#storedOf(each, backup));
+      // An agent of an earlier release may have started the backup, without a cluster id.
+      const untagged = parts.map((each) => ({ ...each, cluster: undefined }));
+      if (await repository.open()) await repository.remove([...parts, ...untagged]);
     } catch (error) {
       this.#signal.throwIfAborted();
       this.#warn(error);
@@ -65,38 +87,62 @@ export class BackupRun {
     await changeSeries(this.#context, this.#group, ({ underway: _, ...rest }) => rest);
   }
 
-  async #make(by: string | undefined): Promise<BackupResult[]> {
-    const { clock } = this.#context;
+  async #make({ by, ...options }: MakeOptions): Promise<BackupResult[]> {
+    const { clock, host, recorder } = this.#context;
     const [beganMs, since] = [clock.monotonicMs(), timeText(clock.nowMs())];
+    const { after, to: address } = this.#group[0].rule;
     // All that can be found wrong beforehand stops no program.
     const paths = await this.#paths();
-    const repository = await repositoryOf(this.#context, this.#group[0], this.#signal);
-    await repository.prepare();
-    const backup = await this.#newName(repository);
-    const { after } = this.#group[0].rule;
+    const signal = this.#signal;
+    const prepared = await prepareRepository(this.#context, this.#group, { ...options, signal });
+    const { repository } = prepared;
+    const damage = await repository.findDamage?.();
+    const backup = await this.#newName(prepared);
     const underway = { backup, ...(after !== undefined && { needsAfter: true as const }) };
     await changeSeries(this.#context, this.#group, (before) => ({ ...before, underway }));
-    try {
-      await this.#read(repository, backup, { paths, by });
-    } catch (error) {
-      if (!this.#signal.aborted) await this.cleanUp({ backup });
+    const saved = await this.#read(repository, backup, { paths, by }).catch(async (error) => {
+      if (!signal.aborted) await this.discard(backup);
       throw error;
-    }
+    });
     const tookMs = Math.round(clock.monotonicMs() - beganMs);
-    return await this.#finish(repository, { backup, tookMs, since, paths, by });
+    const to = withoutLogin(address);
+    const results = new Map<Series, BackupResult>();
+    for (const each of saved) {
+      const where = await this.#isOnSameDisk(paths.get(each)!) && { isOnSameDisk: true as const };
+      const made = madeAt(backup);
+      results.set(each, { directory: each.directory.id, host, made, backup, to, tookMs, ...where });
+    }
+    // Record the backup before deleting older backups: after a crash, the next agent must not discard it as incomplete.
+    await changeSeries(this.#context, this.#group, ({ underway: _, why: __, ...rest }, each) => {
+      const result = results.get(each);
+      if (result === undefined) return { ...rest, since, ageFrom: since };
+      const last = { backup, tool: repository.tool, to, tookMs, isOnSameDisk: result.isOnSameDisk };
+      return { ...rest, since, ageFrom: undefined, last, kept: [...rest.kept, backup] };
+    });
+    for (const { ref, directory: { id } } of saved) {
+      await recorder.record({ ref, item: id, type: "backed-up", by, data: { backup, to, tookMs } });
+    }
+    const failedDeletion = await this.#prune(prepared, saved, backup);
+    const warning = await recordWarning(this.#context, this.#group, {
+      damage: damage && { what: `The repository "${to}" is damaged`, ...damage },
+      failedDeletion,
+    });
+    return [...results.values()].map((each) => ({ ...each, ...(warning && { warning }) }));
   }
 
+  /** Returns the series that were saved, which are those with files. */
   async #read(
     repository: Repository,
     backup: string,
     { paths, by }: { readonly paths: ReadonlyMap<Series, string>; readonly by?: string },
-  ): Promise<void> {
-    if (paths.size === 0) return;
+  ): Promise<Series[]> {
     const { stops } = this.#group[0].rule;
+    const saved: Series[] = [];
     const read = async () => {
       for (const [each, path] of paths) {
         if ((await this.#context.files.list(path)).length === 0) continue;
-        await repository.add({ series: this.#nameOf(each), backup }, path, !stops);
+        await repository.add(this.#storedOf(each, backup), path, !stops);
+        saved.push(each);
       }
     };
     try {
@@ -106,10 +152,11 @@ export class BackupRun {
       if (stops) await this.#context.exports.whileStopped(this.#state, directories, read, options);
       else await read();
     } catch (error) {
-      await this.#after(backup).catch((later) => this.#warn(later));
+      await this.runAfter(backup);
       throw error;
     }
     await this.#after(backup);
+    return saved;
   }
 
   async #after(backup: string): Promise<void> {
@@ -140,48 +187,36 @@ export class BackupRun {
     });
   }
 
-  /** Records the backup before older ones go: an agent that is killed in between must not take it for incomplete. */
-  async #finish(
-    repository: Repository,
-    { backup, tookMs, since, paths, by }: {
-      readonly backup: string;
-      readonly tookMs: number;
-      readonly since: string;
-      readonly paths: ReadonlyMap<Series, string>;
-      readonly by?: string;
-    },
-  ): Promise<BackupResult[]> {
-    const { host, recorder } = this.#context;
-    await changeSeries(this.#context, this.#group, ({ underway: _, why: __, ...rest }) => ({
-      ...rest,
-      since,
-    }));
-    const results: BackupResult[] = [];
-    for (const [each, path] of paths) {
-      const kept = await this.#prune(repository, each, backup);
-      if (!kept.includes(backup)) continue;
-      const where = await this.#isOnSameDisk(path) ? { isOnSameDisk: true as const } : {};
-      const last = { backup, tool: repository.tool, tookMs, ...where };
-      await changeSeries(this.#context, [each], (before) => ({ ...before, kept, last }));
-      const { ref, directory: { id }, rule } = each;
-      const data = { backup, to: withoutLogin(rule.to), tookMs };
-      await recorder.record({ ref, item: id, type: "backed-up", by, data });
-      results.push({ directory: id, host, made: madeAt(backup), ...data, ...where });
+  /** Deletes this cluster's surplus backups of all saved series in one operation. Returns the problem if the deletion failed. */
+  async #prune(
+    { repository, listed }: PreparedRepository,
+    saved: readonly Series[],
+    backup: string,
+  ): Promise<Problem | undefined> {
+    const { cluster, store } = this.#context;
+    const plans = new Map<string, { all: string[]; surplus: StoredBackup[] }>();
+    for (const each of this.#group) {
+      const recorded = (await readRecord(store, each))?.kept ?? [];
+      const own = ownBackups(listed.get(each)!, cluster.id, recorded);
+      const isSaved = saved.includes(each);
+      const all = [...own.map((stored) => stored.backup), ...isSaved ? [backup] : []].sort();
+      const names = isSaved ? surplusOf(all, backup, each.rule) : [];
+      plans.set(keyOf(each), { all, surplus: own.filter((one) => names.includes(one.backup)) });
     }
-    return results;
-  }
-
-  /** Returns the backups that there are then. Those that cannot be deleted now, as another host has the lock, go the next time. */
-  async #prune(repository: Repository, series: Series, backup: string): Promise<string[]> {
-    const all = await repository.list(this.#nameOf(series));
-    const surplus = all.includes(backup) ? surplusOf(all, backup, series.rule.keep) : [];
+    let failure: Problem | undefined;
     try {
-      await repository.remove(this.#nameOf(series), surplus);
-      return all.filter((each) => !surplus.includes(each));
+      await repository.remove([...plans.values()].flatMap(({ surplus }) => surplus));
     } catch (error) {
-      this.#warn(error);
-      return all;
+      this.#signal.throwIfAborted();
+      const what = `Cannot delete old backups from "${withoutLogin(this.#group[0].rule.to)}"`;
+      failure = { ...toProblem(error, "delete old backups"), what };
     }
+    await changeSeries(this.#context, this.#group, (before, each) => {
+      const { all, surplus } = plans.get(keyOf(each))!;
+      const deleted = failure ? [] : surplus.map((stored) => stored.backup);
+      return { ...before, kept: all.filter((name) => !deleted.includes(name)) };
+    });
+    return failure;
   }
 
   async #paths(): Promise<ReadonlyMap<Series, string>> {
@@ -212,12 +247,9 @@ export class BackupRun {
   }
 
   /** Names are seconds. */
-  async #newName(repository: Repository): Promise<string> {
+  async #newName({ listed }: PreparedRepository): Promise<string> {
     const { clock } = this.#context;
-    const taken = new Set<string>();
-    for (const each of this.#group) {
-      for (const name of await repository.list(this.#nameOf(each))) taken.add(name);
-    }
+    const taken = new Set([...listed.values()].flat().map(({ backup }) => backup));
     while (taken.has(backupNamed(clock.nowMs()))) await clock.sleep(1_000, this.#signal);
     return backupNamed(clock.nowMs());
   }
@@ -231,27 +263,9 @@ export class BackupRun {
     return exit === 0 && data === backups;
   }
 
-  async #noteFailed(error: unknown): Promise<void> {
-    const { host, recorder } = this.#context;
-    const found = toProblem(error, "make a backup");
-    const why = found.why ? `${found.what}: ${found.why}` : found.what;
-    await changeSeries(this.#context, this.#group, (before) => ({ ...before, why }));
-    for (const each of this.#group) {
-      const { ref, rule: { policy }, directory: { id } } = each;
-      const service = formatServiceRef(ref);
-      await recorder.record({ ref, item: id, type: "backup-failed", data: { policy, why } });
-      await noteFailure(this.#context, wholeKeyOf(each), {
-        kind: "backup",
-        of: { ref, name: policy, instance: id },
-        title: `The backup of ${id} of ${service} has failed on ${host}`,
-        why,
-        fix: `${found.fix ? `${found.fix}. Then` : "Try again"}: khutulun data backup ${service}`,
-      });
-    }
-  }
-
-  #nameOf(series: Series): string {
-    return storedName(this.#context.cluster.name, series);
+  #storedOf(series: Series, backup: string): StoredBackup {
+    const context = this.#context;
+    return { series: storedNameOf(context, series), backup, cluster: context.cluster.id };
   }
 
   #warn(error: unknown): void {

@@ -1,3 +1,4 @@
+import { shellLine } from "../../base/mod.ts";
 import type { BackupRule, BackupTool } from "../../plan/mod.ts";
 import type { Processes } from "../../ports/mod.ts";
 import { BorgRepository } from "./borg_repository.ts";
@@ -42,6 +43,8 @@ async function toolOf(
 ): Promise<BackupTool> {
   if (!to.startsWith("/")) return tool!;
   const { exit, stdout } = await commands.attempt(["ls", "-A", "--", `${to}/`]);
+  // After `ls`, which triggers an automount.
+  await checkMounted(commands);
   // To make it would fill the host's own disk where a mount is missing.
   if (exit !== 0) {
     commands.refuse("This host has no such folder", "Mount or create it on each host");
@@ -57,6 +60,25 @@ async function toolOf(
     "The policy has a password, and this host has neither restic nor borg",
     'Install one of them on each host; or leave out "password", for tar files',
   );
+}
+
+/** Refuses a folder on a file system that fstab lists and that is not mounted. */
+async function checkMounted(commands: RepositoryCommands): Promise<void> {
+  const fstab = await commands.attempt(["findmnt", "--fstab", "--json", "--output=TARGET"]);
+  if (fstab.exit !== 0) return; // The host has no entries, or no findmnt.
+  const entries: readonly { readonly target: string | null }[] =
+    JSON.parse(fstab.stdout).filesystems;
+  const real = await commands.attempt(["realpath", "--canonicalize-missing", "--", commands.to]);
+  const paths = [commands.to, real.stdout.trimEnd()];
+  for (const { target } of entries) {
+    const point = target?.replace(/\/+$/, "");
+    if (!point || !paths.some((path) => `${path}/`.startsWith(`${point}/`))) continue;
+    if ((await commands.attempt(["mountpoint", "-q", "--", point])).exit === 0) continue;
+    commands.refuse(
+      `fstab lists "${point}", and nothing is mounted there`,
+      `Mount the file system: ${shellLine(["mount", point])}`,
+    );
+  }
 }
 
 async function environmentOf(

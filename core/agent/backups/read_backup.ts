@@ -3,9 +3,16 @@ import { timeText } from "../context/agent_context.ts";
 import { pathOf } from "../data/copy_of.ts";
 import type { BackupResult } from "../members/upkeep_requests.ts";
 import type { ServiceState } from "../service/service_state.ts";
-import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
-import { whyFailed, withoutLogin } from "./repository.ts";
-import { backupNamed, changeSeries, madeAt, type Series, storedName } from "./series.ts";
+import {
+  type BackupContext,
+  repositoryOf,
+  storedNameOf,
+  userOf,
+  wordsOf,
+} from "./backup_context.ts";
+import { type Repository, type StoredBackup, whyFailed, withoutLogin } from "./repository.ts";
+import { latestOf, ownBackups } from "./retention.ts";
+import { backupNamed, changeSeries, madeAt, readRecord, type Series } from "./series.ts";
 
 const checkMsMax = 6 * 60 * 60 * 1_000;
 
@@ -28,14 +35,37 @@ export async function readBackup(
   context: BackupContext,
   state: ServiceState,
   series: Series,
-  { backup: wanted, isTrial, signal }: Reading,
+  reading: Reading,
 ): Promise<BackupResult> {
-  const { clock, cluster, copies, copying, host, options, recorder } = context;
+  const { ref, rule } = series;
+  const { isTrial, signal } = reading;
+  const repository = await repositoryOf(context, series, signal);
+  const request = {
+    ...{ ref, policy: rule.policy, repository: withoutLogin(rule.to) },
+    purpose: isTrial ? "trial" as const : "restore" as const,
+    // Only borg cannot be read while another host writes.
+    ...(!isTrial && repository.tool !== "borg" && { skipsQueue: true as const }),
+  };
+  return await context.queue.hold(
+    request,
+    signal,
+    () => readClaimed(context, state, series, { ...reading, repository }),
+  );
+}
+
+async function readClaimed(
+  context: BackupContext,
+  state: ServiceState,
+  series: Series,
+  { backup: wanted, isTrial, signal, repository }: Reading & { readonly repository: Repository },
+): Promise<BackupResult> {
+  const { clock, copies, copying, host, options, recorder } = context;
   const { ref, rule, directory: { id } } = series;
   const beganMs = clock.monotonicMs();
-  const name = storedName(cluster.name, series);
-  const repository = await repositoryOf(context, series, signal);
-  const backup = choose(await repository.list(name), series, { wanted, nowMs: clock.nowMs() });
+  const exists = await repository.open({ isRestore: !isTrial });
+  const all = exists ? await repository.list(storedNameOf(context, series)) : [];
+  const stored = await choose(context, series, all, wanted);
+  const { backup } = stored;
   const service = { ref, clout: state.graph!.spec.clout, instances: state.instances };
   const path = pathOf(service, id, options.paths.data);
   await (isTrial ? checkRoom(context, path, signal) : checkNoMount(context, path));
@@ -43,7 +73,7 @@ export async function readBackup(
   const place = { path, from: `${to}, backup ${backup}`, isTrial };
   let found: Pick<BackupResult, "sizeBytes" | "checked"> = {};
   const copy = await copies.bring(ref, id, place, async (aside) => {
-    await repository.extract({ series: name, backup }, aside);
+    await repository.extract(stored, aside);
     const trees = copying.openTrees(signal);
     if (!isTrial) return await trees.flush(aside);
     found = {
@@ -60,21 +90,35 @@ export async function readBackup(
   return { ...result, ...found };
 }
 
-/** Clocks of hosts differ a little: only a backup from tomorrow was made by a wrong one. */
-function choose(
-  all: readonly string[],
-  { ref, rule, directory }: Series,
-  { wanted, nowMs }: { readonly wanted: string; readonly nowMs: number },
-): string {
-  const tomorrow = backupNamed(nowMs + 24 * 60 * 60 * 1_000);
+async function choose(
+  { clock, cluster, store }: BackupContext,
+  series: Series,
+  all: readonly StoredBackup[],
+  wanted: string,
+): Promise<StoredBackup> {
+  const { ref, rule, directory } = series;
+  const own = ownBackups(all, cluster.id, (await readRecord(store, series))?.kept ?? []);
+  // Clocks of hosts differ a little: only a backup from tomorrow was made by a wrong clock.
+  const tomorrow = backupNamed(clock.nowMs() + 24 * 60 * 60 * 1_000);
   const found = wanted === "latest"
-    ? all.findLast((each) => each < tomorrow) ?? all.at(-1)
-    : all.find((each) => each === wanted);
-  return found ?? fail("AGENT_BACKUP_UNKNOWN", {
-    what: `There is no backup ${wanted === "latest" ? "" : `${wanted} `}of ${directory.id} in ` +
-      `"${withoutLogin(rule.to)}"`,
+    ? latestOf(all, own, tomorrow)
+    : [...own, ...all].find(({ backup }) => backup === wanted);
+  if (found) return found;
+  const place = `of ${directory.id} in "${withoutLogin(rule.to)}"`;
+  if (wanted === "latest" && all.length > 0) {
+    const choices = Map.groupBy(all, (each) => each.cluster ?? "without id").entries()
+      .map(([id, backups]) => `--backup ${backups.at(-1)!.backup} (cluster ${id})`);
+    fail("AGENT_BACKUP_UNKNOWN", {
+      what: `Cannot choose the latest backup ${place}`,
+      why: `Several other clusters named "${cluster.name}" made backups during the same period`,
+      fix: `Name the backup: ${[...choices].join(", or ")}`,
+    });
+  }
+  const names = all.slice(-namedMax).reverse().map(({ backup }) => backup);
+  fail("AGENT_BACKUP_UNKNOWN", {
+    what: `There is no backup ${wanted === "latest" ? "" : `${wanted} `}${place}`,
     fix: all.length > 0
-      ? `Use latest, or one of: ${all.slice(-namedMax).reverse().join(", ")}`
+      ? `Use latest, or one of: ${names.join(", ")}`
       : `Check that it is mounted; or make one: khutulun data backup ${formatServiceRef(ref)}`,
   });
 }

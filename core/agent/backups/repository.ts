@@ -1,27 +1,47 @@
-import { fail, visibleLine } from "../../base/mod.ts";
+import { compareStrings, fail, visibleLine } from "../../base/mod.ts";
 import type { BackupTool } from "../../plan/mod.ts";
 import type { CommandResult, Processes } from "../../ports/mod.ts";
+import { isBackupName } from "./series.ts";
 
 /** A backup where it is kept. */
 export interface StoredBackup {
   /** See `storedName`. */
   readonly series: string;
   readonly backup: string;
+  /** The id of the cluster that made the backup. Earlier releases stored none. */
+  readonly cluster?: string;
+}
+
+export interface RepositoryLock {
+  /** `PID 812 on h2`. */
+  readonly holder: string;
+  /** The command line that removes the lock. */
+  readonly unlock: string;
+}
+
+export interface Advice {
+  readonly why: string;
+  readonly fix: string;
 }
 
 /** Where backups are, by one tool. A backup is listed only when it is whole. */
 export interface Repository {
   readonly tool: BackupTool;
-  /** Makes the repository where there is none yet. */
-  prepare(): Promise<void>;
-  /** Returns names of backups, oldest first. */
-  list(series: string): Promise<string[]>;
+  /** Returns whether the repository exists, and fails if it cannot be read. For a restore, later reads ignore locks. */
+  open(options?: { readonly isRestore?: boolean }): Promise<boolean>;
+  create(): Promise<void>;
+  /** Returns the lock that would make `add` fail. */
+  findLock(): Promise<RepositoryLock | undefined>;
+  /** Returns damage that does not prevent backups yet. */
+  findDamage?(): Promise<Advice | undefined>;
+  /** Returns the backups of all clusters, oldest first. */
+  list(series: string): Promise<StoredBackup[]>;
   /** @param isLive Programs write meanwhile: files may change or go. */
   add(stored: StoredBackup, path: string, isLive: boolean): Promise<void>;
   /** Fills an empty directory, and gives it the owner and mode that it had. */
   extract(stored: StoredBackup, path: string): Promise<void>;
-  /** No error for those that are not there. */
-  remove(series: string, backups: readonly string[]): Promise<void>;
+  /** Deletes the backups that match in series, name and cluster, then frees their space once. Ignores missing backups. */
+  remove(backups: readonly StoredBackup[]): Promise<void>;
 }
 
 const longMs = 24 * 60 * 60 * 1_000;
@@ -32,6 +52,7 @@ const whyCharactersMax = 500;
 
 export interface RunOptions {
   readonly cwd?: string;
+  readonly stdin?: string | Uint8Array;
   /** It reads or writes all data. */
   readonly isLong?: boolean;
   /** An exit code that only says that files have changed or gone meanwhile. */
@@ -45,26 +66,35 @@ export class RepositoryCommands {
     readonly parts: {
       readonly processes: Pick<Processes, "run">;
       readonly env: Readonly<Record<string, string>>;
+      /** A directory of this host for caches and temporary files. */
+      readonly caches: string;
       readonly signal: AbortSignal;
     },
   ) {}
 
-  async attempt(argv: readonly string[], { cwd, isLong }: RunOptions = {}): Promise<CommandResult> {
+  async attempt(
+    argv: readonly string[],
+    { cwd, stdin, isLong }: RunOptions = {},
+  ): Promise<CommandResult> {
     const { processes, env, signal } = this.parts;
     const timeoutMs = isLong ? longMs : shortMs;
     const command = { argv, env: { LC_ALL: "C.UTF-8", ...env }, cwd, timeoutMs, outputBytesMax };
-    const result = await processes.run(command, signal);
+    const result = await processes.run({ ...command, stdin }, signal);
     signal.throwIfAborted();
     return result;
   }
 
   /** Returns what a command prints; fails where it does. */
   async run(argv: readonly string[], options: RunOptions = {}): Promise<string> {
-    const result = await this.attempt(argv, options);
+    return this.outputOf(argv[0], await this.attempt(argv, options), options);
+  }
+
+  /** Returns the output of a command that succeeded, and fails otherwise. */
+  outputOf(program: string, result: CommandResult, options: RunOptions = {}): string {
     const isChanged = result.exit !== undefined && result.exit === options.changedExit &&
       !/permission denied|input\/output error/i.test(result.stderr);
     if (result.exit === 0 || isChanged) return result.stdout;
-    this.refuseFailed(argv[0], result);
+    this.refuseFailed(program, result);
   }
 
   refuseFailed(program: string, result: CommandResult): never {
@@ -75,6 +105,19 @@ export class RepositoryCommands {
   refuse(why: string, fix = "Check that this host can read and write there, and has room"): never {
     fail("AGENT_BACKUP_FAILED", { what: `Cannot use "${withoutLogin(this.to)}"`, why, fix });
   }
+}
+
+/** Sorts backups by age, and drops entries that Khutulun did not name. */
+export function sortBackups(all: readonly StoredBackup[]): StoredBackup[] {
+  return all.filter(({ backup }) => isBackupName(backup))
+    .sort((a, b) => compareStrings(a.backup, b.backup));
+}
+
+export function describeLock({ holder, unlock }: RepositoryLock): Advice {
+  return {
+    why: `The repository is locked by ${holder}`,
+    fix: `If that process no longer runs, remove the lock: ${unlock}`,
+  };
 }
 
 /** Returns an address as people may see it. */

@@ -1,4 +1,4 @@
-import { formatServiceRef, type ServiceRef } from "../../base/mod.ts";
+import { fail, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
 import {
   type BackupRule,
   hostZone,
@@ -8,10 +8,11 @@ import {
   partsOfInstanceId,
   readBackups,
 } from "../../plan/mod.ts";
-import { changeDocument, type SeriesSpec } from "../../store/mod.ts";
+import { changeDocument, type SeriesSpec, type Store } from "../../store/mod.ts";
 import { type AgentContext, timeText } from "../context/agent_context.ts";
+import type { BackupTask } from "../members/upkeep_requests.ts";
 import { usersOfData } from "../restore/restore_data.ts";
-import type { ServiceState } from "../service/service_state.ts";
+import { requireService, type ServiceState } from "../service/service_state.ts";
 
 /** The backups of one directory by one policy. */
 export interface Series {
@@ -27,6 +28,27 @@ export function seriesOf({ ref, graph, instances }: ServiceState): Series[] {
       want !== "absent" && rule.templates.includes(partsOfInstanceId(id).node)
     ).map((directory) => ({ ref, rule, directory }))
   );
+}
+
+/** Reads the service, and returns the series of a task. Fails if the service no longer has all of them. */
+export async function findSeries(
+  { host, membership, store }: AgentContext,
+  { ref, policy, directories, do: verb }: Omit<BackupTask, "id">,
+): Promise<{ readonly state: ServiceState; readonly series: readonly Series[] }> {
+  const state = await requireService(store, ref, membership, "newest");
+  const series = seriesOf(state).filter(({ rule, directory }) =>
+    rule.policy === policy && directories.includes(directory.id) &&
+    (verb !== "make" || directory.host === host)
+  );
+  if (series.length === directories.length) return { state, series };
+  refuseChanged(ref);
+}
+
+export function refuseChanged(ref: ServiceRef): never {
+  fail("STATE_CONFLICT", {
+    what: `Service "${formatServiceRef(ref)}" has changed meanwhile`,
+    fix: "Try again",
+  });
 }
 
 /** Returns series that are backed up at one moment: those of one policy and host whose directories have a user in common. */
@@ -82,10 +104,8 @@ export function dueMs({ schedule }: BackupRule, since: string, nowMs: number): n
   return calendar && nextTimeWithoutGaps(calendar, Math.min(Date.parse(since), nowMs), hostZone());
 }
 
-/** Returns the backups to delete once a new one is made. Those from its future were made by a wrong clock, and count as oldest. */
-export function surplusOf(all: readonly string[], made: string, keep: number): string[] {
-  const others = [...all.filter((each) => each > made), ...all.filter((each) => each < made)];
-  return others.slice(0, Math.max(0, others.length - (keep - 1)));
+export async function readRecord(store: Store, series: Series): Promise<SeriesSpec | undefined> {
+  return (await store.upkeep.backups(series.ref).newest())?.spec.series[keyOf(series)];
 }
 
 /** Changes what the state has of some series of one service. */
@@ -94,7 +114,8 @@ export async function changeSeries(
   all: readonly Series[],
   change: (before: SeriesSpec, series: Series) => SeriesSpec,
 ): Promise<void> {
-  const fresh = { since: timeText(clock.nowMs()), kept: [] };
+  const now = timeText(clock.nowMs());
+  const fresh = { since: now, ageFrom: now, kept: [] };
   await changeDocument(store.upkeep.backups(all[0].ref), (before) => {
     const changed = all.map((each) =>
       [keyOf(each), change(before?.series[keyOf(each)] ?? fresh, each)] as const

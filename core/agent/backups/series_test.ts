@@ -1,13 +1,6 @@
-import { deepEqual, equal } from "node:assert/strict";
+import { equal } from "node:assert/strict";
 import type { BackupRule } from "../../plan/mod.ts";
-import { backupNamed, dueMs, madeAt, surplusOf } from "./series.ts";
-
-Deno.test("surplusOf() keeps the new backup, and takes those from the future for the oldest", () => {
-  deepEqual(surplusOf(["1", "2", "3"], "3", 2), ["1"]);
-  deepEqual(surplusOf(["1", "2", "9"], "2", 2), ["9"]);
-  deepEqual(surplusOf(["1", "2", "9"], "2", 1), ["9", "1"]);
-  deepEqual(surplusOf(["1"], "1", 7), []);
-});
+import { backupNamed, dueMs, madeAt } from "./series.ts";
 
 Deno.test("dueMs() owes what was missed, and waits no year for a clock that was wrong", () => {
   const rule = { schedule: "*-*-* 01:30 UTC" } as BackupRule;

@@ -1,8 +1,12 @@
 import { tarKeepsAll } from "../../copy/mod.ts";
-import type { Repository, RepositoryCommands, StoredBackup } from "./repository.ts";
-import { isBackupName } from "./series.ts";
+import {
+  type Repository,
+  type RepositoryCommands,
+  sortBackups,
+  type StoredBackup,
+} from "./repository.ts";
 
-/** Backups as tar files: `TO/SERIES/BACKUP.tar`. */
+/** Backups as tar files: `TO/SERIES/BACKUP.tar`. The file `BACKUP.cluster` has the cluster id. */
 export class TarRepository implements Repository {
   readonly tool = "tar";
   readonly #commands: RepositoryCommands;
@@ -11,19 +15,34 @@ export class TarRepository implements Repository {
     this.#commands = commands;
   }
 
-  async prepare(): Promise<void> {}
+  /** An empty folder is no repository yet. */
+  async open(): Promise<boolean> {
+    const names = await this.#commands.run(["ls", "-A", "--", `${this.#commands.to}/`]);
+    return names.split("\n").some((name) => name !== "" && name !== "lost+found");
+  }
 
-  async list(series: string): Promise<string[]> {
-    const folder = `${this.#commands.to}/${series}`;
-    if ((await this.#commands.attempt(["test", "-e", folder])).exit === 1) return [];
-    const names = (await this.#commands.run(["ls", "-A", "--", folder])).split("\n");
-    return names.flatMap((name) => /^(.+)\.tar$/.exec(name)?.[1] ?? []).filter(isBackupName).sort();
+  async create(): Promise<void> {}
+
+  findLock(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  async list(series: string): Promise<StoredBackup[]> {
+    const { names, clusters } = await this.#readFolder(series);
+    const backups = names.flatMap((name) => /^(.+)\.tar$/.exec(name)?.[1] ?? []);
+    return sortBackups(
+      backups.map((backup) => ({ series, backup, cluster: clusters.get(backup) })),
+    );
   }
 
   async add(stored: StoredBackup, path: string, isLive: boolean): Promise<void> {
     const commands = this.#commands;
     const [folder, file] = [`${commands.to}/${stored.series}`, this.#fileOf(stored)];
     await commands.run(["mkdir", "-p", "-m", "0700", "--", folder]);
+    // The exclusive create fails if another cluster has chosen the same name.
+    await commands.run(["dd", `of=${this.#fileOf(stored, "cluster")}`, "conv=excl,fsync"], {
+      stdin: `${stored.cluster}\n`,
+    });
     await commands.run([
       ...["tar", "--create", `--file=${file}.partial`, "--format=posix", "--sparse"],
       ...[...tarKeepsAll, "--anchored", "--exclude=./lost+found", "."],
@@ -40,13 +59,38 @@ export class TarRepository implements Repository {
     ], { cwd: path, isLong: true });
   }
 
-  async remove(series: string, backups: readonly string[]): Promise<void> {
-    const files = backups.map((backup) => this.#fileOf({ series, backup }));
-    if (files.length === 0) return;
-    await this.#commands.run(["rm", "-f", "--", ...files, ...files.map((at) => `${at}.partial`)]);
+  async remove(backups: readonly StoredBackup[]): Promise<void> {
+    for (const [series, wanted] of Map.groupBy(backups, ({ series }) => series)) {
+      const { clusters } = await this.#readFolder(series);
+      for (
+        const stored of wanted.filter(({ backup, cluster }) => clusters.get(backup) === cluster)
+      ) {
+        const files = ["tar", "tar.partial", "cluster"].map((end) => this.#fileOf(stored, end));
+        await this.#commands.run(["rm", "-f", "--", ...files]);
+      }
+    }
   }
 
-  #fileOf({ series, backup }: StoredBackup): string {
-    return `${this.#commands.to}/${series}/${backup}.tar`;
+  /** Returns the file names of a series, and the cluster id of each backup. */
+  async #readFolder(
+    series: string,
+  ): Promise<
+    { readonly names: readonly string[]; readonly clusters: ReadonlyMap<string, string> }
+  > {
+    const commands = this.#commands;
+    const folder = `${commands.to}/${series}`;
+    if ((await commands.attempt(["test", "-e", folder])).exit === 1) {
+      return { names: [], clusters: new Map() };
+    }
+    const names = (await commands.run(["ls", "-A", "--", folder])).split("\n");
+    const found = await commands.attempt(["grep", "-r", "--include=*.cluster", ".", "--", folder]);
+    // Exit code 1 means that no line matched.
+    const lines = found.exit === 1 ? "" : commands.outputOf("grep", found);
+    const matches = lines.matchAll(/(\w+)\.cluster:(\S+)$/gm);
+    return { names, clusters: new Map(matches.map(([, backup, id]) => [backup, id])) };
+  }
+
+  #fileOf({ series, backup }: StoredBackup, extension = "tar"): string {
+    return `${this.#commands.to}/${series}/${backup}.${extension}`;
   }
 }

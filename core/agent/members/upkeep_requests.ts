@@ -31,6 +31,7 @@ export interface BackupTask {
   /** A name, or `latest`. */
   readonly backup?: string;
   readonly by?: string;
+  readonly newRepository?: boolean;
 }
 
 /** A backup that was made or read. */
@@ -43,6 +44,8 @@ export interface BackupResult {
   readonly to: string;
   readonly tookMs: number;
   readonly isOnSameDisk?: true;
+  /** A fault of the repository that did not prevent the backup. */
+  readonly warning?: string;
   /** Of a trial: how much it has, and the last line of the check, where there is one. */
   readonly sizeBytes?: number;
   readonly checked?: string;

@@ -2,6 +2,7 @@ import { toProblem } from "../../base/mod.ts";
 import type { Gauges } from "../../ports/mod.ts";
 import type { FencingContext } from "../fencing/fencing_context.ts";
 import type { Isolation } from "../fencing/isolation.ts";
+import { type BackupAge, backupMetrics } from "./backup_metrics.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
 import type { MetricFamily } from "./family.ts";
 import { ownMetrics } from "./own_metrics.ts";
@@ -18,6 +19,7 @@ interface Parts {
   readonly isolation: Isolation;
   readonly gauges?: Gauges;
   readonly board: () => Promise<Board>;
+  readonly backupAges: () => Promise<readonly BackupAge[]>;
 }
 
 /** Tells the metrics of this agent when it is asked for them. */
@@ -33,21 +35,25 @@ export class MetricsDesk {
   async metrics({ services = false }: MetricsOptions): Promise<MetricFamily[]> {
     const { heartbeat: { load }, host, options: { version }, tallies } = this.#context;
     const { gauges, isolation } = this.#parts;
-    const board = await this.#board();
+    const [board, backupAges] = await Promise.all([
+      this.#fromState(this.#parts.board),
+      this.#fromState(this.#parts.backupAges),
+    ]);
     const isIsolated = isolation.problem !== undefined;
     return [
       ...ownMetrics({ version, isIsolated, tallies, load, gauges }),
       ...(board ? clusterMetrics(board, host) : []),
       ...(board && services ? serviceMetrics(board) : []),
+      ...(backupAges ? backupMetrics(backupAges, services) : []),
     ];
   }
 
-  /** Returns how the cluster is; nothing while the shared state does not tell it in time. */
-  async #board(): Promise<Board | undefined> {
+  /** Returns `undefined` if the shared state does not answer in time. */
+  async #fromState<T>(read: () => Promise<T>): Promise<T | undefined> {
     const { clock, logger } = this.#context;
-    const { board, isolation } = this.#parts;
+    const { isolation } = this.#parts;
     const told = new AbortController();
-    const found = isolation.guard(board).catch((error) => {
+    const found = isolation.guard(read).catch((error) => {
       const { what, why } = toProblem(error, "read the services for metrics");
       if (!isolation.problem) logger.log("warning", what, { why });
       return undefined;

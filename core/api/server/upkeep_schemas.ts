@@ -65,6 +65,8 @@ export const backupView: z.ZodType<BackupView> = z.strictObject({
   next: z.string().optional(),
   tried: z.string().optional(),
   why: z.string().optional(),
+  warning: z.string().optional(),
+  waitsFor: z.string().optional(),
   isOnSameDisk: z.literal(true).optional(),
 }).meta({ id: "Backups", description: "The backups of one directory by one policy" });
 
@@ -76,6 +78,7 @@ export const backupOptions: z.ZodType<BackupOptions> = z.strictObject({
   policy: word.optional(),
   backup: word.optional(),
   to: word.optional(),
+  newRepository: z.boolean().optional(),
 }).meta({ id: "BackupOptions" });
 
 const backupResult: z.ZodType<BackupResult> = z.strictObject({
@@ -86,6 +89,7 @@ const backupResult: z.ZodType<BackupResult> = z.strictObject({
   to: z.string(),
   tookMs: z.number(),
   isOnSameDisk: z.literal(true).optional(),
+  warning: z.string().optional(),
   sizeBytes: z.number().optional(),
   checked: z.string().optional(),
   copy: z.strictObject({ copy: z.string(), at: z.string() }).optional(),
@@ -93,6 +97,7 @@ const backupResult: z.ZodType<BackupResult> = z.strictObject({
 
 export const backupOutcome: z.ZodType<BackupOutcome> = z.strictObject({
   underway: z.literal(true).optional(),
+  waits: z.array(z.strictObject({ host: z.string(), waitsFor: z.string() })).optional(),
   results: z.array(backupResult),
   change: deployAnswer.optional(),
 }).meta({ id: "BackupOutcome" });
@@ -105,6 +110,7 @@ const backupTask = z.strictObject({
   directories: texts,
   backup: word.optional(),
   by: z.string().optional(),
+  newRepository: z.boolean().optional(),
 });
 
 export const rebootRequest: z.ZodType<RebootRequest> = z.strictObject({

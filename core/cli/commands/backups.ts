@@ -59,7 +59,11 @@ export async function listBackups(
       { title: "TO", of: (row) => row.to },
       { title: "TOOL", wide: true, of: (row) => row.tool ?? "" },
       { title: "BACKUPS", wide: true, of: (row) => row.kept.toReversed().join(" ") },
-      { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
+      {
+        title: "WHY",
+        sparse: true,
+        of: (row) => row.waitsFor ? `waits for ${row.waitsFor}` : row.why ?? row.warning ?? "",
+      },
     ],
   });
 }
@@ -71,11 +75,16 @@ export async function makeBackup(
   directory?: string,
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
-  const outcome = await ask(it, flags, "makeBackup", { ref, directory, policy: flags.policy });
+  const { policy, newRepository } = flags;
+  const options = { ref, directory, policy, ...(newRepository && { newRepository }) };
+  const outcome = await ask(it, flags, "makeBackup", options);
   if (outcome === undefined) return exitCodes.interrupted;
   if (outcome.results.length === 0) it.stderr.write("There are no files to back up yet\n");
   for (const { directory, to } of outcome.results.filter(({ isOnSameDisk }) => isOnSameDisk)) {
     it.stderr.write(`Warning: "${to}" is on the disk of ${directory}, and is lost with it\n`);
+  }
+  for (const warning of new Set(outcome.results.flatMap((each) => each.warning ?? []))) {
+    it.stderr.write(`Warning: ${warning}\n`);
   }
   await print(
     it,
@@ -159,12 +168,17 @@ async function ask(
   const input = { path, body: { id: crypto.randomUUID(), ...options } };
   const [meanwhile, interrupted] = words[operation];
   let outcome: BackupOutcome | undefined;
+  let waits: string[] = [];
   await untilInterrupted(it, (signal) =>
     withAgent(it, flags, async (client) => {
       do {
         const isFirst = outcome === undefined;
         outcome = await client.call(operation, input, signal).catch(tellOlder("make backups"));
         if (isFirst && outcome.underway) it.stderr.write(`${meanwhile}\n`);
+        const printed = waits;
+        waits = outcome.waits?.map((each) => `Host "${each.host}" waits for ${each.waitsFor}`) ??
+          [];
+        for (const line of waits) if (!printed.includes(line)) it.stderr.write(`${line}\n`);
       } while (outcome.underway);
     }));
   if (outcome && !outcome.underway) return outcome;

@@ -237,6 +237,21 @@ policy_types:
         type: integer
         default: 7
         validation: { $and: [ { $greater_or_equal: [ $value, 1 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
+      keep_daily:
+        description: In addition to `keep`, keeps the newest backup of each of this many days. Only days that have a backup count.
+        type: integer
+        required: false
+        validation: { $and: [ { $greater_or_equal: [ $value, 0 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
+      keep_weekly:
+        description: The same for weeks, which start on Monday.
+        type: integer
+        required: false
+        validation: { $and: [ { $greater_or_equal: [ $value, 0 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
+      keep_monthly:
+        description: The same for months.
+        type: integer
+        required: false
+        validation: { $and: [ { $greater_or_equal: [ $value, 0 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
       tool:
         description: >-
           Where left out: the tool of the repository that is there. For a new one with a `password` restic, or borg on a host without

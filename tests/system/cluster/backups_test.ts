@@ -1,5 +1,5 @@
 /** Backups by the real tools, with real agents. */
-import { deepEqual, equal, match } from "node:assert/strict";
+import { deepEqual, equal, match, ok } from "node:assert/strict";
 import type { BackupView, ClusterStatus, DataView } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
@@ -154,3 +154,72 @@ Deno.test("a backup is made when it is due, and cleaned up where its agent is ki
       match(await lines(), /^(before\nafter\n){3}/);
     },
   ));
+
+testWith(
+  ["restic"],
+  "hosts that make their first backup together create one repository, and refuse to replace it",
+  () =>
+    RealCluster.with(["one", "two"], async (cluster) => {
+      const one = cluster.of("one");
+      const to = `${one.directory}/backups`;
+      await Deno.mkdir(to);
+      await one.must("secret", "set", "key", "--file", await one.write("key", "sesame\n"));
+      const template = templateOf({ to, schedule: "by-hand", password: "key", keep_daily: 3 })
+        .replace("targets: [ data, wal ]", "targets: [ data ]") +
+        "  - copies: { type: Redundancy, targets: [ db ], properties: { min: 2, max: 2 } }\n" +
+        "  - apart: { type: Scattering, targets: [ db ] }\n";
+      await one.must("service", "deploy", "shop", await one.write("shop.yaml", template));
+      const hosts = (await one.ask("data", "backup", "shop") as BackupView[]).map(({ host }) =>
+        host
+      );
+      deepEqual(hosts.sort(), ["one", "two"]);
+      equal([...Deno.readDirSync(`${to}/keys`)].length, 1);
+
+      // An unmounted disk leaves an empty folder.
+      await Deno.rename(to, `${to}.unmounted`);
+      await Deno.mkdir(to);
+      const refused = await one.run(["data", "backup", "shop"]);
+      const [, fix] = /khutulun (data backup .* --new-repository)/
+        .exec(refused.stderr.replaceAll(/\s+/g, " "))!;
+      await eventually(async () => (await one.ask("cluster", "status")).causes.length === 2);
+      deepEqual([...Deno.readDirSync(to)], []);
+      await one.must(...fix.split(" "));
+      deepEqual((await one.ask("cluster", "status")).causes, []);
+    }),
+);
+
+testWith(
+  ["borg"],
+  "the borg lock of a dead host does not block a restore, and a waiting backup names the fix",
+  () =>
+    withDatabase(["one"], () => ({ tool: "borg" }), async ({ one, to, must, pathOf }) => {
+      const shell = (line: string, env = {}) =>
+        new Deno.Command("sh", {
+          args: ["-c", line],
+          env: {
+            BORG_BASE_DIR: `${one.directory}/borg`,
+            BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: "yes",
+            ...env,
+          },
+        }).output();
+      await must("data", "backup", "shop");
+      await shell(`borg with-lock ${to} sh -c 'kill -9 $PPID'`, { BORG_HOST_ID: "dead@2" });
+      match(
+        await must("data", "restore", "shop", "data-0", "--backup", "latest", "--confirm"),
+        /Restored data-0/,
+      );
+
+      const starts = async () => await Deno.readTextFile(`${await pathOf("wal-0")}/starts`);
+      const before = await starts();
+      const wait = /waits for the lock of PID \d+ on dead on .*: (borg break-lock \S+)/;
+      const { code, stderr } = await one.run(["data", "backup", "shop"], {
+        during: async (_, output) => {
+          await eventually(() => wait.test(output().stderr));
+          const [, fix] = wait.exec((await one.must("why", "shop")).replaceAll(/\s+/g, " "))!;
+          equal(await starts(), before);
+          ok((await shell(fix)).success);
+        },
+      });
+      equal(code, 0, stderr);
+    }),
+);
