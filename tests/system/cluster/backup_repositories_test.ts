@@ -131,8 +131,15 @@ testWith(
     await shell("restic -r backups init; mkfifo never");
     // This command takes the exclusive lock, then blocks on the pipe.
     const args = ["-r", to, "key", "passwd", `--new-password-file=${folder}/never`];
-    await using holder = new Deno.Command("restic", { args, env, stdout: "null", stderr: "null" })
+    const holder = new Deno.Command("restic", { args, env, stdout: "null", stderr: "null" })
       .spawn();
+    // restic 0.18 does not exit on SIGTERM while it blocks.
+    await using _ = {
+      [Symbol.asyncDispose]: async () => {
+        holder.kill("SIGKILL");
+        await holder.status;
+      },
+    };
     await eventually(async () => /^[0-9a-f]{64}$/m.test(await shell("ls backups/locks")));
     const repository = await setup.open();
     ok(await repository.open());
