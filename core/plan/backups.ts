@@ -16,6 +16,10 @@ export interface BackupRule {
   readonly to: string;
   readonly schedule: string;
   readonly keep: number;
+  /** The number of days, weeks and months whose newest backup is kept in addition. */
+  readonly keepDaily: number;
+  readonly keepWeekly: number;
+  readonly keepMonthly: number;
   /** Absent where what is at `to` decides. */
   readonly tool?: BackupTool;
   /** The name of a secret. */
@@ -37,11 +41,11 @@ const backupType = "org.khutulun:1.0::Backup";
 const fixed = ["to", "schedule", "tool", "password", "node"] as const;
 
 export function hasBackups(clout: Clout): boolean {
-  return policiesOf(clout).length > 0;
+  return backupPolicies(clout).length > 0;
 }
 
 export function readBackups(clout: Clout): readonly BackupRule[] {
-  const policies = policiesOf(clout);
+  const policies = backupPolicies(clout);
   if (policies.length === 0) return [];
   const index = new CloutIndex(clout);
   return policies.map((policy) => ruleOf(policy, index));
@@ -49,7 +53,7 @@ export function readBackups(clout: Clout): readonly BackupRule[] {
 
 /** Returns what is wrong with the Backup policies of a graph. */
 export function backupProblems(clout: Clout): readonly Problem[] {
-  const policies = policiesOf(clout);
+  const policies = backupPolicies(clout);
   if (policies.length === 0) return [];
   const index = new CloutIndex(clout);
   const rules = policies.map((policy) => ruleOf(policy, index));
@@ -135,6 +139,9 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
     to,
     schedule: text("schedule") ?? "by-hand",
     keep: Number(get("keep")) || Infinity,
+    keepDaily: periodsOf(get("keep_daily")),
+    keepWeekly: periodsOf(get("keep_weekly")),
+    keepMonthly: periodsOf(get("keep_monthly")),
     tool: text("tool") as BackupTool | undefined ?? toolOfAddress(to),
     password: text("password"),
     environment: textsOf(get("environment")),
@@ -145,6 +152,12 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
     node: text("node"),
     stops: typeof get("stop") === "boolean" ? get("stop") as boolean : get("before") === undefined,
   };
+}
+
+/** A count that is not known deletes nothing. */
+function periodsOf(value: Value | undefined): number {
+  const count = Number(value ?? 0);
+  return Number.isNaN(count) ? Infinity : count;
 }
 
 /** A machine stands for the directory with its disk or tree. */
@@ -163,6 +176,6 @@ function textsOf(value: Value | undefined): Record<string, string> {
   return Object.fromEntries(entries.filter(([, each]) => typeof each === "string"));
 }
 
-function policiesOf({ service }: Clout): readonly Policy[] {
+export function backupPolicies({ service }: Clout): readonly Policy[] {
   return service.policies.filter(({ types }) => types.includes(backupType));
 }
