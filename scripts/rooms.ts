@@ -95,7 +95,7 @@ export const innerRooms: Readonly<Record<string, Readonly<Record<string, readonl
       ...["deploy", "moving"],
     ],
     security: ["members", "service", "context", "fencing", "packages"],
-    certificates: ["members", "service", "context", "board", "security"],
+    certificates: ["members", "service", "context", "board", "metrics", "security"],
     hosts: [
       "members",
       "service",

@@ -122,7 +122,11 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "X.509 has dates alone: a certificate that a wrong clock has made is renewed, a revocation " +
       "goes by the latest clock, and keys for secrets have no time",
     files: [
+      "core/agent/certificates/acme_client.ts",
       "core/agent/certificates/certificate_keeper.ts",
+      "core/agent/certificates/certificate_metrics.ts",
+      "core/agent/certificates/order_certificate.ts",
+      "core/agent/certificates/previous_certificate.ts",
       "core/agent/certificates/renewal.ts",
       "core/agent/certificates/sealed_keys.ts",
       "core/agent/certificates/tell_certificates.ts",

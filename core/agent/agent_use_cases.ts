@@ -5,6 +5,7 @@ import { answerJobs } from "./answer_jobs.ts";
 import { answerPackages } from "./answer_packages.ts";
 import { answerServices } from "./answer_services.ts";
 import { examineBackups } from "./backups/tell_backups.ts";
+import { certificateMetrics } from "./certificates/certificate_metrics.ts";
 import type { AgentPorts } from "./context/agent_ports.ts";
 import type { Deployer } from "./deploy/deployer.ts";
 import { changeFolder, listFolders } from "./deploy/folders.ts";
@@ -59,6 +60,7 @@ export function agentUseCases(
     isolation,
     gauges: ports.gauges,
     board: () => board.board(),
+    certificates: (perService) => certificateMetrics(context, perService),
   });
   const stories = new StoryDesk(context);
   const services = answerServices(context, { deployer, isolation, moves, runs });

@@ -6,6 +6,7 @@ import { backupNotes, viewBackups } from "./backups/tell_backups.ts";
 import { BoardDesk } from "./board/board_desk.ts";
 import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
 import { ChallengeServer } from "./certificates/challenge_server.ts";
+import { renewCertificates } from "./certificates/renew_certificates.ts";
 import { isOver } from "./certificates/renewal.ts";
 import { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateNotes, viewCertificates } from "./certificates/tell_certificates.ts";
@@ -108,6 +109,7 @@ export class Upkeep {
       },
       certificates: {
         list: listed(viewCertificates),
+        renew: guarded((ref, { node }) => renewCertificates(context, this.certificates, ref, node)),
         authority: guarded(async () => ({
           certificate: (await this.#keys.authority()).certificate,
         })),

@@ -250,6 +250,12 @@ export const operations = {
   stories: get("/v1/story", "Tell what has happened in a few sentences, newest first"),
 
   certificates: get("/v1/certificate", "List the certificates of services"),
+  renewCertificates: {
+    kind: "answer",
+    method: "POST",
+    path: `${service}/certificate/renew`,
+    summary: "Request the renewal of certificates of a service",
+  },
   certificateAuthority: get(
     "/v1/certificate/authority",
     "Show the certificate of the cluster's own authority for services",

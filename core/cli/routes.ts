@@ -9,6 +9,8 @@ import {
   outputFlag,
   type OutputFlags,
   rootFlag,
+  timeoutFlag,
+  waitFlag,
   watchFlag,
   type WatchFlags,
 } from "./flags.ts";
@@ -24,6 +26,7 @@ import { jobRoutes } from "./job_routes.ts";
 import { packageRoutes } from "./package_routes.ts";
 import type { VersionFlags } from "./commands/help.ts";
 import { rehearseCommand } from "./rehearse_routes.ts";
+import { type ChangeFlags, serviceParameter, shownAliases, shownFlags } from "./service_flags.ts";
 import { serviceRoutes } from "./service_routes.ts";
 import {
   auditCommand,
@@ -64,6 +67,24 @@ const connectionList = command<WatchedFlags & NamespaceFlags, [string?]>({
   brief: "List connections between instances",
   load: async () => (await import("./commands/inventory.ts")).listConnections,
   parameters: { ...watchedFlagsInNamespace, positional: optionalService() },
+});
+
+const certificateRenew = command<ChangeFlags, [string, string?]>({
+  brief: "Replace certificates and their keys now, or retry a failed order",
+  load: async () => (await import("./commands/certificates.ts")).renewCertificates,
+  parameters: {
+    flags: { ...shownFlags, wait: waitFlag, timeout: timeoutFlag },
+    aliases: shownAliases,
+    positional: {
+      kind: "tuple",
+      parameters: [serviceParameter, {
+        parse: String,
+        optional: true,
+        placeholder: "NODE",
+        brief: "Certificate node (default: all of the service)",
+      }],
+    },
+  },
 });
 
 const why = command<AgentFlags & NamespaceFlags & OutputFlags, [string]>({
@@ -118,7 +139,7 @@ export const routes = group({
     job: jobRoutes,
     data: dataRoutes,
     certificate: group({
-      brief: "Show the TLS certificates of services",
+      brief: "Show and renew the TLS certificates of services",
       details: "To give a program one: khutulun type show Certificate",
       routes: {
         list: command<WatchedFlags & NamespaceFlags, [string?]>({
@@ -126,6 +147,7 @@ export const routes = group({
           load: async () => (await import("./commands/certificates.ts")).listCertificates,
           parameters: { ...watchedFlagsInNamespace, positional: optionalService() },
         }),
+        renew: certificateRenew,
         authority: command<AgentFlags, []>({
           brief: "Print the certificate of the cluster's own authority, for clients to trust",
           load: async () => (await import("./commands/certificates.ts")).printAuthority,

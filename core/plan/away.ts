@@ -12,6 +12,8 @@ export interface AwayInput {
   readonly serving: readonly Instance[];
   readonly changes: readonly InstanceChange[];
   readonly hosts: readonly Pick<HostPlan, "steps">[];
+  /** Instances that restart later, without a step in the plan. */
+  readonly restarting?: ReadonlySet<string>;
 }
 
 /**
@@ -19,13 +21,14 @@ export interface AwayInput {
  * copies that restart `together`. What moves serves until its successor is ready, unless it may not run twice.
  */
 export function markAway(
-  { clout, rules, serving, changes, hosts }: AwayInput,
+  { clout, rules, serving, changes, hosts, restarting }: AwayInput,
 ): readonly InstanceChange[] {
   const steps = hosts.flatMap((each) => each.steps);
   const begun = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
   const stops = new Set(
     changes.filter(({ id, change }) =>
-      change === "update" && begun.has(id) || change === "move" && isExclusive(id)
+      change === "update" && (begun.has(id) || restarting?.has(id)) ||
+      change === "move" && isExclusive(id)
     ).map(({ id }) => id),
   );
   const away = new Map<string, "only" | "together">();

@@ -12,6 +12,8 @@ export interface CertificateWish {
     readonly agrees: boolean;
     readonly email?: string;
     readonly port: number;
+    /** External account binding (RFC 8555, section 7.3.4): the key identifier, and the name of the secret with the MAC key. */
+    readonly externalAccount?: { readonly id: string; readonly secret: string };
     readonly dnsCommand?: readonly string[];
     /** Names of secrets, by variable. */
     readonly secretValues: Readonly<Record<string, string>>;
@@ -20,6 +22,8 @@ export interface CertificateWish {
 }
 
 const certificateType = "org.khutulun:1.0::Certificate";
+const externalAccountProperties = ["external_account_id", "external_account_key"];
+const acmeProperties = ["email", "challenge_port", "dns_command", ...externalAccountProperties];
 const dnsName = /^(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
 /** Whether a node is a certificate. It has no instances: the hosts of its users have its files. */
@@ -31,11 +35,14 @@ export function certificateWishOf({ properties }: Vertex): CertificateWish {
   const get = (name: string) => properties.get(name) ?? undefined;
   const [directory, email, secrets] = [get("acme"), get("email"), get("secret_values")];
   const [dnsCommand, lifeMs] = [textsOf(get("dns_command")), durationMs(get("lifetime"))];
+  const [id, secret] = [get("external_account_id"), get("external_account_key")];
   const acme = typeof directory === "string" && {
     directory,
     agrees: get("agree_to_terms") === true,
     ...(typeof email === "string" && { email }),
     port: Number(get("challenge_port") ?? 80),
+    ...(typeof id === "string" && typeof secret === "string" &&
+      { externalAccount: { id, secret } }),
     ...(dnsCommand && { dnsCommand }),
     secretValues: Object.fromEntries(secrets instanceof Map ? secrets : []),
   };
@@ -44,6 +51,17 @@ export function certificateWishOf({ properties }: Vertex): CertificateWish {
     ...(acme && { acme }),
     ...(lifeMs !== undefined && { lifeMs }),
   };
+}
+
+export interface NamedCertificate {
+  readonly node: string;
+  readonly wish: CertificateWish;
+}
+
+/** Returns the Certificate nodes of a graph. */
+export function certificatesIn(clout: Clout | undefined): NamedCertificate[] {
+  return [...clout?.vertexes.values() ?? []].filter(isCertificate)
+    .map((vertex) => ({ node: vertex.name, wish: certificateWishOf(vertex) }));
 }
 
 /** Returns what is wrong with the certificates of a graph. */
@@ -71,8 +89,7 @@ function whyUnknown({ properties }: Vertex): Wrong {
     const value = properties.get(name) ?? "";
     return typeof value !== "object" || textsOf(value) !== undefined;
   };
-  const unknown = ["names", "acme", "email", "challenge_port", "dns_command"]
-    .find((name) => !isKnown(name));
+  const unknown = ["names", "acme", ...acmeProperties].find((name) => !isKnown(name));
   return unknown === undefined ? undefined : {
     why: `Its "${unknown}" is empty, or not known before the service runs`,
     fix: "Write it out, or take it from an input",
@@ -89,7 +106,7 @@ function whyWrong({ properties }: Vertex, { names, acme, lifeMs }: CertificateWi
   }
   const has = (name: string) => (properties.get(name) ?? undefined) !== undefined;
   if (acme === undefined) {
-    const needless = ["email", "challenge_port", "dns_command"].find(has);
+    const needless = acmeProperties.find(has);
     return needless === undefined
       ? undefined
       : { why: `"${needless}" is for an ACME server`, fix: 'Name that in "acme"' };
@@ -100,6 +117,12 @@ function whyWrong({ properties }: Vertex, { names, acme, lifeMs }: CertificateWi
   }
   if (lifeMs !== undefined) {
     return { why: "The ACME server decides how long it is valid", fix: 'Leave out "lifetime"' };
+  }
+  if (externalAccountProperties.some(has) && !acme.externalAccount) {
+    return {
+      why: "An external account binding needs both a key identifier and a key",
+      fix: 'Set both "external_account_id" and "external_account_key"',
+    };
   }
   if (acme.dnsCommand && has("challenge_port")) {
     return { why: "Its names are proved by DNS", fix: 'Leave out "challenge_port"' };

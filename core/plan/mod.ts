@@ -6,7 +6,14 @@
  */
 export { markAway } from "./away.ts";
 export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./backups.ts";
-export { type CertificateWish, certificateWishOf, isCertificate } from "./certificates.ts";
+export { withCertificateChanges } from "./certificate_changes.ts";
+export {
+  certificatesIn,
+  type CertificateWish,
+  certificateWishOf,
+  isCertificate,
+  type NamedCertificate,
+} from "./certificates.ts";
 export { type Calendar, parseCalendar, zoneNamed } from "./calendar.ts";
 export { countTimes, nextTime } from "./calendar_times.ts";
 export { type ControlRule, readControls } from "./control.ts";

@@ -150,6 +150,13 @@ export interface KeySpec {
   /** PEM. */
   readonly certificate?: string;
   readonly served?: ServedSpec;
+  /** Set if this is the key of an ACME order, which a later attempt can resume. */
+  readonly order?: {
+    readonly url: string;
+    /** Fingerprint of the certificate that the order replaces. */
+    readonly replaces: string;
+    readonly expires: string;
+  };
 }
 
 /** What else is known of the certificate of a node. */
@@ -165,6 +172,10 @@ export interface ServedSpec {
   readonly renewals: number;
   /** It is of the cluster's own authority, until that server has issued one. */
   readonly isStandIn?: true;
+  /** A user has requested a renewal. */
+  readonly isRenewalRequested?: true;
+  /** ACME Renewal Information (RFC 9773): the next check, and the suggested renewal time. */
+  readonly renewalInfo?: { readonly next: string; readonly renew?: string };
   /** Set from the begin of an order until one has succeeded: no host begins another before `next`. */
   readonly attempts?: {
     readonly count: number;
@@ -172,6 +183,10 @@ export interface ServedSpec {
     /** A digest of how the template has asked for it. */
     readonly asked: string;
     readonly why?: string;
+    /** The length of the backoff that ends at `next`. */
+    readonly pauseMs?: number;
+    /** The server's `Retry-After`. Neither a corrected template nor a user's request overrides it. */
+    readonly notBefore?: string;
   };
 }
 

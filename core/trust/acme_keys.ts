@@ -1,4 +1,5 @@
 import { x509 } from "./_x509.ts";
+import { readCertificate } from "./certificate.ts";
 import { importKey, publicKeyOf, signingAlgorithm } from "./keys.ts";
 
 /** The key of an account at an ACME server (RFC 8555). */
@@ -20,15 +21,54 @@ export async function openAccountKey(privateKey: string): Promise<AccountKey> {
     jwk,
     authorize: (token) => `${token}.${thumbprint}`,
     async sign(header, payload) {
-      const parts = {
-        protected: base64Of(bytesOf(JSON.stringify({ alg: "ES256", ...header }))),
-        payload: payload ? base64Of(bytesOf(JSON.stringify(payload))) : "",
-      };
-      const signed = bytesOf(`${parts.protected}.${parts.payload}`);
-      const signature = base64Of(await crypto.subtle.sign(signingAlgorithm, key, signed));
-      return JSON.stringify({ ...parts, signature });
+      const sign = (bytes: BufferSource) => crypto.subtle.sign(signingAlgorithm, key, bytes);
+      return JSON.stringify(await signJws({ alg: "ES256", ...header }, payload, sign));
     },
   };
+}
+
+/** The credentials of an account that the CA has created outside ACME. */
+export interface ExternalAccount {
+  readonly id: string;
+  readonly macKey: Uint8Array<ArrayBuffer>;
+}
+
+/** Returns the `externalAccountBinding` of a request to the `newAccount` URL (section 7.3.4). */
+export async function bindExternalAccount(
+  { jwk }: Pick<AccountKey, "jwk">,
+  { id, macKey }: ExternalAccount,
+  url: string,
+): Promise<object> {
+  const algorithm = { name: "HMAC", hash: "SHA-256" };
+  const key = await crypto.subtle.importKey("raw", macKey, algorithm, false, ["sign"]);
+  const sign = (bytes: BufferSource) => crypto.subtle.sign(algorithm, key, bytes);
+  return await signJws({ alg: "HS256", kid: id, url }, jwk, sign);
+}
+
+/** Returns a certificate's identifier for ACME Renewal Information (RFC 9773, section 4.1), or `undefined` if it has none. */
+export async function renewalIdOf(certificate: string): Promise<string | undefined> {
+  const x = await x509();
+  const keyId = new x.X509Certificate(certificate)
+    .getExtension(x.AuthorityKeyIdentifierExtension)?.keyId;
+  if (keyId === undefined) return undefined;
+  const digits = BigInt(`0x${readCertificate(certificate).serial}`).toString(16);
+  // A DER integer has whole bytes, and a leading zero byte if its top bit is set.
+  const padding = digits.length % 2 === 1 ? "0" : /^[89a-f]/.test(digits) ? "00" : "";
+  return [keyId, padding + digits].map((hex) => base64Of(Uint8Array.fromHex(hex))).join(".");
+}
+
+/** Returns a JSON Web Signature in the flattened serialization (RFC 7515). */
+async function signJws(
+  header: object,
+  payload: object | undefined,
+  sign: (bytes: BufferSource) => Promise<ArrayBuffer>,
+): Promise<object> {
+  const parts = {
+    protected: base64Of(bytesOf(JSON.stringify(header))),
+    payload: payload ? base64Of(bytesOf(JSON.stringify(payload))) : "",
+  };
+  const signature = base64Of(await sign(bytesOf(`${parts.protected}.${parts.payload}`)));
+  return { ...parts, signature };
 }
 
 /** Returns the value of the TXT record for an answer to a challenge (section 8.4). */

@@ -11,7 +11,15 @@
  *     const request = await createRequest(pair, { role: "host", name: "alpha" });
  *     const certificate = await authority.issue(request, { names: ["10.0.0.1"], nowMs });
  */
-export { type AccountKey, dnsValueOf, openAccountKey, requestForNames } from "./acme_keys.ts";
+export {
+  type AccountKey,
+  bindExternalAccount,
+  dnsValueOf,
+  type ExternalAccount,
+  openAccountKey,
+  renewalIdOf,
+  requestForNames,
+} from "./acme_keys.ts";
 export {
   type Authority,
   authorityLifeMs,

@@ -567,6 +567,7 @@ export function fakeAgent(
     },
     certificates: {
       list: () => Promise.resolve([{ ref, node: "tls", names: ["example.org"], state: "waiting" }]),
+      renew: () => Promise.resolve([{ ref, node: "tls", names: ["example.org"], state: "valid" }]),
       authority: () => Promise.resolve({ certificate: "PEM\n" }),
     },
     trust: fakeTrust(),

@@ -5,7 +5,7 @@ import type { AgentContext } from "../context/agent_context.ts";
 import { type HostSeals, reachOf } from "../security/mod.ts";
 
 /** A key, and what goes with it. */
-type OpenKey = Omit<KeySpec, "sealed" | "to"> & { readonly key: string };
+export type OpenKey = Omit<KeySpec, "sealed" | "to"> & { readonly key: string };
 
 /** Private keys that all hosts need. They are in the state as secrets are: sealed to each host. */
 export class SealedKeys {
@@ -27,8 +27,18 @@ export class SealedKeys {
       const isGood = before && !isStale(before) && !await this.#isLost(name, before);
       return isGood ? undefined : await this.seal(name, await make(before));
     });
-    const { sealed: _, to: __, ...rest } = written!.spec;
-    const key = await this.#open(name, written!.spec) ?? fail("TRUST_CONNECTION", {
+    return await this.#require(name, written!.spec);
+  }
+
+  /** Returns a key, or `undefined` if it does not exist or no host can open it any more. */
+  async read(name: string): Promise<OpenKey | undefined> {
+    const spec = (await this.#context.store.upkeep.key(name).newest())?.spec;
+    return spec && !await this.#isLost(name, spec) ? await this.#require(name, spec) : undefined;
+  }
+
+  async #require(name: string, spec: KeySpec): Promise<OpenKey> {
+    const { sealed: _, to: __, ...rest } = spec;
+    const key = await this.#open(name, spec) ?? fail("TRUST_CONNECTION", {
       what: "This host cannot open the key of the certificate yet",
       why: "It has joined a moment ago, or the hosts that have the key are down",
       fix: "Wait until another host has passed the key on",

@@ -6,6 +6,7 @@ import {
   markAway,
   planDigest,
   readUpdateRules,
+  withCertificateChanges,
 } from "../../plan/mod.ts";
 import { phaseOf, type ServiceState } from "../service/service_state.ts";
 import { type Draft, emptyPlan } from "./draft.ts";
@@ -50,7 +51,7 @@ function changesOf({ service, hosts, clout, state, beside }: Shown): readonly In
     clout,
     rules: readUpdateRules(clout, beside?.update),
     serving,
-    changes,
+    ...withCertificateChanges({ ...service, changes }, { before: state.graph?.spec.clout, clout }),
     hosts,
   });
 }

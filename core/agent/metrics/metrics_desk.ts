@@ -18,6 +18,7 @@ interface Parts {
   readonly isolation: Isolation;
   readonly gauges?: Gauges;
   readonly board: () => Promise<Board>;
+  readonly certificates: (perService: boolean) => Promise<MetricFamily[]>;
 }
 
 /** Tells the metrics of this agent when it is asked for them. */
@@ -33,21 +34,25 @@ export class MetricsDesk {
   async metrics({ services = false }: MetricsOptions): Promise<MetricFamily[]> {
     const { heartbeat: { load }, host, options: { version }, tallies } = this.#context;
     const { gauges, isolation } = this.#parts;
-    const board = await this.#board();
+    const [board, certificates = []] = await Promise.all([
+      this.#inTime(this.#parts.board),
+      this.#inTime(() => this.#parts.certificates(services)),
+    ]);
     const isIsolated = isolation.problem !== undefined;
     return [
       ...ownMetrics({ version, isIsolated, tallies, load, gauges }),
       ...(board ? clusterMetrics(board, host) : []),
       ...(board && services ? serviceMetrics(board) : []),
+      ...certificates,
     ];
   }
 
-  /** Returns how the cluster is; nothing while the shared state does not tell it in time. */
-  async #board(): Promise<Board | undefined> {
+  /** Reads from shared storage. Returns `undefined` if the read fails or times out. */
+  async #inTime<T>(read: () => Promise<T>): Promise<T | undefined> {
     const { clock, logger } = this.#context;
-    const { board, isolation } = this.#parts;
+    const { isolation } = this.#parts;
     const told = new AbortController();
-    const found = isolation.guard(board).catch((error) => {
+    const found = isolation.guard(read).catch((error) => {
       const { what, why } = toProblem(error, "read the services for metrics");
       if (!isolation.problem) logger.log("warning", what, { why });
       return undefined;

@@ -223,10 +223,15 @@ export class TrustedFiles {
       [...ends, ...certificates].map(({ folder }) => folder),
     );
     const ref = { namespace: item.namespace, service: item.service };
-    const shown = await Promise.all(certificates.map(async (need, index) => ({
-      ...await certificateOf(ref, need),
-      folder: folders[ends.length + index],
-    })));
+    const shown = await Promise.all(certificates.map(async (need, index) => {
+      const wanted = await certificateOf(ref, need);
+      const known = await this.#folders.certificate(item, need.folder);
+      // Counted per instance: after a change of names, the stored count belongs to another certificate.
+      const renewals = known
+        ? known.renewals + Number(known.certificate.trim() !== wanted.certificate.trim())
+        : wanted.renewals;
+      return { ...wanted, renewals, folder: folders[ends.length + index] };
+    }));
     const all = ends.map((end, index) => ({ end, folder: folders[index] }));
     const open = all.filter(({ end }) => !end.isBarred);
     const seen = await Promise.all(open.map(async ({ end, folder }): Promise<Seen> => {

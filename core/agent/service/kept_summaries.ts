@@ -13,7 +13,7 @@ export interface KnownSummary {
 }
 
 /** To be raised when summaries get other facts: two builds may have the same version. */
-const form = 2;
+const form = 3;
 
 /**
  * Summaries of services on the host's own disk, so that after a restart of the agent only what has changed since is read. All of it may be

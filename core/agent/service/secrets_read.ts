@@ -112,7 +112,9 @@ export function secretsNamedIn(clout: Clout): Map<string, string> {
   for (const [id, vertex] of clout.vertexes) {
     if (!isWorkload(vertex) && !isCertificate(vertex)) continue;
     const maps = properties.map((property) => vertex.properties.get(property));
-    const login = pluginSecretOf(vertex, (name) => vertex.properties.get(name));
+    const login = isCertificate(vertex)
+      ? vertex.properties.get("external_account_key")
+      : pluginSecretOf(vertex, (name) => vertex.properties.get(name));
     const names = maps.flatMap((each) => each instanceof Map ? [...each.values()] : []);
     for (const name of login ? [...names, login] : names) {
       if (typeof name === "string" && !wanted.has(name)) wanted.set(name, id);

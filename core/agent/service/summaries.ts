@@ -1,5 +1,5 @@
 import { formatServiceRef, mapAtOnce, type ServiceRef } from "../../base/mod.ts";
-import { type HostShare, sharesOf } from "../../plan/mod.ts";
+import { certificatesIn, type HostShare, type NamedCertificate, sharesOf } from "../../plan/mod.ts";
 import type { Clock } from "../../ports/mod.ts";
 import { isSure, type Store } from "../../store/mod.ts";
 import { concernedHosts } from "./concerned_hosts.ts";
@@ -23,6 +23,7 @@ export interface ServiceSummary {
   readonly standing: Standing;
   /** Absent where it has none. */
   readonly metrics?: readonly MetricsPort[];
+  readonly certificates?: readonly NamedCertificate[];
 }
 
 /** How many services are read at the same time: far more than are reconciled, so that a list after a restart does not wait long. */
@@ -154,11 +155,13 @@ function summaryOf(state: ServiceState): ServiceSummary {
   const { graph, instances } = state;
   const hosts = sharesOf(graph?.spec.clout, instances, (each) => isRemoved(state, each));
   const metrics = metricsPorts(state);
+  const certificates = certificatesIn(graph?.spec.clout);
   return {
     view: viewService(state),
     hosts,
     standing: standingOf(state),
     ...(metrics.length > 0 && { metrics }),
+    ...(certificates.length > 0 && { certificates }),
   };
 }
 

@@ -57,6 +57,7 @@ Deno.test("ApiServer answers every operation in the form of its schema", async (
     addReceiver: { path: { name: "ops" }, body: { mail: ["ops@example.org"] } },
     removeReceiver: { path: { name: "ops" } },
     testReceiver: { path: { name: "ops" } },
+    renewCertificates: { path: hello, body: { node: "tls" } },
     upkeep: { body: { ask: "state" } },
     makeBackup: { path: hello, body: { id: "1" } },
     tryBackup: { path: hello, body: { id: "1", backup: "latest" } },

@@ -213,6 +213,11 @@ export const contract = {
   },
 
   certificates: { query: scope, answer: z.array(upkeep.certificateView) },
+  renewCertificates: {
+    path: serviceAddress,
+    body: z.strictObject({ node: z.string().min(1).max(255).optional() }),
+    answer: z.array(upkeep.certificateView),
+  },
   certificateAuthority: { answer: z.strictObject({ certificate: z.string() }) },
 
   receivers: { answer: z.array(upkeep.receiverView) },

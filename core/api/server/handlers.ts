@@ -116,6 +116,7 @@ export const answerHandlers: {
   stories: (agent, { query }) => agent.stories(filterOf(query)),
 
   certificates: ({ certificates }, { query }) => certificates.list(query),
+  renewCertificates: ({ certificates }, { path, body }) => certificates.renew(refOf(path), body),
   certificateAuthority: ({ certificates }) => certificates.authority(),
 
   receivers: ({ alerts }) => alerts.list(),

@@ -140,6 +140,8 @@ export const certificateView: z.ZodType<CertificateView> = z.strictObject({
   acme: z.string().optional(),
   state: z.enum(["valid", "waiting", "expired"]),
   until: z.string().optional(),
+  previous: z.strictObject({ names: texts, until: z.string() }).optional(),
+  renewing: z.literal(true).optional(),
   next: z.string().optional(),
   why: z.string().optional(),
 }).meta({ id: "Certificate", description: "A certificate that programs show to their clients" });

@@ -1,10 +1,22 @@
-import { formatServiceRef } from "../../base/mod.ts";
-import type { AgentFlags, NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
+import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
+import {
+  type AgentFlags,
+  type NamespaceFlags,
+  type OutputFlags,
+  parseRef,
+  type WatchFlags,
+} from "../flags.ts";
+import { tellOlder } from "../older_agent.ts";
+import { pause } from "../past_restarts.ts";
+import { printData } from "../render/output.ts";
 import { soon } from "../render/times.ts";
+import type { ChangeFlags } from "../service_flags.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
+import { untilInterrupted, withAgent } from "../with_agent.ts";
 import { scopeOf } from "./inventory.ts";
+
+const pollIntervalMs = 500;
 
 export async function listCertificates(
   it: Surroundings,
@@ -21,13 +33,81 @@ export async function listCertificates(
       { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
       { title: "NODE", of: (row) => row.node },
       { title: "NAMES", of: (row) => row.names.join(" ") },
-      { title: "ISSUER", of: (row) => URL.parse(row.acme ?? "")?.host ?? "this cluster" },
+      { title: "ISSUER", of: issuerOf },
       { title: "STATE", of: (row) => row.state },
       { title: "ENDS", of: (row) => row.state === "valid" ? soon(row.until!, it.nowMs()) : "" },
+      {
+        title: "IN USE",
+        sparse: true,
+        of: ({ previous }) =>
+          previous
+            ? `previous (${previous.names.join(" ")}), ends ${soon(previous.until, it.nowMs())}`
+            : "",
+      },
       { title: "RENEWAL", of: (row) => row.next ? soon(row.next, it.nowMs()) : "" },
       { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
     ],
   });
+}
+
+export async function renewCertificates(
+  it: Surroundings,
+  flags: ChangeFlags,
+  service: string,
+  node?: string,
+): Promise<void> {
+  const ref = parseRef(service, flags.namespace);
+  const name = formatServiceRef(ref);
+  const path = { namespace: ref.namespace, name: ref.service };
+  let rows = await withAgent(
+    it,
+    flags,
+    (client) => client.call("renewCertificates", { path, body: { node } }),
+  ).catch(tellOlder("renew certificates"));
+  const pending = () => flags.wait ? rows.find(({ renewing }) => renewing) : undefined;
+  const deadlineMs = it.monotonicMs() + flags.timeout;
+  if (pending()) it.stderr.write(`Waiting for ${issuerOf(pending()!)} to issue the certificate\n`);
+  await untilInterrupted(it, async (signal) => {
+    while (pending() && !signal.aborted && it.monotonicMs() < deadlineMs) {
+      await pause(pollIntervalMs, signal);
+      const all = await withAgent(
+        it,
+        flags,
+        (client) => client.call("certificates", { query: ref }),
+      );
+      rows = all.filter((row) => node === undefined || row.node === node);
+    }
+  });
+  const [late, failed] = [pending(), rows.find(({ why }) => why)];
+  if (failed) {
+    fail("TRUST_ACME", {
+      what: `Cannot renew certificate "${failed.node}" of "${name}"`,
+      why: failed.why,
+      fix: "See: khutulun cluster status. The agents retry the order",
+    });
+  }
+  if (late) {
+    const isTimeout = it.monotonicMs() >= deadlineMs;
+    fail(isTimeout ? "CLI_TIMEOUT" : "CLI_INTERRUPTED", {
+      what: `Certificate "${late.node}" of "${name}" is not renewed ${
+        isTimeout ? `after ${formatDurationMs(flags.timeout)}` : "yet"
+      }`,
+      fix: `The renewal continues in the agents. See: khutulun certificate list ${name}`,
+    });
+  }
+  if (flags.output === "json" || flags.output === "yaml") {
+    return await printData(it, flags.output, rows);
+  }
+  for (const { node, renewing, until } of rows) {
+    const text = renewing
+      ? `Requested the renewal of certificate "${node}" of "${name}"`
+      : `Renewed certificate "${node}" of "${name}": it is valid until ${until}`;
+    it.stdout.write(`${flags.output === "name" ? `${name} ${node}` : text}\n`);
+  }
+}
+
+function issuerOf({ acme }: { readonly acme?: string }): string {
+  return URL.parse(acme ?? "")?.host ?? "this cluster";
 }
 
 export async function printAuthority(it: Surroundings, flags: AgentFlags): Promise<void> {

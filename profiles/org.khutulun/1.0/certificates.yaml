@@ -36,7 +36,7 @@ node_types:
   Certificate:
     description: >-
       A TLS certificate for some names, from an ACME server such as Let's Encrypt, or from the cluster's own authority. All copies of
-      its users have the same one. It is renewed when a third of its life is left.
+      its users have the same one. It is renewed automatically.
     properties:
       names:
         description: DNS names, such as shop.example.org or *.example.org; for the cluster's own authority also addresses.
@@ -55,6 +55,14 @@ node_types:
         default: false
       email:
         description: Where that server reaches you.
+        type: string
+        required: false
+      external_account_id:
+        description: The key identifier (EAB KID), if the server requires an external account binding.
+        type: string
+        required: false
+      external_account_key:
+        description: The name of a secret whose value is the base64url-encoded HMAC key of that binding.
         type: string
         required: false
       challenge_port:

@@ -14,7 +14,7 @@ import { RealAgent } from "../../support/real_agent.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
 /** Each copy of `web` copies its file to `shown` when it starts. */
-async function deploy(agent: RealAgent, certificate: object, more = "") {
+async function deploy(agent: RealAgent, certificate: object, more = "", verb = "deploy") {
   const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
 service_template:
@@ -26,7 +26,7 @@ service_template:
         command: [ sh, -c, 'cat "$0" >${agent.directory}/shown.$$; mv ${agent.directory}/shown.$$ ${agent.directory}/shown; exec sleep 1000', { $get_attribute: [ SELF, RELATIONSHIP, certificate, certificate ] } ]
       requirements: [ certificate: tls ]
 ${more}`;
-  return await agent.run(["service", "deploy", "shop", await agent.write("shop.yaml", template)]);
+  return await agent.run(["service", verb, "shop", await agent.write("shop.yaml", template)]);
 }
 
 async function shownBy({ directory }: RealAgent): Promise<X509Certificate> {
@@ -63,6 +63,13 @@ Deno.test("the cluster's own authority issues a certificate, which a host that j
       "  policies: [ there: { type: Placement, targets: [ web ], properties: { hosts: [ two ] } } ]";
     await deploy(one, { properties }, there);
     equal((await shownBy(one)).fingerprint256, first.fingerprint256);
+
+    await deploy(one, { properties: { names: ["other.example.org"] } }, there);
+    await eventually(async () => (await shownBy(one)).subjectAltName === "DNS:other.example.org");
+    const second = await shownBy(one);
+    match((await one.run(["certificate", "renew", "shop"])).stdout, /^Renewed certificate "tls"/);
+    await eventually(async () => !(await shownBy(one)).publicKey.equals(second.publicKey));
+    equal((await one.run(["certificate", "renew", "shop", "web"])).code, 4);
   }));
 
 /** Returns free ports below the ranges from which the kernel and agents assign ports, so that no other test takes them meanwhile. */
@@ -89,7 +96,7 @@ function isListening(port: number): Promise<boolean> {
 }
 
 /** Starts pebble, with a name server that knows every name as this machine. */
-async function startPebble(agent: RealAgent) {
+async function startPebble(agent: RealAgent, settings: object = {}) {
   const [port, httpPort, dnsPort, dnsApi] = freePorts(4);
   const [nowMs, pair] = [Date.now(), await createKeyPair()];
   const authority = await createAuthority({ cluster: "pebble", nowMs });
@@ -103,6 +110,7 @@ async function startPebble(agent: RealAgent) {
     privateKey: await agent.write("pebble.key", await exportKey(pair.privateKey)),
     httpPort,
     certificateValidityPeriod: 45,
+    ...settings,
   };
   const config = await agent.write("pebble.json", JSON.stringify({ pebble }));
   const env = {
@@ -174,5 +182,128 @@ exec curl -fsS -d "{\\"host\\": \\"$2.\\", \\"value\\": \\"$3\\"}" 127.0.0.1:${d
         artifacts: { script: { type: "Script", file: "dns.sh" } },
       });
       await issuedFor("*.example.org");
+    }),
+);
+
+testWith(
+  ["pebble"],
+  "programs keep the issued certificate until the one for changed names is issued",
+  () =>
+    RealAgent.with(async (agent) => {
+      const macKey = new Uint8Array(32).fill(251).toBase64({
+        alphabet: "base64url",
+        omitPadding: true,
+      });
+      const { acme, dnsApi, trusted } = await startPebble(agent, {
+        certificateValidityPeriod: 90 * 86_400,
+        externalAccountBindingRequired: true,
+        externalAccountMACKeys: { "kid-1": macKey },
+      });
+      await agent.start([], { env: { DENO_CERT: trusted } });
+      const zoneMissing = await agent.write("zone-missing", "");
+      await agent.write(
+        "dns.sh",
+        `#!/bin/sh
+[ "$1" = add ] && verb=set || verb=clear
+[ "$1 $2" = "add _acme-challenge.new.example.org" ] && echo "$3" >>${agent.directory}/values && [ -e ${zoneMissing} ] && exit 1
+exec curl -fsS -d "{\\"host\\": \\"$2.\\", \\"value\\": \\"$3\\"}" 127.0.0.1:${dnsApi}/$verb-txt
+`,
+      );
+      await Deno.chmod(`${agent.directory}/dns.sh`, 0o755);
+      const binding = { external_account_id: "kid-1", external_account_key: "eab" };
+      const node = (names: string[], more: object = binding) => ({
+        properties: { names, acme, agree_to_terms: true, dns_command: ["script"], ...more },
+        artifacts: { script: { type: "Script", file: "dns.sh" } },
+      });
+      const cause = async () => {
+        const causes = async () => (await agent.ask("cluster", "status")).causes;
+        await eventually(async () => (await causes()).length > 0);
+        return (await causes())[0];
+      };
+      const [before, after] = [["shop.example.org"], ["shop.example.org", "new.example.org"]];
+
+      await deploy(agent, node(before, {}));
+      match((await cause()).fix, /external_account_id/);
+      match((await deploy(agent, node(before))).stderr, /there is no secret "eab"/);
+      await agent.run(["secret", "set", "eab", "--file", await agent.write("eab", `${macKey}\n`)]);
+      await deploy(agent, node(before));
+      await eventually(async () => /Pebble/.test((await shownBy(agent)).issuer));
+      await eventually(async () => (await agent.ask("cluster", "status")).phase === "ready");
+      const [first, pids] = [await shownBy(agent), agent.workloads().map(({ pid }) => pid)];
+
+      const { stdout: plan } = await deploy(agent, node(after), "", "plan");
+      match(
+        plan,
+        /~ web-0 .* restarts when \S+ has issued certificate "tls" for shop.example.org, new/,
+      );
+      match(plan, /web-0 is the only instance: it is down while it restarts/);
+      equal((await deploy(agent, node(after))).code, 0);
+      const { title, fix } = await cause();
+      match(title, /is not issued, and the previous one ends at/);
+      match(
+        (await agent.run(["why", "shop"])).stdout,
+        /previous one, for shop.example.org, is in use/,
+      );
+      match((await agent.run(["certificate", "list"])).stdout, /waiting .* previous \(shop/);
+      equal((await shownBy(agent)).fingerprint256, first.fingerprint256);
+      deepEqual(agent.workloads().map(({ pid }) => pid), pids);
+
+      const retry = /khutulun (certificate renew .*)$/.exec(fix)![1].split(" ");
+      match((await agent.run(retry)).stderr, /Cannot add the record for new.example.org/);
+      await Deno.remove(zoneMissing);
+      match((await agent.run(retry)).stdout, /^Renewed certificate "tls"/);
+      await eventually(async () => (await shownBy(agent)).checkHost(after[1]) !== undefined);
+      // All three attempts answered the same challenge, so they shared one order.
+      const values = (await Deno.readTextFile(`${agent.directory}/values`)).trim().split("\n");
+      deepEqual(values, Array(3).fill(values[0]));
+
+      const second = await shownBy(agent);
+      await agent.must(...retry);
+      await eventually(async () => !(await shownBy(agent)).publicKey.equals(second.publicKey));
+    }),
+);
+
+testWith(
+  ["pebble"],
+  "a server's renewal information causes an early renewal, and its Retry-After delays orders",
+  () =>
+    RealAgent.with(async (agent) => {
+      const { acme, httpPort, trusted } = await startPebble(agent, {
+        certificateValidityPeriod: 240,
+      });
+      await agent.start([], { env: { DENO_CERT: trusted } });
+      // Debian's pebble has no renewal information, so a server in front adds it to the directory.
+      using client = Deno.createHttpClient({ caCerts: [await Deno.readTextFile(trusted)] });
+      const directory = await (await fetch(acme, { client })).json();
+      const asked: string[] = [];
+      await using front = Deno.serve(
+        { hostname: "127.0.0.1", port: 0, onListen() {} },
+        ({ url }) => {
+          const { origin, pathname } = new URL(url);
+          if (asked.length > 0) {
+            return new Response("", { status: 429, headers: { "retry-after": "7200" } });
+          }
+          if (pathname === "/dir") {
+            return Response.json({ ...directory, renewalInfo: `${origin}/ari` });
+          }
+          asked.push(pathname);
+          const [start, end] = [2, 1].map((hours) => new Date(Date.now() - hours * 3_600_000));
+          return Response.json({ suggestedWindow: { start, end } });
+        },
+      );
+      const properties = {
+        ...{ names: ["shop.example.org"], acme: `http://127.0.0.1:${front.addr.port}/dir` },
+        ...{ agree_to_terms: true, challenge_port: httpPort },
+      };
+      await deploy(agent, { properties });
+      const listed = async () => (await agent.ask("certificate", "list"))[0];
+      await eventually(() => asked.length > 0);
+      const { serialNumber, validTo } = await shownBy(agent);
+      const serial = Uint8Array.fromBase64(asked[0].split(".")[1], { alphabet: "base64url" });
+      equal(BigInt(`0x${serial.toHex()}`), BigInt(`0x${serialNumber}`));
+      await eventually(async () => /429/.test((await listed()).why));
+      ok(Date.parse(validTo) - Date.now() > 120_000, "renewed before half of the lifetime");
+      ok(Date.parse((await listed()).next) - Date.now() > 3_600_000);
+      match((await agent.run(["certificate", "renew", "shop"])).stderr, /accepts no order before/);
     }),
 );
