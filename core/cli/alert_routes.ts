@@ -37,9 +37,14 @@ const add = command<AddAlertFlags, [string]>({
         ...textFlag("SECRET", "Post to the address that is the value of this secret"),
         parse: parseLabel,
       },
+      tokenSecret: {
+        ...textFlag("SECRET", "Send the value of this secret to the webhook as a bearer token"),
+        parse: parseLabel,
+      },
+      tokenHeader: textFlag("NAME", "With --token-secret: send the bare token in this header"),
       form: {
         kind: "enum",
-        values: ["json", "slack", "ntfy"],
+        values: ["json", "slack", "ntfy", "alertmanager"],
         optional: true,
         brief: "Post in this form (default: by the address, else json)",
       },

@@ -22,7 +22,11 @@ export interface ReceiverSpec {
   readonly webhook?: string;
   /** A secret of the namespace `default`, whose value is the address of the webhook. */
   readonly webhookSecret?: string;
-  readonly form?: "json" | "slack" | "ntfy";
+  readonly form?: "json" | "slack" | "ntfy" | "alertmanager";
+  /** A secret of the namespace `default`, whose value authenticates requests to the webhook. */
+  readonly tokenSecret?: string;
+  /** The header that carries the token. If absent, the token is sent as `Authorization: Bearer …`. */
+  readonly tokenHeader?: string;
   /** Minutes of the day, in a time zone, between which messages wait. */
   readonly quiet?: { readonly from: number; readonly to: number; readonly zone: string };
 }
@@ -43,6 +47,8 @@ export interface KnownCauseSpec {
   readonly isGone?: true;
   /** How many messages have told of it; absent until its begin is told, and once its end is. */
   readonly told?: number;
+  /** The affected nodes that receivers know of, as `SERVICE/NODE`. */
+  readonly nodes?: readonly string[];
 }
 
 export interface OutboxSpec {

@@ -4,9 +4,12 @@ import type { AlertsSpec, OutboxSpec, ReceiverSpec } from "../../store/mod.ts";
 import { timeText } from "../context/agent_context.ts";
 import { Ages } from "../context/ages.ts";
 import { type AlertCause, findNews } from "./find_news.ts";
+import type { Notification } from "./message.ts";
 import { attempted, delivered, emptyOutbox, isDue, withNews } from "./outbox.ts";
 
 export const noAlerts: AlertsSpec = { causes: {}, outboxes: {} };
+
+export type Content = Pick<Notification, "news" | "dropped" | "firing">;
 
 export interface BookParts {
   readonly clock: Clock;
@@ -14,7 +17,7 @@ export interface BookParts {
   /** Changes what is written, unless `decide` returns nothing. It may be asked more than once. */
   readonly change: (decide: (before: AlertsSpec) => AlertsSpec | undefined) => Promise<void>;
   /** Returns why it has failed. */
-  readonly send: (receiver: ReceiverSpec, outbox: OutboxSpec) => Promise<string | undefined>;
+  readonly send: (receiver: ReceiverSpec, content: Content) => Promise<string | undefined>;
 }
 
 /** Turns causes into news, and news into messages. Each step is written before the next, so that another host can go on. */
@@ -23,6 +26,8 @@ export class AlertBook {
   readonly #ages: Ages;
   /** What was written when this host last left a change to another. */
   #leftAt: AlertsSpec | undefined;
+  /** The reported causes that have not ended, as of the last call of `note`. */
+  #firing: readonly AlertCause[] = [];
 
   constructor(parts: BookParts) {
     this.#parts = parts;
@@ -38,6 +43,10 @@ export class AlertBook {
     const moment = { at: timeText(this.#parts.clock.nowMs()), ageMs: this.#ages.ageMs };
     await this.#parts.change((before) => {
       const { known, news } = findNews(before.causes, causes, moment);
+      this.#firing = Object.entries(known).filter(([, { told }]) => told !== undefined)
+        .map(([id, { title, nodes }]) =>
+          causes.find((each) => each.id === id) ?? { id, title, nodes, lines: [] }
+        );
       const outboxes = receivers.map(({ name }) => {
         const outbox = before.outboxes[name] ?? emptyOutbox;
         return [name, withNews(outbox, news, this.#ageMs(name, outbox))];
@@ -55,13 +64,15 @@ export class AlertBook {
   async deliver(receivers: readonly ReceiverSpec[], hasOthers: boolean): Promise<void> {
     const { clock, host, send } = this.#parts;
     await Promise.all(receivers.map(async (receiver) => {
-      const { name } = receiver;
+      const { name, form } = receiver;
+      const firing = this.#firing;
+      const repeats = form === "alertmanager" && firing.length > 0;
       const taken = await this.#change(name, (outbox) => {
         const ageMs = this.#ageMs(name, outbox);
-        return isDue(outbox, { ageMs, host, hasOthers }) ? attempted(outbox, host) : undefined;
+        return isDue(outbox, { ageMs, host, hasOthers, repeats }) ? attempted(outbox, host) : undefined;
       });
       if (taken === undefined) return;
-      const why = await send(receiver, taken);
+      const why = await send(receiver, { news: taken.news, dropped: taken.dropped, firing });
       await this.#change(name, (now) => {
         if (why === undefined) return delivered(now, taken, timeText(clock.nowMs()));
         return now.attempts && { ...now, attempts: { ...now.attempts, why } };

@@ -50,14 +50,9 @@ export class AlertDesk implements AlertUseCases {
   }
 
   async test(name: string): Promise<void> {
-    const { cluster, host } = this.#context;
-    const why = await this.#keeper.send(find(await this.#receivers(), name), {
-      cluster: cluster.name,
-      subject: `[${cluster.name}] Test`,
-      text:
-        `Receiver "${name}" gets the alerts of cluster ${cluster.name}.\n\nSent by host ${host}.\n`,
-      news: [],
-    });
+    const { host } = this.#context;
+    const receiver = find(await this.#receivers(), name);
+    const why = await this.#keeper.send(receiver, { news: [], firing: [], testOf: name });
     if (why === undefined) return;
     fail("AGENT_ALERT", {
       what: `Cannot send a message to "${name}"`,
@@ -92,6 +87,7 @@ function find(receivers: readonly Receiver[], name: string): Receiver {
 
 function checkReceiver(receiver: Receiver, secrets: readonly string[]): void {
   const { command, mail, from, webhook, webhookSecret, form, quiet } = receiver;
+  const { tokenSecret, tokenHeader } = receiver;
   if ([command, mail, webhook, webhookSecret].filter((each) => each !== undefined).length !== 1) {
     const fix = "Give one of --command, --mail, --webhook and --webhook-secret";
     refuse(receiver, "It needs exactly one way to be reached", fix);
@@ -99,6 +95,19 @@ function checkReceiver(receiver: Receiver, secrets: readonly string[]): void {
   if (from !== undefined && !mail) refuse(receiver, "Only mail has a sender", "Leave out --from");
   if (form !== undefined && (command ?? mail) !== undefined) {
     refuse(receiver, "Only a webhook has a form", "Leave out --form");
+  }
+  if (tokenSecret !== undefined && (command ?? mail) !== undefined) {
+    refuse(receiver, "Only a webhook has a token", "Leave out --token-secret");
+  }
+  if (tokenHeader !== undefined && tokenSecret === undefined) {
+    refuse(receiver, "It has no token for the header", "Add --token-secret SECRET");
+  }
+  if (tokenHeader !== undefined && !/^[\w-]+$/.test(tokenHeader)) {
+    refuse(receiver, "The header's name is invalid", "Give only a name, such as X-Api-Key");
+  }
+  if (quiet && form === "alertmanager") {
+    const fix = "Leave out --quiet, and use mute_time_intervals in Alertmanager";
+    refuse(receiver, "Alertmanager would resolve all alerts during quiet hours", fix);
   }
   const wrong = [...mail ?? [], ...from === undefined ? [] : [from]]
     .find((each) => !/^[^\s,<>-][^\s,<>]*$/.test(each));
@@ -108,10 +117,10 @@ function checkReceiver(receiver: Receiver, secrets: readonly string[]): void {
   if (webhook !== undefined && !/^https?:$/.test(URL.parse(webhook)?.protocol ?? "")) {
     refuse(receiver, "The webhook is not an address", "Use one such as https://ntfy.sh/TOPIC");
   }
-  if (webhookSecret !== undefined && !secrets.includes(webhookSecret)) {
-    const fix = didYouMean(webhookSecret, secrets) ??
-      `Set it: khutulun secret set ${webhookSecret}`;
-    refuse(receiver, `There is no secret "${webhookSecret}" in namespace "default"`, fix);
+  for (const secret of [webhookSecret, tokenSecret]) {
+    if (secret === undefined || secrets.includes(secret)) continue;
+    const fix = didYouMean(secret, secrets) ?? `Set it: khutulun secret set ${secret}`;
+    refuse(receiver, `There is no secret "${secret}" in namespace "default"`, fix);
   }
   if (quiet && zoneNamed(quiet.zone) === undefined) {
     refuse(receiver, `"${quiet.zone}" is not a time zone`, "Use one such as Europe/Berlin");

@@ -2,21 +2,21 @@ import { defaultNamespace, type Problem, ProblemError, toProblem } from "../../b
 import type { HttpClient } from "../../ports/mod.ts";
 import {
   changeDocument,
-  type OutboxSpec,
   type ReceiverSpec,
   type SecretRef,
 } from "../../store/mod.ts";
+import { nodePaths } from "../board/cause_text.ts";
 import type { CauseView } from "../board/views.ts";
 import { Nudge } from "../context/nudge.ts";
 import type { FencingContext } from "../fencing/fencing_context.ts";
 import type { Isolation } from "../fencing/isolation.ts";
 import { askToLook, type UpkeepAnswer } from "../members/upkeep_requests.ts";
-import { AlertBook, noAlerts } from "./alert_book.ts";
+import { AlertBook, type Content, noAlerts } from "./alert_book.ts";
 import type { AlertCause } from "./find_news.ts";
 import { tellersAmong, tellLostState } from "./lost_state.ts";
-import { type Message, messageOf } from "./message.ts";
+import type { Notification } from "./message.ts";
 import { isQuiet } from "./outbox.ts";
-import { send } from "./send.ts";
+import { type OpenReceiver, send } from "./send.ts";
 
 export interface KeeperParts {
   readonly isolation: Isolation;
@@ -54,8 +54,8 @@ export class AlertKeeper {
   readonly #shared: AlertBook;
   readonly #own: AlertBook;
   #ownAlerts = noAlerts;
-  /** With the addresses that are secrets: those cannot be opened without the state. */
-  #receivers: readonly ReceiverSpec[] = [];
+  /** Cached with their secrets, which cannot be opened while shared storage is unreachable. */
+  #receivers: readonly OpenReceiver[] = [];
   #rarelyAtMs = 0;
 
   constructor(context: FencingContext, parts: KeeperParts) {
@@ -65,7 +65,7 @@ export class AlertKeeper {
     const common = {
       clock,
       host,
-      send: (receiver: ReceiverSpec, outbox: OutboxSpec) => this.#sendOutbox(receiver, outbox),
+      send: (receiver: ReceiverSpec, content: Content) => this.#deliver(receiver, content),
     };
     this.#shared = new AlertBook({
       ...common,
@@ -125,11 +125,15 @@ export class AlertKeeper {
   }
 
   /** Sends a message now. Returns why that has failed. */
-  async send(receiver: ReceiverSpec, message: Message): Promise<string | undefined> {
-    const { processes } = this.#context;
+  async send(
+    receiver: OpenReceiver,
+    content: Omit<Notification, "cluster" | "host">,
+  ): Promise<string | undefined> {
+    const { cluster, host, processes } = this.#context;
+    const notification = { ...content, cluster: cluster.name, host };
     try {
-      const opened = receiver.webhook === undefined ? await this.#opened(receiver) : receiver;
-      return await send({ processes, http: this.#parts.http }, opened, message);
+      const opened = await this.#opened(receiver);
+      return await send({ processes, http: this.#parts.http }, opened, notification);
     } catch (error) {
       return toProblem(error, "send the message").what;
     }
@@ -172,11 +176,18 @@ export class AlertKeeper {
     );
   }
 
-  async #opened(receiver: ReceiverSpec): Promise<ReceiverSpec> {
-    const { webhookSecret: name } = receiver;
-    if (name === undefined) return receiver;
-    const value = await this.#parts.openSecret({ namespace: defaultNamespace, name });
-    return { ...receiver, webhook: new TextDecoder().decode(value).trim() };
+  /** Opens the receiver's secrets that are not open yet. */
+  async #opened(receiver: OpenReceiver): Promise<OpenReceiver> {
+    const open = async (name: string | undefined) => {
+      if (name === undefined) return undefined;
+      const value = await this.#parts.openSecret({ namespace: defaultNamespace, name });
+      return new TextDecoder().decode(value).trim();
+    };
+    return {
+      ...receiver,
+      webhook: receiver.webhook ?? await open(receiver.webhookSecret),
+      token: receiver.token ?? await open(receiver.tokenSecret),
+    };
   }
 
   async #causes(): Promise<AlertCause[]> {
@@ -195,9 +206,9 @@ export class AlertKeeper {
     return [...isAlone ? [alone] : [], ...causes.map(alertOf)];
   }
 
-  async #sendOutbox(receiver: ReceiverSpec, outbox: OutboxSpec): Promise<string | undefined> {
-    const { cluster, host, logger } = this.#context;
-    const why = await this.send(receiver, messageOf(outbox, { cluster: cluster.name, host }));
+  async #deliver(receiver: ReceiverSpec, content: Content): Promise<string | undefined> {
+    const { logger } = this.#context;
+    const why = await this.send(receiver, content);
     if (why) logger.log("warning", `Cannot send an alert to "${receiver.name}"`, { why });
     return why;
   }
@@ -215,12 +226,12 @@ export class AlertKeeper {
   }
 }
 
-function alertOf({ id, title, reason, fix, log, command }: CauseView): AlertCause {
+function alertOf({ id, title, reason, fix, log, command, failed, nodes = nodePaths(failed) }: CauseView): AlertCause {
   const lines = [
     reason,
     ...log.slice(-logLinesMax).map((line) => `| ${line}`),
     ...fix ? [`Fix: ${fix}`] : [],
     ...command ? [`More: ${command}`] : [],
   ];
-  return { id, title, lines: lines.map((line) => line.slice(0, lineCharactersMax)) };
+  return { id, title, nodes, lines: lines.map((line) => line.slice(0, lineCharactersMax)) };
 }

@@ -5,6 +5,8 @@ export interface AlertCause {
   readonly id: string;
   readonly title: string;
   readonly lines: readonly string[];
+  /** The affected nodes, as `SERVICE/NODE`. */
+  readonly nodes?: readonly string[];
 }
 
 /** When it is decided. */
@@ -27,6 +29,9 @@ const flappingReturns = 2;
 const endsAfterMs = 2 * minuteMs;
 const flappingEndsAfterMs = 10 * minuteMs;
 const forgottenAfterMs = 30 * minuteMs;
+
+/** How many nodes a notification names that have joined a cause. */
+const joinedNamedMax = 20;
 
 /** How many causes are followed; further ones wait until there is room. */
 const causesMax = 200;
@@ -59,7 +64,7 @@ interface Step {
 
 function whileThere(
   { isGone, ...before }: KnownCauseSpec,
-  { id, title, lines }: AlertCause,
+  { id, title, lines, nodes = [] }: AlertCause,
   { ageMs }: Moment,
 ): Step {
   const next = { ...before, returns: before.returns + (isGone ? 1 : 0) };
@@ -68,18 +73,32 @@ function whileThere(
     const isFlapping = returns >= flappingReturns;
     if (!isFlapping && ageMs(`${id} ${since} there ${returns}`) < beginsAfterMs) return { next };
     const all = isFlapping ? [`It comes and goes since ${since}`, ...lines] : lines;
-    return { next: { ...next, title, told: 1 }, news: { kind: "begun", title, lines: all } };
+    return { next: { ...next, title, told: 1, nodes }, news: { kind: "begun", title, lines: all } };
   }
-  if (ageMs(toldKey(id, next)) < (told === 1 ? firstReminderMs : nextReminderMs)) return { next };
+  const isReminderDue = ageMs(toldKey(id, next)) >= (told === 1 ? firstReminderMs : nextReminderMs);
+  // A cause that an older agent has reported has no list of nodes.
+  const reported = next.nodes ?? nodes;
+  const [known, affected] = [new Set(reported), new Set(nodes)];
+  const joined = nodes.filter((node) => !known.has(node));
+  // A node that has recovered is remembered for a while, so that a flapping node joins only once.
+  const remembered = reported.filter((node) =>
+    affected.has(node) || ageMs(`${id} ${since} without ${node}`) < flappingEndsAfterMs
+  );
+  const tracked = { ...next, nodes: [...remembered, ...joined] };
+  if (joined.length > 0) {
+    const news = { kind: "begun", title, lines: [describeJoined(joined), ...lines] } as const;
+    return { next: { ...tracked, title }, news };
+  }
+  if (!isReminderDue) return { next: tracked };
   return {
-    next: { ...next, title, told: told + 1 },
+    next: { ...tracked, title, told: told + 1 },
     news: { kind: "lasts", title, lines: [`It began at ${since}`, ...lines] },
   };
 }
 
 function whileGone(before: KnownCauseSpec, id: string, { ageMs }: Moment): Step {
   const next = { ...before, isGone: true } as const;
-  const { told, ...untold } = next;
+  const { told, nodes: _, ...untold } = next;
   const { title, since, returns } = untold;
   const goneMs = ageMs(`${id} ${since} gone ${returns}`);
   if (told === undefined) return goneMs < forgottenAfterMs ? { next } : {};
@@ -87,6 +106,12 @@ function whileGone(before: KnownCauseSpec, id: string, { ageMs }: Moment): Step 
   if (goneMs < (returns >= flappingReturns ? flappingEndsAfterMs : endsAfterMs)) return { next };
   const times = returns === 0 ? "" : `, and was there ${returns + 1} times`;
   return { next: untold, news: { kind: "ended", title, lines: [`It began at ${since}${times}`] } };
+}
+
+function describeJoined(nodes: readonly string[]): string {
+  const rest = nodes.length - joinedNamedMax;
+  const more = rest > 0 ? ` and ${rest} more` : "";
+  return `It now also affects ${nodes.slice(0, joinedNamedMax).join(", ")}${more}`;
 }
 
 function toldKey(id: string, { since, told }: KnownCauseSpec): string {

@@ -15,6 +15,9 @@ const retryMaxMs = 10 * minuteMs;
 /** For so long a host that has failed leaves the next attempt to others: they may have what it lacks. */
 const othersFirstMs = 130_000;
 
+/** Alertmanager needs firing alerts to be repeated, within its `resolve_timeout` of 5 minutes. */
+const repeatEveryMs = minuteMs;
+
 /** How many news wait for a receiver; of older ones it is told the number. */
 const newsMax = 500;
 
@@ -36,14 +39,16 @@ export function withNews(outbox: OutboxSpec, news: readonly NewsSpec[], ageMs: n
 /** Whether a host is to send what an outbox has. */
 export function isDue(
   { news, pauseMs, attempts }: OutboxSpec,
-  { ageMs, host, hasOthers }: {
+  { ageMs, host, hasOthers, repeats }: {
     readonly ageMs: number;
     readonly host: string;
     readonly hasOthers: boolean;
+    /** Whether the receiver gets a message every minute, even without news. */
+    readonly repeats: boolean;
   },
 ): boolean {
-  if (news.length === 0) return false;
-  if (attempts === undefined) return ageMs >= pauseMs;
+  if (news.length === 0 && !repeats) return false;
+  if (attempts === undefined) return ageMs >= Math.min(pauseMs, repeats ? repeatEveryMs : Infinity);
   const retryMs = Math.min(retryMinMs * 2 ** (attempts.count - 1), retryMaxMs);
   return ageMs >= retryMs + (hasOthers && attempts.host === host ? othersFirstMs : 0);
 }

@@ -1,6 +1,6 @@
-import { deepEqual, equal, match } from "node:assert/strict";
-import type { HttpAnswer } from "../../ports/mod.ts";
-import { messageOf } from "./message.ts";
+import { deepEqual, equal, match, ok } from "node:assert/strict";
+import type { HttpAnswer, HttpRequest } from "../../ports/mod.ts";
+import { messageOf, type Notification } from "./message.ts";
 import { delivered, emptyOutbox, withNews } from "./outbox.ts";
 import { send } from "./send.ts";
 
@@ -11,7 +11,8 @@ const news = {
   title: "wéb failed",
   lines: ["<!channel>"],
 };
-const message = messageOf({ news: [news] }, { cluster: "home", host: "alpha" });
+const notification: Notification = { news: [news], firing: [], cluster: "home", host: "alpha" };
+const message = messageOf(notification);
 
 async function sent(receiver: object, answer: HttpAnswer = { status: 200, body: "" }) {
   const asked = {
@@ -34,7 +35,7 @@ async function sent(receiver: object, answer: HttpAnswer = { status: 200, body: 
       },
     },
     { name: "ops", ...receiver },
-    message,
+    notification,
   );
   return { ...asked, why };
 }
@@ -53,6 +54,53 @@ Deno.test("send() says why it has failed, without the path of a webhook", async 
   const webhook = "https://example.org/KEY";
   equal((await sent({ webhook }, { status: 302, body: "" })).why, "example.org answered 302");
   equal((await sent({ webhook }, { failure: `no ${webhook}` })).why, "example.org: no …");
+});
+
+Deno.test("send() authenticates with a token, and reports the response without secrets", async () => {
+  const receiver = { webhook: "https://example.org/hook/KEY", token: "sesame" };
+  const { headers, why } = await sent(receiver, { status: 401, body: "bad token sesame\nfor KEY" });
+  deepEqual([headers.authorization, why], ["Bearer sesame", "example.org answered 401: bad token … for …"]);
+  deepEqual((await sent({ ...receiver, tokenHeader: "X-Api-Key" })).headers, {
+    "content-type": "application/json",
+    "x-api-key": "sesame",
+  });
+});
+
+/** Sends `count` news with long log lines to a server that rejects a body of `bytesMax` or more. Returns the bodies. */
+async function sendLong(form: "ntfy" | "slack" | "json", count: number, bytesMax: number) {
+  const bodies: string[] = [];
+  const request = ({ body = "" }: HttpRequest): Promise<HttpAnswer> => {
+    bodies.push(body);
+    return Promise.resolve({ status: new Blob([body]).size < bytesMax ? 200 : 400, body: "" });
+  };
+  const many = Array.from({ length: count }, (_, at) => (
+    { ...news, cause: `${at}`, title: `web-${at} failed`, lines: ["é".repeat(250)] }
+  ));
+  const why = await send(
+    { http: { request }, processes: {} as never },
+    { name: "ops", webhook: "https://example.org/", form },
+    { ...notification, news: many },
+  );
+  equal(why, undefined);
+  return bodies;
+}
+
+Deno.test("send() cuts a message to the limit of its form, details first", async () => {
+  const [ten, ...retries] = await sendLong("ntfy", 10, 4_096);
+  deepEqual([ten.match(/^New: /gm)!.length, retries], [10, []]);
+  ok(ten.includes("éé"));
+  const [full] = await sendLong("ntfy", 500, 4_096);
+  const omitted = Number(/^Before these there were (\d+) more/.exec(full)![1]);
+  equal(omitted + full.match(/^New: /gm)!.length, 500);
+  match(full, /web-499 failed/);
+  equal((await sendLong("slack", 500, 5_000)).length, 1);
+});
+
+Deno.test("send() retries a rejected message with titles only", async () => {
+  for (const count of [20, 500]) {
+    const [, retry] = await sendLong("json", count, 10_000);
+    deepEqual([retry.includes("é"), retry.includes(`web-${count - 1} failed`)], [false, true]);
+  }
 });
 
 Deno.test("send() gives sendmail its addresses as arguments", async () => {

@@ -46,6 +46,12 @@ export function nodesOf(found: readonly Pick<Found, "ref" | "id">[]): string[] {
   return [...new Set(names)];
 }
 
+/** Returns the nodes of instances, each once and sorted: `shop/web`. */
+export function nodePaths(found: readonly Pick<Found, "ref" | "id">[]): string[] {
+  const paths = found.map(({ ref, id }) => `${formatServiceRef(ref)}/${partsOfInstanceId(id).node}`);
+  return [...new Set(paths)].sort();
+}
+
 export function listOf(words: readonly string[]): string {
   if (words.length > namedMax) {
     return `${words.slice(0, namedMax).join(", ")} and ${words.length - namedMax} more`;

@@ -170,6 +170,8 @@ Deno.test("findCauses() names a few of many", () => {
     host: `h${index}`,
     ...ended(1),
   }));
+  const [{ nodes }] = find(service("a", ...many.map((each) => ({ ...each, log: ["no database"] }))), service("b", { id: "api-0", log: ["no database"] }));
+  assert.deepEqual(nodes, ["a/web", "b/api"]);
   const [{ count, failed, title }] = find(service("a", ...many));
   assert.deepEqual([count, failed.length, title], [100, 24, "web of a has failed on 100 hosts"]);
 });

@@ -1,7 +1,7 @@
 import { formatServiceRef } from "../../base/mod.ts";
 import { partsOfInstanceId } from "../../plan/mod.ts";
 import { sha256 } from "../../store/mod.ts";
-import { listOf, nodesOf, tellHost } from "./cause_text.ts";
+import { listOf, nodePaths, nodesOf, tellHost } from "./cause_text.ts";
 import type { Cause } from "./find_causes.ts";
 import type { CauseView } from "./views.ts";
 
@@ -32,6 +32,7 @@ export function viewCause(cause: Cause): CauseView {
     log,
     failed: failed.slice(0, namedMax).map(({ ref, id, host }) => ({ ref, id, host })),
     count: failed.length,
+    ...(failed.length > namedMax && { nodes: nodePaths(failed) }),
     waiting: [...nodes.values()].slice(0, namedMax),
     ...(host && { host: host.name }),
     ...(command !== undefined && { command }),

@@ -90,6 +90,8 @@ export interface CauseView {
   readonly failed: readonly FailedView[];
   /** How many those are in all. */
   readonly count: number;
+  /** The nodes of all these instances, as `SERVICE/NODE`. Present only if `failed` is incomplete. */
+  readonly nodes?: readonly string[];
   /** The nodes that wait for it; not all where there are many. */
   readonly waiting: readonly { readonly ref: ServiceRef; readonly node: string }[];
   readonly host?: string;

@@ -26,6 +26,7 @@ export const causeView: z.ZodType<CauseView> = z.strictObject({
     z.strictObject({ ref: serviceRef, id: z.string(), host: z.string().optional() }),
   ),
   count: z.number(),
+  nodes: texts.optional(),
   waiting: z.array(z.strictObject({ ref: serviceRef, node: z.string() })),
   host: z.string().optional(),
   command: z.string().optional(),

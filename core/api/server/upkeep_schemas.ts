@@ -37,7 +37,9 @@ const reached = z.strictObject({
   from: z.string().max(255).optional(),
   webhook: z.string().max(4_096).optional(),
   webhookSecret: dnsLabel.optional(),
-  form: z.enum(["json", "slack", "ntfy"]).optional(),
+  form: z.enum(["json", "slack", "ntfy", "alertmanager"]).optional(),
+  tokenSecret: dnsLabel.optional(),
+  tokenHeader: z.string().max(255).optional(),
   quiet: z.strictObject({ from: minuteOfDay, to: minuteOfDay, zone: z.string().max(64) })
     .optional(),
 });

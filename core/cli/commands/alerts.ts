@@ -15,12 +15,13 @@ export async function addReceiver(
   name: string,
 ): Promise<void> {
   const { command, mail, from, webhook, webhookSecret, form, quiet, output } = flags;
-  const body = { command, mail, from, webhook, webhookSecret, form, quiet };
+  const { tokenSecret, tokenHeader } = flags;
+  const body = { command, mail, from, webhook, webhookSecret, tokenSecret, tokenHeader, form, quiet };
   const added = await withAgent(
     it,
     flags,
     (client) => client.call("addReceiver", { path: { name }, body }),
-  ).catch(tellOlder("send alerts"));
+  ).catch(tellOlder(tokenSecret ? "send a token with alerts" : "send alerts"));
   if (output === "json" || output === "yaml") return await printData(it, output, added);
   if (output === "name") return it.stdout.write(`${name}\n`);
   const test = commandLine(it, flags, "alert", "test", name);
