@@ -57,7 +57,9 @@ export class UnitState {
   /** How often systemd has started it again by itself, or is about to, since somebody started it. */
   get restarts(): i64 {
     const count = this.get("NRestarts");
-    return (count.length > 0 ? I64.parseInt(count) : 0) + (this.isRestarting ? 1 : 0);
+    // In "auto-restart-queued", NRestarts already includes the coming restart.
+    const isUncounted = this.get("SubState") == "auto-restart";
+    return (count.length > 0 ? I64.parseInt(count) : 0) + (isUncounted ? 1 : 0);
   }
 
   /** The mounts that it cannot be without: it is stopped with them. */

@@ -13,11 +13,17 @@ const recoverMs = 5_000;
 /** What has ended so often since it was started does not come up by itself. */
 const endsMax = 3;
 
-/** What ends less often than that may be meant to: it is started at intervals, as its restart policy says. */
+/** A program that exits cleanly at longer intervals may be meant to: its restart policy runs it periodically. */
 const endsWithinMs = 15_000;
 
 /** How long something has to run well before its earlier ends are forgotten. */
 const forgivenAfterMs = 60_000;
+
+/** The same after a crash, as in Kubernetes' crash loop backoff. */
+const crashForgivenAfterMs = 10 * 60_000;
+
+/** A crash loop is over when the program has run twice as long as before its last crash, or this long. */
+const crashRecoverMaxMs = 60_000;
 
 /** What is known of the processes of one item. */
 interface Run {
@@ -30,6 +36,10 @@ interface Run {
   readonly ends: number;
   /** When it did so last. */
   readonly endedMs?: number;
+  /** Whether its last known end was a crash: a signal, or an exit code other than 0. */
+  readonly hasCrashed?: boolean;
+  /** How long it had run before its last end. */
+  readonly uptimeMs?: number;
   /** How often its manager has started it again, by its plugin's count. */
   readonly restarts?: number;
   /** It was seen to end, and its manager has not counted that yet: it does so when it starts it again. */
@@ -57,12 +67,13 @@ export class Runs {
 
   /** Notes that an item has just been started; with `isAgain`, because it had ended by itself. */
   started(id: string, nowMs: number, isAgain = false): void {
-    const { ends, endedMs, ending, fix, ended, again } = isAgain
+    const { ends, endedMs, hasCrashed, uptimeMs, ending, fix, ended, again } = isAgain
       ? this.#runs.get(id) ?? { ...never, again: this.#resumed.get(id) ?? 0 }
       : never;
     this.#resumed.delete(id);
     this.#runs.set(id, {
-      ...{ sinceMs: nowMs, wasSeen: false, ends, endedMs, ending, fix, ended },
+      ...{ sinceMs: nowMs, wasSeen: false, ends, endedMs, hasCrashed, uptimeMs },
+      ...{ ending, fix, ended },
       again: isAgain ? again + 1 : 0,
     });
   }
@@ -95,7 +106,8 @@ export class Runs {
       return;
     }
     const wasUp = known.sinceMs !== undefined;
-    const isAnother = isUp && known.pid !== undefined && pid !== known.pid;
+    // A unit that is deactivating is still up and has no pid. Its end is counted in the next phase.
+    const isAnother = isUp && known.pid !== undefined && pid !== undefined && pid !== known.pid;
     const hasFallen = wasUp && !isUp && (phase === "failed" || phase === "starting") &&
       (known.wasSeen || phase === "failed" || (restarts ?? 0) > 0);
     const counted = restarts === undefined || !known.wasSeen && known.restarts === undefined
@@ -104,10 +116,16 @@ export class Runs {
         (known.restarts !== undefined && known.restarts <= restarts ? known.restarts : 0);
     const unseen = known.isUncounted ? counted - 1 : counted;
     const endsNow = Math.max(unseen, hasFallen || wasUp && isAnother ? 1 : 0);
+    const hasCrashed = ended ? ended.exitCode !== 0 : known.hasCrashed;
+    const uptimeMs = nowMs - (known.sinceMs ?? nowMs);
     const isRare = known.ends < endsMax && nowMs - (known.endedMs ?? nowMs) > endsWithinMs;
-    const isForgiven = isRare || nowMs - (known.sinceMs ?? nowMs) >= forgivenAfterMs;
+    const isForgiven = hasCrashed
+      ? uptimeMs >= crashForgivenAfterMs
+      : isRare || uptimeMs >= forgivenAfterMs;
     this.#runs.set(id, {
-      pid,
+      pid: isUp ? pid ?? known.pid : pid,
+      hasCrashed,
+      uptimeMs: endsNow > 0 ? uptimeMs : known.uptimeMs,
       ...(isUp && { sinceMs: wasUp && !isAnother ? known.sinceMs : nowMs }),
       wasSeen: known.wasSeen || isUp,
       ends: (isForgiven ? 0 : known.ends) + endsNow,
@@ -139,7 +157,10 @@ export class Runs {
 
   /** How much longer an item that has ended by itself more than once has to run until that is believed to be over. */
   recoveredInMs(id: string, nowMs: number): number {
-    return this.ends(id) > 1 ? wholeMs(recoverMs - this.lastedMs(id, nowMs)) : 0;
+    const { ends = 0, hasCrashed, uptimeMs = 0 } = this.#runs.get(id) ?? {};
+    if (ends < 2) return 0;
+    const provingMs = hasCrashed && ends >= endsMax ? Math.min(2 * uptimeMs, crashRecoverMaxMs) : 0;
+    return wholeMs(Math.max(recoverMs, provingMs) - this.lastedMs(id, nowMs));
   }
 
   /** Whether an item ends again and again: it may run at this moment, and is not expected to go on. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Observation } from "./readiness.ts";
 import { Runs } from "./runs.ts";
 
-type Seen = Pick<Observation, "phase" | "why" | "attributes">;
+type Seen = Pick<Observation, "phase" | "why" | "ended" | "attributes">;
 
 const up = (pid: number, restarts?: number): Seen => ({
   phase: "ready",
@@ -92,6 +92,46 @@ Deno.test("isLooping() is said of what has ended three times, until it has run f
   runs.seen("web-0", up(13, 3), 6_000);
   assert.equal(runs.isLooping("web-0", 6_000), true, "it runs for the moment");
   assert.equal(runs.isLooping("web-0", 11_000), false);
+});
+
+/** Observes three runs of a program as systemd reports them, and then the start of the fourth. */
+function threeRuns(
+  exitCode: number,
+  uptimeMs: number,
+  pauseMs: number,
+): { runs: Runs; nowMs: number } {
+  const runs = new Runs();
+  runs.started("web-0", 0);
+  let nowMs = 0;
+  for (let run = 0; run < 3; run++, nowMs += pauseMs) {
+    runs.seen("web-0", up(10 + run, run), nowMs);
+    nowMs += uptimeMs;
+    runs.seen("web-0", { phase: "degraded", attributes: { restarts: run } }, nowMs);
+    runs.seen("web-0", { ...restarting(run + 1), ended: { how: "It ended", exitCode } }, nowMs);
+    runs.seen("web-0", { phase: "starting", attributes: { restarts: run + 1 } }, nowMs + pauseMs);
+  }
+  runs.seen("web-0", up(13, 3), nowMs);
+  return { runs, nowMs };
+}
+
+Deno.test("isLooping() detects repeated crashes whatever the restart delay, and counts each once", () => {
+  for (
+    const [uptimeMs, pauseMs] of [[100, 20_000], [100, 3_600_000], [30_000, 1_000], [
+      300_000,
+      1_000,
+    ]]
+  ) {
+    const { runs, nowMs } = threeRuns(1, uptimeMs, pauseMs);
+    assert.equal(runs.ends("web-0"), 3);
+    assert.equal(runs.isLooping("web-0", nowMs + Math.min(uptimeMs, 59_000)), true);
+    assert.equal(runs.isLooping("web-0", nowMs + 60_000), false);
+  }
+});
+
+Deno.test("isLooping() ignores periodic clean exits, and crashes that are ten minutes of uptime apart", () => {
+  for (const { runs, nowMs } of [threeRuns(0, 100, 20_000), threeRuns(1, 600_000, 1_000)]) {
+    assert.equal(runs.isLooping("web-0", nowMs), false);
+  }
 });
 
 Deno.test("startedInMs() is a time that a clock can show, also where rounding leaves a rest", () => {

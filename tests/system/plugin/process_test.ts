@@ -559,13 +559,17 @@ Deno.test("process observe tells how a program ended, and reconcile obeys its re
 Deno.test("process observe tells of a restart that newer releases of systemd have queued", async () => {
   const systemctl: FakeCommand = (argv, machine) => {
     const { stdout, ...rest } = machine.systemd!.run(argv);
-    return { ...rest, stdout: stdout.replace("=auto-restart\n", "=auto-restart-queued\n") };
+    // systemd increments NRestarts when it queues the restart.
+    const queued = stdout.replace("=auto-restart\n", "=auto-restart-queued\n")
+      .replace("NRestarts=0\n", "NRestarts=1\n");
+    return { ...rest, stdout: stdout.includes("=auto-restart\n") ? queued : stdout };
   };
   await onHost({ commands: { systemctl } }, async (host) => {
     await host.apply("process", "reconcile", [web()]);
     host.machine.exit(host.machine.running()[0], 3);
-    const [{ why }] = (await host.call("process", "observe", [web()])).items;
+    const [{ why, attributes }] = (await host.call("process", "observe", [web()])).items;
     assert.equal(why, "It ended with exit code 3; systemd starts it again");
+    assert.equal(attributes?.restarts, 1);
   });
 });
 
