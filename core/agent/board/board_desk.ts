@@ -1,4 +1,11 @@
-import { mapAtOnce, type Problem, ProblemError, sameJson } from "../../base/mod.ts";
+import {
+  formatServiceRef,
+  mapAtOnce,
+  type Problem,
+  ProblemError,
+  sameJson,
+} from "../../base/mod.ts";
+import { skipDamaged } from "../../store/mod.ts";
 import type { AgentContext } from "../context/agent_context.ts";
 import { timeText } from "../context/agent_context.ts";
 import { writtenAt } from "../members/heartbeat_words.ts";
@@ -109,8 +116,22 @@ export class BoardDesk {
       services: services.map(({ view: { ref }, standing }) => ({ ref, ...standing })),
       hosts: await Promise.all(facts),
       refusals,
+      backedUp: await this.#backedUp(services),
       unwritten,
     });
+  }
+
+  /** Returns the directories that have a backup, for the services whose data is on a host that is down. */
+  async #backedUp(services: readonly ServiceSummary[]): Promise<ReadonlySet<string>> {
+    const stranded = services.filter(({ standing }) =>
+      standing.troubles.some((each) => each.hasData)
+    );
+    const found = await mapAtOnce(stranded, readsMax, async ({ view: { ref } }) => {
+      const backups = await this.#context.store.upkeep.backups(ref).newest().catch(skipDamaged);
+      return Object.entries(backups?.spec.series ?? {}).filter(([, { last }]) => last)
+        .map(([key]) => `${formatServiceRef(ref)} ${key.slice(key.lastIndexOf("/") + 1)}`);
+    });
+    return new Set(found.flat());
   }
 
   async #hosts(): Promise<BoardHost[]> {

@@ -10,6 +10,7 @@ const namedMax = 3;
 export function tellHost(
   { name, liveness, isLost }: HostFacts,
   { failed, moved = 0, refused: [refused] }: Cause,
+  backedUp: ReadonlySet<string>,
 ): { readonly title: string; readonly reason: string; readonly fix: string } {
   const lost = failed.filter((each) => each.isProgram && !each.isOnEach);
   const bound = nodesOf(lost.filter((each) => each.hasData));
@@ -24,10 +25,30 @@ export function tellHost(
   return {
     title: liveness === "left" ? `${name} has left` : `${name} is down`,
     reason: sentences.length > 0 ? sentences.join(". ") : rest,
-    fix: isLost || liveness === "left"
+    fix: bound.length > 0
+      ? `Start ${name}. If it will not return, restore its data on another host: ${
+        restoreCommands(lost, backedUp)
+      }`
+      : isLost || liveness === "left"
       ? `Start ${name} again, or restore its data from a backup: khutulun data restore --help`
       : `Start ${name}. If it will not return: khutulun host lost ${name} --confirm`,
   };
+}
+
+/** Returns a `data restore` command for each directory of the instances. */
+function restoreCommands(lost: Cause["failed"], backedUp: ReadonlySet<string>): string {
+  const subjects = new Set(
+    lost.flatMap(({ ref, directories = [] }) =>
+      directories.map((id) => `${formatServiceRef(ref)} ${id}`)
+    ),
+  );
+  const commands = [...subjects].slice(0, namedMax).map((subject) =>
+    `khutulun data restore ${subject} ${
+      backedUp.has(subject) ? "--backup latest" : "--from BACKUP"
+    } --to HOST --confirm`
+  );
+  const rest = subjects.size - commands.length;
+  return `${commands.join("; ")}${rest > 0 ? `; for ${rest} more, see: khutulun data list` : ""}`;
 }
 
 function waits({ length }: readonly string[]): string {
@@ -48,7 +69,9 @@ export function nodesOf(found: readonly Pick<Found, "ref" | "id">[]): string[] {
 
 /** Returns the nodes of instances, each once and sorted: `shop/web`. */
 export function nodePaths(found: readonly Pick<Found, "ref" | "id">[]): string[] {
-  const paths = found.map(({ ref, id }) => `${formatServiceRef(ref)}/${partsOfInstanceId(id).node}`);
+  const paths = found.map(({ ref, id }) =>
+    `${formatServiceRef(ref)}/${partsOfInstanceId(id).node}`
+  );
   return [...new Set(paths)].sort();
 }
 

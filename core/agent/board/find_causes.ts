@@ -12,6 +12,8 @@ export interface Symptoms {
   readonly hosts: readonly HostFacts[];
   /** Why instances of some services find no place but the one that they have. */
   readonly refusals?: readonly Refusal[];
+  /** The directories on hosts that are down which have a backup, as `SERVICE DIRECTORY`. */
+  readonly backedUp?: ReadonlySet<string>;
   /** Why nothing can be changed in the cluster. */
   readonly unwritten?: Problem;
 }
@@ -109,7 +111,7 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
     open({ kind: "change", words, told: { title, why, fix }, since });
   }
   lead(all, causeOf);
-  return [...causes.values()].map(viewCause).sort(byUrgency);
+  return [...causes.values()].map((each) => viewCause(each, symptoms.backedUp)).sort(byUrgency);
 }
 
 /** Leads whoever waits to what has failed. */
@@ -165,7 +167,12 @@ const urgency: readonly CauseView["kind"][] = [
   ...["cluster", "instances", "host", "place", "change", "job"] as const,
 ];
 
+/** A host that took instances down with it ranks above failed instances, because it is the likely cause of their failures. */
+function rankOf({ kind, count }: CauseView): number {
+  return kind === "host" && count > 0 ? urgency.indexOf("instances") - 0.5 : urgency.indexOf(kind);
+}
+
 function byUrgency(a: CauseView, b: CauseView): number {
-  return urgency.indexOf(a.kind) - urgency.indexOf(b.kind) ||
+  return rankOf(a) - rankOf(b) ||
     (b.since ?? "").localeCompare(a.since ?? "") || a.id.localeCompare(b.id);
 }

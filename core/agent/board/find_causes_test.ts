@@ -124,6 +124,28 @@ Deno.test("findCauses() takes a host that is down for the cause of what is stran
   assert.deepEqual(findCauses({ services: [moved], hosts: [{ ...down, isLost: true }] }), []);
 });
 
+Deno.test("findCauses() puts a host with stranded data above failing health checks, and suggests a restore", () => {
+  const down = { id: "charlie", name: "charlie", liveness: "dead" } as const;
+  const unhealthy = { id: "web-0", code: "AGENT_UNHEALTHY", reason: "its health check says: 500" };
+  const db = {
+    id: "db-0",
+    host: "charlie",
+    how: "lost",
+    hasData: true,
+    directories: ["rows-0", "wal-0"],
+  } as const;
+  const hosts = [...hostsOf("bravo"), down];
+  const backedUp = new Set(["shop rows-0"]);
+  const causes = findCauses({ services: [service("shop", unhealthy, db)], hosts, backedUp });
+  assert.deepEqual(causes.map(({ kind }) => kind), ["host", "instances"]);
+  assert.deepEqual(causes[0].fix!.match(/khutulun [^;]*/g), [
+    "khutulun data restore shop rows-0 --backup latest --to HOST --confirm",
+    "khutulun data restore shop wal-0 --from BACKUP --to HOST --confirm",
+  ]);
+  const idle = findCauses({ services: [service("shop", unhealthy)], hosts });
+  assert.deepEqual(idle.map(({ kind }) => kind), ["instances", "host"]);
+});
+
 Deno.test("findCauses() names what no other host takes by its reason", () => {
   const why = "It has 1.5 of the 2 processors that it needs";
   const refusals = ["a", "b"].map((name) => ({
@@ -170,7 +192,10 @@ Deno.test("findCauses() names a few of many", () => {
     host: `h${index}`,
     ...ended(1),
   }));
-  const [{ nodes }] = find(service("a", ...many.map((each) => ({ ...each, log: ["no database"] }))), service("b", { id: "api-0", log: ["no database"] }));
+  const [{ nodes }] = find(
+    service("a", ...many.map((each) => ({ ...each, log: ["no database"] }))),
+    service("b", { id: "api-0", log: ["no database"] }),
+  );
   assert.deepEqual(nodes, ["a/web", "b/api"]);
   const [{ count, failed, title }] = find(service("a", ...many));
   assert.deepEqual([count, failed.length, title], [100, 24, "web of a has failed on 100 hosts"]);

@@ -46,7 +46,7 @@ Deno.test("a board of 300 hosts, 1,000 services and 7,000 processes has at most 
   });
   const board = { ...makeBoard(summaries, hosts), causes };
   assert.equal(board.wanted, 7_000);
-  assert.deepEqual(causes.map(({ kind, count }) => [kind, count]), [["instances", 5], ["host", 2]]);
+  assert.deepEqual(causes.map(({ kind, count }) => [kind, count]), [["host", 2], ["instances", 5]]);
   const { length } = JSON.stringify(board);
   assert.ok(length <= 100 * 1_024, `${length} bytes`);
 });

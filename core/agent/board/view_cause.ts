@@ -14,9 +14,9 @@ const hostsNamedMax = 3;
 const idLength = 12;
 
 /** Returns a cause as people see it. */
-export function viewCause(cause: Cause): CauseView {
+export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set()): CauseView {
   const { kind, words, failed, waiting, host } = cause;
-  const { title, reason, fix, since, log = [] } = tell(cause);
+  const { title, reason, fix, since, log = [] } = tell(cause, backedUp);
   const nodes = new Map(waiting.map(({ ref, id }) => {
     const { node } = partsOfInstanceId(id);
     return [`${ref.namespace}/${ref.service}/${node}`, { ref, node }];
@@ -41,9 +41,9 @@ export function viewCause(cause: Cause): CauseView {
 
 type Told = Pick<CauseView, "title" | "reason" | "fix" | "since"> & Partial<Pick<CauseView, "log">>;
 
-function tell(cause: Cause): Told {
+function tell(cause: Cause, backedUp: ReadonlySet<string>): Told {
   const { kind, host, told, since } = cause;
-  if (host) return { ...tellHost(host, cause), since };
+  if (host) return { ...tellHost(host, cause, backedUp), since };
   const { failed } = cause;
   if (told) {
     const who = failed.some((each) => each.host) ? "No other host" : "No host";

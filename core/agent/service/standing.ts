@@ -20,7 +20,7 @@ import {
 import { stateOf } from "./state_of.ts";
 import { tellingLines } from "./telling_lines.ts";
 import type { FailureParts, State } from "./views.ts";
-import { hasData } from "./why_not_ready.ts";
+import { dataDirectories, hasData } from "./why_not_ready.ts";
 import { templateFix, viewConnection } from "./view_connections.ts";
 import { awaitedLinks, type Link, placeOf, wire, type Wiring } from "./wiring.ts";
 
@@ -45,6 +45,8 @@ export interface Trouble extends FailureParts {
   readonly isProgram?: true;
   /** Its host, which is down, has its data. */
   readonly hasData?: true;
+  /** The directories with that data. */
+  readonly directories?: readonly string[];
   /** No other host takes it from the one that is down. */
   readonly isStranded?: true;
   /** It is on each host, so that no other is to take it. */
@@ -108,7 +110,8 @@ function troublesOf(state: ServiceState, wrong: readonly Instance[]): Trouble[] 
       ...held,
       ...(held && { since: observedHere(state, each)?.since }),
       ...(isProgram(vertex) && { isProgram: true }),
-      ...(how === "lost" && hasData(state, each) && { hasData: true }),
+      ...(how === "lost" && hasData(state, each) &&
+        { hasData: true, directories: dataDirectories(state, each) }),
       ...(how === "lost" && isStranded(state, each) && { isStranded: true }),
       ...(onEach.includes(partsOfInstanceId(each.id).node) && { isOnEach: true }),
       ...(needs.length > 0 && { needs: [...new Set(needs)] }),

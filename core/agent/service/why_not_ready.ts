@@ -25,6 +25,12 @@ export function whyServiceWaits(state: ServiceState): string | undefined {
 }
 
 /** Whether the host of an instance has what it has written. */
-export function hasData({ observed }: ServiceState, { id, host }: Instance): boolean {
-  return observed.get(host)?.holds?.some(({ users }) => users.includes(id)) ?? false;
+export function hasData(state: ServiceState, instance: Instance): boolean {
+  return dataDirectories(state, instance).length > 0;
+}
+
+/** Returns the directories on an instance's host that the instance has written to. */
+export function dataDirectories({ observed }: ServiceState, { id, host }: Instance): string[] {
+  const held = observed.get(host)?.holds ?? [];
+  return held.filter(({ users }) => users.includes(id)).map(({ directory }) => directory.id);
 }
