@@ -30,6 +30,7 @@ export type LostFlags = HostFlags & { readonly confirm?: boolean };
 
 export type RebootFlags = HostChangeFlags & WaitFlags & {
   readonly needed?: boolean;
+  readonly withData?: boolean;
   readonly run?: string;
   readonly yes?: boolean;
   readonly status?: boolean;
@@ -119,8 +120,9 @@ const reboot = command<RebootFlags, string[]>({
   brief: "Reboot hosts one after the other, and stop at the first that is not well",
   details: [
     "Rehearses each drain, and asks. Then each host is drained, runs the command, reboots, and accepts",
-    "instances again; the next one begins when all is well. Instances with data, and those that fit",
-    "nowhere else, stay and are down meanwhile. The agents carry it out: Ctrl-C does not stop the reboots.",
+    "instances again; the next one begins when all is well. Instances that fit nowhere else stay, and",
+    "are down meanwhile; so are instances with data, unless you give --with-data. The agents carry it",
+    "out: Ctrl-C does not stop the reboots.",
   ].join(" "),
   load: async () => (await import("./commands/reboot.ts")).reboot,
   parameters: {
@@ -128,6 +130,7 @@ const reboot = command<RebootFlags, string[]>({
       ...changeFlags,
       needed: switchFlag("Reboot only hosts whose updates wait for it"),
       run: textFlag("COMMAND", "First run this line with sh on each host, such as an upgrade"),
+      withData: switchFlag("Move instances with data too, and copy their data"),
       yes: switchFlag("Do not ask"),
       status: switchFlag("Follow the round that is under way, or show the last one"),
       cancel: switchFlag("End the round, and undo its drain"),

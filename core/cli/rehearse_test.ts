@@ -4,6 +4,7 @@ import {
   fakeAgent,
   type FakeAnswers,
   rehearsal,
+  round,
   serveInMemory,
 } from "../../tests/support/fake_agent.ts";
 import { runInMemory } from "../../tests/support/fake_surroundings.ts";
@@ -21,10 +22,10 @@ Deno.test("rehearse shows what moves where, what finds no place, and what hosts 
   assert.deepEqual([code, stderr], [1, ""]);
   assert.match(stdout, /^If host "alpha" were lost\. Nothing is changed\n\n {2}SERVICE +INSTANCE /);
   assert.match(stdout, /\n {2}hello +web-0 +charlie or bravo +12s +10s until the loss is known/);
-  assert.match(stdout, /\n {2}build +web-0 +- +until it is back +It has 1\.5 /);
+  assert.match(stdout, /\n {2}build +web-0 +- +until alpha is back +It has 1\.5 /);
   assert.match(
     stdout,
-    /\n1 moves, 1 finds no place\. 0\.5 processors more on bravo would do for "build"\n/,
+    /\n1 instance would move; 1 cannot be placed\. 0\.5 processors more on bravo would do for "build"\n/,
   );
   assert.match(stdout, /\n {2}alpha +3 of 4 +- +1\.0 GiB of 8\.0 GiB +-\n/);
 });
@@ -32,7 +33,7 @@ Deno.test("rehearse shows what moves where, what finds no place, and what hosts 
 Deno.test("rehearse loses each host in turn, a line for each", async () => {
   const { code, stdout, calls } = await run("rehearse --lose each --drain beta");
   assert.equal(code, 1);
-  assert.match(stdout, /^WITHOUT .*\nalpha +1 +until it is back +build\/web-0\n$/);
+  assert.match(stdout, /^WITHOUT .*\nalpha +1 +until alpha is back +build\/web-0\n$/);
   assert.deepEqual(calls, [["hosts.rehearse", { lose: ["alpha"], drain: ["beta"], add: [] }]]);
   assert.equal((await run("rehearse --lose each", {})).code, 0);
 });
@@ -43,7 +44,7 @@ Deno.test("rehearse fails where a host lacks something, as it says when it is as
   const answers = { hosts: { rehearse: () => Promise.resolve(answer) } };
   const { code, stdout, stderr, calls } = await run("rehearse --lose alpha --ask", answers);
   assert.deepEqual([code, calls[0]?.[1]], [1, { lose: ["alpha"], drain: [], add: [], ask: true }]);
-  assert.match(stdout, /\n1 moves\. /);
+  assert.match(stdout, /\n1 instance would move\. /);
   assert.match(stderr, /AGENT_COMMAND_MISSING/);
 });
 
@@ -77,4 +78,28 @@ Deno.test("commands that take a host away print a rehearsal first, to standard e
   const older = () => fail("API_NOT_FOUND", { what: "The API has no such address" });
   const { code, stderr } = await run("host drain alpha --no-wait", { hosts: { rehearse: older } });
   assert.deepEqual([code, stderr], [0, ""], "an older agent cannot tell");
+});
+
+Deno.test("host reboot previews the downtime and its dependents, and offers --with-data", async () => {
+  const ref = { namespace: "default", service: "shop" };
+  const db = {
+    ...{ ref, instance: "db-0", from: "alpha", to: [], fate: "waits" as const },
+    ...{
+      why: "its data is on this host",
+      isHeldByData: true as const,
+      dependents: [{ ref, node: "web" }],
+    },
+  };
+  const hosts = [{ host: "alpha", stage: "waiting" }] as const;
+  const answers: FakeAnswers = {
+    hosts: { rehearse: () => Promise.resolve({ ...rehearsal, instances: [db] }) },
+    reboots: { begin: () => Promise.resolve({ ...round, state: "running", hosts }) },
+  };
+  const { stdout, stderr, calls } = await run("host reboot --dry-run", answers);
+  assert.deepEqual(calls[0][1], { drain: ["alpha"], reboot: true, withinMs: 10_000 });
+  assert.match(
+    stderr,
+    /db-0 +- +until alpha is back .*\n.*\nAffected while shop\/db-0 is down: shop\/web\n/,
+  );
+  assert.match(stdout, /\nDown until alpha is back: shop\/db-0\n.* add --with-data\n/);
 });

@@ -14,6 +14,8 @@ export interface AbsenceInput {
   readonly clout: Clout;
   /** Whether its host is lost, and not drained. */
   readonly isLost: boolean;
+  /** Whether its host goes down after the drain. */
+  readonly isRebooted?: boolean;
   /** Whether its data moves with it. */
   readonly movesData: boolean;
   /** How many others of its node serve now, and stay where they are. */
@@ -51,7 +53,7 @@ export interface Absence {
 }
 
 export function absenceOf(input: AbsenceInput): Absence {
-  const { outcome, clout, isLost, movesData, others, startMs, knownMs } = input;
+  const { outcome, clout, isLost, isRebooted, movesData, others, startMs, knownMs } = input;
   const { from, to, left, instance } = outcome;
   if (from === undefined) return { awayMs: 0, reason: "new" };
   if (instance.want === "stopped") return { awayMs: 0, reason: "stopped" };
@@ -59,7 +61,7 @@ export function absenceOf(input: AbsenceInput): Absence {
   if (isJob && to.length > 0 && left !== "waits") return { awayMs: 0, reason: "job" };
   if (others > 0 && !isJob) return { awayMs: 0, reason: "others", others };
   const isLeft = to.length === 0 || left === "waits";
-  if (isLeft) return isLost ? { reason: "waits" } : { awayMs: 0, reason: "runs-on" };
+  if (isLeft) return isLost || isRebooted ? { reason: "waits" } : { awayMs: 0, reason: "runs-on" };
   const isAlone = isExclusive(clout, instance);
   const start = startMs === undefined ? {} : { startMs };
   if (!isLost && movesData) return { awayMs: startMs ?? 0, reason: "data", ...start };

@@ -5,6 +5,7 @@
  * by several hosts at once, in no fixed order: `play` tells one way in which that may end, and `outcomesOf` compares several.
  */
 export { type Absence, type AbsenceInput, absenceOf } from "./absence.ts";
+export { DependencyGraph } from "./dependents.ts";
 export { type HostChanges, hostsAfter } from "./hosts_after.ts";
 export { type Outcome, outcomesOf } from "./outcomes.ts";
 export { play, type Played, type RehearsalInput, type RehearsedService } from "./play.ts";

@@ -127,6 +127,8 @@ export interface RebootSpec {
   readonly run?: string;
   /** Only hosts reboot that need it. */
   readonly ifNeeded?: true;
+  /** Instances with data move with their data. */
+  readonly withData?: true;
   /** How long each stage may take. */
   readonly waitMs: number;
   /** What was not well before, and is not waited for: `service shop`, `host beta`. */

@@ -2,7 +2,8 @@
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import type { UseCases } from "../../core/agent/mod.ts";
 import { SimulatedCluster } from "../support/simulated_cluster.ts";
-import { deployAndFollow } from "../support/simulated_service.ts";
+import type { HelloOptions } from "../support/hello_graph.ts";
+import { deployAndFollow, helloRef } from "../support/simulated_service.ts";
 
 const policies = [{
   name: "many",
@@ -13,7 +14,13 @@ const policies = [{
 
 /** Three copies on three hosts. `log` has what the machines were told; those in `gone` do not come back. */
 async function started(
-  { needing = ["alpha", "bravo", "charlie"], gone = [""], failing = "" } = {},
+  {
+    needing = ["alpha", "bravo", "charlie"],
+    gone = [""],
+    failing = "",
+    inhibitors = [] as string[],
+    service = { policies, isAlone: true } as HelloOptions,
+  } = {},
 ) {
   const cluster = new SimulatedCluster();
   const { clock } = cluster;
@@ -26,6 +33,7 @@ async function started(
         if (!log.includes(`run ${name} ${id}`)) log.push(`run ${name} ${id}`);
         return Promise.resolve(name === failing ? { why: "it ended with status 100" } : "done");
       },
+      inhibitors: () => Promise.resolve(inhibitors),
       reboot() {
         log.push(`reboot ${name}`);
         rebooting.add(name);
@@ -35,7 +43,7 @@ async function started(
   });
   for (let count = 0; count < 3; count++) await cluster.add();
   await clock.advance(15_000);
-  await clock.run(deployAndFollow(cluster.agent("alpha"), { policies, isAlone: true }));
+  await clock.run(deployAndFollow(cluster.agent("alpha"), service));
   const ask = <T>(question: (agent: UseCases) => Promise<T>) =>
     clock.run(question(cluster.agent("alpha").useCases));
   /** Lets time pass until the round is over. Three copies run all the while, and no two hosts are down. */
@@ -117,5 +125,68 @@ Deno.test("a command that fails stops the round before a reboot, and a cancel un
   await ask(({ reboots }) => reboots.cancel({}));
   await cluster.clock.advance(5_000);
   deepEqual([await cordoned(), (await ask((agent) => agent.cluster())).causes], [[], []]);
+  await cluster.close();
+});
+
+/** Returns the notes that the first host of the round shows within some seconds. */
+async function notesWithin({ cluster, ask }: Awaited<ReturnType<typeof started>>, seconds: number) {
+  const notes = new Set<string | undefined>();
+  for (let step = 0; step < 4 * seconds; step++) {
+    await cluster.clock.advance(250);
+    notes.add((await ask(({ reboots }) => reboots.get())).hosts[0].note);
+  }
+  return [...notes].join("\n");
+}
+
+Deno.test("a round waits for an inhibitor lock, and names the cause of each wait", async () => {
+  const inhibitors = ['"backup" (pid 7: copying)'];
+  const round = await started({ inhibitors });
+  const { cluster, ask, play, told } = round;
+  await ask(({ reboots }) => reboots.begin({ hosts: ["bravo"] }));
+  const notes = await notesWithin(round, 20);
+  match(notes, /waits for hello\/web-\d to move: web-\d on host "\w+" /);
+  match(notes, /waits for the inhibitor lock of "backup" \(pid 7: copying\)$/);
+  deepEqual(told(), []);
+  inhibitors.pop();
+  equal((await play()).state, "done");
+  deepEqual(told(), ["reboot bravo"]);
+  await cluster.close();
+});
+
+const withData: HelloOptions = { content: "data" };
+
+Deno.test("the preview of a reboot shows the downtime of an instance with data, which moving its data avoids", async () => {
+  const round = await started({ service: withData });
+  const { cluster, ask, told } = round;
+  const [host] = cluster.running("web");
+  const preview = async (withData: boolean) =>
+    (await ask(({ hosts }) => hosts.rehearse({ drain: [host], reboot: true, withData })))
+      .instances.find(({ instance }) => instance === "web-0")!;
+  const { awayMs, why, dependents } = await preview(false);
+  deepEqual([awayMs, why], [undefined, "its data is on this host"]);
+  deepEqual(dependents?.map(({ node }) => node), ["client"]);
+  equal((await preview(true)).fate, "moves");
+  await ask(({ reboots }) => reboots.begin({ hosts: [host], withData: true }));
+  await notesWithin(round, 30);
+  deepEqual(told(), [`reboot ${host}`]);
+  deepEqual(cluster.running("web").map((each) => each === host), [false]);
+  await cluster.close();
+});
+
+Deno.test("a round stops before the reboot if data cannot be moved", async () => {
+  const round = await started({ service: withData });
+  const { cluster, ask, told } = round;
+  const [host] = cluster.running("web");
+  const { peer } = cluster.agent(host);
+  const copyData = peer.copyData.bind(peer);
+  peer.copyData = (...args) => cluster.clock.sleep(10_000).then(() => copyData(...args));
+  await ask(({ reboots }) => reboots.begin({ hosts: [host], withData: true }));
+  match(await notesWithin(round, 5), /the data of web-0 is being copied to host/);
+  await ask(({ services }) => services.move(helloRef, { instance: "web-0", to: host }));
+  await notesWithin(round, 20);
+  const { state, why, fix } = await ask(({ reboots }) => reboots.get());
+  deepEqual([state, told()], ["stopped", []]);
+  match(why!, /hello\/web-0 could not leave host "\w+" with its data/);
+  match(fix!, /host reboot \w+ --with-data/);
   await cluster.close();
 });

@@ -69,7 +69,9 @@ export class AlertBook {
       const repeats = form === "alertmanager" && firing.length > 0;
       const taken = await this.#change(name, (outbox) => {
         const ageMs = this.#ageMs(name, outbox);
-        return isDue(outbox, { ageMs, host, hasOthers, repeats }) ? attempted(outbox, host) : undefined;
+        return isDue(outbox, { ageMs, host, hasOthers, repeats })
+          ? attempted(outbox, host)
+          : undefined;
       });
       if (taken === undefined) return;
       const why = await send(receiver, { news: taken.news, dropped: taken.dropped, firing });

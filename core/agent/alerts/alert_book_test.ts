@@ -26,7 +26,9 @@ function bookFor(receiver: ReceiverSpec) {
 Deno.test("a node that joins a reported cause is reported, and again if it had recovered", async () => {
   const pass = bookFor({ name: "ops" });
   const lines = async (minutes: number, ...nodes: string[]) =>
-    (await pass(minutes, ...nodes)).flatMap(({ news }) => news.map((each) => [each.kind, ...each.lines]));
+    (await pass(minutes, ...nodes)).flatMap(({ news }) =>
+      news.map((each) => [each.kind, ...each.lines])
+    );
   const joined = [["begun", "It now also affects prod/web"]];
   deepEqual(await lines(5, "staging/web"), [["begun"]]);
   deepEqual(await lines(1, "prod/web", "staging/web"), joined);
@@ -38,7 +40,10 @@ Deno.test("a node that joins a reported cause is reported, and again if it had r
 Deno.test("Alertmanager gets the firing causes every minute, until they end", async () => {
   const pass = bookFor({ name: "ops", form: "alertmanager" });
   await pass(30, "shop/web");
-  deepEqual((await pass(10, "shop/web")).map(({ firing }) => firing[0].nodes), Array(10).fill(["shop/web"]));
+  deepEqual(
+    (await pass(10, "shop/web")).map(({ firing }) => firing[0].nodes),
+    Array(10).fill(["shop/web"]),
+  );
   deepEqual((await pass(30)).at(-1)!.firing, []);
   equal((await pass(30)).length, 0);
 });

@@ -1,10 +1,6 @@
 import { defaultNamespace, type Problem, ProblemError, toProblem } from "../../base/mod.ts";
 import type { HttpClient } from "../../ports/mod.ts";
-import {
-  changeDocument,
-  type ReceiverSpec,
-  type SecretRef,
-} from "../../store/mod.ts";
+import { changeDocument, type ReceiverSpec, type SecretRef } from "../../store/mod.ts";
 import { nodePaths } from "../board/cause_text.ts";
 import type { CauseView } from "../board/views.ts";
 import { Nudge } from "../context/nudge.ts";
@@ -226,7 +222,9 @@ export class AlertKeeper {
   }
 }
 
-function alertOf({ id, title, reason, fix, log, command, failed, nodes = nodePaths(failed) }: CauseView): AlertCause {
+function alertOf(
+  { id, title, reason, fix, log, command, failed, nodes = nodePaths(failed) }: CauseView,
+): AlertCause {
   const lines = [
     reason,
     ...log.slice(-logLinesMax).map((line) => `| ${line}`),

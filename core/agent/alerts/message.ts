@@ -41,7 +41,8 @@ export function messageOf(
 ): Message {
   const { cluster, host, news: all, dropped = 0, testOf } = notification;
   if (testOf !== undefined) {
-    const text = `Receiver "${testOf}" gets the alerts of cluster ${cluster}.\n\nSent by host ${host}.\n`;
+    const text =
+      `Receiver "${testOf}" gets the alerts of cluster ${cluster}.\n\nSent by host ${host}.\n`;
     return { cluster, subject: `[${cluster}] Test`, text, news: [] };
   }
   const footer = `Sent by host ${host}. See: khutulun cluster status\n`;

@@ -33,7 +33,11 @@ export async function send(
   if (mail !== undefined) {
     const sendmail = await ports.processes.which("sendmail") ?? "/usr/sbin/sendmail";
     const argv = [sendmail, "-oi", ...from ? ["-f", from] : [], "--", ...mail];
-    return await run(ports, { argv, stdin: mailOf(messageOf(notification), mail, from), timeoutMs });
+    return await run(ports, {
+      argv,
+      stdin: mailOf(messageOf(notification), mail, from),
+      timeoutMs,
+    });
   }
   return await post(ports, receiver, notification);
 }
@@ -85,7 +89,9 @@ function credentialsOf(
   return {
     ...((username || password) && { authorization: `Basic ${login.toBase64()}` }),
     ...(token !== undefined &&
-      (tokenHeader ? { [tokenHeader.toLowerCase()]: token } : { authorization: `Bearer ${token}` })),
+      (tokenHeader
+        ? { [tokenHeader.toLowerCase()]: token }
+        : { authorization: `Bearer ${token}` })),
   };
 }
 

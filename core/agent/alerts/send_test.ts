@@ -59,7 +59,10 @@ Deno.test("send() says why it has failed, without the path of a webhook", async 
 Deno.test("send() authenticates with a token, and reports the response without secrets", async () => {
   const receiver = { webhook: "https://example.org/hook/KEY", token: "sesame" };
   const { headers, why } = await sent(receiver, { status: 401, body: "bad token sesame\nfor KEY" });
-  deepEqual([headers.authorization, why], ["Bearer sesame", "example.org answered 401: bad token … for …"]);
+  deepEqual([headers.authorization, why], [
+    "Bearer sesame",
+    "example.org answered 401: bad token … for …",
+  ]);
   deepEqual((await sent({ ...receiver, tokenHeader: "X-Api-Key" })).headers, {
     "content-type": "application/json",
     "x-api-key": "sesame",

@@ -7,5 +7,7 @@ export interface HostControl {
    * upgrade.
    */
   run(id: string, line: string): Promise<"running" | "done" | { readonly why: string }>;
+  /** Describes the programs that hold an inhibitor lock against a shutdown. */
+  inhibitors(): Promise<readonly string[]>;
   reboot(): Promise<void>;
 }

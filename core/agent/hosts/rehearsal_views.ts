@@ -8,6 +8,8 @@ export interface RehearsalRequest {
   /** Of those: they will not return, as after `host lost`. */
   readonly isGivenUp?: boolean;
   readonly drain?: readonly string[];
+  /** The drained hosts then reboot, so instances that stay on them are down. */
+  readonly reboot?: boolean;
   /** Data on drained hosts moves with its users. */
   readonly withData?: boolean;
   readonly add?: readonly AddedHost[];
@@ -60,6 +62,8 @@ export interface RehearsedInstance {
   readonly why: string;
   /** Set where its data keeps it on its host. */
   readonly isHeldByData?: true;
+  /** The nodes that depend on it, directly or indirectly. Present only if it has downtime. */
+  readonly dependents?: readonly { readonly ref: ServiceRef; readonly node: string }[];
 }
 
 /** What instances ask for on a host, and what there is. */

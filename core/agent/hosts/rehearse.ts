@@ -18,6 +18,7 @@ import {
   shortageOf,
 } from "../../rehearse/mod.ts";
 import { takeInventory } from "../deploy/inventory.ts";
+import { addDependents } from "./add_dependents.ts";
 import type { HostsContext } from "./hosts_context.ts";
 import { measureMemory } from "./memory_used.ts";
 import { changesOf, nameIn, roomOf } from "./rehearsal_hosts.ts";
@@ -84,8 +85,10 @@ async function rehearseAll(
   if (hasErrors(refused)) return nothingRehearsed([...preparer.problems, ...refused]);
   if (request.ask) await askHosts(preparer, services, plays[0], changes);
   const outcomes = outcomesOf(plays, hosts, changes);
+  const rebooted = request.reboot ? changes.drain : undefined;
+  const instances = await tellOutcomes(context, outcomes, { hosts, changes, services, rebooted });
   return {
-    instances: await tellOutcomes(context, outcomes, { hosts, changes, services }),
+    instances: await addDependents(context.store, instances, services, checkTime),
     hosts: roomOf(hosts, changes, shares, plays[0]),
     shortages: shortagesOf(input, plays[0], outcomes, hosts),
     problems: preparer.problems,

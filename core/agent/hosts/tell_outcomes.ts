@@ -21,6 +21,8 @@ interface Surroundings {
   readonly hosts: readonly HostInventory[];
   readonly changes: HostChanges;
   readonly services: readonly PreparedService[];
+  /** The hosts that go down after their drain. */
+  readonly rebooted?: readonly string[];
 }
 
 /** The events of so many services are read for how long their last starts took … */
@@ -88,7 +90,9 @@ class Teller {
       to: to.map(this.#nameOf),
       fate: left ?? "moves",
       ...(absence.awayMs !== undefined && { awayMs: absence.awayMs }),
-      why: whyOf(outcome, absence),
+      why: problem?.code === "PLAN_DATA_STAYS" && this.#around.rebooted
+        ? "its data is on this host"
+        : whyOf(outcome, absence),
       ...(problem?.code === "PLAN_DATA_STAYS" && { isHeldByData: true }),
     };
   }
@@ -102,6 +106,7 @@ class Teller {
       outcome,
       clout: clout!,
       isLost: outcome.from !== undefined && this.#away.has(outcome.from),
+      isRebooted: this.#around.rebooted?.includes(outcome.from ?? ""),
       movesData: placing.unbound !== undefined &&
         (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
       others: this.#othersOf(outcome, clout!, state),

@@ -6,8 +6,8 @@ export type UpkeepRequest =
   /** A document of the upkeep has changed: it is to be read now, not within a minute. */
   | { readonly ask: "look" }
   | { readonly ask: "state" }
-  /** Fails where the host cannot be rebooted. */
-  | { readonly ask: "reboot" }
+  /** Fails if the host cannot be rebooted. An older agent, which would leave its data in place, rejects `withData`. */
+  | { readonly ask: "reboot"; readonly withData?: true }
   | { readonly ask: "challenges"; readonly challenges: Challenges }
   /** Takes a new authority (PEM), and does with it what the state says of its rotation. */
   | { readonly ask: "authority"; readonly certificate: string; readonly privateKey: string }
@@ -81,7 +81,10 @@ export async function askUpkeep(
   try {
     return await peers.of({ id: host, api }).upkeep(request);
   } catch (error) {
-    if (!(error instanceof ProblemError) || error.problem.code !== "API_NOT_FOUND") throw error;
+    const code = error instanceof ProblemError && error.problem.code;
+    if (code !== "API_NOT_FOUND" && !(code === "API_BAD_REQUEST" && "withData" in request)) {
+      throw error;
+    }
     fail("AGENT_HOST_OLDER", {
       what,
       where: { host },

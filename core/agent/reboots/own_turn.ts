@@ -1,5 +1,4 @@
-import { formatServiceRef } from "../../base/mod.ts";
-import { isProgram } from "../../plan/mod.ts";
+import { formatDurationMs, formatServiceRef, type Problem } from "../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../store/mod.ts";
 import { listOf } from "../board/cause_text.ts";
 import type { HostControl } from "../context/host_control.ts";
@@ -8,8 +7,10 @@ import { servicesOn } from "../hosts/drain.ts";
 import type { HostAdmin } from "../hosts/host_admin.ts";
 import type { HostsContext } from "../hosts/hosts_context.ts";
 import { OwnCopies } from "../hosts/own_copies.ts";
-import { isRemoved } from "../service/service_state.ts";
-import { findUnwell } from "./round.ts";
+import { rehearse } from "../hosts/rehearse.ts";
+import type { ServiceState } from "../service/service_state.ts";
+import { hasData } from "../service/why_not_ready.ts";
+import { describeMoves, describeUnhealthy } from "./wait_causes.ts";
 
 export interface TurnParts {
   readonly admin: Pick<HostAdmin, "change">;
@@ -30,6 +31,8 @@ export class OwnTurn {
   /** The stage whose change this life of the agent has made. */
   #begun: string | undefined;
   #wellSinceMs: number | undefined;
+  /** The errors of the last drain, by service. */
+  #drainErrors: ReadonlyMap<string, Problem | undefined> = new Map();
 
   constructor(context: HostsContext, parts: TurnParts) {
     this.#context = context;
@@ -77,25 +80,53 @@ export class OwnTurn {
   async #drain(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
     const { host } = this.#context;
     await this.#once(round, turn, async () => {
-      await this.#parts.admin.change(host, { drained: true, data: "leave", by: round.by });
+      const data = round.withData ? "move" : "leave";
+      const { services } = await this.#parts.admin.change(host, {
+        drained: true,
+        data,
+        by: round.by,
+      });
+      this.#drainErrors = new Map(services.map(({ ref, problems }) => [
+        formatServiceRef(ref),
+        problems.find(({ severity }) => severity === "error"),
+      ]));
     });
-    const leaving = (await servicesOn(this.#context, host)).flatMap((state) =>
-      state.instances.filter((each) =>
-        each.host === host && each.want === "absent" && !isRemoved(state, each) &&
-        isProgram(state.graph?.spec.clout.vertexes.get(each.vertex))
-      ).map(({ id }) => `${formatServiceRef(state.ref)}/${id}`)
-    );
-    const note = leaving.length > 0
-      ? `waits for ${listOf(leaving)} to move`
-      : await this.#waitsFor(round);
+    const states = await servicesOn(this.#context, host);
+    const note = describeMoves(states, host) ?? await this.#waitsFor(round);
     if (note) return { note };
+    const why = round.withData && await this.#whyDataStayed(states);
+    if (why) return { why };
     return round.run ? { stage: "running" } : this.#toReboot();
+  }
+
+  /** Detects a failed move of data. Rebooting anyway would cause downtime that the preview did not show. */
+  async #whyDataStayed(states: readonly ServiceState[]): Promise<string | undefined> {
+    const { host } = this.#context;
+    const { instances } = await rehearse(this.#context, { drain: [host], withData: true });
+    for (const state of states) {
+      const service = formatServiceRef(state.ref);
+      const stayed = state.instances.find((each) =>
+        each.host === host && each.want !== "absent" && hasData(state, each) &&
+        instances.some(({ ref, instance, fate }) =>
+          fate === "moves" && instance === each.id && formatServiceRef(ref) === service
+        )
+      );
+      if (stayed === undefined) continue;
+      const error = this.#drainErrors.get(service);
+      return `${service}/${stayed.id} could not leave host "${host}" with its data. ` +
+        (error
+          ? [error.what, error.why].filter(Boolean).join(": ")
+          : `See: khutulun event list ${service}`);
+    }
+    return undefined;
   }
 
   async #run({ id, run, ifNeeded }: RebootSpec): Promise<TurnNews> {
     const { control } = this.#parts;
     const ran = await control.run(id, run!);
-    if (ran === "running") return {};
+    if (ran === "running") {
+      return { note: `waits for the command. Its output: journalctl -u khutulun-patch-${id}` };
+    }
     if (ran !== "done") return { why: `The command failed on "${this.#context.host}": ${ran.why}` };
     return ifNeeded && !await control.needsReboot() ? { stage: "returning" } : this.#toReboot();
   }
@@ -107,6 +138,12 @@ export class OwnTurn {
   async #reboot(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
     const { options, recorder } = this.#context;
     if (turn.boot !== options.boot) return { stage: "returning" };
+    if (!this.#hasBegun(round, turn)) {
+      const holders = await this.#parts.control.inhibitors();
+      if (holders.length > 0) return { note: `waits for the inhibitor lock of ${listOf(holders)}` };
+      // The note has to be cleared before the host goes down.
+      if (turn.note) return { note: undefined };
+    }
     await this.#once(round, turn, async () => {
       const data = { host: options.hostName };
       await recorder.record({ type: "host-rebooting", by: round.by, data });
@@ -121,19 +158,24 @@ export class OwnTurn {
     const note = await this.#waitsFor(round);
     this.#wellSinceMs = note ? undefined : this.#wellSinceMs ?? clock.monotonicMs();
     if (note) return { note };
-    if (clock.monotonicMs() - this.#wellSinceMs! < steadyMs) return {};
+    if (clock.monotonicMs() - this.#wellSinceMs! < steadyMs) {
+      return { note: `waits until all services have been ready for ${formatDurationMs(steadyMs)}` };
+    }
     return { stage: "done", note: turn.boot ? "rebooted" : "needs no reboot" };
   }
 
-  async #waitsFor({ unwell }: RebootSpec): Promise<string | undefined> {
-    const news = (await findUnwell(this.#context)).filter((each) => !unwell.includes(each));
-    return news.length > 0 ? `waits for ${listOf(news)}` : undefined;
+  #waitsFor({ unwell }: RebootSpec): Promise<string | undefined> {
+    return describeUnhealthy(this.#context, unwell);
   }
 
-  async #once({ id }: RebootSpec, { stage }: RebootTurnSpec, act: () => Promise<void>) {
-    if (this.#begun === `${id} ${stage}`) return;
+  #hasBegun({ id }: RebootSpec, { stage }: RebootTurnSpec): boolean {
+    return this.#begun === `${id} ${stage}`;
+  }
+
+  async #once(round: RebootSpec, turn: RebootTurnSpec, act: () => Promise<void>) {
+    if (this.#hasBegun(round, turn)) return;
     await act();
-    this.#begun = `${id} ${stage}`;
+    this.#begun = `${round.id} ${turn.stage}`;
     this.#wellSinceMs = undefined;
   }
 }

@@ -33,7 +33,7 @@ export class RebootDesk implements RebootUseCases {
   }
 
   async begin(request: RebootRequest & Asking): Promise<RebootView> {
-    const { run, ifNeeded, waitMs = waitMsDefault, dryRun, by } = request;
+    const { run, ifNeeded, withData, waitMs = waitMsDefault, dryRun, by } = request;
     const document = this.#context.store.upkeep.reboot();
     refuseRunning((await document.newest())?.spec);
     const hosts = await this.#turns(request);
@@ -42,6 +42,7 @@ export class RebootDesk implements RebootUseCases {
       ...askedNow(this.#context, by),
       ...(run !== undefined && { run }),
       ...(ifNeeded && { ifNeeded }),
+      ...(withData && { withData }),
       waitMs,
       unwell: await findUnwell(this.#context),
       hosts,
@@ -56,7 +57,15 @@ export class RebootDesk implements RebootUseCases {
   }
 
   async get(): Promise<RebootView> {
-    return viewOf((await this.#context.store.upkeep.reboot().newest())?.spec ?? refuseNone());
+    const { membership, store } = this.#context;
+    const round = (await store.upkeep.reboot().newest())?.spec ?? refuseNone();
+    const turn = round.state === "running" ? turnNow(round) : undefined;
+    // A host that is down cannot record the cause of the wait itself.
+    if (!turn || turn.stage === "rebooting" || membership.liveness(turn.host) === "alive") {
+      return viewOf(round);
+    }
+    const silent = { ...turn, note: "waits for its agent, which does not answer" };
+    return viewOf({ ...round, hosts: round.hosts.map((each) => each === turn ? silent : each) });
   }
 
   async cancel({ by }: Asking): Promise<RebootView> {
@@ -76,16 +85,19 @@ export class RebootDesk implements RebootUseCases {
   }
 
   /** Each host is asked first: one that is down, or cannot reboot, keeps the round from beginning. This one comes last. */
-  async #turns({ hosts: named, ifNeeded, run }: RebootRequest): Promise<RebootTurnSpec[]> {
+  async #turns(
+    { hosts: named, ifNeeded, run, withData }: RebootRequest,
+  ): Promise<RebootTurnSpec[]> {
     const { host: self } = this.#context;
     const all = await listHosts(this.#context);
     const ids = named?.map((each) => findHost(each, all).id) ??
       all.filter(({ lost, liveness }) => !lost && liveness !== "left").map(({ id }) => id)
         .sort((a, b) => Number(a === self) - Number(b === self) || compareStrings(a, b));
+    const probe = { ask: "reboot", ...(withData && { withData }) } as const;
     return await mapAtOnce([...new Set(ids)], askedMax, async (host) => {
       const needsReboot = host === self
         ? await this.#parts.control.needsReboot()
-        : (await askUpkeep(this.#context, host, { ask: "reboot" }, "begin a reboot")).needsReboot;
+        : (await askUpkeep(this.#context, host, probe, "begin a reboot")).needsReboot;
       const isSpared = ifNeeded && run === undefined && !needsReboot;
       return isSpared
         ? { host, stage: "done", note: "needs no reboot" }

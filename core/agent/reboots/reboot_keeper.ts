@@ -119,7 +119,7 @@ function whyLate({ waitMs }: RebootSpec, { host, stage, note }: RebootTurnSpec):
     waiting: "has not begun its turn",
     draining: "is not drained",
     running: "still runs the command",
-    rebooting: "has not come back",
+    rebooting: note ? "has not rebooted" : "has not come back",
     returning: "is back, and not all is well",
     done: "",
   }[stage];

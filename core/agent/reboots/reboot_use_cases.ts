@@ -8,6 +8,8 @@ export interface RebootRequest {
   readonly run?: string;
   /** Only hosts reboot that need it. */
   readonly ifNeeded?: boolean;
+  /** Instances with data move with their data, instead of being down during the reboot. */
+  readonly withData?: boolean;
   /** How long each stage of a host may take. */
   readonly waitMs?: number;
   /** Only answers the round. */

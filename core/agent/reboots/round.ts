@@ -51,7 +51,9 @@ export function fixOf(round: RebootSpec): string {
     turn?.before ? `Host "${turn.host}" may still be drained. ` : ""
   }Fix the cause, and go ` +
     `on: khutulun host reboot ${left.join(" ")}${round.ifNeeded ? " --needed" : ""}` +
-    `${round.run ? " --run …" : ""}; or undo the drain: khutulun host reboot --cancel`;
+    `${round.withData ? " --with-data" : ""}${
+      round.run ? " --run …" : ""
+    }; or undo the drain: khutulun host reboot --cancel`;
 }
 
 export function viewOf(round: RebootSpec): RebootView {

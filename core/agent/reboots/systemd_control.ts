@@ -5,6 +5,22 @@ import type { HostControl } from "../context/host_control.ts";
 
 const timeoutMs = 120_000;
 
+/**
+ * Keeps edited configuration files: `DEBIAN_FRONTEND` does not answer dpkg's own prompt. The variable replaces dpkg's default options,
+ * so these are repeated.
+ */
+const dpkgForce = "security-mac,downgrade,confold";
+
+/** An entry of logind's `ListInhibitors` (org.freedesktop.login1(5)). */
+type Inhibitor = readonly [
+  what: string,
+  who: string,
+  why: string,
+  mode: string,
+  uid: number,
+  pid: number,
+];
+
 /** Patches and reboots a machine as its administrator would. */
 export class SystemdControl implements HostControl {
   readonly #context: Pick<AgentContext, "files" | "processes" | "options" | "host">;
@@ -45,7 +61,8 @@ export class SystemdControl implements HostControl {
     if (shown.LoadState === "not-found") {
       await this.#must([
         ...["systemd-run", `--unit=${unit}`, "--remain-after-exit", "--quiet"],
-        ...["--setenv=DEBIAN_FRONTEND=noninteractive", `--setenv=KHUTULUN_PATCH=${line}`],
+        ...["--setenv=DEBIAN_FRONTEND=noninteractive", `--setenv=DPKG_FORCE=${dpkgForce}`],
+        `--setenv=KHUTULUN_PATCH=${line}`,
         // systemd puts values in place of $NAME in the words of a command, and leaves those of variables alone.
         ...["--", "/bin/sh", "-c", 'eval "$KHUTULUN_PATCH"'],
       ]);
@@ -56,6 +73,22 @@ export class SystemdControl implements HostControl {
     return {
       why: `it ended with status ${shown.ExecMainStatus}. See there: journalctl -u ${unit}`,
     };
+  }
+
+  /** systemd enforces these locks against root only from version 257 on, so they are checked here for all versions. */
+  async inhibitors(): Promise<readonly string[]> {
+    const { exit, stdout } = await this.#run([
+      ...["busctl", "--json=short", "call", "org.freedesktop.login1", "/org/freedesktop/login1"],
+      ...["org.freedesktop.login1.Manager", "ListInhibitors"],
+    ]);
+    // A host without logind has no locks.
+    if (exit !== 0) return [];
+    const [locks]: readonly (readonly Inhibitor[])[] = JSON.parse(stdout).data;
+    return locks
+      .filter(([what, , , mode]) =>
+        what.split(":").includes("shutdown") && mode.startsWith("block")
+      )
+      .map(([, who, why, , , pid]) => visibleLine(`"${who}" (pid ${pid}: ${why})`));
   }
 
   async reboot(): Promise<void> {

@@ -14,6 +14,7 @@ export const rehearsalRequest: z.ZodType<RehearsalRequest> = z.strictObject({
   lose: hosts.optional(),
   isGivenUp: z.boolean().optional(),
   drain: hosts.optional(),
+  reboot: z.boolean().optional(),
   withData: z.boolean().optional(),
   add: z.array(z.strictObject({
     name: dnsLabel,
@@ -43,6 +44,7 @@ export const rehearsalView: z.ZodType<RehearsalView> = z.strictObject({
     awayMs: z.number().optional(),
     why: z.string(),
     isHeldByData: z.literal(true).optional(),
+    dependents: z.array(z.strictObject({ ref: serviceRef, node: z.string() })).optional(),
   })),
   hosts: z.array(z.strictObject({
     name: z.string(),

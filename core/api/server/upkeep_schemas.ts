@@ -113,6 +113,7 @@ export const rebootRequest: z.ZodType<RebootRequest> = z.strictObject({
   hosts: z.array(word).min(1).optional(),
   run: z.string().min(1).max(4_096).optional(),
   ifNeeded: z.boolean().optional(),
+  withData: z.boolean().optional(),
   waitMs: z.number().min(1).optional(),
   dryRun: z.boolean().optional(),
 }).meta({ id: "RebootRequest" });
@@ -123,6 +124,7 @@ export const rebootView: z.ZodType<RebootView> = z.strictObject({
   by: z.string(),
   run: z.string().optional(),
   ifNeeded: z.literal(true).optional(),
+  withData: z.literal(true).optional(),
   waitMs: z.number(),
   unwell: texts,
   hosts: z.array(z.strictObject({
@@ -156,7 +158,7 @@ const challenges = z.strictObject({
 export const upkeepRequest: z.ZodType<UpkeepRequest> = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("look") }),
   z.strictObject({ ask: z.literal("state") }),
-  z.strictObject({ ask: z.literal("reboot") }),
+  z.strictObject({ ask: z.literal("reboot"), withData: z.literal(true).optional() }),
   z.strictObject({ ask: z.literal("challenges"), challenges }),
   z.strictObject({
     ask: z.literal("authority"),

@@ -16,7 +16,17 @@ export async function addReceiver(
 ): Promise<void> {
   const { command, mail, from, webhook, webhookSecret, form, quiet, output } = flags;
   const { tokenSecret, tokenHeader } = flags;
-  const body = { command, mail, from, webhook, webhookSecret, tokenSecret, tokenHeader, form, quiet };
+  const body = {
+    command,
+    mail,
+    from,
+    webhook,
+    webhookSecret,
+    tokenSecret,
+    tokenHeader,
+    form,
+    quiet,
+  };
   const added = await withAgent(
     it,
     flags,

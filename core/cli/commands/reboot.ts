@@ -1,5 +1,5 @@
 import type { RebootView } from "../../api/mod.ts";
-import { fail } from "../../base/mod.ts";
+import { fail, formatServiceRef } from "../../base/mod.ts";
 import { isWanted } from "../ask.ts";
 import { commandLine } from "../command_line.ts";
 import { exitCodes } from "../exit_codes.ts";
@@ -27,8 +27,11 @@ export async function reboot(
   flags: RebootFlags,
   ...hosts: readonly string[]
 ): Promise<number> {
-  const { needed, run, status, cancel, dryRun, timeout } = flags;
-  if ((status || cancel) && (status === cancel || hosts.length > 0 || needed || run || dryRun)) {
+  const { needed, run, status, cancel, dryRun, timeout, withData } = flags;
+  if (
+    (status || cancel) &&
+    (status === cancel || hosts.length > 0 || needed || run || dryRun || withData)
+  ) {
     fail("CLI_USAGE", {
       what: "Cannot use --status or --cancel with hosts, or with options of a new round",
       fix: `Use: khutulun host reboot ${status ? "--status" : "--cancel"}`,
@@ -39,10 +42,16 @@ export async function reboot(
     const round = await withAgent(it, flags, (client) => client.call("cancelReboot", {}));
     return await print(it, flags, round, "Canceled the round of reboots");
   }
-  const body = { ...(hosts.length > 0 && { hosts }), run, ifNeeded: needed, waitMs: timeout };
+  const body = {
+    ...(hosts.length > 0 && { hosts }),
+    run,
+    ifNeeded: needed,
+    withData,
+    waitMs: timeout,
+  };
   const begin = (dryRun: boolean) =>
     withAgent(it, flags, (client) => client.call("beginReboot", { body: { ...body, dryRun } }))
-      .catch(tellOlder("reboot hosts"));
+      .catch(tellOlder(withData ? "move data before a reboot" : "reboot hosts"));
   const planned = await begin(true);
   if (planned.state === "done") return await print(it, flags, planned, "No host needs a reboot");
   const plan = await rehearse(it, flags, planned);
@@ -60,21 +69,36 @@ export async function reboot(
 async function rehearse(
   it: Surroundings,
   flags: RebootFlags,
-  { hosts, run, ifNeeded, unwell }: RebootView,
+  { hosts, run, ifNeeded, unwell, withData }: RebootView,
 ): Promise<string> {
   const due = hosts.filter(({ stage }) => stage !== "done").map(({ host }) => host);
+  const downtimes: string[] = [];
+  let isHeldByData = false;
   for (const host of due) {
-    await foretell(it, flags, `While host "${host}" reboots`, { drain: [host] });
+    const request = { drain: [host], reboot: true, withData };
+    const instances = await foretell(it, flags, `While host "${host}" reboots`, request);
+    const down = instances?.filter(({ awayMs }) => awayMs === undefined) ?? [];
+    const names = down.map(({ ref, instance }) => `${formatServiceRef(ref)}/${instance}`);
+    if (instances === undefined) downtimes.push(`The downtime while ${host} reboots is not known`);
+    if (names.length > 0) downtimes.push(`Down until ${host} is back: ${names.join(", ")}`);
+    isHeldByData ||= down.some((each) => each.isHeldByData);
   }
   const spared = hosts.filter(({ stage }) => stage === "done").map(({ host }) => host);
   const steps = [
-    "drain",
+    withData ? "drain with data" : "drain",
     ...run ? [`run ${run}`] : [],
     run && ifNeeded ? "reboot if needed" : "reboot",
     "wait until all is well",
   ];
   return [
     `For ${due.join(", then ")}: ${steps.join(", ")}`,
+    ...downtimes,
+    ...isHeldByData && !withData
+      ? ["To move instances with their data first, add --with-data"]
+      : [],
+    ...withData && due.length > 1
+      ? ["Data that moves to a later host of the round moves again, with the same downtime"]
+      : [],
     ...spared.length > 0 ? [`No reboot is needed on ${spared.join(", ")}`] : [],
     ...unwell.length > 0 ? [`Not well now, and not waited for: ${unwell.join(", ")}`] : [],
   ].join("\n");

@@ -52,27 +52,29 @@ const foretellMsMax = 10_000;
 
 /**
  * Prints on standard error what is about to happen to instances, before a command changes a host. An agent that cannot tell, as it is of
- * an earlier version, keeps the command from nothing.
+ * an earlier version, keeps the command from nothing. Returns the printed instances, or `undefined` if there is no preview.
  */
 export async function foretell(
   it: Surroundings,
   flags: AgentFlags,
   title: string,
   request: RehearsalRequest,
-): Promise<void> {
+): Promise<RehearsalView["instances"] | undefined> {
   let view: RehearsalView;
   try {
     const body = { ...request, withinMs: foretellMsMax };
     view = await withAgent(it, flags, (client) => client.call("rehearse", { body }));
   } catch (error) {
-    if (error instanceof ProblemsError) return;
+    if (error instanceof ProblemsError) return undefined;
     throw error;
   }
-  await printProblems(it, view.problems.filter(({ code }) => code === "AGENT_REHEARSAL_LONG"));
-  if (view.instances.length === 0) return;
+  const timeouts = view.problems.filter(({ code }) => code === "AGENT_REHEARSAL_LONG");
+  await printProblems(it, timeouts);
+  if (view.instances.length === 0) return timeouts.length > 0 ? undefined : [];
   const columnsMax = it.stderr.isTerminal ? columnsOf(it, it.stderr) : Infinity;
   const text = formatRehearsal(title, view, painter(it, it.stderr), columnsMax);
   it.stderr.write(`${text}\n`);
+  return view.instances;
 }
 
 function nameOf({ ref, instance }: RehearsalView["instances"][number]): string {

@@ -7,6 +7,7 @@ type Row = RehearsalView["instances"][number];
 type HostRow = RehearsalView["hosts"][number];
 
 const indent = "  ";
+const dependentsNamedMax = 8;
 
 /** Returns what would become of services: a title, a table of instances, their sum, and a table of hosts. */
 export function formatRehearsal(
@@ -19,7 +20,7 @@ export function formatRehearsal(
     table(rows, columns, paint, columnsMax - indent.length).replaceAll(/^(?=.)/gm, indent);
   const { instances, hosts } = view;
   const rows = instances.length === 0 ? "" : `\n${tableOf(instances, columnsOf(instances))}`;
-  return `${title}\n${rows}${sumOf(view)}\n` +
+  return `${title}\n${rows}${sumOf(view)}\n${dependentsOf(instances, paint)}` +
     `\n${tableOf(hosts, hostColumns)}`;
 }
 
@@ -30,7 +31,7 @@ export function isWaiting({ fate }: Pick<Row, "fate">): boolean {
 
 export function formatAway({ awayMs, from }: Pick<Row, "awayMs" | "from">): string {
   if (from === undefined) return "";
-  if (awayMs === undefined) return "until it is back";
+  if (awayMs === undefined) return `until ${from} is back`;
   return awayMs === 0 ? "0s" : formatDurationMs(awayMs);
 }
 
@@ -71,18 +72,33 @@ function sumOf({ instances, shortages }: RehearsalView): string {
   const count = (fate: Row["fate"]) => instances.filter((each) => each.fate === fate).length;
   const starting = instances.filter(({ fate, from }) => fate === "moves" && !from).length;
   const [moving, waiting, spare] = [count("moves") - starting, count("waits"), count("spare")];
-  const verb = (number: number, one: string, many: string) =>
-    `${number} ${number === 1 ? one : many}`;
-  const parts = [
-    ...starting > 0 ? [verb(starting, "starts", "start")] : [],
-    ...moving > 0 ? [verb(moving, "moves", "move")] : [],
-    ...waiting > 0 ? [verb(waiting, "finds no place", "find no place")] : [],
-    ...spare > 0 ? [verb(spare, "is not missed", "are not missed")] : [],
-  ];
+  const counts = [
+    [starting, "would start"],
+    [moving, "would move"],
+    [waiting, "cannot be placed"],
+    [spare, "would not be replaced"],
+  ] as const;
+  const parts = counts.filter(([number]) => number > 0).map(([number, fate], at) =>
+    `${number}${at > 0 ? "" : number === 1 ? " instance" : " instances"} ${fate}`
+  );
   const would = shortages.map((each) =>
     `. ${roomText(each)} more on ${each.host} would do for "${formatServiceRef(each.ref)}"`
   );
-  return `${parts.join(", ")}${would.join("")}`;
+  return `${parts.join("; ")}${would.join("")}`;
+}
+
+/** Returns a line for each node with downtime that other nodes depend on. */
+function dependentsOf(instances: readonly Row[], paint: Paint): string {
+  const lines = instances.flatMap(({ ref, instance, dependents = [] }) => {
+    if (dependents.length === 0) return [];
+    const names = dependents.map(({ ref, node }) => `${formatServiceRef(ref)}/${node}`);
+    const rest = names.length - dependentsNamedMax;
+    const list = `${names.slice(0, dependentsNamedMax).join(", ")}${
+      rest > 0 ? ` and ${rest} more` : ""
+    }`;
+    return [`Affected while ${formatServiceRef(ref)}/${instance} is down: ${list}`];
+  });
+  return lines.map((line) => `${paint("yellow", line)}\n`).join("");
 }
 
 function roomText({ cpus, memoryBytes }: RehearsalView["shortages"][number]): string {

@@ -1,0 +1,47 @@
+import { type Clout, hasType } from "../clout/mod.ts";
+import { isCertificate, isProgram, type OtherNode, standsFor } from "../plan/mod.ts";
+
+const reservesType = "org.khutulun:1.0::Reserves";
+
+/** The dependencies between the nodes of one namespace's services. */
+export class DependencyGraph {
+  /** For each node, the nodes that are affected directly if it is down. */
+  readonly #affected = new Map<string, string[]>();
+  readonly #programs = new Map<string, OtherNode>();
+
+  /** @param graphs By service name. */
+  constructor(graphs: Iterable<readonly [string, Clout]>) {
+    for (const [service, { vertexes }] of graphs) {
+      for (const vertex of vertexes.values()) {
+        if (standsFor(vertex) || isCertificate(vertex)) continue;
+        const source = { service, node: vertex.name };
+        if (isProgram(vertex)) this.#programs.set(keyOf(source), source);
+        for (const edge of vertex.edges) {
+          const target = vertexes.get(edge.target);
+          if (target === undefined) continue;
+          const used = standsFor(target) ?? { service, node: target.name };
+          this.#add(used, source);
+          // A port is down together with the program that listens on it.
+          if (hasType(edge, reservesType)) this.#add(source, used);
+        }
+      }
+    }
+  }
+
+  /** Returns the programs that depend on a node, directly or indirectly, nearest first. */
+  dependentsOf(node: OtherNode): OtherNode[] {
+    const reached = new Set([keyOf(node)]);
+    for (const key of reached) for (const next of this.#affected.get(key) ?? []) reached.add(next);
+    return [...reached].slice(1).flatMap((key) => this.#programs.get(key) ?? []);
+  }
+
+  #add(down: OtherNode, affected: OtherNode): void {
+    const known = this.#affected.get(keyOf(down)) ?? [];
+    known.push(keyOf(affected));
+    this.#affected.set(keyOf(down), known);
+  }
+}
+
+function keyOf({ service, node }: OtherNode): string {
+  return `${service}/${node}`;
+}
