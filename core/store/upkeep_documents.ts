@@ -22,7 +22,11 @@ export interface ReceiverSpec {
   readonly webhook?: string;
   /** A secret of the namespace `default`, whose value is the address of the webhook. */
   readonly webhookSecret?: string;
-  readonly form?: "json" | "slack" | "ntfy";
+  readonly form?: "json" | "slack" | "ntfy" | "alertmanager";
+  /** A secret of the namespace `default`, whose value authenticates requests to the webhook. */
+  readonly tokenSecret?: string;
+  /** The header that carries the token. If absent, the token is sent as `Authorization: Bearer …`. */
+  readonly tokenHeader?: string;
   /** Minutes of the day, in a time zone, between which messages wait. */
   readonly quiet?: { readonly from: number; readonly to: number; readonly zone: string };
 }
@@ -43,6 +47,8 @@ export interface KnownCauseSpec {
   readonly isGone?: true;
   /** How many messages have told of it; absent until its begin is told, and once its end is. */
   readonly told?: number;
+  /** The affected nodes that receivers know of, as `SERVICE/NODE`. */
+  readonly nodes?: readonly string[];
 }
 
 export interface OutboxSpec {
@@ -148,6 +154,8 @@ export interface RebootSpec {
   readonly run?: string;
   /** Only hosts reboot that need it. */
   readonly ifNeeded?: true;
+  /** Instances with data move with their data. */
+  readonly withData?: true;
   /** How long each stage may take. */
   readonly waitMs: number;
   /** What was not well before, and is not waited for: `service shop`, `host beta`. */
@@ -177,6 +185,13 @@ export interface KeySpec {
   /** PEM. */
   readonly certificate?: string;
   readonly served?: ServedSpec;
+  /** Set if this is the key of an ACME order, which a later attempt can resume. */
+  readonly order?: {
+    readonly url: string;
+    /** Fingerprint of the certificate that the order replaces. */
+    readonly replaces: string;
+    readonly expires: string;
+  };
 }
 
 /** What else is known of the certificate of a node. */
@@ -192,6 +207,10 @@ export interface ServedSpec {
   readonly renewals: number;
   /** It is of the cluster's own authority, until that server has issued one. */
   readonly isStandIn?: true;
+  /** A user has requested a renewal. */
+  readonly isRenewalRequested?: true;
+  /** ACME Renewal Information (RFC 9773): the next check, and the suggested renewal time. */
+  readonly renewalInfo?: { readonly next: string; readonly renew?: string };
   /** Set from the begin of an order until one has succeeded: no host begins another before `next`. */
   readonly attempts?: {
     readonly count: number;
@@ -199,6 +218,10 @@ export interface ServedSpec {
     /** A digest of how the template has asked for it. */
     readonly asked: string;
     readonly why?: string;
+    /** The length of the backoff that ends at `next`. */
+    readonly pauseMs?: number;
+    /** The server's `Retry-After`. Neither a corrected template nor a user's request overrides it. */
+    readonly notBefore?: string;
   };
 }
 

@@ -20,6 +20,7 @@ interface Parts {
   readonly gauges?: Gauges;
   readonly board: () => Promise<Board>;
   readonly backupAges: () => Promise<readonly BackupAge[]>;
+  readonly certificates: (perService: boolean) => Promise<MetricFamily[]>;
 }
 
 /** Tells the metrics of this agent when it is asked for them. */
@@ -35,9 +36,10 @@ export class MetricsDesk {
   async metrics({ services = false }: MetricsOptions): Promise<MetricFamily[]> {
     const { heartbeat: { load }, host, options: { version }, tallies } = this.#context;
     const { gauges, isolation } = this.#parts;
-    const [board, backupAges] = await Promise.all([
+    const [board, backupAges, certificates = []] = await Promise.all([
       this.#fromState(this.#parts.board),
       this.#fromState(this.#parts.backupAges),
+      this.#fromState(() => this.#parts.certificates(services)),
     ]);
     const isIsolated = isolation.problem !== undefined;
     return [
@@ -45,10 +47,11 @@ export class MetricsDesk {
       ...(board ? clusterMetrics(board, host) : []),
       ...(board && services ? serviceMetrics(board) : []),
       ...(backupAges ? backupMetrics(backupAges, services) : []),
+      ...certificates,
     ];
   }
 
-  /** Returns `undefined` if the shared state does not answer in time. */
+  /** Reads from shared storage. Returns `undefined` if the read fails or times out. */
   async #fromState<T>(read: () => Promise<T>): Promise<T | undefined> {
     const { clock, logger } = this.#context;
     const { isolation } = this.#parts;

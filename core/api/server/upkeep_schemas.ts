@@ -37,7 +37,9 @@ const reached = z.strictObject({
   from: z.string().max(255).optional(),
   webhook: z.string().max(4_096).optional(),
   webhookSecret: dnsLabel.optional(),
-  form: z.enum(["json", "slack", "ntfy"]).optional(),
+  form: z.enum(["json", "slack", "ntfy", "alertmanager"]).optional(),
+  tokenSecret: dnsLabel.optional(),
+  tokenHeader: z.string().max(255).optional(),
   quiet: z.strictObject({ from: minuteOfDay, to: minuteOfDay, zone: z.string().max(64) })
     .optional(),
 });
@@ -117,6 +119,7 @@ export const rebootRequest: z.ZodType<RebootRequest> = z.strictObject({
   hosts: z.array(word).min(1).optional(),
   run: z.string().min(1).max(4_096).optional(),
   ifNeeded: z.boolean().optional(),
+  withData: z.boolean().optional(),
   waitMs: z.number().min(1).optional(),
   dryRun: z.boolean().optional(),
 }).meta({ id: "RebootRequest" });
@@ -127,6 +130,7 @@ export const rebootView: z.ZodType<RebootView> = z.strictObject({
   by: z.string(),
   run: z.string().optional(),
   ifNeeded: z.literal(true).optional(),
+  withData: z.literal(true).optional(),
   waitMs: z.number(),
   unwell: texts,
   hosts: z.array(z.strictObject({
@@ -146,6 +150,8 @@ export const certificateView: z.ZodType<CertificateView> = z.strictObject({
   acme: z.string().optional(),
   state: z.enum(["valid", "waiting", "expired"]),
   until: z.string().optional(),
+  previous: z.strictObject({ names: texts, until: z.string() }).optional(),
+  renewing: z.literal(true).optional(),
   next: z.string().optional(),
   why: z.string().optional(),
 }).meta({ id: "Certificate", description: "A certificate that programs show to their clients" });
@@ -158,7 +164,7 @@ const challenges = z.strictObject({
 export const upkeepRequest: z.ZodType<UpkeepRequest> = z.discriminatedUnion("ask", [
   z.strictObject({ ask: z.literal("look") }),
   z.strictObject({ ask: z.literal("state") }),
-  z.strictObject({ ask: z.literal("reboot") }),
+  z.strictObject({ ask: z.literal("reboot"), withData: z.literal(true).optional() }),
   z.strictObject({ ask: z.literal("challenges"), challenges }),
   z.strictObject({
     ask: z.literal("authority"),
