@@ -255,7 +255,7 @@ async function assemble(
     bus,
     recorder,
     tallies,
-    lasting: new LastingCommands({ clock, processes, bus, recorder, recent }),
+    lasting: new LastingCommands({ clock, background: ports.background, bus, recorder, recent }),
     copies,
     disks,
     staleFolders,
@@ -357,7 +357,7 @@ async function assemble(
           hostTrust && keepTrust(context, { keep }, isolation, both),
         ]);
       } finally {
-        await context.lasting.stop();
+        await context.lasting.detach();
         incoming.stop();
         exports.stop();
         stopWatchingPeers();

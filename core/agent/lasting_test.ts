@@ -96,7 +96,7 @@ Deno.test("a command that lasts holds up what needs it and nothing else, and tel
   await life.stop();
 });
 
-Deno.test("a command that lasts goes on when its service changes, and is run again after a restart of the agent", async () => {
+Deno.test("a command that lasts goes on when its service changes, and when the agent restarts", async () => {
   const { host, life, pulls } = await pullingHost();
   const { useCases } = life.agent;
   await host.clock.run(useCases.services.deploy(helloRequest(web)));
@@ -115,9 +115,45 @@ Deno.test("a command that lasts goes on when its service changes, and is run aga
   await life.stop();
   deepEqual(host.files()["/images/other"], undefined);
   const next = await host.start();
-  await host.clock.advance(160_000);
-  deepEqual(pulls, ["web", "other", "other"]);
+  await host.clock.advance(20_000);
+  const why = await host.clock.run(next.agent.useCases.why("hello/web-0", "default"));
+  match(why.lines.join("\n"), /nder way for 1m \d+s: pull the image other/);
+  await host.clock.advance(80_000);
+  deepEqual(pulls, ["web", "other"]);
   deepEqual((await host.clock.run(next.agent.useCases.services.list()))[0].phase, "ready");
+  await next.stop();
+});
+
+Deno.test("a restarted agent reports the failure of a command that a killed agent has started", async () => {
+  const { host, life, pulls } = await pullingHost({ forMs: 60_000, exit: 125 });
+  await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
+  await host.clock.advance(20_000);
+  life.faults.stop();
+  const next = await host.start();
+  const end = await host.clock.run(follow(next.agent.useCases, 1));
+  match(end!.problem!.why!, /^"pull web" ended with exit code 125/);
+  deepEqual(pulls, ["web"]);
+  await next.stop();
+});
+
+Deno.test("a delete stops a command that an earlier agent has started, and names the wait", async () => {
+  const { host, life, pulls } = await pullingHost({ stopMs: 10_000 });
+  await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
+  await host.clock.advance(20_000);
+  await life.stop();
+  const next = await host.start();
+  await host.clock.advance(5_000);
+  const { services } = next.agent.useCases;
+  const messages = await host.clock.run((async () => {
+    const { generation } = await services.delete(helloRef, {});
+    const never = new AbortController().signal;
+    const all = await Array.fromAsync(services.follow(helloRef, generation, never));
+    return all.map(({ message }) => message);
+  })());
+  match(messages.join("\n"), /for this step to end: pull the image web/);
+  await host.clock.advance(200_000);
+  deepEqual([pulls, host.files()["/images/web"]], [["web"], undefined]);
+  equal(host.machine.background.size, 0);
   await next.stop();
 });
 

@@ -3,10 +3,8 @@ import { wholeEnvironment } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
 
 const outputBytesMaxDefault = 1024 * 1024;
-/** From TERM to KILL for a command that passed its deadline, where it does not say so. */
-const graceMsDefault = 2_000;
-/** How much of a line is kept until it is whole. */
-const lineLengthMax = 4_096;
+/** The time between SIGTERM and SIGKILL for a command that has passed its deadline. */
+const graceMs = 2_000;
 /** How long what a command left in the background may keep its output open. */
 const lingerMs = 500;
 
@@ -55,8 +53,8 @@ async function follow(
 ): Promise<CommandResult> {
   const max = command.outputBytesMax ?? outputBytesMaxDefault;
   const stop = new AbortController();
-  const stdout = keep(child.stdout, max, stop.signal, lineReader(command.onLine));
-  const stderr = keep(child.stderr, max, stop.signal, lineReader(command.onLine));
+  const stdout = keep(child.stdout, max, stop.signal);
+  const stderr = keep(child.stderr, max, stop.signal);
   const fed = feed(child, command.stdin);
   const ending = endWhen(child, command, signal);
   const status = await child.status;
@@ -76,7 +74,7 @@ async function follow(
 /** Ends the command's whole group at its deadline or on abort: TERM, then KILL. */
 function endWhen(
   child: Deno.ChildProcess,
-  { timeoutMs, graceMs = graceMsDefault }: Command,
+  { timeoutMs }: Command,
   signal?: AbortSignal,
 ) {
   let failure: "timeout" | "aborted" | undefined;
@@ -128,7 +126,6 @@ async function keep(
   stream: ReadableStream<Uint8Array>,
   bytesMax: number,
   stop: AbortSignal,
-  onBytes?: (bytes: Uint8Array) => void,
 ): Promise<Kept> {
   const reader = stream.getReader();
   stop.addEventListener("abort", () => void reader.cancel().catch(() => {}), { once: true });
@@ -136,26 +133,12 @@ async function keep(
   let kept = 0;
   let truncated = false;
   for (let next = await reader.read(); !next.done; next = await reader.read()) {
-    onBytes?.(next.value);
     const chunk = next.value.subarray(0, bytesMax - kept);
     if (chunk.length < next.value.length) truncated = true;
     if (chunk.length > 0) chunks.push(chunk);
     kept += chunk.length;
   }
   return { bytes: join(chunks, kept), truncated };
-}
-
-/** Returns what tells the last line of some bytes that is whole: a progress bar ends each of its lines by going back to its start. */
-function lineReader(onLine: Command["onLine"]): ((bytes: Uint8Array) => void) | undefined {
-  if (onLine === undefined) return undefined;
-  const decoder = new TextDecoder();
-  let rest = "";
-  return (bytes) => {
-    const lines = (rest + decoder.decode(bytes, { stream: true })).split(/[\r\n]+/);
-    rest = lines.pop()!.slice(0, lineLengthMax);
-    const last = lines.findLast((line) => line.trim() !== "");
-    if (last !== undefined) onLine(last);
-  };
 }
 
 function join(chunks: readonly Uint8Array[], length: number): Uint8Array {

@@ -4,6 +4,12 @@
  * Nothing here runs. A room takes the ports it needs in this order: clock, random, files, locks, processes,
  * transport, plugin runtime, logger.
  */
+export type {
+  BackgroundCommand,
+  BackgroundCommands,
+  BackgroundCommandSpec,
+  BackgroundWaitOptions,
+} from "./background_commands.ts";
 export type { Clock } from "./clock.ts";
 export {
   FileError,

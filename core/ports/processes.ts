@@ -9,12 +9,8 @@ export interface Command {
   readonly stdin?: string | Uint8Array;
   /** Ends the command (TERM, then KILL) when passed. */
   readonly timeoutMs: number;
-  /** From TERM to KILL; 2 s unless told. */
-  readonly graceMs?: number;
   /** How much of each stream is kept, its end first to go; 1 MiB unless told. */
   readonly outputBytesMax?: number;
-  /** Is told the newest whole line of its output, of either stream, whenever there is more. */
-  readonly onLine?: (line: string) => void;
 }
 
 /** How a command ended. */
@@ -63,8 +59,7 @@ export interface TerminalWish extends TerminalSize {
 }
 
 /** A process whose streams are ours. */
-export interface AttachCommand
-  extends Omit<Command, "stdin" | "timeoutMs" | "graceMs" | "outputBytesMax" | "onLine"> {
+export interface AttachCommand extends Omit<Command, "stdin" | "timeoutMs" | "outputBytesMax"> {
   /** Runs it at a terminal of its own: then its standard error comes with its output. */
   readonly terminal?: TerminalWish;
 }

@@ -1,5 +1,6 @@
 import type { ProcessIdentity } from "../ports/mod.ts";
 import { DataDisk } from "./data_disk.ts";
+import type { FakeBackgroundRun } from "./fake_background_commands.ts";
 import { FakeSystemd } from "./fake_systemd.ts";
 import { MemoryDisk } from "./memory_disk.ts";
 import type { Timers } from "./virtual_clock.ts";
@@ -58,6 +59,8 @@ export class FakeMachine {
   readonly dataDisk?: DataDisk;
   /** Every process that was started, for checkers: nothing may be started twice. */
   readonly started: FakeProcess[] = [];
+  /** Background commands whose results no agent has collected. */
+  readonly background = new Set<FakeBackgroundRun>();
   readonly #running = new Map<number, FakeProcess>();
   readonly #onExit = new Set<(process: FakeProcess, code: number) => void>();
   readonly #onStart = new Set<(process: FakeProcess) => void>();
@@ -152,6 +155,8 @@ export class FakeMachine {
   /** Cuts the power: processes are gone, and so is what was not synced. `/run` is empty after. */
   powerLoss(): void {
     this.#running.clear();
+    for (const { stop } of this.background) stop.abort();
+    this.background.clear();
     this.systemd?.forget();
     this.disk.powerLoss();
     for (const path of ["/proc", "/run"]) {

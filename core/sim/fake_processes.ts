@@ -28,6 +28,8 @@ export interface FakeWork {
   readonly forMs: number;
   /** Lines of output, spread evenly. */
   readonly says?: readonly string[];
+  /** How long the command takes to exit after a signal. */
+  readonly stopMs?: number;
   /** What has changed when it is over; nothing has where it is ended before. */
   readonly end?: () => void;
 }
@@ -66,20 +68,28 @@ export class FakeProcesses implements Processes {
       operation: "run",
       subject: line,
       isEffect: !isObserving(command.argv),
-      perform: () => {
-        const { lasts, ...result } = this.#result(command);
-        if (lasts) return this.#work(command, lasts, result, signal);
-        const started = this.#machine.systemd?.whenStarted(command.argv);
-        return started ? started.then(() => result) : result;
-      },
+      perform: () => this.perform(command, signal),
     });
   }
 
+  /** Runs a command's model on the machine, independently of the agent and its faults. */
+  perform(
+    command: Command,
+    signal?: AbortSignal,
+    onLine?: (line: string) => void,
+  ): CommandResult | Promise<CommandResult> {
+    const { lasts, ...result } = this.#result(command);
+    if (lasts) return this.#work(command, lasts, result, signal, onLine);
+    const started = this.#machine.systemd?.whenStarted(command.argv);
+    return started ? started.then(() => result) : result;
+  }
+
   async #work(
-    { onLine, timeoutMs }: Command,
-    { forMs, says = [], end }: FakeWork,
+    { timeoutMs }: Command,
+    { forMs, says = [], stopMs, end }: FakeWork,
     result: CommandResult,
     signal?: AbortSignal,
+    onLine?: (line: string) => void,
   ): Promise<CommandResult> {
     const { exit: _, ...unfinished } = result;
     const { clock } = this.#machine;
@@ -90,6 +100,7 @@ export class FakeProcesses implements Processes {
       }
       if (says.length === 0) await clock.sleep(Math.min(forMs, timeoutMs), signal);
     } catch {
+      if (stopMs !== undefined) await clock.sleep(stopMs);
       return { ...unfinished, failure: "aborted" };
     }
     if (forMs > timeoutMs) return { ...unfinished, failure: "timeout" };

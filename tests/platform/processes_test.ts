@@ -120,26 +120,6 @@ Deno.test("run() ends a command when its caller does not want it any more", asyn
   assert.equal((await processes.run(command, aborter.signal)).failure, "aborted");
 });
 
-Deno.test("run() tells lines as they come, and gives a command the time that it needs to end", async () => {
-  const aborter = new AbortController();
-  const heard: string[] = [];
-  const { failure, stdout } = await processes.run({
-    argv: [
-      "sh",
-      "-c",
-      "trap 'sleep 3; echo saved; exit' TERM; printf '10%%\\r20%%\\r3'; sleep 600 & wait",
-    ],
-    timeoutMs: 600_000,
-    graceMs: 600_000,
-    onLine(line) {
-      heard.push(line);
-      aborter.abort();
-    },
-  }, aborter.signal);
-  assert.deepEqual([failure, stdout], ["aborted", "10%\r20%\r3saved\n"]);
-  assert.deepEqual(heard, ["20%", "3saved"]);
-});
-
 Deno.test("run() does not wait for what a command leaves in the background", () =>
   withDirectory(async (directory) => {
     const { exit, stdout } = await processes.run({

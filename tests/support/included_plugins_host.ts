@@ -6,6 +6,7 @@ import { seedCluster } from "../../core/agent/mod.ts";
 import { ExtismRuntime } from "../../core/platform/extism/mod.ts";
 import type { PluginRuntime } from "../../core/ports/mod.ts";
 import {
+  FakeBackgroundCommands,
   type FakeCommand,
   FakeProcesses,
   type FaultsOptions,
@@ -71,7 +72,8 @@ export class IncludedPluginsHost extends SimulatedHost {
     };
     const processes = new FakeProcesses(this.machine, made.faults, { ...diskCommands, ...words });
     const pluginRuntime = inVirtualTime(this.#runtime, this.clock);
-    const ports: AgentPorts = { ...made.ports, processes, pluginRuntime };
+    const background = new FakeBackgroundCommands(this.machine, made.faults, processes);
+    const ports: AgentPorts = { ...made.ports, processes, background, pluginRuntime };
     return { ...made, ports, processes };
   }
 }

@@ -31,7 +31,12 @@ export const pulled: PluginModel = async (request, host) => {
 /** A pull takes two and a half minutes. */
 export function pulling(
   pulls: string[],
-  { exit = 0, forMs = 150_000, lines = 2 } = {},
+  { exit = 0, forMs = 150_000, lines = 2, stopMs }: {
+    exit?: number;
+    forMs?: number;
+    lines?: number;
+    stopMs?: number;
+  } = {},
 ): FakeCommand {
   return ([, image], { disk }) => {
     pulls.push(image);
@@ -40,7 +45,7 @@ export function pulling(
       disk.writeNew(`/images/${image}`, new Uint8Array(), 0o644);
     };
     const says = Array.from({ length: lines }, (_, at) => `copy layer ${at + 1}`);
-    if (exit === 0) return { lasts: { forMs, says, end } };
+    if (exit === 0) return { lasts: { forMs, says, stopMs, end } };
     return { exit, stderr: "no such image\n", lasts: { forMs, says } };
   };
 }

@@ -16,6 +16,7 @@ import {
   type Upload,
 } from "../../core/agent/mod.ts";
 import {
+  FakeBackgroundCommands,
   type FakeCommand,
   FakeMachine,
   type FakeMachineOptions,
@@ -191,6 +192,7 @@ export class SimulatedHost {
       stateLocks: locks,
       locks,
       processes,
+      background: new FakeBackgroundCommands(machine, faults, processes),
       probes: this.surroundings.probes ?? machineProbes(machine),
       http: { request: () => Promise.resolve({ failure: "a simulated host has no network" }) },
       transports: this.surroundings.transports?.() ?? loneTransports,

@@ -2,6 +2,7 @@ import type { JsonObject, Problem } from "../../base/mod.ts";
 import type { OpenTrees } from "../../copy/mod.ts";
 import type { HostPaths } from "../../plugin/mod.ts";
 import type {
+  BackgroundCommands,
   Clock,
   Endpoint,
   Files,
@@ -33,6 +34,7 @@ export interface AgentPorts {
   /** Locks on the host's own files. */
   readonly locks: Locks;
   readonly processes: Processes;
+  readonly background: BackgroundCommands;
   readonly probes: Probes;
   /** How busy the machine is; nothing is told of that where absent. */
   readonly gauges?: Gauges;

@@ -9,7 +9,13 @@ import {
   visibleLine,
 } from "../../base/mod.ts";
 import type { Step } from "../../plan/mod.ts";
-import type { Clock, Command, CommandResult, Processes } from "../../ports/mod.ts";
+import type {
+  BackgroundCommand,
+  BackgroundCommands,
+  Clock,
+  Command,
+  CommandResult,
+} from "../../ports/mod.ts";
 import { timeText } from "../context/agent_context.ts";
 import type { Bus } from "../context/bus.ts";
 import type { Recorder } from "../context/recorder.ts";
@@ -50,7 +56,7 @@ interface Run {
   readonly step: Step;
   readonly startedMs: number;
   readonly stop: AbortController;
-  /** Resolves when it has ended, however. */
+  /** Resolves when the command has ended, or the agent has detached from it. */
   readonly over: Promise<void>;
   /** By service. Who has been told how it ended asks no more. */
   readonly askers: Map<string, Asker>;
@@ -59,6 +65,11 @@ interface Run {
   toldMs: number;
   events: number;
   described?: { readonly text: string; readonly atMs: number };
+}
+
+/** Stored with a command as JSON. Other versions of the agent read it after an upgrade. */
+interface CommandNote extends Pick<LastingAsker, "ref" | "isRemoval"> {
+  readonly step: Step;
 }
 
 interface Asker extends LastingAsker {
@@ -71,26 +82,27 @@ interface Asker extends LastingAsker {
  * The commands of this host that may take minutes or hours, such as the pull of an image. No pass waits for them: it leaves what
  * needs one for the pass that follows its end. So they go on when a service gets a newer generation, and hold up nothing else.
  *
- * They end with the agent, whose next life runs them again.
+ * The commands outlive the agent. A restarted agent reattaches to them before it starts or stops any command.
  */
 export class LastingCommands {
   readonly #clock: Clock;
-  readonly #processes: Pick<Processes, "run">;
+  readonly #background: BackgroundCommands;
   readonly #bus: Bus;
   readonly #recorder: Pick<Recorder, "record">;
   readonly #recent: ExecuteContext["recent"];
   readonly #runs = new Set<Run>();
-  #isStopped = false;
+  readonly #detach = new AbortController();
+  #reattached?: Promise<void>;
 
   constructor(parts: {
     readonly clock: Clock;
-    readonly processes: Pick<Processes, "run">;
+    readonly background: BackgroundCommands;
     readonly bus: Bus;
     readonly recorder: Pick<Recorder, "record">;
     readonly recent: ExecuteContext["recent"];
   }) {
     this.#clock = parts.clock;
-    this.#processes = parts.processes;
+    this.#background = parts.background;
     this.#bus = parts.bus;
     this.#recorder = parts.recorder;
     this.#recent = parts.recent;
@@ -106,27 +118,36 @@ export class LastingCommands {
     asker: LastingAsker,
     signal: AbortSignal,
   ): Promise<CommandResult> {
+    await this.#reattach();
     const key = formatServiceRef(asker.ref);
-    const run = this.#find(step, key) ?? this.#start(step, command);
+    const run = this.#find(step, key) ?? this.#start(step, command, asker);
     if (!sameJson(run.step.do, step.do)) throw new ProblemError(this.#describe(run));
-    const items = new Set([...run.askers.get(key)?.items ?? [], step.item, ...step.besides ?? []]);
+    const items = new Set([...run.askers.get(key)?.items ?? [], ...itemsOf(step)]);
     const self: Asker = { ...asker, items, isWaiting: true };
     run.askers.set(key, self);
-    await this.#waitBriefly(run, signal);
+    await this.#waitFor(run, run.startedMs + patienceMs - this.#clock.monotonicMs(), signal);
     self.isWaiting = false;
     if (run.ending !== undefined && !signal.aborted) {
       this.#leave(run, key);
       const { result } = run.ending;
       // It was ended for others, who needed it no more, when this one came.
-      if (result.failure !== "aborted" || this.#isStopped) return result;
+      if (result.failure !== "aborted") return result;
       return await this.run(step, command, asker, signal);
     }
     await this.#tellEvent(run, self);
     throw new ProblemError(this.#describe(run));
   }
 
-  /** Ends what was asked for items that are to go now, unless others need it too. Returns when it has ended. */
-  async end(ref: ServiceRef, isGoing: (item: string) => boolean): Promise<void> {
+  /**
+   * Stops the commands of items that are being removed, unless other services need them too. Returns when the commands have ended.
+   * Clients that follow `generation` are notified of the wait.
+   */
+  async end(
+    ref: ServiceRef,
+    isGoing: (item: string) => boolean,
+    generation?: number,
+  ): Promise<void> {
+    await this.#reattach();
     const key = formatServiceRef(ref);
     const ended: Promise<void>[] = [];
     for (const run of this.#runs) {
@@ -137,7 +158,7 @@ export class LastingCommands {
       this.#leave(run, key);
       if (run.askers.size > 0) continue;
       run.stop.abort();
-      ended.push(run.over);
+      ended.push(this.#awaitStop(run, ref, generation));
     }
     await Promise.all(ended);
   }
@@ -150,11 +171,25 @@ export class LastingCommands {
     }
   }
 
-  /** Ends all of them, as the agent does: what is still needed is run again in its next life. */
-  async stop(): Promise<void> {
-    this.#isStopped = true;
-    for (const { stop } of this.#runs) stop.abort();
+  /** Stops following the commands, and leaves them running for the next agent. */
+  async detach(): Promise<void> {
+    this.#detach.abort();
     await Promise.all([...this.#runs].map(({ over }) => over));
+  }
+
+  /** Follows the commands that an earlier agent has started, each on behalf of the service that asked first. */
+  #reattach(): Promise<void> {
+    return this.#reattached ??= this.#background.list().then((commands) => {
+      for (const command of commands) {
+        const { step, ref, isRemoval }: CommandNote = JSON.parse(command.note);
+        const asker = { ref, isRemoval, items: new Set(itemsOf(step)), isWaiting: false };
+        this.#follow(step, Promise.resolve(command), command.ageMs).askers
+          .set(formatServiceRef(ref), asker);
+      }
+    }, (error) => {
+      this.#reattached = undefined;
+      throw error;
+    });
   }
 
   /**
@@ -169,22 +204,32 @@ export class LastingCommands {
       runs.find((run) => run.ending === undefined && run.askers.has(asker));
   }
 
-  #start(step: Step, command: Command): Run {
+  #start(step: Step, command: Command, { ref, isRemoval }: LastingAsker): Run {
+    const note = JSON.stringify({ step, ref, isRemoval } satisfies CommandNote);
+    const description = `${step.why} (${formatServiceRef(ref)})`;
+    return this.#follow(
+      step,
+      this.#background.start({ ...command, description, note, graceMs }),
+      0,
+    );
+  }
+
+  #follow(step: Step, started: Promise<BackgroundCommand>, ageMs: number): Run {
     const stop = new AbortController();
-    if (this.#isStopped) stop.abort();
     const over = Promise.withResolvers<void>();
     const run: Run = {
       step,
-      startedMs: this.#clock.monotonicMs(),
+      startedMs: this.#clock.monotonicMs() - ageMs,
       stop,
       over: over.promise,
       askers: new Map(),
       toldMs: -Infinity,
-      events: 0,
+      events: eventsAfterMs.filter((each) => each <= ageMs).length,
     };
     this.#runs.add(run);
     const onLine = (line: string) => this.#hear(run, line);
-    this.#processes.run({ ...command, graceMs, onLine }, stop.signal)
+    started
+      .then((command) => command.wait({ onLine, stop: stop.signal, detach: this.#detach.signal }))
       .catch((error): CommandResult => ({
         exit: -1,
         stdout: "",
@@ -192,6 +237,7 @@ export class LastingCommands {
         truncated: false,
       }))
       .then((result) => {
+        if (result === undefined) return over.resolve();
         run.ending = { result, atMs: this.#clock.monotonicMs() };
         if (run.askers.size === 0) this.#runs.delete(run);
         over.resolve();
@@ -209,13 +255,28 @@ export class LastingCommands {
     if (run.askers.size === 0 && run.ending !== undefined) this.#runs.delete(run);
   }
 
-  async #waitBriefly(run: Run, signal: AbortSignal): Promise<void> {
-    const leftMs = run.startedMs + patienceMs - this.#clock.monotonicMs();
-    if (run.ending !== undefined || leftMs <= 0) return;
+  /** Returns when the command has ended, or after `durationMs`. */
+  async #waitFor(run: Run, durationMs: number, signal: AbortSignal): Promise<void> {
+    if (run.ending !== undefined || durationMs <= 0) return;
     const early = new AbortController();
-    const sleep = this.#clock.sleep(leftMs, AbortSignal.any([signal, early.signal]));
+    const sleep = this.#clock.sleep(durationMs, AbortSignal.any([signal, early.signal]));
     await Promise.race([run.over, sleep.catch(() => {})]);
     early.abort();
+  }
+
+  /** Reports the wait repeatedly, because a client may begin to follow at any time. */
+  async #awaitStop(run: Run, ref: ServiceRef, generation: number | undefined): Promise<void> {
+    const { item, why } = run.step;
+    const message = `wait up to ${formatDurationMs(graceMs)} for this step to end: ${why}`;
+    const { signal } = this.#detach;
+    for (;;) {
+      await this.#waitFor(run, patienceMs, signal);
+      if (run.ending !== undefined || signal.aborted) return;
+      if (generation === undefined) continue;
+      const at = timeText(this.#clock.nowMs());
+      const progress = { at, kind: "step", item, message, done: 0, total: 1 } as const;
+      this.#bus.publish({ kind: "progress", ref, generation, progress });
+    }
   }
 
   #hear(run: Run, line: string): void {
@@ -262,6 +323,10 @@ export class LastingCommands {
       fix: "Wait: the agent continues when the command has ended",
     });
   }
+}
+
+function itemsOf({ item, besides = [] }: Step): string[] {
+  return [item, ...besides];
 }
 
 function saidIn({ said }: Run): { readonly said?: string } {

@@ -25,15 +25,21 @@ Deno.test("run() begins a command anew that was being ended for a service which 
   const commands = new LastingCommands({
     clock,
     bus,
-    processes: {
-      // It takes ten seconds to end when it is told to.
-      run: async (_, signal) => {
-        begun++;
-        const isAborted = await clock.sleep(60_000, signal).then(() => false, () => true);
-        if (!isAborted) return done;
-        await clock.sleep(10_000);
-        return { ...done, exit: undefined, failure: "aborted" };
-      },
+    background: {
+      list: () => Promise.resolve([]),
+      start: ({ note }) =>
+        Promise.resolve({
+          note,
+          ageMs: 0,
+          // The command takes ten seconds to stop.
+          wait: async ({ stop }) => {
+            begun++;
+            const isAborted = await clock.sleep(60_000, stop).then(() => false, () => true);
+            if (!isAborted) return done;
+            await clock.sleep(10_000);
+            return { ...done, exit: undefined, failure: "aborted" };
+          },
+        }),
     },
     recorder: { record: () => Promise.resolve() },
     recent: { forget: () => {} },

@@ -15,8 +15,8 @@ const exitNotMember = 8;
 /**
  * Returns the text of the agent's unit.
  *
- * The commands that the agent runs to act (`systemctl`, `podman`) are its own and end with it; what it has started has units
- * of its own, which a stop or restart of the agent does not touch.
+ * Short commands (`systemctl`, `podman image rm`) end with the agent. Workloads and long commands have units of their own, which a
+ * stop or restart of the agent does not affect.
  *
  * systemd restarts an agent that crashes, however often. It does not restart one whose host was removed from its cluster: the
  * other hosts would refuse it.

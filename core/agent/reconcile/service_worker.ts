@@ -141,7 +141,8 @@ export class ServiceWorker {
     const state = await readServiceState(store, this.#ref, membership);
     const parentMs = await this.#parent.look(state);
     // Before anything is planned: what a command has left when it was ended is there then.
-    await lasting.end(this.#ref, (item) => !isWantedOn(host, item, state.instances));
+    const isGoing = (item: string): boolean => !isWantedOn(host, item, state.instances);
+    await lasting.end(this.#ref, isGoing, state.graph?.generation);
     if (state.graph === undefined) {
       if (state.asked !== undefined) return { generation: 0, problems: [], againMs: parentMs };
       const left = await this.#orphans.remove(state, () => [], signal);
@@ -229,7 +230,10 @@ export class ServiceWorker {
     const hasLeftovers = this.#orphans.strangersIn(ledger, state).length > 0;
     if (barred.length === 0 && !hasSecrets && !hasLeftovers) return;
     const snapshot = await currentSnapshot(this.#context, state);
-    if (hasLeftovers) await this.#orphans.remove(state, () => planner.items(snapshot), signal);
+    if (hasLeftovers) {
+      await this.#context.lasting.end(this.#ref, (id) => !isWantedOn(host, id, state.instances));
+      await this.#orphans.remove(state, () => planner.items(snapshot), signal);
+    }
     if (barred.length > 0) {
       const subject = {
         state,

@@ -1,6 +1,7 @@
 import { createHmac } from "node:crypto";
 import type { JsonObject, Problem } from "../../base/mod.ts";
 import type {
+  BackgroundCommands,
   Clock,
   Files,
   Gauges,
@@ -15,6 +16,7 @@ import type {
   Transports,
   UnitWatch,
 } from "../../ports/mod.ts";
+import { SystemBackgroundCommands } from "../background/mod.ts";
 import { systemClock } from "../clock.ts";
 import { ExtismRuntime } from "../extism/mod.ts";
 import { JinjaRenderer } from "../jinja/mod.ts";
@@ -56,6 +58,7 @@ export interface HostWorld {
     readonly stateLocks: Locks;
     readonly locks: Locks;
     readonly processes: Processes;
+    readonly background: BackgroundCommands;
     readonly probes: Probes;
     readonly gauges: Gauges;
     readonly http: HttpClient;
@@ -99,6 +102,11 @@ export async function openWorld(options: WorldOptions): Promise<HostWorld> {
       stateLocks: isolated.locks,
       locks: new LocalLocks(),
       processes,
+      background: new SystemBackgroundCommands(systemClock, processes, {
+        runtime: options.runtime,
+        systemd: manager.kind,
+        environment,
+      }),
       probes: new NetworkProbes(),
       gauges: systemGauges,
       http: networkHttp,

@@ -7,6 +7,7 @@ import {
   type Language,
 } from "../../agent/mod.ts";
 import type { Transport } from "../../ports/mod.ts";
+import { FakeBackgroundCommands } from "../fake_background_commands.ts";
 import { FakeMachine, type Program } from "../fake_machine.ts";
 import { type FakeCommand, FakeProcesses, FakeUnitWatch } from "../fake_processes.ts";
 import { type FaultRule, Faults } from "../faults.ts";
@@ -155,6 +156,7 @@ export class ClusterHost implements NetworkHost {
     const transports = this.#places.network.transports(this, faults);
     let api: Transport | undefined;
     const life: AgentLife = { faults, clock, logger, end: new AbortController() };
+    const processes = new FakeProcesses(this.machine, faults, this.#parts.commands);
     const ports: AgentPorts = {
       clock,
       random: this.#places.random.stream("life", `${this.name}/${++this.#lives}`),
@@ -162,7 +164,8 @@ export class ClusterHost implements NetworkHost {
       stateFiles: files,
       stateLocks: locks,
       locks,
-      processes: new FakeProcesses(this.machine, faults, this.#parts.commands),
+      processes,
+      background: new FakeBackgroundCommands(this.machine, faults, processes),
       probes: this.#probes(),
       http: { request: () => Promise.resolve({ failure: "a simulated host has no web" }) },
       transports,
