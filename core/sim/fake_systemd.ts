@@ -32,6 +32,8 @@ export class FakeSystemd {
   readonly #links: FakeUnitLinks;
   readonly #mounts: FakeMounts;
   readonly #timers: FakeTimers;
+  /** Units that were disabled with `--no-reload`: the manager caches `UnitFileState`, and reports "enabled" until it reloads. */
+  readonly #staleEnabled = new Set<string>();
   readonly quadlets: FakeQuadlets;
   /** How often the manager was told to reload: once for any number of units, if all goes well. */
   reloads = 0;
@@ -82,7 +84,9 @@ export class FakeSystemd {
       case "daemon-reload":
         this.reloads++;
         this.quadlets.generate();
+        this.#staleEnabled.clear();
         this.#units.reload((unit) => this.#links.stateOf(unit) === "enabled");
+        this.#timers.reschedule();
         return ok("");
       case "start":
       case "stop":
@@ -93,7 +97,7 @@ export class FakeSystemd {
       case "enable":
         return forAll(units, (unit) => this.#enable(unit, now));
       case "disable":
-        return forAll(units, (unit) => this.#disable(unit, now));
+        return forAll(units, (unit) => this.#disable(unit, now, !argv.includes("--no-reload")));
       case "link":
         return forAll(rest.filter((word) => word.startsWith("/")), (path) => this.#link(path));
       case "clean":
@@ -147,10 +151,11 @@ export class FakeSystemd {
 
   /** Tells timers that the wall clock was set. */
   clockSet(): void {
-    this.#timers.clockSet();
+    this.#timers.reschedule();
   }
 
   forget(): void {
+    this.#staleEnabled.clear();
     this.#timers.clear();
     this.#units.clear();
     this.#jobs.clear();
@@ -242,7 +247,9 @@ export class FakeSystemd {
     return ok("");
   }
 
-  #disable(name: string, now: boolean): CommandResult {
+  #disable(name: string, now: boolean, reloads: boolean): CommandResult {
+    const unit = this.#units.get(name);
+    if (!reloads && unit && this.#links.stateOf(unit) === "enabled") this.#staleEnabled.add(name);
     this.#links.disable(name);
     if (now && this.#units.get(name)) this.#change("stop", name);
     return ok("");
@@ -296,7 +303,11 @@ export class FakeSystemd {
     const text = this.#units.textOf(unit.path);
     return {
       path: text === undefined ? unit.path : this.#machine.disk.realPath(unit.path),
-      fileState: unit.path.startsWith(generated) ? "generated" : this.#links.stateOf(unit),
+      fileState: unit.path.startsWith(generated)
+        ? "generated"
+        : this.#staleEnabled.has(unit.name)
+        ? "enabled"
+        : this.#links.stateOf(unit),
       isChanged: text !== unit.text || this.quadlets.isOutdated(unit.name, text),
       mounts: this.#mounts.requiredBy(unit),
     };

@@ -46,8 +46,11 @@ export class FakeTimers {
     this.#lastMs.clear();
   }
 
-  /** The wall clock was set: what has fired in what is the future now counts as having fired now. */
-  clockSet(): void {
+  /**
+   * Computes the next times again, after a reload or after the wall clock was set. A new calendar counts from the last run, so it can
+   * be due at once. A last run in the future counts as now.
+   */
+  reschedule(): void {
     const nowMs = this.#machine.clock.nowMs();
     for (const [unit, lastMs] of [...this.#lastMs]) {
       this.#cancels.get(unit.name)?.();

@@ -119,7 +119,8 @@ export class FakeUnits {
     if (unit.state === "active") unit.leftMs = uptimeMs(this.#machine.clock);
     unit.state = state;
     unit.changedMs = uptimeMs(this.#machine.clock);
-    for (const each of [...this.#watchers]) each(unit.name.replace(/\.service$/, ""));
+    const name = unit.name.replace(/\.service$/, "").replace(/^(khutulun\..*)\.timer$/, "$1");
+    for (const each of [...this.#watchers]) each(name);
   }
 
   /** Calls back with the name of a unit (without `.service`) whose state changed. Returns how to stop. */

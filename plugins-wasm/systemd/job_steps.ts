@@ -18,16 +18,17 @@ export class JobSteps {
     private readonly state: UnitState,
   ) {}
 
-  /** Appends the steps that bring the timer's file in place; returns their keys. */
-  install(it: Definition): string[] {
+  /** Appends the steps that prepare the timer for `schedule`; returns their keys. */
+  install(it: Definition, stamps: Stamps): string[] {
     const unit = this.timer.unit;
     const path = this.timer.path;
     const known = this.timer.known;
     const text = this.timer.textFor(it);
     if (text.length == 0) return this.remove();
-    const keys: string[] = [];
+    const keys = this.isToStart(it) ? this.reset(it, stamps) : [] as string[];
     if (known != text) {
-      const step = this.step(`write ${unit}`, `write the timer of ${this.item.id}`);
+      const step = this.step(`write ${unit}`, `write the timer of ${this.item.id}`)
+        .needingAll(keys.slice(0));
       const owned = this.timer.resources();
       for (let i = 0; i < owned.length; i++) step.owning(owned[i]);
       step.write(path, "0644", text);
@@ -50,28 +51,40 @@ export class JobSteps {
     return keys;
   }
 
-  /**
-   * Appends the steps that start the timer, and have it count from when the job was due last: on this host systemd may know nothing of
-   * that, or of an earlier time.
-   */
-  schedule(it: Definition, stamps: Stamps, before: string[]): void {
+  /** Appends the step that starts the timer. */
+  schedule(it: Definition, before: string[]): void {
+    if (!this.isToStart(it)) return;
     const unit = this.timer.unit;
-    const isMoved = this.timer.isMoved(it);
-    if (it.job.calendar.length == 0 || (this.state.isLive && !isMoved)) return;
-    const needs = before.slice(0);
-    if (it.job.since > 0) {
-      if (stamps.isMissing) {
-        this.step(`make ${stamps.folder}`, "make the folder in which systemd notes when timers ran")
-          .exec(["mkdir", "-p", stamps.folder]);
-        needs.push(`make ${stamps.folder}`);
-      }
-      this.step(`date ${unit}`, `note when ${this.item.id} was due last`).needingAll(needs.slice(0))
-        .exec(["touch", `--date=@${it.job.since}`, `${stamps.folder}/stamp-${unit}`]);
-      needs.push(`date ${unit}`);
+    this.step(`start ${unit}`, `start the timer of ${this.item.id}`).gated("start")
+      .needingAll(before).exec(this.systemctl(["start", unit]));
+  }
+
+  private isToStart(it: Definition): bool {
+    return it.job.calendar.length > 0 && (!this.state.isLive || this.timer.isMoved(it));
+  }
+
+  /**
+   * Appends the steps that stop the timer and record when the job was last due; returns their keys. Both come before a new calendar
+   * is written: after a reload or a boot, systemd runs the job at once if the new calendar has a time since the last run.
+   */
+  private reset(it: Definition, stamps: Stamps): string[] {
+    const unit = this.timer.unit;
+    const keys: string[] = [];
+    if (this.state.isLive) {
+      this.step(`stop ${unit}`, `stop the timer of ${this.item.id}`).within(timerMs)
+        .exec(this.systemctl(["stop", unit]));
+      keys.push(`stop ${unit}`);
     }
-    const verb = this.state.isLive ? "restart" : "start";
-    this.step(`${verb} ${unit}`, `${verb} the timer of ${this.item.id}`).gated("start")
-      .needingAll(needs).exec(this.systemctl([verb, unit]));
+    if (it.job.since <= 0) return keys;
+    if (stamps.isMissing) {
+      this.step(`make ${stamps.folder}`, "make the folder in which systemd notes when timers ran")
+        .exec(["mkdir", "-p", stamps.folder]);
+      keys.push(`make ${stamps.folder}`);
+    }
+    this.step(`date ${unit}`, `note when ${this.item.id} was due last`).needingAll(keys.slice(0))
+      .exec(["touch", `--date=@${it.job.since}`, `${stamps.folder}/stamp-${unit}`]);
+    keys.push(`date ${unit}`);
+    return keys;
   }
 
   /** Appends the steps that have the job run, or end its run, as asked. A run is not waited for. */

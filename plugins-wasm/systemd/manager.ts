@@ -380,7 +380,7 @@ export class Manager extends Provider {
       before.push(`stop ${unit}`);
     }
     before = this.install(item, it, text, new Difference(known != text, false), before)
-      .concat(steps.install(it));
+      .concat(steps.install(it, this.stamps!));
     const isUnread = state.get("NeedDaemonReload") == "yes" ||
       this.timerStateOf(item).get("NeedDaemonReload") == "yes";
     if (before.length > 0 || isUnread) {
@@ -389,7 +389,7 @@ export class Manager extends Provider {
       before.push(key);
     }
     const needs = before.concat(it.needs).concat(it.reloadNeeds);
-    steps.schedule(it, this.stamps!, needs);
+    steps.schedule(it, needs);
     steps.act(it, unit, isRunning(state), needs);
     this.note(steps.keys);
   }
@@ -609,8 +609,10 @@ export class Manager extends Provider {
     const state = this.stateOf(item);
     if (this.timers.has(item.id)) {
       const steps = this.jobStepsOf(item);
-      steps.halt();
+      const disabled = steps.halt();
       this.note(steps.keys);
+      // systemd reports the timer as enabled until the next reload.
+      if (disabled.length > 0) this.reloading(item, reload, disabled);
     }
     if (state.isEnabled) {
       this.step(item, `disable ${unit}`, `take the unit of ${item.id} out of the boot`)

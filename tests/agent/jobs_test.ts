@@ -62,6 +62,25 @@ const program: Program = (argv, { EXIT = "0" }) =>
 
 Deno.test("jobs on a host with systemd", async (test) => {
   await IncludedPluginsHost.with(async (seeded) => {
+    await test.step("a job gets a calendar, another calendar and a stop without running", async () => {
+      const host = await seeded(program);
+      const life = await host.start();
+      const { useCases } = life.agent;
+      const inHours = (hours: number) =>
+        `${new Date(host.clock.nowMs() + hours * hourMs).toISOString().slice(11, 16)} UTC`;
+      await deploy(host, life, { schedule: "by-hand" });
+      const beforeMs = host.clock.nowMs();
+      assert.equal((await deploy(host, life, { schedule: inHours(12) }))?.kind, "settled");
+      assert.ok(host.clock.nowMs() - beforeMs < 10_000, "the job is ready at once");
+      // The new time lies between the start of the timer and now.
+      await host.clock.advance(180_000);
+      assert.equal((await deploy(host, life, { schedule: inHours(-1 / 60) }))?.kind, "settled");
+      const { generation } = await host.clock.run(useCases.services.stop(helloRef, {}));
+      assert.equal((await host.clock.run(follow(useCases, generation)))?.kind, "settled");
+      assert.equal(starts(host, "job"), 0);
+      await life.stop();
+    });
+
     await test.step("one that runs once holds back what needs it, and runs again for a new version alone", async () => {
       const host = await seeded(program);
       let life = await host.start();

@@ -67,10 +67,11 @@ WantedBy=timers.target
       job({ ...nightly, schedule: "04:00" }, { since: 1_800_000_000 }),
     ]);
     assert.deepEqual(keys(later.steps), [
+      `stop ${timer}`,
+      `date ${timer}`,
       `write ${timer}`,
       "daemon-reload",
-      `date ${timer}`,
-      `restart ${timer}`,
+      `start ${timer}`,
     ]);
     await host.apply("process", "remove", [job(nightly)]);
     assert.deepEqual(

@@ -101,7 +101,10 @@ export class SystemdUnitWatch implements UnitWatch {
     const prefix = this.#prefix;
     let news: UnitNews | undefined;
     const connection = await this.#connect(this.#bus, (signal) => {
-      for (const unit of news?.take(signal) ?? []) onChange(nameOf(unit));
+      for (const unit of news?.take(signal) ?? []) {
+        // A job's timer has the name of its instance, as the job's service has.
+        onChange(unit.startsWith(prefix) ? nameOf(unit).replace(/\.timer$/, "") : nameOf(unit));
+      }
     });
     try {
       const directories = await unitDirectories(connection);
