@@ -17,7 +17,7 @@ import {
 import { Firewalld } from "./firewalld";
 import { OwnRules } from "./own_rules";
 import { Port } from "./port";
-import { Table, tableMark, tableOf, unitPlace } from "./table";
+import { Table, tableMark, tableOf, TableState, unitPlace } from "./table";
 import { Ufw } from "./ufw";
 
 class Firewall extends Plugin {
@@ -57,6 +57,8 @@ class Visit {
   private readonly tables: Map<string, Table> = new Map();
   /** Those whose tables are as they are to be. */
   private readonly guarded: Set<string> = new Set();
+  /** Ports whose tables have the rules for other callers. */
+  private readonly outdated: Set<string> = new Set();
   /** Those that refused somebody, and have a table yet, or a unit that makes one. */
   private readonly former: Set<string> = new Set();
   /** What the systemd plugin says of the units that make the tables. */
@@ -93,7 +95,9 @@ class Visit {
     if (port.refuses) {
       const table = new Table(port);
       this.tables.set(id, table);
-      if (table.isThere()) this.guarded.add(id);
+      const state = table.look();
+      if (state == TableState.Current) this.guarded.add(id);
+      if (state == TableState.Outdated) this.outdated.add(id);
     } else if (port.item.owns(tableMark + tableOf(name))) {
       const hasUnit = this.hasUnits &&
         readFile(`${this.request.host.units}/${name}.service`) !== null;
@@ -194,6 +198,7 @@ class Visit {
     const phase = said.textOr("phase", "ready");
     const callers = port.callers;
     if (phase != "ready") answer.phase(phase, said.textOr("why", ""));
+    else if (this.outdated.has(id)) answer.phase("pending", "its rules are being updated");
     else if (port.refuses && !this.guarded.has(id)) {
       answer.phase("failed", "its rules are gone from nftables")
         .fix("Find out what removes them, such as a script; the agent makes them again");

@@ -6,6 +6,16 @@ import { Port } from "./port";
 /** Marks a table that nftables has for a port; its name follows. */
 export const tableMark = "rule:nftables:";
 
+/** The start of the comment that identifies a table's rules. A digest of the rules follows. */
+const markStart = "rules-";
+
+export enum TableState {
+  Missing,
+  /** The table has the rules for other callers. */
+  Outdated,
+  Current,
+}
+
 /**
  * The table of nftables that refuses whom a port is not open to.
  *
@@ -25,7 +35,7 @@ export class Table {
     const rules: string[] = callers === null ? [] : rulesOf(callers);
     const to = port.address.length > 0 ? `${familyOf(port.address)} daddr ${port.address} ` : "";
     const packets = `${to}${port.protocol} dport ${port.number}`;
-    const mark = `rules-${digest(packets + rules.join("\n"))}`;
+    const mark = markStart + digest(packets + rules.join("\n"));
     this.mark = mark;
     this.lines = [
       // Made anew in one go: there is no moment without it.
@@ -42,9 +52,10 @@ export class Table {
     this.lines.push("}");
   }
 
-  /** Whether the host has it as it is to be. */
-  isThere(): bool {
-    return exec(["nft", "list", "table", "inet", this.name]).stdout.includes(this.mark);
+  look(): TableState {
+    const listed = exec(["nft", "list", "table", "inet", this.name]).stdout.replaceAll('"', "");
+    if (listed.includes(`comment ${this.mark}`)) return TableState.Current;
+    return listed.includes(`comment ${markStart}`) ? TableState.Outdated : TableState.Missing;
   }
 
   /** Returns the command that makes it. */

@@ -93,11 +93,15 @@ Deno.test("tcp has the rules of a port follow its template and the hosts of the 
       typed((await host.apply("tcp", "reconcile", [port(openTo)])).steps);
     await change("cluster");
     filtered.peers.push({ id: "h4", address: "10.0.0.4" });
+    const phase = async (...openTo: string[]) =>
+      (await host.call("tcp", "observe", [port(openTo)])).items[0].phase;
+    assert.equal(await phase("cluster"), "pending", "other callers are a change, not a failure");
     assert.deepEqual(await change("cluster"), restart);
     assert.match(filtered.tables.get(table)!, /ip saddr { 10\.0\.0\.2, 10\.0\.0\.4 } accept/);
     assert.deepEqual(await change("10.0.0.2"), restart);
     // Somebody removes all rules.
     filtered.tables.clear();
+    assert.equal(await phase("10.0.0.2"), "failed");
     assert.deepEqual(await change("10.0.0.2"), restart.slice(-1));
     // It is stopped with the service that removes them.
     host.machine.systemd!.run(["systemctl", "stop", `${table}.service`]);
