@@ -1,5 +1,16 @@
 import { exec, Host, panic } from "../../plugin-pdk/assemblyscript/mod";
 
+/**
+ * Shields a package manager from signals, which would leave packages half-configured. The manager gets its own session, so a stop of
+ * the step reaches only the shell, and the shell waits for the manager.
+ */
+const shielded = 'trap exit TERM; setsid --wait "$@"';
+
+/** The same for apt, which refuses to run after a power loss has interrupted dpkg: dpkg's journal is not empty then. */
+const aptShielded = "trap exit TERM; " +
+  '[ -z "$(ls /var/lib/dpkg/updates)" ] || setsid --wait dpkg --force-confold --configure --pending; ' +
+  'setsid --wait "$@"';
+
 /** The package manager of a host: which commands an administrator would type. */
 export class Manager {
   /** What the host's os-release says that it is, and what it is like: `ubuntu`, `debian`. */
@@ -93,9 +104,11 @@ export class Manager {
    */
   install(what: string[]): string[] {
     if (!this.isApt) {
-      return ["dnf", "install", "--assumeyes", "--setopt=install_weak_deps=False"].concat(what);
+      return ["sh", "-c", shielded, "sh"]
+        .concat(["dnf", "install", "--assumeyes", "--setopt=install_weak_deps=False"]).concat(what);
     }
-    const argv = ["env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "install", "--yes"];
+    const argv = ["env", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", aptShielded, "sh"]
+      .concat(["apt-get", "install", "--yes"]);
     const options = ["--no-install-recommends", "--no-remove"]
       .concat(["--option", "APT::Cmd::Pattern-Only=true"])
       .concat(["--option", "DPkg::Lock::Timeout=300"])

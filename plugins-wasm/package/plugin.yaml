@@ -10,9 +10,30 @@ commands:
   - observe: [apt-mark, showauto, "**"]
   - observe: [dnf, --version]
   - change: [apt-get, update]
-  - change: [env, DEBIAN_FRONTEND=noninteractive, apt-get, install, --yes, "**"]
+  - change: [
+      env,
+      DEBIAN_FRONTEND=noninteractive,
+      sh,
+      -c,
+      'trap exit TERM; [ -z "$(ls /var/lib/dpkg/updates)" ] || setsid --wait dpkg --force-confold --configure --pending; setsid --wait "$@"',
+      sh,
+      apt-get,
+      install,
+      --yes,
+      "**",
+    ]
   - change: [apt-mark, "/auto|manual/", "/[A-Za-z0-9][\\w.+:-]*/"]
-  - change: [dnf, install, --assumeyes, --setopt=install_weak_deps=False, "**"]
+  - change: [
+      sh,
+      -c,
+      'trap exit TERM; setsid --wait "$@"',
+      sh,
+      dnf,
+      install,
+      --assumeyes,
+      --setopt=install_weak_deps=False,
+      "**",
+    ]
   - change: [dnf, mark, "/remove|dependency/", "/[A-Za-z0-9][\\w.+:-]*/"]
 writes:
   - "{data}/{name}"

@@ -25,7 +25,7 @@ import { isJob, retriesOf, retryMsOf, setJob } from "./job";
 import { setLimits } from "./limits";
 import { Program } from "./program";
 import { filesReadAgain, reloadSignal } from "./reload";
-import { replacedUnit, setReplaced } from "./replaced";
+import { packageType, replacedUnit, setReplaced } from "./replaced";
 import { scriptResources, Scripts } from "./scripts";
 import { Surroundings } from "./surroundings";
 
@@ -37,8 +37,6 @@ const lowPortsEnd: i64 = 1024;
 
 /** How much longer than a program its unit may take to stop, where something else than systemd ends the program. */
 const managerMs: i64 = 10_000;
-
-const packageType = "org.khutulun:1.0::Package";
 
 /** Relationships that order start and stop. */
 const dependency = "org.khutulun:1.0::Dependency";

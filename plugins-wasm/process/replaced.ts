@@ -1,5 +1,7 @@
 import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 
+export const packageType = "org.khutulun:1.0::Package";
+
 /** Says what an item takes the place of, and which unit that is, in what the systemd plugin is told. */
 export function setReplaced(definition: Json, item: Item, host: Host, unit: Json | null): void {
   const name = item.properties.textOr("replaces", "");
@@ -7,6 +9,18 @@ export function setReplaced(definition: Json, item: Item, host: Host, unit: Json
   definition.setText("replaces", name);
   if (unit === null) definition.setText("replacedUnit", replacedUnit(item, host));
   else if (unit.has("replaced")) definition.set("replacedUnit", unit.at("replaced"));
+  if (lacksPackage(item)) definition.set("awaitsPackage", Json.boolean(true));
+}
+
+/** Whether the item requires a package that is not known to be installed. */
+function lacksPackage(item: Item): bool {
+  for (let i = 0; i < item.relations.length; i++) {
+    const relation = item.relations[i];
+    const isPackage = relation.other.at("types").asTexts().includes(packageType);
+    if (relation.side != "source" || !isPackage) continue;
+    if (!relation.other.at("attributes").has("version")) return true;
+  }
+  return false;
 }
 
 /** Returns the unit of the host that a process replaces; empty where it replaces none. */

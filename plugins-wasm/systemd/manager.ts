@@ -49,6 +49,8 @@ const notFoundExit: i32 = 5;
 /** How long a stop may take where the unit itself says when it is killed. */
 const stopTimeoutMs: i32 = 300_000;
 
+const packagePollMs: i32 = 3_000;
+
 /** How a unit's text differs from the file that is there. */
 class Difference {
   constructor(
@@ -152,10 +154,23 @@ export class Manager extends Provider {
   }
 
   override reconcile(item: Item): Answer {
+    if (this.replaced.has(item.id) && item.properties.booleanOr("awaitsPackage", false)) {
+      return this.awaitPackage(item);
+    }
     if (item.want == "running") this.run(item, new Definition(item, this.through(item)));
     else if (item.want == "stopped") this.halt(item);
     else return this.remove(item);
     return this.withKeys(this.observe(item));
+  }
+
+  /** Plans nothing yet: the package may bring and start the unit that the item replaces, and a unit is replaced only once. */
+  private awaitPackage(item: Item): Answer {
+    const answer = this.observe(item).again(packagePollMs);
+    if (!this.stateOf(item).isLive) {
+      const unit = this.replaced.get(item.id).unit;
+      answer.phase("pending", `It replaces ${unit} after its packages are installed`);
+    }
+    return this.withKeys(answer);
   }
 
   override observe(item: Item): Answer {

@@ -13,10 +13,11 @@ import {
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { connect } from "./connection";
+import { holderFix } from "./holder_fix";
 import { findListeners, isAnyAddress, Listener } from "./listeners";
 import { openPorts, refusesSome } from "./open_to";
 import { isHeldByReplaced } from "./replaced";
-import { isHeldByUser, runningUser } from "./users";
+import { isHeldByUser } from "./users";
 
 const claimName = "port";
 
@@ -108,13 +109,8 @@ function observePort(item: Item, request: Request, listeners: Listener[]): Answe
     if (!isAnyAddress(bound) && !isAnyAddress(each.address) && each.address != bound) continue;
     if (isHeldByUser(item, each, request.host)) continue;
     if (isHeldByReplaced(item, each, request.host)) continue;
-    const user = each.commands.length > 0 ? runningUser(item, request.host) : "";
-    if (user.length > 0) {
-      answer.fix(
-        `Stop it; or, if it listens for ${user}, name it there: fronts: [ ${each.commands[0]} ]`,
-      );
-    }
-    return answer.phase("failed", `Port ${port} is held by ${each.describe()}`);
+    return answer.phase("failed", `Port ${port} is held by ${each.describe()}`)
+      .fix(holderFix(item, each, request.host));
   }
   return answer.phase("ready");
 }

@@ -10,8 +10,8 @@ commands:
   - observe: [ss, -Hlntup]
   - observe: [systemctl, is-active, --quiet, --, "*"]
   - observe: [systemctl, --user, is-active, --quiet, --, "*"]
-  - observe: [systemctl, show, --property=ControlGroup, --, "*"]
-  - observe: [systemctl, --user, show, --property=ControlGroup, --, "*"]
+  - observe: [systemctl, show, "/--property=(ControlGroup|UnitFileState)/", --, "*"]
+  - observe: [systemctl, --user, show, "/--property=(ControlGroup|UnitFileState)/", --, "*"]
   - observe: [podman, container, inspect, --format, "*", "/[^-].*/"]
 reads:
   - /proc/net/tcp

@@ -1,4 +1,12 @@
-import { exec, Host, Item, Json, parseJson, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import {
+  exec,
+  Host,
+  Item,
+  Json,
+  parseJson,
+  readFile,
+  Relation,
+} from "../../plugin-pdk/assemblyscript/mod";
 import { Listener } from "./listeners";
 
 const container = "org.khutulun:1.0::Container";
@@ -8,9 +16,8 @@ const process = "org.khutulun:1.0::Process";
 export function isHeldByReplaced(item: Item, listener: Listener, host: Host): bool {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
+    if (!canReplace(relation)) continue;
     const types = relation.other.at("types").asTexts();
-    const canReplace = types.includes(process) || types.includes(container);
-    if (relation.side != "target" || !canReplace) continue;
     const name = relation.other.at("properties").textOr("replaces", "");
     // Who starts it again later wants it to have the port.
     const isDone = relation.other.at("attributes").textOr("replaced", "") == name;
@@ -19,6 +26,12 @@ export function isHeldByReplaced(item: Item, listener: Listener, host: Host): bo
     if (isContainer ? isOfContainer(listener, name) : isOfUnit(listener, name, host)) return true;
   }
   return false;
+}
+
+/** Whether a relation of a port leads to a user whose type has the property `replaces`. */
+export function canReplace(relation: Relation): bool {
+  const types = relation.other.at("types").asTexts();
+  return relation.side == "target" && (types.includes(process) || types.includes(container));
 }
 
 function isOfUnit(listener: Listener, name: string, host: Host): bool {

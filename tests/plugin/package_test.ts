@@ -41,6 +41,7 @@ function commands(packages: Set<string>): Record<string, FakeCommand> {
     "dpkg-query": query,
     rpm: query,
     env: install,
+    sh: install,
     dnf: install,
     "apt-get": () => ({ exit: 100, stderr: "E: The repository does not answer\n" }),
     "apt-mark": (argv) => {
@@ -66,11 +67,23 @@ async function onHost(
   await PluginHost.with({ ...options, systemd }, (host) => run(host, there));
 }
 
+/** Returns an installation without the shell that shields it from signals, and checks that the shell is there. */
+function unshielded(argv: readonly string[]): readonly string[] {
+  if (!argv.includes("install")) return argv;
+  const shell = argv.indexOf("sh");
+  assert.match(argv[shell + 2], /^trap exit TERM;.* setsid --wait "\$@"$/);
+  return argv.toSpliced(shell, 4);
+}
+
 /** Returns steps as a person would type them. */
 const typed = (steps: readonly { do: object }[]) =>
   steps.map(({ do: effect }) => {
     const { exec, write, remove } = effect as Record<string, { argv: string[]; path: string }>;
-    return exec ? exec.argv.join(" ") : write ? `write ${write.path}` : `remove ${remove.path}`;
+    return exec
+      ? unshielded(exec.argv).join(" ")
+      : write
+      ? `write ${write.path}`
+      : `remove ${remove.path}`;
   });
 
 const saying = (why: RegExp) => (error: ProblemError) => why.test(error.problem.why ?? "");

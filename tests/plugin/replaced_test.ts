@@ -63,6 +63,22 @@ Deno.test("process reconcile stops the service that it replaces for good before 
   });
 });
 
+Deno.test("process reconcile replaces a service only after the package that brings it is installed", async () => {
+  const needing = (attributes: Item["attributes"]) =>
+    web({}, {
+      relations: [relation({ other: { types: ["org.khutulun:1.0::Package"], attributes } })],
+    });
+  await PluginHost.with({}, async (host) => {
+    const early = await host.call("process", "reconcile", [needing({})]);
+    assert.deepEqual(early.steps, []);
+    assert.equal(early.items[0].why, "It replaces nginx.service after its packages are installed");
+    host.machine.disk.writeNew(`${units}/nginx.service`, new TextEncoder().encode(nginx), 0o644);
+    await byHand(host, "enable");
+    await host.apply("process", "reconcile", [needing({ version: "1" })]);
+    assert.deepEqual(running(host), ["serve"]);
+  });
+});
+
 Deno.test("process reconcile leaves a service alone that is started again after it was replaced, whatever changes", async () => {
   await withNginx(async (host) => {
     await host.apply("process", "reconcile", [web()]);

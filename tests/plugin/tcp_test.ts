@@ -46,9 +46,33 @@ Deno.test("tcp observe names who holds a port that is not the user's", async () 
       id: "http-0",
       phase: "failed",
       why: "Port 9001 is held by nginx (pid 7)",
+      fix: "Stop that program, or use another port",
+      data: { fix: "Stop that program, or use another port" },
       attributes: { port: 9001, address: "10.0.0.1" },
       owned: ["claim:tcp/9001"],
     }]);
+  }, listening(`tcp LISTEN 0 5 0.0.0.0:9001 0.0.0.0:* users:(("nginx",pid=7,fd=3))`));
+});
+
+Deno.test("tcp observe suggests replacing the service that holds a port", async () => {
+  await withTcp(async (invoker, machine) => {
+    machine.disk.makeDirectory("/proc/7", 0o755, true);
+    const other = { id: "web-0", types: ["org.khutulun:1.0::Process"] };
+    const fixFor = async (group: string) => {
+      machine.disk.removeAll("/proc/7/cgroup");
+      machine.disk.writeNew("/proc/7/cgroup", new TextEncoder().encode(`0::${group}\n`), 0o444);
+      const held = port({ relations: [relation({ side: "target", other })] });
+      return (await invoker.call({ name: "tcp" }, request("observe", [held]))).response.items[0]
+        .fix!;
+    };
+    assert.match(await fixFor("/system.slice/nginx.service"), /"web".*replaces: nginx\.service$/);
+    for (
+      const group of [
+        "/system.slice/khutulun.blog.web-0.service",
+        "/user.slice/user-1000.slice/user@1000.service/app.slice/nginx.service",
+        "/user.slice/user-0.slice/session-1.scope",
+      ]
+    ) assert.doesNotMatch(await fixFor(group), /replaces/);
   }, listening(`tcp LISTEN 0 5 0.0.0.0:9001 0.0.0.0:* users:(("nginx",pid=7,fd=3))`));
 });
 
