@@ -92,6 +92,8 @@ class SystemContainer extends Machine {
   }
 
   unitLines(): string[] {
+    const hasCommand = this.item.properties.textsOr("command", []).length > 0;
+    const stop = hasCommand ? [this.running("ExecStop", "stop")] : [] as string[];
     return [
       "[Service]",
       "Type=notify",
@@ -103,7 +105,7 @@ class SystemContainer extends Machine {
       "Slice=machine.slice",
       "Delegate=yes",
       "TasksMax=16384",
-    ];
+    ].concat(stop);
   }
 
   private command(): string[] {

@@ -5,6 +5,7 @@ export const script = `#!/bin/sh
 # run make              unpacks the tree, where there is none
 # run link              shows the tree to machinectl, and has "machinectl start" start the unit
 # run enter COMMAND...  runs a command in the container; "join" waits until that runs
+# run stop              sends SIGTERM to the command of a container that does not boot
 # run remove            takes back what "link" did; the tree stays
 ${scriptHead}${awaitScript}${storageScript}
 fill() {
@@ -33,6 +34,7 @@ unregister() {
   busctl call org.freedesktop.machine1 /org/freedesktop/machine1 org.freedesktop.machine1.Manager \\
     UnregisterMachine s "$machine" >/dev/null 2>&1 || :
 }
+children() { grep -ls "^PPid:[[:space:]]*$1\\$" /proc/[0-9]*/status | cut -d / -f 3; }
 exports=/run/systemd/nspawn/unix-export/$machine
 verb=$1
 shift
@@ -52,6 +54,15 @@ case $verb in
     variables export
     # The shell waits for it. nsenter would stop itself when a shutdown in there stops the command, and hold that up for ever.
     exec nsenter --target "$leader" --pid --no-fork -- sh -c '"$@"; exit' sh nsenter $(namespaces) -- "$@"
+    ;;
+  stop)
+    # The stub that is PID 1 ignores SIGTERM. On SIGRTMIN+3 it sends SIGTERM and then SIGHUP, which kills most programs at once.
+    [ -n "\${MAINPID:-}" ] || exit 0
+    for stub in $(children "$MAINPID"); do
+      for each in $(children "$stub"); do
+        if grep -qs '^NSpid:.*[[:space:]]2$' "/proc/$each/status"; then kill -TERM "$each" || :; fi
+      done
+    done
     ;;
   remove)
     clear "$exports"

@@ -12,6 +12,7 @@ const takenUp = [
   "ExecReload",
   "ExecStartPre",
   "ExecStartPost",
+  "ExecStop",
   "ExecStopPost",
   "StartLimitIntervalSec",
   "StartLimitBurst",

@@ -62,10 +62,13 @@ export function unitOption(host: Host): string {
   return host.systemd == "user" ? "--user-unit" : "--unit";
 }
 
-/** Whether a container was killed, as when it does not end in time: its manager takes the exit code for a failure. */
+/**
+ * Whether a signal has ended a container, which systemd takes for a failure. The exit code is 128 + SIGKILL or SIGTERM, or 255 from
+ * systemd-nspawn for any signal.
+ */
 export function isKilled(state: UnitState): bool {
   return state.isFailed && state.get("ExecMainCode") == "1" &&
-    state.get("ExecMainStatus") == "137";
+    ["137", "143", "255"].includes(state.get("ExecMainStatus"));
 }
 
 /** Whether the unit's process has been started since the boot. */
