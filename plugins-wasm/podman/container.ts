@@ -37,11 +37,15 @@ export class Container {
   /** The directory of its socket; empty where it has none. It has to be there before each start, and the agent starts later at a boot. */
   readonly socketDirectory: string;
 
-  /** @param label What files that are ours need to be read inside: `,z` with SELinux. */
+  /**
+   * @param label What files that are ours need to be read inside: `,z` with SELinux.
+   * @param hasUserLine See `keepsUserLine`.
+   */
   constructor(
     private readonly item: Item,
     private readonly host: Host,
     private readonly label: string,
+    private readonly hasUserLine: bool = false,
   ) {
     this.name = podmanName(item.name);
     this.command = item.properties.textsOr("command", []);
@@ -176,7 +180,7 @@ export class Container {
 
   private addRest(): void {
     const properties = this.item.properties;
-    this.addText("User", "--user", "user");
+    this.addText(this.hasUserLine ? "User" : "", "--user", "user");
     this.addText("", "--workdir", "working_directory");
     this.addTexts("AddDevice", "--device", "devices");
     this.addTexts("AddCapability", "--cap-add", "add_capabilities");

@@ -123,7 +123,7 @@ export function knowsQuadlets(host: Host): bool {
 const oldest: f64 = 4_003;
 
 /** A release of podman: `5.4.2`, and as 5004. 0 stands for none. */
-class Release {
+export class Release {
   readonly number: f64;
 
   constructor(readonly text: string) {
@@ -136,7 +136,7 @@ class Release {
 /** Podman is asked once in a call. */
 let release: Release | null = null;
 
-function podmanRelease(): Release {
+export function podmanRelease(): Release {
   if (release === null) {
     // `podman version 5.4.2`
     const words = exec(["podman", "--version"]).stdout.trim().split(" ");

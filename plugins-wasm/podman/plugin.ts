@@ -17,6 +17,7 @@ import {
 import { Container, podmanName, ran } from "./container";
 import { entering, enterOf, leaveOf } from "./enter";
 import { Form, formsOf, isPodInUnit, refuseOldPodman } from "./form";
+import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { HostImages } from "./image_facts";
 import { isJob } from "./job";
@@ -30,6 +31,7 @@ import { isPod, madePod, placePod, podText } from "./pod";
 import { brought, noted, PulledImages } from "./pulled";
 import { findReplaced, Replaced, replacedName } from "./replaced";
 import { quadletText, serviceText } from "./unit_texts";
+import { keepsUserLine, userNotices } from "./user";
 
 /** Marks a volume that podman has for a directory; what is in the directory is not the volume's. */
 const volume = "other:volume:";
@@ -110,7 +112,7 @@ class Podman extends Plugin {
         const isInUnit = isPodInUnit(item, forms[i], request.host);
         pods.set(item.id, podText(item, request.host, isInUnit, forms[i]));
       } else if (item.want == "running") {
-        const container = new Container(item, request.host, label);
+        const container = new Container(item, request.host, label, keepsUserLine(item, forms[i]));
         addOwnAddress(container.options, item, request.host, forms[i].text);
         addHostNames(container.options, item, request.host, forms[i]);
         const replaced = findReplaced(item, request.host, forms[i].text);
@@ -158,8 +160,21 @@ class Podman extends Plugin {
       const answer = answerOf(item, found[i]);
       tellIdleLimits(answer, item, forms[i], request.host);
       const isReady = item.want == "running" && found[i].textOr("phase", "") == "ready";
+      let health = "";
       if (isReady && !isPod(item)) {
-        tellImage(answer, item, found[i].objectOr("attributes"), request, images);
+        const isNewStart = !item.attributes.has("image_id") ||
+          item.attributes.integerOr("pid", 0) !=
+            found[i].objectOr("attributes").integerOr("pid", 0);
+        if (isNewStart) tellImage(answer, item, request, images);
+        const hasCheck = item.attributes.textOr(healthAttribute, "").length > 0;
+        if (!isJob(item) && (isNewStart || hasCheck)) health = readHealth(item);
+      }
+      if (health.length > 0 || item.attributes.has(healthAttribute)) {
+        answer.attribute(healthAttribute, Json.text(health));
+      }
+      const notices = userNotices(item, forms[i]).concat(healthNotices(item, health));
+      if (notices.length > 0 || item.attributes.has("notices")) {
+        answer.attribute("notices", Json.texts(notices));
       }
       answers.push(answer);
     }
@@ -347,15 +362,7 @@ function isMade(resource: string): bool {
 }
 
 /** Tells which image runs, and which of its volumes are no directory's. Podman is asked once after each start. */
-function tellImage(
-  answer: Answer,
-  item: Item,
-  attributes: Json,
-  request: Request,
-  images: HostImages,
-): void {
-  const pid = attributes.integerOr("pid", 0);
-  if (item.attributes.has("image_id") && item.attributes.integerOr("pid", 0) == pid) return;
+function tellImage(answer: Answer, item: Item, request: Request, images: HostImages): void {
   const facts = images.look(new Image(item).name);
   if (facts === null) return;
   answer.attribute("image_id", Json.text(facts.id));

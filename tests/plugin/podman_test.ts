@@ -428,6 +428,29 @@ Deno.test("podman reconcile quotes any value so that systemd reads it back", asy
   });
 });
 
+Deno.test("podman passes the user as an option, and an older quadlet changes only at a restart", async () => {
+  for (const version of ["4.7.2", "5.4.2"]) {
+    await withPodman({ version }, async (host) => {
+      const { disk } = host.machine;
+      const [[, path]] = forms;
+      const writer = (revision: number) => db({ user: "writer" }, { revision });
+      await host.apply("podman", "reconcile", [writer(1)]);
+      const text = disk.texts()[path];
+      assert.match(text, /^PodmanArgs=--user=writer$/m);
+      disk.remove(path);
+      const older = text.replace("PodmanArgs=--user=", "User=");
+      disk.writeNew(path, new TextEncoder().encode(older), 0o644);
+      host.machine.systemd!.run(["systemctl", "daemon-reload"]);
+      const { steps, items } = await host.apply("podman", "reconcile", [writer(1)]);
+      assert.deepEqual(steps, []);
+      const isRoot = /runs as root.*service restart default\/shop db-0$/;
+      assert.equal(isRoot.test(String(items[0].attributes?.notices)), version === "4.7.2");
+      await host.apply("podman", "reconcile", [writer(2)]);
+      assert.doesNotMatch(disk.texts()[path], /^User=/m);
+    });
+  }
+});
+
 Deno.test("podman says what a user can do about an image that cannot be had", async () => {
   await withPodman({}, async (host) => {
     await assert.rejects(

@@ -7,6 +7,7 @@ import type { BuiltItem } from "../items/items.ts";
 import { needingStopped } from "../items/needing_stopped.ts";
 import { relocateData } from "../restore/relocate_data.ts";
 import { restoreData } from "../restore/restore_data.ts";
+import { hasPodmanHealth, podmanHealthPollMs } from "../service/podman_health.ts";
 import { reasonOf } from "./item_records.ts";
 import { neverGone } from "./never_gone.ts";
 import { provideFiles, removeFiles } from "./pass_files.ts";
@@ -97,6 +98,9 @@ export class Pass {
       this.#state.again(this.#state.turns.againMs({ hasActed, isBusy: busy.size > 0 }));
     }
     if (this.#state.items.some(({ leaving }) => leaving)) this.#state.again(leavingAgainMs);
+    if (this.#state.items.some(({ item }) => hasPodmanHealth(item.id, this.#state.attributes))) {
+      this.#state.again(podmanHealthPollMs);
+    }
     const jobsMs = this.#state.memory.jobs.againMs;
     if (jobsMs !== undefined) this.#state.again(jobsMs);
     const { againMs, generation } = this.#state;
