@@ -34,8 +34,34 @@ bring() {
   [ ! -f ../brought ] || while IFS= read -r each; do [ -d "$each" ] || rm -f -- "$each"; done <../brought
   sources >../brought
   cp ../inputs.json khutulun.auto.tfvars.json
-  rm -f khutulun_override.tf
-  [ -z "$key" ] || cat >khutulun_override.tf <<END
+  has_own_lock || restore_lock
+}
+
+# The provider versions of the last apply are kept beside the state, so that another host installs the same versions.
+lock=.terraform.lock.hcl
+has_own_lock() { grep -q '\\.terraform\\.lock\\.hcl$' ../brought; }
+save_lock() {
+  [ -f $lock ] || return 0
+  { echo "# $(uname -m)"; grep -v '^#' $lock || :; } >"$kept/$lock.new"
+  sync "$kept/$lock.new"
+  mv "$kept/$lock.new" "$kept/$lock"
+}
+restore_lock() {
+  [ -f "$kept/$lock" ] || return 0
+  cat "$kept/$lock" >$lock
+  [ "$(head -n 1 $lock)" != "# $(uname -m)" ] || return 0
+  # An "h1:" checksum is valid for one architecture only; a registry's "zh:" checksums cover all. An empty list is an error.
+  grep -v '"h1:' "$kept/$lock" | sed '/hashes = .$/{N;/]$/d;}' >$lock
+}
+# Unlocks a provider whose locked version the module no longer accepts. Fails if there is no such provider.
+unlock_provider() {
+  ! has_own_lock || return 1
+  provider=$(tr -s '\\n ' '  ' <../out | sed -n 's/.*locked provider \\([^ ]*\\) [^ ]* does not match configured version constraint.*/\\1/p')
+  [ -n "$provider" ] && grep -qF "provider \\"$provider\\"" $lock && sed -i "\\|^provider \\"$provider\\"|,/^}/d" $lock
+}
+
+use_cluster_backend() {
+  cat >khutulun_override.tf <<END
 terraform {
   backend "local" { path = $(quoted "$state") }
   encryption {
@@ -54,12 +80,16 @@ terraform {
 END
 }
 
-# It writes to a file, and TERM is its own matter: whatever becomes of the agent, it can save its state.
+# Runs the program with its output in a file, so that it can save its state even if this script is killed.
+# A stop signals this script's whole process group. Providers would die in the middle of a call, and a second signal would make the
+# program exit without saving. So an apply or a destroy gets its own session, and exactly one signal is forwarded.
 try() {
   : >../out
-  "$program" "$@" >../out 2>&1 &
+  case $1 in apply | destroy) session=setsid ;; *) session= ;; esac
+  interrupted=
+  $session "$program" "$@" >../out 2>&1 &
   pid=$!
-  trap : TERM
+  trap 'trap : TERM; interrupted=1; [ -z "$session" ] || kill -TERM $pid || :' TERM
   tail --pid=$pid --sleep-interval=0.1 --lines=+1 --follow ../out || :
   code=0
   while kill -0 $pid 2>/dev/null; do wait $pid && code=0 || code=$?; done
@@ -67,6 +97,7 @@ try() {
   trap - TERM
   { tail -n 5000 ../log 2>/dev/null; echo "$ $program $*"; cat ../out; } >../log.new || :
   cat ../log.new >../log || :
+  [ -z "$interrupted" ] || [ "$1" = apply ] || fail "$program $1 was interrupted"
   return $code
 }
 give_up() {
@@ -77,13 +108,29 @@ give_up() {
 }
 must() { try "$@" || give_up; }
 
+initialize() { until try init -no-color -reconfigure; do unlock_provider || give_up; done; }
+# A state that is in the cluster's state stays there. Otherwise a backend that the module declares is used.
 init() {
-  # Versions stay as they were chosen, unless the module asks for others and has no lock file of its own.
-  try init -no-color -reconfigure ||
-    { ! grep -q '\\.terraform\\.lock\\.hcl$' ../brought && [ -f .terraform.lock.hcl ] && try init -no-color -reconfigure -upgrade; } ||
-    give_up
-  [ -n "$key" ] || grep -s '"type":' .terraform/terraform.tfstate | head -n 1 | grep -qv '"local"' ||
-    fail "Terraform cannot encrypt a state, so the module needs a backend of its own that is not local"
+  if [ -n "$key" ] && [ -f "$state" ]; then
+    use_cluster_backend
+    initialize
+    return
+  fi
+  # The folder may now point to another backend, so a rollback has to initialize it again.
+  rm -f ../applied khutulun_override.tf .terraform/terraform.tfstate
+  initialize
+  backend=$(grep -s '"type":' .terraform/terraform.tfstate | head -n 1 | cut -d '"' -f 4)
+  [ -z "$backend" ] || [ "$backend" = local ] || return 0
+  [ -n "$key" ] || fail "Terraform cannot encrypt a state, so the module needs a backend of its own that is not local"
+  [ -z "$backend" ] ||
+    fail "The module has a local backend, whose state would stay on one host. Move the state to a remote backend with \\"$program init -migrate-state\\", or remove the backend block to start with an empty state"
+  use_cluster_backend
+  initialize
+}
+has_resources() { [ -n "$("$program" state list 2>/dev/null)" ]; }
+refuse_empty_state() {
+  [ ! -e "$kept/has-resources" ] || has_resources ||
+    fail "The state had resources after the last apply, but is empty now: the module's backend has changed, or has lost the state. Restore the backend or migrate the state. To continue with the empty state: rm $kept/has-resources"
 }
 summary() {
   { sed -n 's/^Plan: \\(.*\\)\\.$/\\1/p' ../out | grep . || echo "nothing to change"; } | tr -d '\\n'
@@ -92,9 +139,9 @@ summary() {
 
 begin() {
   exec 9<"$folder"
-  flock 9
+  flock --nonblock 9 || { echo "Waiting for an earlier run of $program to end"; flock 9; }
   [ ! -e "$kept/applying" ] ||
-    fail "An apply was killed, so what it was making may be missing from the state. Look for that and import it, then: rm $kept/applying"
+    fail "An apply was killed or interrupted, so what it was making may be missing from the state. Look for that and import it, then: rm $kept/applying"
   [ ! -e errored.tfstate ] ||
     fail "The state could not be saved, and is in $PWD/errored.tfstate. Run \\"$program state push\\" with it, then remove it"
   read_secrets
@@ -104,6 +151,7 @@ plan() {
   bring
   init
   must plan -no-color -lock=false -out=../plan
+  grep -qF ': Refreshing state...' ../out || refuse_empty_state
   { echo "$1"; summary; } >../planned.new
   mv ../planned.new ../planned
 }
@@ -121,10 +169,16 @@ case $verb in
     rm -f ../applied
     mkdir -p "$kept"
     touch "$kept/.keep" "$kept/applying"
+    save_lock
     sync "$kept"
     try apply -no-color ../plan.used || :
     [ ! -f "$state" ] || sync "$state"
     [ $code -lt 128 ] || fail "$program was ended by signal $((code - 128))"
+    if has_resources; then touch "$kept/has-resources"; elif [ $code = 0 ]; then rm -f "$kept/has-resources"; fi
+    # After an interrupt, or the death of a provider, the state may lack a resource that exists.
+    if [ $code != 0 ] && { [ -n "$interrupted" ] || grep -Eq '^Interrupt received|^Error: Plugin did not respond' ../out; }; then
+      fail "The apply was interrupted, or a provider has died"
+    fi
     rm "$kept/applying"
     [ $code = 0 ] || give_up
     echo "$1" >../applied
@@ -133,6 +187,9 @@ case $verb in
     if [ -e "$kept/.keep" ]; then
       begin
       [ -d .terraform ] || { bring; init; }
+      # A plan reports a wrong key or an unreachable backend, which would look like an empty state.
+      [ ! -e "$kept/has-resources" ] || has_resources || { must plan -no-color -lock=false -destroy; refuse_empty_state; }
+      rm -f "$kept/has-resources"
       must destroy -no-color -auto-approve
       rm -r "$kept"
     fi
