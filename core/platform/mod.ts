@@ -6,6 +6,7 @@
  *     const isolated = new IsolatedFiles();
  *     await isolated.files.list("/mnt/khutulun");
  */
+export { SystemBackgroundCommands } from "./background_commands.ts";
 export { type SshSession, sshSession } from "./ssh_session.ts";
 export { systemClock } from "./clock.ts";
 export { download, downloadLarge } from "./download.ts";

@@ -70,7 +70,7 @@ export class Step {
 
   /**
    * The command may take up to two hours: nothing but what needs this step waits for it. It goes on when the plan is made anew,
-   * and a step with the same key and command joins it. It is run again where the agent was ended meanwhile. Needs contract 2.
+   * and a step with the same key and command joins it. It survives a restart of the agent. Needs contract 2.
    */
   lasting(): Step {
     this.isLasting = true;

@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { SystemBackgroundCommands } from "../../core/platform/background/mod.ts";
-import { systemClock, SystemProcesses } from "../../core/platform/mod.ts";
+import { SystemBackgroundCommands, systemClock, SystemProcesses } from "../../core/platform/mod.ts";
 import type { BackgroundCommandSpec, BackgroundWaitOptions } from "../../core/ports/mod.ts";
 import { eventually } from "../support/eventually.ts";
 

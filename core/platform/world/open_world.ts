@@ -16,7 +16,7 @@ import type {
   Transports,
   UnitWatch,
 } from "../../ports/mod.ts";
-import { SystemBackgroundCommands } from "../background/mod.ts";
+import { SystemBackgroundCommands } from "../background_commands.ts";
 import { systemClock } from "../clock.ts";
 import { ExtismRuntime } from "../extism/mod.ts";
 import { JinjaRenderer } from "../jinja/mod.ts";

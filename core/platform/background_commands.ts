@@ -8,13 +8,13 @@ import type {
   CommandResult,
   Processes,
   ProcessIdentity,
-} from "../../ports/mod.ts";
-import { wholeEnvironment } from "../_environment.ts";
-import { toFileError } from "../_file_errors.ts";
-import { findCommand } from "../_find_command.ts";
-import { bootId } from "../_proc.ts";
-import { CommandDirectory } from "./command_directory.ts";
-import { commandScript, supervisorScript } from "./scripts.ts";
+} from "../ports/mod.ts";
+import { wholeEnvironment } from "./_environment.ts";
+import { toFileError } from "./_file_errors.ts";
+import { findCommand } from "./_find_command.ts";
+import { bootId } from "./_proc.ts";
+import { CommandDirectory } from "./_command_directory.ts";
+import { commandScript, supervisorScript } from "./_supervisor_scripts.ts";
 
 /** The start of the names of units and directories. Workloads have names that start with `khutulun.`. */
 const prefix = "khutulun-step-";
@@ -41,7 +41,7 @@ interface CommandRecord {
   readonly timeoutMs: number;
 }
 
-/** Runs each command under a shell supervisor (`scripts.ts`), and follows the command through the supervisor's files. */
+/** Runs each command under a shell supervisor (`_supervisor_scripts.ts`), and follows the command through the supervisor's files. */
 export class SystemBackgroundCommands implements BackgroundCommands {
   readonly #clock: Clock;
   readonly #processes: Processes;

@@ -1,5 +1,5 @@
-import type { BackgroundCommandSpec } from "../../ports/mod.ts";
-import { environmentThroughShell } from "../_environment.ts";
+import type { BackgroundCommandSpec } from "../ports/mod.ts";
+import { environmentThroughShell } from "./_environment.ts";
 
 /**
  * Returns the supervisor: the script that runs a background command and records its exit code, whether or not an agent is running.

@@ -1,5 +1,5 @@
 import * as fs from "node:fs";
-import type { CommandResult, ProcessIdentity } from "../../ports/mod.ts";
+import type { CommandResult, ProcessIdentity } from "../ports/mod.ts";
 
 /** How much of the end of each output stream is part of a result. */
 const resultBytesMax = 1024 * 1024;
