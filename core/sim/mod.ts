@@ -12,6 +12,7 @@
  *     await clock.run(Promise.race([work(files), faults.stopped()]));
  */
 export { FakeBorg } from "./fake_borg.ts";
+export { FakeBackgroundCommands } from "./fake_background_commands.ts";
 export { guardName } from "./fake_fence.ts";
 export {
   FakeMachine,

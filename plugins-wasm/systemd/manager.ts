@@ -49,6 +49,8 @@ const notFoundExit: i32 = 5;
 /** How long a stop may take where the unit itself says when it is killed. */
 const stopTimeoutMs: i32 = 300_000;
 
+const packagePollMs: i32 = 3_000;
+
 /** How a unit's text differs from the file that is there. */
 class Difference {
   constructor(
@@ -152,10 +154,23 @@ export class Manager extends Provider {
   }
 
   override reconcile(item: Item): Answer {
+    if (this.replaced.has(item.id) && item.properties.booleanOr("awaitsPackage", false)) {
+      return this.awaitPackage(item);
+    }
     if (item.want == "running") this.run(item, new Definition(item, this.through(item)));
     else if (item.want == "stopped") this.halt(item);
     else return this.remove(item);
     return this.withKeys(this.observe(item));
+  }
+
+  /** Plans nothing yet: the package may bring and start the unit that the item replaces, and a unit is replaced only once. */
+  private awaitPackage(item: Item): Answer {
+    const answer = this.observe(item).again(packagePollMs);
+    if (!this.stateOf(item).isLive) {
+      const unit = this.replaced.get(item.id).unit;
+      answer.phase("pending", `It replaces ${unit} after its packages are installed`);
+    }
+    return this.withKeys(answer);
   }
 
   override observe(item: Item): Answer {
@@ -380,7 +395,7 @@ export class Manager extends Provider {
       before.push(`stop ${unit}`);
     }
     before = this.install(item, it, text, new Difference(known != text, false), before)
-      .concat(steps.install(it));
+      .concat(steps.install(it, this.stamps!));
     const isUnread = state.get("NeedDaemonReload") == "yes" ||
       this.timerStateOf(item).get("NeedDaemonReload") == "yes";
     if (before.length > 0 || isUnread) {
@@ -389,7 +404,7 @@ export class Manager extends Provider {
       before.push(key);
     }
     const needs = before.concat(it.needs).concat(it.reloadNeeds);
-    steps.schedule(it, this.stamps!, needs);
+    steps.schedule(it, needs);
     steps.act(it, unit, isRunning(state), needs);
     this.note(steps.keys);
   }
@@ -609,8 +624,10 @@ export class Manager extends Provider {
     const state = this.stateOf(item);
     if (this.timers.has(item.id)) {
       const steps = this.jobStepsOf(item);
-      steps.halt();
+      const disabled = steps.halt();
       this.note(steps.keys);
+      // systemd reports the timer as enabled until the next reload.
+      if (disabled.length > 0) this.reloading(item, reload, disabled);
     }
     if (state.isEnabled) {
       this.step(item, `disable ${unit}`, `take the unit of ${item.id} out of the boot`)
