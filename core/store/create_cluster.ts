@@ -4,6 +4,7 @@ import { readCluster } from "./_cluster_file.ts";
 import { contextOf, type StoreContext, type StoreOptions } from "./_context.ts";
 import { makeLastingDirectory, removeIfThere } from "./_directories.ts";
 import { guarded, isFileError } from "./_file_problems.ts";
+import { restrictRoot } from "./_restrict_root.ts";
 import { temporaryPath } from "./_temporary_files.ts";
 import { type ClusterSpec, stateFormat } from "./documents.ts";
 import { Layout } from "./layout.ts";
@@ -33,6 +34,7 @@ export function createCluster(
       await makeLastingDirectory(context, layout.services(name));
     }
     await makeLastingDirectory(context, layout.hosts);
+    await restrictRoot(context);
     const id = cluster.id ?? newId(context);
     await linkCluster(context, layout, {
       id,

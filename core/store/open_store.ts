@@ -3,6 +3,7 @@ import { readCluster } from "./_cluster_file.ts";
 import { contextOf, type StoreContext, type StoreOptions } from "./_context.ts";
 import { removeIfThere } from "./_directories.ts";
 import { guarded } from "./_file_problems.ts";
+import { restrictRoot } from "./_restrict_root.ts";
 import { SharedStore } from "./shared_store.ts";
 import { whileMounted } from "./_while_mounted.ts";
 import type { Store } from "./store.ts";
@@ -29,6 +30,7 @@ export function openStore(
       });
     }
     await tryWriting(context);
+    await restrictRoot(context);
     const store = new SharedStore(whileMounted(context, cluster.id));
     await store.sweep();
     return store;

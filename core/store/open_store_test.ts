@@ -129,3 +129,11 @@ Deno.test("the store's parts meeting EIO anywhere answer with a problem, and wor
     },
   );
 });
+
+Deno.test("createCluster() and openStore() close the state to other users", async () => {
+  const state = await MemoryState.seeded();
+  assert.equal(state.disk.stat("/state")?.mode, 0o700);
+  state.disk.change("/state", { mode: 0o755 });
+  await state.clock.run(openStore(state.life().options));
+  assert.equal(state.disk.stat("/state")?.mode, 0o700);
+});
