@@ -2,7 +2,7 @@ import type { FakeMachine, FakeProcess } from "./fake_machine.ts";
 import { cancelRestart, countStart, isRestarted, scheduleRestart } from "./fake_restarts.ts";
 import { gateLikeShell, startLikeShell } from "./fake_scripts.ts";
 import { type FakeUnits, type LoadedUnit, uptimeMs } from "./fake_units.ts";
-import { splitCommand } from "./unit_file.ts";
+import { parseEnvironmentFile, splitCommand } from "./unit_file.ts";
 
 /** Starts and stops units, in the order that they ask for, and restarts them by their policies. */
 export class FakeJobs {
@@ -139,8 +139,14 @@ export class FakeJobs {
   }
 
   #environmentOf({ file }: LoadedUnit): Record<string, string> {
+    const fromFiles = (file.service.get("EnvironmentFile") ?? []).flatMap((path) => {
+      const node = this.#machine.disk.find(path.replaceAll("%%", "%"));
+      return node?.kind === "file"
+        ? parseEnvironmentFile(new TextDecoder().decode(node.bytes))
+        : [];
+    });
     return Object.fromEntries(
-      (file.service.get("Environment") ?? []).flatMap(splitCommand)
+      [...(file.service.get("Environment") ?? []).flatMap(splitCommand), ...fromFiles]
         // deno-lint-ignore no-control-regex -- older releases drop these variables
         .filter((pair) => this.#version >= 248 || !/[\x00-\x08\x0b-\x1f\x7f]/.test(pair))
         .map((pair): [string, string] => {

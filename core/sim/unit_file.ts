@@ -34,6 +34,12 @@ export function parseUnit(text: string): UnitFile {
   };
 }
 
+/** Returns the assignments of an `EnvironmentFile=` whose values are in double quotes, each as `NAME=value`. */
+export function parseEnvironmentFile(text: string): string[] {
+  return [...text.matchAll(/^(\w+)="((?:[^"\\]|\\.)*)"$/gms)]
+    .map(([, name, value]) => `${name}=${value.replaceAll(/\\(["\\$`])/g, "$1")}`);
+}
+
 const escapes: Readonly<Record<string, string>> = {
   a: "\x07",
   b: "\b",

@@ -4,6 +4,7 @@ import { addNetworks } from "./network";
 import { Options } from "./options";
 import { addPod } from "./pod";
 import { Reload } from "./reload";
+import { Variables } from "./variables";
 
 const reserves = "org.khutulun:1.0::Reserves";
 const uses = "org.khutulun:1.0::Uses";
@@ -34,6 +35,7 @@ export class Container {
   /** Names of the artifacts that are in the container, or set its environment. */
   readonly artifacts: string[] = [];
   readonly reload: Reload;
+  readonly variables: Variables = new Variables();
   /** The directory of its socket; empty where it has none. It has to be there before each start, and the agent starts later at a boot. */
   readonly socketDirectory: string;
 
@@ -82,7 +84,7 @@ export class Container {
       const value = environment.at(names[i]).asText();
       const secret = secrets.textOr(names[i], "");
       const given = secret.length > 0 ? `${secretsInside}/${secret}` : value;
-      this.options.add("Environment", "--env", `${names[i]}=${given}`);
+      this.variables.add(this.options, names[i], given);
     }
     // Podman has these itself, of a file that its unit names, and hands them on.
     const values = properties.objectOr("secret_values").keys();
@@ -91,6 +93,7 @@ export class Container {
     for (let i = 0; i < files.length; i++) {
       this.options.add("EnvironmentFile", "--env-file", this.pathOf("environment_files", files[i]));
     }
+    this.variables.addFile(this.options, this.item, this.host);
   }
 
   private addPorts(): void {

@@ -5,10 +5,18 @@ export class Options {
   /** Keys of quadlets, which podman 4.6 and newer know; `PodmanArgs` for options that have none. */
   private readonly keys: string[] = [];
   private readonly options: string[] = [];
+  private readonly forms: string[] = [];
+  /** The form that `lines()` and `words()` return: with variables in `private` files, or `inline` as earlier versions wrote them. */
+  form: string = "private";
 
-  /** @param option As `--publish=8080:80`: one word, so that a value may be empty. */
-  add(key: string, flag: string, value: string): void {
+  /**
+   * Adds an option as one word, such as `--publish=8080:80`, so that its value may be empty.
+   *
+   * @param form The only form that has the option; empty for both.
+   */
+  add(key: string, flag: string, value: string, form: string = ""): void {
     this.keys.push(key);
+    this.forms.push(form);
     this.options.push(`${flag}=${value}`);
   }
 
@@ -16,6 +24,7 @@ export class Options {
   addWords(words: string[]): void {
     for (let i = 0; i < words.length; i++) {
       this.keys.push("");
+      this.forms.push("");
       this.options.push(words[i]);
     }
   }
@@ -25,6 +34,7 @@ export class Options {
     const lines: string[] = [];
     const words: string[] = [];
     for (let i = 0; i < this.keys.length; i++) {
+      if (!this.isInForm(i)) continue;
       const option = this.options[i];
       const value = option.substring(option.indexOf("=") + 1);
       // Some keys take words in quotes, and some take quotes as they are.
@@ -39,8 +49,14 @@ export class Options {
   /** Returns them as a unit's `ExecStart` has them. */
   words(): string[] {
     const words: string[] = [];
-    for (let i = 0; i < this.options.length; i++) words.push(quoteArgument(this.options[i]));
+    for (let i = 0; i < this.options.length; i++) {
+      if (this.isInForm(i)) words.push(quoteArgument(this.options[i]));
+    }
     return words;
+  }
+
+  private isInForm(index: i32): bool {
+    return this.forms[index].length == 0 || this.forms[index] == this.form;
   }
 }
 

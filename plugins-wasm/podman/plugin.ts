@@ -277,9 +277,11 @@ function describe(
   for (let i = 0; i < artifacts.length; i++) {
     if (!it.container.artifacts.includes(artifacts[i])) others.push(artifacts[i]);
   }
-  const text = form.isQuadlet
-    ? quadletText(item, it.container, it.image.name, host)
-    : serviceText(item, it.container, it.image.name, host);
+  const textOf = form.isQuadlet ? quadletText : serviceText;
+  const text = textOf(item, it.container, it.image.name, host);
+  it.container.options.form = "inline";
+  unit.setText("inlineText", textOf(item, it.container, it.image.name, host));
+  it.container.variables.describe(unit);
   unit.setText("text", text).set("needs", Json.texts(needs)).set("owns", Json.texts(owns))
     .set("image", Json.texts(brings)).set("artifacts", Json.texts(others))
     .set("readAgain", Json.texts(it.container.reload.files));

@@ -42,6 +42,10 @@ export class Reload {
   lines(container: string): string[] {
     const lines: string[] = [];
     if (this.signal.length == 0) return lines;
+    if (this.paths.length > 0) {
+      // The copies keep their modes for the users in the container, so their directory excludes the users of the host.
+      lines.push(`ExecStartPre=${quoteAll(["install", "-d", "--mode=0700", this.copies])}`);
+    }
     for (let i = 0; i < this.paths.length; i++) {
       const words = [this.paths[i], this.copyOf(this.paths[i])];
       const install = ["install", "-D", `--mode=${this.modes[i]}`].concat(words);

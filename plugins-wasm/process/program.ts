@@ -1,4 +1,5 @@
 import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
 import { reloadSignal } from "./reload";
 import { whyWrong } from "./settings";
@@ -117,11 +118,15 @@ export class Program {
     const names = this.environment.keys();
     for (let i = 0; i < names.length; i++) {
       this.environment.at(names[i]).asText();
-      if (!isVariable(names[i])) this.refuse(`environment has "${names[i]}", which is no name`);
+      if (!isShellVariable(names[i])) {
+        this.refuse(`environment has "${names[i]}", which is no name`);
+      }
     }
     const secret = this.secretValues.keys();
     for (let i = 0; i < secret.length; i++) {
-      if (!isVariable(secret[i])) this.refuse(`secret_values has "${secret[i]}", which is no name`);
+      if (!isShellVariable(secret[i])) {
+        this.refuse(`secret_values has "${secret[i]}", which is no name`);
+      }
     }
   }
 
@@ -188,16 +193,6 @@ function unitOf(name: string): f64 {
   if (name == "h") return 3_600_000;
   if (name == "d") return 86_400_000;
   return 0;
-}
-
-function isVariable(name: string): bool {
-  if (name.length == 0) return false;
-  for (let i = 0; i < name.length; i++) {
-    const code = name.charCodeAt(i);
-    if (code != 0x5f && !isAlphanumeric(code)) return false;
-  }
-  const first = name.charCodeAt(0);
-  return first < 0x30 || first > 0x39;
 }
 
 function isAlphanumeric(code: i32): bool {

@@ -71,14 +71,19 @@ export class Definition {
   /** What is to be done of it, where it is a program that is to end. */
   readonly job: Job;
 
-  /** @param through What its command is started through, where systemd may not run that itself. */
-  constructor(item: Item, through: string[] = []) {
+  /**
+   * @param through What its command is started through, where systemd may not run that itself.
+   * @param isInline Whether the unit holds the variables itself, instead of naming a private file.
+   */
+  constructor(item: Item, through: string[], readonly isInline: bool) {
     const json = item.properties;
     const isGiven = json.has("unit");
-    this.text = isGiven ? json.at("unit").at("text").asText() : "";
+    const unit = json.objectOr("unit");
+    const textKey = isInline && unit.has("inlineText") ? "inlineText" : "text";
+    this.text = isGiven ? unit.at(textKey).asText() : "";
     this.description = isGiven ? "" : json.at("description").asText();
     this.command = isGiven ? [] : through.concat(json.at("command").asTexts());
-    this.environment = json.objectOr("environment");
+    this.environment = (isGiven ? unit : json).objectOr("environment");
     this.environmentFiles = json.textsOr("environmentFiles", []);
     this.settings = json.objectOr("settings");
     this.secretValues = json.objectOr("secretValues");

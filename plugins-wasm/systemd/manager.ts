@@ -28,6 +28,7 @@ import { UnitFile } from "./unit_file";
 import { UnitPlace } from "./unit_place";
 import { showUnits, systemctl, UnitState } from "./unit_state";
 import { unitText } from "./unit_text";
+import { anyNeedsWrite, readVariableFiles, VariableFile } from "./variable_files";
 import { managerVersion } from "./version";
 import { Visit } from "./visit";
 
@@ -64,6 +65,7 @@ export class Manager extends Provider {
   private states: Map<string, UnitState> = new Map();
   /** The text of each unit's file that is there. */
   private files: Map<string, string> = new Map();
+  private variableFiles: Map<string, VariableFile[]> = new Map();
   /** The manager's release, where something depends on it; else 0. */
   private version: i32 = 0;
   private hasSelinux: bool = false;
@@ -92,6 +94,7 @@ export class Manager extends Provider {
       this.places.set(item.id, place);
       const text = place.readText();
       if (text !== null) this.files.set(item.id, text);
+      this.variableFiles.set(item.id, readVariableFiles(item, request.host));
       // In a pattern, what is escaped in a name would be something else.
       const isNew = text === null && item.owned.length == 0 && !place.unit.includes("\\");
       (isNew ? strangers : units).push(place.unit);
@@ -152,7 +155,7 @@ export class Manager extends Provider {
   }
 
   override reconcile(item: Item): Answer {
-    if (item.want == "running") this.run(item, new Definition(item, this.through(item)));
+    if (item.want == "running") this.run(item, new Definition(item, this.through(item), false));
     else if (item.want == "stopped") this.halt(item);
     else return this.remove(item);
     return this.withKeys(this.observe(item));
@@ -180,7 +183,7 @@ export class Manager extends Provider {
       answer.attribute("restarts", Json.number(state.restarts as f64));
     }
     if (!this.files.has(item.id)) return answer.owned([]);
-    const owned = this.placeOf(item).resources();
+    const owned = this.resourcesOf(item);
     const marks: string[] = [];
     if (this.isOutdated(item)) marks.push(this.mark(item));
     if (!state.isLive && this.isDismissed(item)) marks.push(this.dismissal(item));
@@ -198,8 +201,16 @@ export class Manager extends Provider {
     const answer = tellJob(new Answer(item.id), this.stateOf(item), isSetUp)
       .attribute("unit", Json.text(this.unitOf(item)));
     tellLimits(answer, item, this.idleOf(item));
-    const owned = isThere ? this.placeOf(item).resources() : [];
+    const owned = isThere ? this.resourcesOf(item) : [];
     return answer.owned(timer.known.length > 0 ? owned.concat(timer.resources()) : owned);
+  }
+
+  /** Returns the resources of an item's unit, and its existing variable files. */
+  private resourcesOf(item: Item): string[] {
+    const owned = this.placeOf(item).resources();
+    const files = this.variableFiles.get(item.id);
+    for (let i = 0; i < files.length; i++) if (files[i].exists) owned.push(`file:${files[i].path}`);
+    return owned;
   }
 
   private tellRefused(item: Item, answer: Answer): void {
@@ -234,6 +245,7 @@ export class Manager extends Provider {
       this.changeFile(item, new UnitFile(`remove ${unit}`, `remove the unit of ${item.id}`, needs));
       needs.push(`remove ${unit}`);
     }
+    this.removeVariableFiles(item, needs, true);
     // What a generator has made outlives its file until the next reload: the agent may have been killed in between.
     if (this.files.has(item.id) || place.isGenerated && state.isKnown) {
       this.reloading(item, reloadAfterRemoval, needs.slice(-1));
@@ -296,18 +308,25 @@ export class Manager extends Provider {
     const unit = this.unitOf(item);
     const state = this.stateOf(item);
     const known = this.textOf(item);
-    const asked = unitText(item, it, this.request.host);
-    if (this.refused.has(item.id) && known == asked) return;
-    const isAnother = programText(known) != programText(asked);
+    const inline = this.runningInline(item);
+    const current = inline === null ? it : inline;
+    const asked = unitText(item, current, this.request.host);
+    const hasOtherVariables = inline === null && anyNeedsWrite(this.variableFiles.get(item.id));
+    if (this.refused.has(item.id) && known == asked && !hasOtherVariables) return;
+    const isAnother = hasOtherVariables || programText(known) != programText(asked);
     if (isAnother) this.checkEnvironment(item, it);
     const isStarted = isAnother || it.needs.length > 0 ||
       (state.isLive ? it.unwell || this.isOutdated(item) : this.isStartOwed(item, it));
-    const text = isStarted ? asked : this.paced(item, it, asked, known);
+    // Inline variables move to their file only with a start that is due anyway.
+    const written = isStarted ? it : current;
+    const text = isStarted
+      ? unitText(item, it, this.request.host)
+      : this.paced(item, current, asked, known);
     const replaced = this.replace(item, it);
     const difference = new Difference(known != text, isAnother);
     const halted = isAnother ? this.endRestarts(item, it) : [] as string[];
     const before = this.removeTimer(item)
-      .concat(this.install(item, it, text, difference, replaced.concat(halted)));
+      .concat(this.install(item, written, text, difference, replaced.concat(halted)));
     // A generator makes no unit of a file before a reload, which the agent may not have come to.
     const isUnread = known.length > 0 && this.isMissing(item);
     if (before.length > 0 || isUnread || state.get("NeedDaemonReload") == "yes") {
@@ -315,6 +334,7 @@ export class Manager extends Provider {
       this.reloading(item, key, before);
       before.push(key);
     }
+    this.removeVariableFiles(item, before, false);
     const needs = before.concat(it.needs).concat(it.reloadNeeds);
     if (state.isLive) {
       if (!isStarted) {
@@ -360,12 +380,35 @@ export class Manager extends Provider {
     return [`stop ${unit}`];
   }
 
+  /**
+   * Returns the item's definition with inline variables if its unit has that form and defines the same program. Earlier versions
+   * wrote such units, and an upgrade must not restart them.
+   */
+  private runningInline(item: Item): Definition | null {
+    if (!anyNeedsWrite(this.variableFiles.get(item.id)) || !this.files.has(item.id)) return null;
+    const inline = new Definition(item, this.through(item), true);
+    const text = unitText(item, inline, this.request.host);
+    return programText(text) == programText(this.textOf(item)) ? inline : null;
+  }
+
+  /** Appends the steps that remove an item's unused variable files, or all of them. */
+  private removeVariableFiles(item: Item, after: string[], isAll: bool): void {
+    const files = this.variableFiles.get(item.id);
+    for (let i = 0; i < files.length; i++) {
+      if (!files[i].exists || (!isAll && files[i].wanted.length > 0)) continue;
+      this.step(item, `remove ${files[i].path}`, `remove the variables of ${item.id}`)
+        .needingAll(after.slice(0)).remove(files[i].path);
+    }
+  }
+
   /** Writes what differs. A run that is under way goes on as it was begun. */
   private runJob(item: Item, it: Definition): void {
     const unit = this.unitOf(item);
     const state = this.stateOf(item);
     const known = this.textOf(item);
-    const text = unitText(item, it, this.request.host);
+    const inline = this.runningInline(item);
+    const written = it.job.isToRun ? it : inline === null ? it : inline;
+    const text = unitText(item, written, this.request.host);
     const steps = this.jobStepsOf(item);
     let before: string[] = [];
     const isOther = known.length > 0 && !known.includes("\nType=oneshot\n");
@@ -379,7 +422,7 @@ export class Manager extends Provider {
         .exec(this.systemctl(["stop", unit]));
       before.push(`stop ${unit}`);
     }
-    before = this.install(item, it, text, new Difference(known != text, false), before)
+    before = this.install(item, written, text, new Difference(known != text, false), before)
       .concat(steps.install(it));
     const isUnread = state.get("NeedDaemonReload") == "yes" ||
       this.timerStateOf(item).get("NeedDaemonReload") == "yes";
@@ -388,6 +431,7 @@ export class Manager extends Provider {
       this.reloading(item, key, before);
       before.push(key);
     }
+    this.removeVariableFiles(item, before, false);
     const needs = before.concat(it.needs).concat(it.reloadNeeds);
     steps.schedule(it, this.stamps!, needs);
     steps.act(it, unit, isRunning(state), needs);
@@ -521,14 +565,25 @@ export class Manager extends Provider {
     const unit = place.unit;
     const state = this.stateOf(item);
     const keys: string[] = [];
+    const isOutdated = file.isAnother && (hasStarted(state) || state.isLive);
+    // What a given text names, as an image, may take long to come: until then the host can start what it has.
+    const needs = it.text.length > 0 ? after.concat(it.needs) : after;
+    const variables = this.variableFiles.get(item.id);
+    for (let i = 0; i < variables.length && !it.isInline; i++) {
+      if (!variables[i].needsWrite) continue;
+      const path = variables[i].path;
+      const step = this.step(item, `write ${path}`, `write the variables of ${item.id}`)
+        .needingAll(needs).owning(`file:${path}`);
+      if (isOutdated) step.owning(this.mark(item));
+      step.write(path, "0600", variables[i].wanted);
+      keys.push(`write ${path}`);
+    }
     if (file.isChanged) {
       const note = idleNote(this.idleOf(item));
       const owned = place.resources();
-      if (file.isAnother && (hasStarted(state) || state.isLive)) owned.push(this.mark(item));
-      // What a given text names, as an image, may take long to come: until then the host can start what it has.
-      const needs = it.text.length > 0 ? after.concat(it.needs) : after;
+      if (isOutdated) owned.push(this.mark(item));
       const why = `write the unit of ${item.id}${note}`;
-      this.changeFile(item, new UnitFile(`write ${unit}`, why, needs, owned, text));
+      this.changeFile(item, new UnitFile(`write ${unit}`, why, needs.concat(keys), owned, text));
       keys.push(`write ${unit}`);
     }
     if (place.isGenerated) return keys;

@@ -51,6 +51,8 @@ reads:
 writes:
   - "{units}/{name}.service"
   - "{units}/{name}.timer"
+  - "{units}/{name}.env"
+  - "{units}/{name}.podman.env"
   - "{units}/*.mount"
   - "{data}/{name}.service"
   - "{runtime}/{name}.pid"

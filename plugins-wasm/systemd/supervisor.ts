@@ -71,7 +71,7 @@ export class Supervisor extends Provider {
 
   override reconcile(item: Item): Answer {
     if (item.want == "absent") return this.remove(item);
-    if (item.want == "running") this.run(item, new Definition(item));
+    if (item.want == "running") this.run(item, new Definition(item, [], true));
     else if (this.running.has(item.id)) this.end(item, this.graceMsOf(item), "stop");
     return this.withKeys(this.observe(item));
   }
@@ -214,7 +214,7 @@ export class Supervisor extends Provider {
   private writeSpec(item: Item, text: string, note: string): void {
     const path = this.specPath(item);
     this.step(item, `write ${path}`, `write down how ${item.id} runs${note}`).owning(`file:${path}`)
-      .write(path, "0644", text);
+      .write(path, "0600", text);
   }
 
   private end(item: Item, withinMs: i64, gate: string, needs: string[] = []): void {

@@ -7,6 +7,7 @@ import {
   quotedPaths,
   unitNames,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { variablesPath } from "../_shared/variables";
 import { Definition } from "./definition";
 import { limitLines } from "./limits";
 import { lowPorts } from "./program_text";
@@ -53,7 +54,11 @@ export function unitText(
     const prefix = host.systemd == "user" ? "" : "+";
     file.add("[Service]", [`ExecStartPre=${prefix}${commandLine(["/bin/sh", script])}`]);
   }
-  file.add("[Service]", isGiven ? secretValueLines(it) : programLines(it));
+  const variables = variableLines(item, it, host);
+  file.add(
+    "[Service]",
+    isGiven ? variables.concat(secretValueLines(it)) : programLines(it, variables),
+  );
   file.add("[Service]", restartLines(item, it, restartMs));
   // What is fenced does not start with the host: another may have taken it over.
   const target = host.systemd == "user" ? "default.target" : "multi-user.target";
@@ -86,11 +91,17 @@ function startLines(item: Item, it: Definition, host: Host): string[] {
   return it.fenced ? lines.concat([`BindsTo=${fenceUnit}`, `After=${fenceUnit}`]) : lines;
 }
 
-function programLines(it: Definition): string[] {
+function variableLines(item: Item, it: Definition, host: Host): string[] {
+  if (it.environment.keys().length == 0) return [];
+  if (!it.isInline) return [`EnvironmentFile=${plainValue(variablesPath(item, host))}`];
+  // A given text has its inline variables already.
+  return it.text.length > 0 ? [] : [`Environment=${assignments(it)}`];
+}
+
+function programLines(it: Definition, variables: string[]): string[] {
   let lines = [`ExecStart=${commandLine(it.command)}`];
   if (it.reloadSignal.length > 0) lines.push(`ExecReload=kill -${it.reloadSignal} $MAINPID`);
-  const environment = assignments(it);
-  if (environment.length > 0) lines.push(`Environment=${environment}`);
+  lines = lines.concat(variables);
   for (let i = 0; i < it.environmentFiles.length; i++) {
     lines.push(`EnvironmentFile=${plainValue(it.environmentFiles[i])}`);
   }

@@ -28,7 +28,9 @@ for (const version of ["5.4.2", "4.3.1"]) {
         : "/etc/systemd/system/khutulun.shop.box-0.service";
       const text = host.machine.disk.texts()[path];
       assert(text.includes(`${directory}:/run/khutulun:ro`));
-      assert(text.includes("KHUTULUN_MESH=/run/khutulun/socket"));
+      const variables =
+        host.machine.disk.texts()["/etc/systemd/system/khutulun.shop.box-0.podman.env"];
+      assert(variables.includes("KHUTULUN_MESH=/run/khutulun/socket"));
       assert(text.includes(`\nExecStartPre=mkdir --parents ${directory}\n`));
     });
   });

@@ -85,6 +85,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
       assert.deepEqual(
         text().split("\n").filter((line) => /install|ExecReload|recursive/.test(line)),
         [
+          `ExecStartPre=install -d --mode=0700 ${copies}`,
           `ExecStartPre=install -D --mode=0640 ${folder}/web.cfg ${copies}/web.cfg`,
           `ExecReload=cp ${folder}/web.cfg ${copies}/web.cfg`,
           "ExecReload=/usr/bin/podman kill --signal=USR2 khutulun.shop.balancer-0",

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, Relation } from "../../core/plugin/mod.ts";
-import { splitCommand } from "../../core/sim/unit_file.ts";
+import { parseEnvironmentFile, splitCommand } from "../../core/sim/unit_file.ts";
 import type { PluginHost } from "../support/plugin_host.ts";
 import { item, relation } from "../support/plugin_requests.ts";
 import { readGolden, withPodman } from "../support/podman_host.ts";
@@ -81,6 +81,7 @@ for (const [version, path, golden] of forms) {
       assert.deepEqual(keys(steps), [
         `pull ${image}`,
         note(image),
+        "write /etc/systemd/system/khutulun.shop.db-0.podman.env",
         `write ${unit}`,
         ...enable,
         `daemon-reload after pull ${image}`,
@@ -416,10 +417,15 @@ Deno.test("podman reconcile quotes any value so that systemd reads it back", asy
       fc.asyncProperty(fc.array(text, { maxLength: 5 }), text, async (command, value) => {
         const values = { environment: { VALUE: value }, labels: { value }, user: `u${value}` };
         const { steps } = await host.call("podman", "reconcile", [db({ command, ...values })]);
-        const [written] = steps.flatMap((step) => "write" in step.do ? [step.do.write.text!] : []);
+        const [variables, written] = steps.flatMap((step) =>
+          "write" in step.do ? [step.do.write.text!] : []
+        );
         const words = splitCommand(written.match(/^ExecStart=(.*)$/m)![1]);
         assert.deepEqual(words.slice(words.indexOf(image) + 1), command);
-        for (const each of [`--env=VALUE=${value}`, `--label=value=${value}`, `--user=u${value}`]) {
+        if (value.includes("\n")) {
+          assert.deepEqual(parseEnvironmentFile(variables), [`VALUE=${value}`]);
+        } else assert.equal(variables, `VALUE=${value}\n`);
+        for (const each of [`--label=value=${value}`, `--user=u${value}`]) {
           assert(words.includes(each), each);
         }
       }),

@@ -143,7 +143,8 @@ export function checkHost(
   const units = ["khutulun.hello.client-0.service", "khutulun.hello.web-0.service"];
   assert.deepEqual(running.map(({ unit }) => unit).sort(), units);
   assert.deepEqual(tree(machine, unitDirectory), [
-    ...units.map((unit) => `${unitDirectory}/${unit}`),
+    ...units.flatMap((unit) => [unit.replace(/service$/, "env"), unit])
+      .map((name) => `${unitDirectory}/${name}`),
     `${unitDirectory}/multi-user.target.wants/`,
     ...units.map((unit) => `${unitDirectory}/multi-user.target.wants/${unit}`),
   ]);

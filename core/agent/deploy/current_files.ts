@@ -14,10 +14,10 @@ const readableByAll = 0o004;
  * Returns the present text of files that steps will replace, by path, so that users see which lines change.
  *
  * Who asks for a plan may be far from this host, and names the paths: so only files count that the service has made itself, and that
- * every user of the host may read. Secrets are in no such file.
+ * every user of the host may read or that hold the variables of its template. Secrets are in no such file.
  */
 export async function currentFiles(
-  { files, stateFiles, options: { state } }: Pick<
+  { files, stateFiles, options: { state, paths } }: Pick<
     DeployContext,
     "files" | "stateFiles" | "options"
   >,
@@ -32,7 +32,9 @@ export async function currentFiles(
     if (!("write" in effect) || effect.write.text === undefined) continue;
     const { path } = effect.write;
     if (!own.has(`file:${path}`) || Object.hasOwn(found, path)) continue;
-    const bytes = await readShown(at(path), path, Math.min(fileBytesMax, leftBytes));
+    const hasVariables = isIn(paths.units, path, ".env") || isIn(paths.data, path, ".service");
+    const bytesMax = Math.min(fileBytesMax, leftBytes);
+    const bytes = await readShown(at(path), path, { bytesMax, hasVariables });
     const text = bytes && textIn(bytes);
     if (text === undefined) continue;
     found[path] = text;
@@ -41,14 +43,18 @@ export async function currentFiles(
   return found;
 }
 
+function isIn(directory: string, path: string, ending: string): boolean {
+  return path.slice(0, path.lastIndexOf("/")) === directory && path.endsWith(ending);
+}
+
 async function readShown(
   files: Pick<Files, "stat" | "readPart">,
   path: string,
-  bytesMax: number,
+  { bytesMax, hasVariables }: { readonly bytesMax: number; readonly hasVariables: boolean },
 ): Promise<Uint8Array | undefined> {
   try {
     const info = await files.stat(path);
-    const isShown = info?.kind === "file" && (info.mode & readableByAll) !== 0 &&
+    const isShown = info?.kind === "file" && (hasVariables || (info.mode & readableByAll) !== 0) &&
       info.sizeBytes <= bytesMax;
     return isShown ? await files.readPart(path, 0, info.sizeBytes) : undefined;
   } catch (error) {

@@ -3,6 +3,8 @@ import type { Step } from "../../plan/mod.ts";
 import { MemoryDisk, MemoryFiles } from "../../sim/mod.ts";
 import { currentFiles } from "./current_files.ts";
 
+const paths = { units: "/units", data: "/data" };
+
 function writing(path: string, parts: { text?: string; artifact?: object } = { text: "new\n" }) {
   const write = { path, mode: "0644", ...parts };
   return { key: path, item: "web-0", why: "", needs: [], owns: [], do: { write } } as never as Step;
@@ -27,7 +29,7 @@ Deno.test("currentFiles() tells of files that the service has made, and that eve
     ),
     writing("/etc/new"),
   ];
-  const context = { files, stateFiles: files, options: { state: "/state" } };
+  const context = { files, stateFiles: files, options: { state: "/state", paths } };
   const owned = new Map([["web-0", [...own, "/etc/new"].map((path) => `file:${path}`)]]);
   deepEqual(await currentFiles(context as never, steps, owned), { "/etc/unit": "old\n" });
 });
@@ -36,7 +38,7 @@ Deno.test("currentFiles() tells of no more than a mebibyte of a host", async () 
   const files = new MemoryFiles(new MemoryDisk(() => 0));
   const paths = Array.from({ length: 20 }, (_, at) => `/${at}`);
   for (const path of paths) await files.writeNew(path, "x".repeat(64 * 1024), { mode: 0o644 });
-  const context = { files, stateFiles: files, options: { state: "/state" } };
+  const context = { files, stateFiles: files, options: { state: "/state", paths } };
   const owned = new Map([["web-0", paths.map((path) => `file:${path}`)]]);
   const found = await currentFiles(context as never, paths.map((path) => writing(path)), owned);
   deepEqual(Object.keys(found).length, 16);

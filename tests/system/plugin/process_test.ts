@@ -61,12 +61,14 @@ const keys = (steps: readonly { key: string }[]) => steps.map((step) => step.key
 const directory = "/var/lib/khutulun/data/khutulun.shop.web-0";
 const other = item({ id: "db-0", properties: { command: ["/usr/bin/db"] } });
 const unit = "khutulun.shop.web-0.service";
+const variables = "/etc/systemd/system/khutulun.shop.web-0.env";
 
 Deno.test("process reconcile writes what a person would write, and starts it", async () => {
   await onHost({}, async (host) => {
     const { steps, items } = await host.apply("process", "reconcile", [web()]);
     assert.deepEqual(keys(steps), [
       "write /var/lib/khutulun/data/khutulun.shop.web-0/web.py",
+      `write ${variables}`,
       `write ${unit}`,
       `enable ${unit}`,
       "daemon-reload",
@@ -486,6 +488,7 @@ Deno.test("process reconcile links units where the manager does not search for t
     const { steps } = await host.apply("process", "reconcile", [web()]);
     assert.deepEqual(keys(steps), [
       `write ${directory}/web.py`,
+      "write /root/units/khutulun.shop.web-0.env",
       `write ${unit}`,
       `link ${unit}`,
       `enable ${unit}`,

@@ -1,0 +1,56 @@
+/**
+ * The files with a unit's variables, mode 0600. Variables often hold passwords, and every user of a host can read a unit, from its
+ * file or with `systemctl show`. The unit has no digest of these files either, because a short password could be guessed from it.
+ */
+import { Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscript/mod";
+import { containerVariablesPath, variablesPath } from "../_shared/variables";
+
+export class VariableFile {
+  /** The text on the host; `null` if the file does not exist. */
+  readonly known: string | null;
+
+  /** @param wanted Empty if the item needs no such file. */
+  constructor(item: Item, readonly path: string, readonly wanted: string) {
+    const file = wanted.length > 0 || item.owns(`file:${path}`) ? readFile(path) : null;
+    this.known = file === null ? null : file.text;
+  }
+
+  get exists(): bool {
+    return this.known !== null;
+  }
+
+  get needsWrite(): bool {
+    const known = this.known;
+    return this.wanted.length > 0 && (known === null || known != this.wanted);
+  }
+}
+
+/** Reads an item's files, so it must be called before the first step. */
+export function readVariableFiles(item: Item, host: Host): VariableFile[] {
+  const unit = item.properties.objectOr("unit");
+  const variables = (item.properties.has("unit") ? unit : item.properties).objectOr("environment");
+  return [
+    new VariableFile(item, variablesPath(item, host), environmentFileText(variables)),
+    new VariableFile(item, containerVariablesPath(item, host), unit.textOr("podmanVariables", "")),
+  ];
+}
+
+export function anyNeedsWrite(files: VariableFile[]): bool {
+  for (let i = 0; i < files.length; i++) if (files[i].needsWrite) return true;
+  return false;
+}
+
+/** Returns `NAME="value"` lines. In double quotes, `EnvironmentFile=` preserves every character, including line feeds. */
+function environmentFileText(variables: Json): string {
+  const special = ["\\", '"', "$", "`"];
+  const names = variables.keys();
+  let text = "";
+  for (let i = 0; i < names.length; i++) {
+    let value = variables.at(names[i]).asText();
+    for (let n = 0; n < special.length; n++) {
+      value = value.split(special[n]).join("\\" + special[n]);
+    }
+    text += `${names[i]}="${value}"\n`;
+  }
+  return text;
+}
