@@ -26,6 +26,8 @@ const kept = "other:kept-directory:";
 /** What we have set of a directory that was there before: `mode 0750 PATH`, `owner ann PATH`. */
 const settled = "other:set-directory:";
 
+const templateMode = "other:directory-mode:";
+
 /** Nobody need have asked for this mode: a directory that was there before keeps its own. */
 const usualMode = "0755";
 
@@ -259,8 +261,18 @@ function set(item: Item, path: string, step: Step, what: string, argv: string[])
 function hasOtherMode(item: Item, path: string, found: Observed | null): bool {
   const mode = modeOf(item);
   if (found === null) return mode != usualMode;
-  const isKept = isOurs(item, path) && !isFilled(item);
-  return found.mode != (parseInt(mode, 8) as i32) && (isKept || mode != usualMode);
+  const wanted = parseInt(mode, 8) as i32;
+  if (found.mode == wanted) return false;
+  if (mode != usualMode) return true;
+  if (!isOurs(item, path) || isFilled(item)) return false;
+  // The default never reopens a directory that an administrator or a program has restricted, unless the template set that mode.
+  const isNarrower = (found.mode & ~wanted & 0o777) == 0;
+  return !isNarrower || item.owns(modeMark(path, found.mode));
+}
+
+/** Records that a directory of ours has its mode from the template, so that removing `mode` restores the default. */
+function modeMark(path: string, mode: i32): string {
+  return `${templateMode}${mode.toString(8)} ${path}`;
 }
 
 /** Whether the image of a container fills it: the image says whose it is, and who may do what. */
@@ -306,7 +318,12 @@ function tell(
     const text = differs ? `${found.names} ${found.mode.toString(8)}` : "";
     answer.attribute("as_found", Json.text(text));
   }
-  return answer.phase("ready").owned(ownedNow(item, path, mounts));
+  const owned = ownedNow(item, path, mounts);
+  const mark = modeMark(path, found.mode);
+  const isFromTemplate = item.owns(mark) || found.mode == (parseInt(modeOf(item), 8) as i32);
+  const isUsual = found.mode == (parseInt(usualMode, 8) as i32);
+  if (isOurs(item, path) && isFromTemplate && !isUsual) owned.push(mark);
+  return answer.phase("ready").owned(owned);
 }
 
 /**

@@ -350,3 +350,16 @@ Deno.test("directory unmounts what its node had mounted elsewhere, and does not 
     }
   });
 });
+
+Deno.test("directory widens a mode to the default only if the template had set it", async () => {
+  await PluginHost.with({}, async (host) => {
+    await host.apply("directory", "reconcile", [files({ mode: "0750" })]);
+    const unset = await host.apply("directory", "reconcile", [files()]);
+    assert.deepEqual(commands(unset.steps), [`chmod 0755 -- ${path}`]);
+    host.machine.disk.change(path, { mode: 0o700 });
+    assert.deepEqual((await host.apply("directory", "reconcile", [files()])).steps, []);
+    host.machine.disk.change(path, { mode: 0o777 });
+    const opened = await host.apply("directory", "reconcile", [files()]);
+    assert.deepEqual(commands(opened.steps), [`chmod 0755 -- ${path}`]);
+  });
+});
