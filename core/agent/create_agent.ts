@@ -65,6 +65,7 @@ import { TaskRunner } from "./runs/task_runner.ts";
 import { Triggers } from "./runs/triggers.ts";
 import {
   auditOfGossip,
+  DataAccess,
   followRing,
   type HostTrust,
   keepTrust,
@@ -158,8 +159,15 @@ async function assemble(
     own,
     dataDirectory: options.paths.data,
   });
-  // Plugins may make a directory in it without making this one. On a full disk their steps say what is wrong.
-  await files.makeDirectory(options.paths.data, { parents: true }).catch(() => {});
+  const dataAccess = new DataAccess({
+    files,
+    processes,
+    logger,
+    own,
+    mode: options.mode,
+    path: options.paths.data,
+  });
+  await dataAccess.open();
   const disks = new DataDisks({ files, logger, own });
   await disks.remember(options.paths.data);
   const dataParts = { clock, files, processes, logger, own, store, recorder, host: self.host };
@@ -257,6 +265,7 @@ async function assemble(
     tallies,
     lasting: new LastingCommands({ clock, processes, bus, recorder, recent }),
     copies,
+    dataAccess,
     disks,
     staleFolders,
     outgoing: new OutgoingMoves(clock, bus, random),

@@ -38,6 +38,7 @@ export {
   type Severity,
   toProblem,
 } from "./problem.ts";
+export { privateFilesName } from "./private_files.ts";
 export { RecentlyUsed, type RecentlyUsedBounds } from "./recently_used.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";

@@ -36,6 +36,8 @@ export interface SourceInfo {
   readonly kind: "file" | "directory";
   readonly sizeBytes: number;
   readonly executable: boolean;
+  /** Only its owner can read it. */
+  readonly isPrivate?: boolean;
 }
 
 /** A file that is written piece by piece. */

@@ -1,4 +1,11 @@
-import { fail, fetchedPath, formatBytes, type Problem, shellQuote } from "../base/mod.ts";
+import {
+  fail,
+  fetchedPath,
+  formatBytes,
+  privateFilesName,
+  type Problem,
+  shellQuote,
+} from "../base/mod.ts";
 import type { Upload } from "../api/mod.ts";
 import {
   checkContents,
@@ -281,9 +288,15 @@ export async function packFolder(
   const root = folder ?? commonFolder([...found.keys()]);
   const inside = (path: string) => root === "" ? path : path.slice(root.length + 1);
   const contents = new Map<string, PackedFile>();
+  const privatePaths: string[] = [];
   for (const [path, content] of [...found].sort(([a], [b]) => a < b ? -1 : 1)) {
-    const executable = (await it.files.stat(path))?.executable ?? false;
+    const { executable = false, isPrivate = false } = await it.files.stat(path) ?? {};
     contents.set(inside(path), { content, executable });
+    if (isPrivate && path !== entry) privatePaths.push(`${inside(path)}\n`);
+  }
+  if (privatePaths.length > 0) {
+    const content = new TextEncoder().encode(privatePaths.join(""));
+    contents.set(privateFilesName, { content, executable: false });
   }
   for (const [path, content] of fetched) contents.set(path, { content, executable: false });
   const { files, ahead } = await packFiles(contents);

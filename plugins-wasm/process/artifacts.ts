@@ -99,7 +99,7 @@ export class Artifacts {
       new Step(key, this.item.id, `bring "${artifact.at("fileName").asText()}" of ${this.item.id}`)
         .needingAll(isRendered(artifact) ? image : [])
         .owning(`directory:${this.directory}`).owning(`file:${path}`)
-        .copy(path, "0755", artifact.at("path").asText(), artifact.at("digest").asText());
+        .copy(path, modeOf(artifact), artifact.at("path").asText(), artifact.at("digest").asText());
       (this.readAgain.includes(this.differing[i]) ? this.reloadKeys : keys).push(key);
     }
     for (let i = 0; i < this.packed.length; i++) {
@@ -159,4 +159,15 @@ export class Artifacts {
       ? new Archive(this.item, artifact).packed
       : artifact.at("hostPath").asText();
   }
+}
+
+/** A file without a mode is executable, because a command may name it. */
+function modeOf(artifact: Json): string {
+  // A template's own artifact type may have a `mode` with another meaning.
+  const found = artifact.objectOr("properties").find("mode");
+  const quoted = found === null ? "" : found.toString();
+  const mode = quoted.substring(1, quoted.length - 1);
+  let isOctal = quoted.startsWith('"') && (mode.length == 3 || mode.length == 4);
+  for (let i = 0; i < mode.length; i++) isOctal = isOctal && "01234567".includes(mode.charAt(i));
+  return isOctal ? mode : "0755";
 }

@@ -5,6 +5,7 @@ import type { GraphSpec } from "../../store/mod.ts";
 import type { ProfileFiles } from "../packages/language.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 import type { DeployContext } from "./deploy_context.ts";
+import { withPrivateArtifacts } from "./private_artifacts.ts";
 
 /** What is compiled: a template with its inputs. */
 export interface TemplateRequest {
@@ -41,7 +42,8 @@ export async function compileRequest(
   ]);
   const compile = async (profiles: readonly ProfileFiles[]) => {
     const made = await language.compile({ ...request, profiles, substitutes: stand });
-    const whole = made.value && !hasErrors(made.problems) && withStorage(flatten(made.value));
+    const whole = made.value && !hasErrors(made.problems) &&
+      withStorage(withPrivateArtifacts(flatten(made.value), request.files, there?.clout));
     if (!whole) return { problems: made.problems };
     const problems = [...made.problems, ...whole.problems];
     return { clout: hasErrors(problems) ? undefined : whole.value, problems };

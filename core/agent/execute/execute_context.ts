@@ -1,5 +1,6 @@
 import type { ServiceRef } from "../../base/mod.ts";
 import type { RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
+import type { Item } from "../../plugin/mod.ts";
 import type { AgentContext } from "../context/agent_context.ts";
 import type { LastingCommands } from "./lasting_commands.ts";
 
@@ -17,6 +18,10 @@ export interface ExecuteContext extends AgentContext {
   };
   /** Keeps scripts from using completion records that a removal has invalidated. */
   readonly staleFolders: { beforeStep(ref: ServiceRef, step: Step): Promise<void> };
+  readonly dataAccess: {
+    grant(id: string, items: readonly Item[]): Promise<void>;
+    updateModes(items: readonly Item[]): Promise<void>;
+  };
   readonly lasting: LastingCommands;
   readonly secrets: { open(source: SecretSource): Promise<Uint8Array> };
   /** What plugins answered a moment ago is no longer true once steps run. */

@@ -1,5 +1,6 @@
 import type { ServiceRef } from "../../base/mod.ts";
 import { type HostPlan, joinSteps, type Step } from "../../plan/mod.ts";
+import type { Item } from "../../plugin/mod.ts";
 import { filesAt } from "../context/files_at.ts";
 import { type EffectPorts, runStep } from "./effects.ts";
 import { execute, type ExecutionResult, type Executor } from "./execute.ts";
@@ -8,6 +9,8 @@ import type { LastingAsker } from "./lasting_commands.ts";
 
 /** What goes with the steps of a plan. */
 export interface StepHooks extends Pick<Executor, "gate" | "report"> {
+  /** The items of the service on this host. A plan that starts workloads needs them, to grant access to their files. */
+  readonly items?: readonly Item[];
   readonly before?: (step: Step) => Promise<void>;
   readonly after?: (step: Step) => void;
   /** Says for whom a command is run that may take long: for a removal where absent. */
@@ -29,6 +32,7 @@ export async function executePlan(
   const {
     clock,
     copies,
+    dataAccess,
     files,
     host,
     lasting,
@@ -62,7 +66,11 @@ export async function executePlan(
       }
     },
   };
-  const { before, after, explain, gate, report } = hooks;
+  const { after, explain, gate, items = [], report } = hooks;
+  const before = async (step: Step): Promise<void> => {
+    if (step.gate === "start") await dataAccess.grant(step.item, items);
+    await hooks.before?.(step);
+  };
   recent.forget(ref);
   logger.log("info", `Carries out ${plan.steps.length} steps`, { ...ref, host });
   const result = await execute(plan, {
@@ -70,7 +78,7 @@ export async function executePlan(
     report,
     own: (steps) => own.ledger.add(ref, steps.map(({ item, owns }) => ({ item, resources: owns }))),
     run: async (step, stop) => {
-      await before?.(step);
+      await before(step);
       await staleFolders.beforeStep(ref, step);
       const carryOut = () =>
         runStep(step, ports, stop).catch(async (error) => {
@@ -80,12 +88,13 @@ export async function executePlan(
       const { besides = [], item, sole } = step;
       if (sole === undefined) await carryOut();
       else await own.ledger.giveUp(ref, { items: [item, ...besides], resource: sole }, carryOut);
+      if ("write" in step.do) await dataAccess.grant(item, items);
       after?.(step);
     },
     together: {
       clock,
       run: async (steps, stop) => {
-        for (const each of steps) await before?.(each);
+        for (const each of steps) await before(each);
         await runStep(joinSteps(steps), ports, stop);
         for (const each of steps) after?.(each);
       },

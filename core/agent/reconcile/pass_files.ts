@@ -15,6 +15,7 @@ export async function provideFiles(state: PassState): Promise<void> {
     ...await trustedFiles.provide(items, holding),
     ...await sockets.provide(items),
   ];
+  await state.context.dataAccess.updateModes(items.map(({ item }) => item));
   const againMs = trustedFiles.againMs(items);
   if (againMs !== undefined) state.again(againMs);
   for (const [id, found] of problems) {

@@ -42,6 +42,7 @@ export class PlanRun {
       if (!opening.has(id)) this.#tellElsewhere(id, "start");
     }
     return executePlan(this.#state.context, this.#state.subject.state.ref, plan, {
+      items: this.#state.items.map(({ item }) => item),
       before: async (step) => {
         await this.#state.endings.quiet(step, this.#state.signal);
         await this.#state.fenced.pass(step);

@@ -3,6 +3,7 @@
  * and the log of who did what. What certificates and tokens are is in the room `trust/`.
  */
 export { auditOfGossip } from "./audit_of_gossip.ts";
+export { DataAccess } from "./data_access.ts";
 export { HostTrust, openTrust } from "./host_trust.ts";
 export type { TrustOwner } from "./trust_files.ts";
 export { keepTrust } from "./keep_trust.ts";

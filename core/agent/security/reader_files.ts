@@ -44,12 +44,12 @@ export class ReaderFiles {
    * Makes the directory of an item's files, in one that all items have theirs in, and returns whose it is: the agent's own, also where
    * the workload has another user, who may pass it and not change it.
    *
-   * @param root What `above` is in; others may pass both where they may pass the directory.
+   * @param root The parent of `above`, if others must be allowed to traverse that too.
    */
   async prepare(
     directory: string,
     { root, above, mode }: {
-      readonly root: string;
+      readonly root?: string;
       readonly above: string;
       readonly mode: number;
     },
@@ -62,7 +62,9 @@ export class ReaderFiles {
     if (found.uid !== own.uid) await files.setOwner(directory, own.uid, own.gid);
     else if (mode > found.mode) await this.#close(directory);
     if (found.mode !== mode) await files.setMode(directory, mode);
-    if (mode & 0o001) { for (const each of [root, above]) await letOthersPass(files, each); }
+    if (mode & 0o001) {
+      for (const each of root ? [root, above] : [above]) await letOthersPass(files, each);
+    }
     return own.uid;
   }
 

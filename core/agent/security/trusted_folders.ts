@@ -34,7 +34,6 @@ export class TrustedFolders {
     const owner = await this.#readers.ownerOf(reader);
     (this.#there ??= await this.#list()).add(item.name);
     const uid = await this.#readers.prepare(trustedDirectory(this.#data, item.name), {
-      root: this.#data,
       above: trustedDirectory(this.#data),
       mode: owner ? 0o711 : 0o700,
     });

@@ -92,6 +92,7 @@ function filesOf(it: Surroundings): ImportFiles {
     read: async (path) =>
       (await it.files.stat(path))?.kind === "file" ? await it.files.read(path) : undefined,
     kind: async (path) => (await it.files.stat(path))?.kind,
+    isPrivate: async (path) => (await it.files.stat(path))?.isPrivate ?? false,
     list: async (path) =>
       (await it.files.stat(path))?.kind === "directory" ? await it.files.list(path) : [],
     absolute: (path) =>

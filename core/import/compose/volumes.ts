@@ -104,7 +104,18 @@ async function beside(it: Service, item: YamlNode, mounted: Mount, source: strin
   const isHome = source.startsWith("~");
   const path = isHome ? source : it.path(source, item);
   const kind = isHome ? undefined : await it.whole.files.kind(path);
-  if (kind === "file" && (!inPlace || written.test(path))) return file(it, item, mounted, path);
+  if (kind === "file" && (!inPlace || written.test(path))) {
+    const artifactsBefore = it.node.artifacts.size;
+    const place = file(it, item, mounted, path);
+    if (it.node.artifacts.size > artifactsBefore && await it.whole.files.isPrivate?.(path)) {
+      it.say("differs", item, "is private here, but every user in the container can read it", {
+        place,
+        item: path,
+        fix: 'To let only root read it, give its artifact properties: { mode: "0600" }',
+      });
+    }
+    return place;
+  }
   const there = placeOnHost(it.whole, path);
   if (kind === "file") return fileOf(it, mounted, there);
   if (kind === undefined && looksLikeFile.test(source)) {

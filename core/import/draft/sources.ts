@@ -20,6 +20,8 @@ export interface ImportFiles {
   /** Returns what a file holds; nothing where there is no such file. */
   read(path: string): Promise<Uint8Array | undefined>;
   kind(path: string): Promise<"file" | "directory" | undefined>;
+  /** Whether only its owner can read a file. */
+  isPrivate?(path: string): Promise<boolean>;
   /** Returns the names in a folder; none where there is no such folder. */
   list(path: string): Promise<readonly string[]>;
   /** Returns the whole path of a relative one. */

@@ -3,6 +3,7 @@ interface PathInfo {
   readonly kind: "file" | "directory";
   readonly sizeBytes: number;
   readonly executable: boolean;
+  readonly isPrivate: boolean;
 }
 
 /** The files of whoever runs the command; relative paths start at the working directory. */
@@ -66,6 +67,7 @@ export const userFiles = {
       kind: info.isFile ? "file" : "directory",
       sizeBytes: info.size,
       executable: ((info.mode ?? 0) & 0o111) !== 0,
+      isPrivate: ((info.mode ?? 0o644) & 0o044) === 0,
     };
   },
 };
