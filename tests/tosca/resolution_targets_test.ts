@@ -636,3 +636,18 @@ resolves(
 `,
   { errors: ["TOSCA_FILTER_WAITS"] },
 );
+
+for (const count of ["0", "{ $get_input: n }"]) {
+  const template = (optional: boolean): string => `
+  inputs: { n: { type: integer, default: 0 } }
+  node_templates:
+    m: { type: Machine, count: ${count} }
+    p: { type: Program, requirements: [ host: { node: m, optional: ${optional} } ] }
+`;
+  resolves(`refuses a mandatory requirement whose target has the count ${count}`, template(false), {
+    errors: ["TOSCA_UNFULFILLED"],
+  });
+  resolves(`skips an optional requirement whose target has the count ${count}`, template(true), {
+    edges: [],
+  });
+}

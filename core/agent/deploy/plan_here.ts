@@ -7,6 +7,7 @@ import type { BuiltItem, ServiceSnapshot } from "../items/items.ts";
 import { observedAttributes } from "../items/observed_attributes.ts";
 import { plannedJobs } from "../jobs/planned_jobs.ts";
 import type { HostPlanRequest } from "../members/peers.ts";
+import { profileFile } from "../packages/profile_files.ts";
 import { substituteFile } from "../packages/substitutes.ts";
 import { plannedRenames } from "../restore/relocate_data.ts";
 import { noticeWarnings } from "../service/notices.ts";
@@ -84,7 +85,8 @@ async function snapshotOf(
     // Each host has the state where it was mounted.
     artifacts: new Map(
       Object.entries(artifacts).map(([file, digest]) => {
-        const { ref, path } = substituteFile(file) ?? { ref: template, path: file };
+        const { ref, path } = substituteFile(file) ?? profileFile(file) ??
+          { ref: template, path: file };
         return [file, { path: store.packages.path(ref, path), digest }];
       }),
     ),

@@ -11,6 +11,7 @@ import { type Instance, resourceName } from "../../plan/mod.ts";
 import { digestOfFile, type PackageRef, type Store } from "../../store/mod.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Language } from "../packages/language.ts";
+import { profilesWithFilesIn } from "../packages/profile_files.ts";
 import type { Realisers } from "../packages/realisers.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
@@ -109,9 +110,9 @@ export class SnapshotMaker {
     return index;
   }
 
-  /** Adds the files of the templates that stand in for nodes of a graph. */
+  /** Adds the files of the profiles that a graph uses, and of the templates that stand in for its nodes. */
   async withSubstitutes(own: ArtifactIndex, clout: Clout): Promise<ArtifactIndex> {
-    const others = substitutesIn(clout);
+    const others = [...substitutesIn(clout), ...profilesWithFilesIn(clout)];
     if (others.length === 0) return own;
     const all = new Map(own);
     for (const { prefix, ref } of others) {

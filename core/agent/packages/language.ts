@@ -15,6 +15,8 @@ import type { PackageFiles } from "./upload.ts";
 /** Files that a template may import as a profile. */
 export interface ProfileFiles {
   readonly package: string;
+  /** The prefix of its artifacts' paths in a graph. */
+  readonly prefix?: string;
   readonly files: PackageFiles;
 }
 

@@ -2,6 +2,7 @@ import { commonNamespace } from "../../base/mod.ts";
 import type { CurrentPackage, PackageRef, Store } from "../../store/mod.ts";
 import type { ProfileFiles } from "./language.ts";
 import { PackageCache } from "./package_cache.ts";
+import { profilePrefix } from "./profile_files.ts";
 import type { RegisteredProfile } from "./views.ts";
 
 /** Returns the TOSCA files of a profile as they are sent. */
@@ -66,7 +67,11 @@ export class ProfileCatalog {
 
   #read(refs: readonly PackageRef[]): Promise<ProfileFiles[]> {
     return Promise.all(
-      refs.map(async (ref) => ({ package: ref.name, files: await this.#cache.read(ref) })),
+      refs.map(async (ref) => ({
+        package: ref.name,
+        prefix: profilePrefix(ref),
+        files: await this.#cache.read(ref),
+      })),
     );
   }
 }

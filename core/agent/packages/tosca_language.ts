@@ -16,7 +16,6 @@ import { hasFiles, ownPaths, pathFor, tellsOwnFiles } from "../service/trusted_e
 import { jsonToValue } from "../service/values.ts";
 import { placeOf } from "../service/wiring.ts";
 import type { Language, ProfileFiles } from "./language.ts";
-import type { SubstituteFiles } from "./substitutes.ts";
 import type { PackageFiles } from "./upload.ts";
 
 type Tosca = typeof import("../../tosca/mod.ts");
@@ -46,7 +45,7 @@ export function toscaLanguage(): Language {
         }),
         entry: each.entry,
       }));
-      const all = [{ prefix: "", files }, ...substitutes];
+      const all = [{ prefix: "", files }, ...substitutes, ...profiles];
       return await tosca.compile({
         ...source,
         inputs,
@@ -60,7 +59,8 @@ export function toscaLanguage(): Language {
         ...sourcesOf(tosca, files, profiles),
         entry,
         cache,
-        findArtifact: (path) => Promise.resolve(findArtifact([{ prefix: "", files }], path)),
+        findArtifact: (path) =>
+          Promise.resolve(findArtifact([{ prefix: "", files }, ...profiles], path)),
       });
     },
     async describeInputs({ files, entry, profiles }) {
@@ -90,13 +90,13 @@ export function toscaLanguage(): Language {
   };
 }
 
-/** Finds the file of an artifact in the template's package, or in those of templates that may stand in for its nodes. */
+/** Finds the file of an artifact in the template's package, in a profile, or in a template that may stand in for a node. */
 function findArtifact(
-  packages: readonly Pick<SubstituteFiles, "prefix" | "files">[],
+  packages: readonly Pick<ProfileFiles, "prefix" | "files">[],
   path: string,
 ): ArtifactFile | undefined {
   for (const { prefix, files } of packages) {
-    if (!path.startsWith(prefix)) continue;
+    if (prefix === undefined || !path.startsWith(prefix)) continue;
     const inside = path.slice(prefix.length);
     const found = files.get(inside) ?? files.get(fetchedPath(inside));
     if (found) return { pieces: found.large?.pieces ?? (() => [found.bytes]) };
@@ -113,7 +113,10 @@ function sourcesOf(tosca: Tosca, files: PackageFiles, profiles: readonly Profile
 
 function profileSources(tosca: Tosca, profiles: readonly ProfileFiles[]): ProfileSource[] {
   return profiles.flatMap((each) =>
-    tosca.findProfiles(bytesOf(each.files), { prefix: `${each.package}/` })
+    tosca.findProfiles(bytesOf(each.files), {
+      prefix: `${each.package}/`,
+      artifactPrefix: each.prefix,
+    })
   );
 }
 

@@ -18,7 +18,7 @@ export function writeTemplate(
   const policies = [...draft.policies].map(([name, policy]) => new Map([[name, policy]]));
   const service = {
     inputs: draft.inputs.size > 0 ? new Map([...draft.inputs].map(inputOf)) : undefined,
-    node_templates: new Map(nodes.map((node) => [node.name, nodeOf(node)])),
+    node_templates: new Map(nodes.map((node) => [node.name, nodeOf(node, nodes)])),
     policies: policies.length > 0 ? policies : undefined,
   };
   const { head, layout, settings } = placeComments(draft, files, (place) => {
@@ -76,7 +76,15 @@ function inputOf([name, input]: readonly [string, object]): [string, Writable] {
   return [name, { ...input } as Writable];
 }
 
-function nodeOf(node: NodeDraft): Writable {
+/** A requirement is optional if its target may have the count 0, as a service of a compose profile may. */
+function targetOf(target: Writable, nodes: readonly NodeDraft[]): Writable {
+  const mayBeAbsent = nodes.some(({ name, count = 1 }) =>
+    name === target && (count === 0 || typeof count === "object")
+  );
+  return mayBeAbsent ? { node: target, optional: true } : target;
+}
+
+function nodeOf(node: NodeDraft, nodes: readonly NodeDraft[]): Writable {
   const { type, copy, description, count, properties, artifacts, requirements } = node;
   return {
     ...(copy === undefined ? { type } : { copy }),
@@ -85,7 +93,7 @@ function nodeOf(node: NodeDraft): Writable {
     properties: properties.size > 0 ? inOrder(properties) : undefined,
     artifacts: artifacts.size > 0 ? artifacts : undefined,
     requirements: requirements.length > 0
-      ? requirements.map(([name, target]) => new Map([[name, target]]))
+      ? requirements.map(([name, target]) => new Map([[name, targetOf(target, nodes)]]))
       : undefined,
   };
 }

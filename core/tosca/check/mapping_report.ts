@@ -17,6 +17,14 @@ export class MappingReport {
 
   unknown(at: YamlNode, what: string, noun: string, name: string, known: Iterable<string>): void {
     const names = [...known];
+    if (noun === "input" && at.kind !== "scalar") {
+      return this.error(
+        at,
+        `${what}: it must name an input`,
+        "A mapping to a list or to a constant value belongs to an earlier TOSCA, not to 2.0",
+        'Write "PROPERTY: INPUT". For a constant, use a "substitution_filter"',
+      );
+    }
     this.error(
       at,
       `${what}: there is no ${noun} "${name}"`,

@@ -26,6 +26,7 @@ import {
 } from "./library/mod.ts";
 import { findFunction, type Scope } from "./scope.ts";
 import type { NodeView, View } from "./views.ts";
+import { successors } from "./earlier_forms.ts";
 
 /** What an expression may refer to, known before there is a graph. */
 export interface StaticScope extends Pick<Scope, "model" | "toscaFile" | "functions"> {
@@ -349,18 +350,6 @@ function resultOf(
       return undefined;
   }
 }
-
-/** Functions of earlier drafts, and what to write now. */
-const successors: Readonly<Record<string, string>> = {
-  in_range:
-    "Write { $and: [ { $greater_or_equal: [ $value, MIN ] }, { $less_or_equal: [ $value, MAX ] } ] }",
-  min_length: "Write { $greater_or_equal: [ { $length: [ $value ] }, MIN ] }",
-  max_length: "Write { $less_or_equal: [ { $length: [ $value ] }, MAX ] }",
-  pattern: "Write { $matches: [ $value, PATTERN ] }",
-  get_operation_output: 'Map the output to an attribute with "outputs", and read the attribute',
-  get_nodes_of_type: "Use a path with ALL: { $get_property: [ TEMPLATE, ALL, PROPERTY ] }",
-  get_target_name: "Use a path: { $get_property: [ SELF, TARGET, PROPERTY ] }",
-};
 
 function reportUnknown(call: CallExpression, scope: StaticScope): void {
   const at = call.at.kind === "map" ? call.at.entries[0].key : call.at;

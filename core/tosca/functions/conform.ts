@@ -30,6 +30,7 @@ import { builtInFunctions, graphFunctions } from "./library/mod.ts";
 import type { Scope } from "./scope.ts";
 import { base64Length, readTimestamp, readVersion } from "./text_types.ts";
 import { clauseWords } from "./words.ts";
+import { explainEarlierForm } from "./earlier_forms.ts";
 
 /**
  * Returns a value as its schema wants it: converted where TOSCA converts (an integer where a float is wanted, a
@@ -355,6 +356,7 @@ function report(datum: Datum, schema: Schema, scope: Scope, label: string, misfi
     what: `Cannot take ${show(datum, 40)} as ${label}: it must be ${kind}`,
     why: misfit.why,
     fix: callFix(datum) ?? misfit.fix ?? kindFixes[type.base] ?? "Write a value of that type",
+    ...explainEarlierForm(datum.at, type.base === "boolean"),
   });
 }
 

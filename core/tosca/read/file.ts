@@ -50,6 +50,15 @@ const longImport = entity("import definition", {
     namespace_prefix: offerName("namespace"),
   },
   renamed: { file: "url", namespace_prefix: "namespace" },
+  earlierForm(name, node) {
+    const value = node.get(name)!;
+    const file = stringOf(value.kind === "map" ? value.get("file") ?? value : value);
+    if (node.entries.length > 1 || file === undefined) return undefined;
+    return {
+      form: 'An import of the form "NAME: FILE"',
+      fix: `Write "- url: ${file}". To use its types as ${name}:TYPE, add "namespace: ${name}"`,
+    };
+  },
 });
 
 /** An import definition (TOSCA 2.0, section 6.8). */

@@ -41,6 +41,11 @@ export interface EntityOptions {
   readonly copiedBy?: string;
   /** Keynames of earlier TOSCA versions, each with what to write now. */
   readonly drafts?: Readonly<Record<string, Fix>>;
+  /** Recognizes an entry of an earlier TOSCA version whose key is a name of the author's choice. */
+  readonly earlierForm?: (
+    name: string,
+    node: YamlMap,
+  ) => { readonly form: string; readonly fix: Fix } | undefined;
   /** Keynames of earlier TOSCA versions that hold what another holds now. */
   readonly renamed?: Readonly<Record<string, string>>;
   /** More keynames that are known and not read. */
@@ -106,14 +111,17 @@ function unknownKeyname(
   const near = name === undefined
     ? undefined
     : nearest(name, names.filter((each) => !node.entry(each)));
-  report.error(successor ? "TOSCA_KEYNAME_DRAFT" : "TOSCA_KEYNAME_UNKNOWN", key, {
+  const earlier = successor === undefined && near === undefined && name !== undefined
+    ? options.earlierForm?.(name, node)
+    : undefined;
+  report.error(successor || earlier ? "TOSCA_KEYNAME_DRAFT" : "TOSCA_KEYNAME_UNKNOWN", key, {
     what: `Cannot read ${label}: ${articled(noun)} has no keyname ${
       name === undefined ? `that is ${describeNode(key)}` : `"${name}"`
     }`,
-    why: successor
-      ? `"${name}" belongs to an earlier TOSCA, not to 2.0`
+    why: successor || earlier
+      ? `${earlier?.form ?? `"${name}"`} belongs to an earlier TOSCA, not to 2.0`
       : `The keynames here are ${listed(names)}`,
-    fix: successor ??
+    fix: successor ?? earlier?.fix ??
       (near === undefined
         ? "Remove it, or check under which element it belongs"
         : offerMeant(name!, near)),

@@ -1,6 +1,6 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { implementationDefinition } from "./artifact.ts";
-import { entity, mapOf, type Read, type Reader } from "./grammar.ts";
+import { entity, type EntityOptions, mapOf, type Read, type Reader } from "./grammar.ts";
 import { offerName } from "./offers.ts";
 import { parameterDefinition } from "./parameter_definition.ts";
 import { isLongForm } from "./property_definition.ts";
@@ -34,7 +34,14 @@ const operationDefinition: Reader<OperationDefinition> = shapedLike(
   },
 );
 
+/** Earlier versions had operations directly under the interface. */
+const earlierForm: EntityOptions["earlierForm"] = (name) => ({
+  form: "An operation directly under an interface",
+  fix: `If it is an operation, put it under "operations": operations: { ${name}: … }`,
+});
+
 const operationDrafts = {
+  earlierForm,
   drafts: {
     inputs_definition: offerName("inputs"),
   },
@@ -65,7 +72,7 @@ export const interfaceDefinition = entity("interface definition", {
   inputs: mapOf("input", parameterDefinition),
   operations: mapOf("operation", operationDefinition),
   notifications: mapOf("notification", operationDefinition),
-}, { drafts: standardOperations });
+}, { drafts: standardOperations, earlierForm });
 
 export type InterfaceDefinition = Read<typeof interfaceDefinition>;
 
@@ -99,6 +106,7 @@ export const interfaceAssignment = entity("interface assignment", {
   metadata: anyMap,
 }, {
   drafts: { ...standardOperations, type: "Remove it: the node type defines the interface's type" },
+  earlierForm,
 });
 
 export type InterfaceAssignment = Read<typeof interfaceAssignment>;

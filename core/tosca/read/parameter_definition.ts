@@ -26,7 +26,12 @@ export interface ParameterDefinition extends Entity<typeof fields> {
   readonly isShort?: true;
 }
 
-const long = entity("parameter definition", fields, { drafts: valueDrafts });
+const long = entity("parameter definition", fields, {
+  drafts: {
+    ...valueDrafts,
+    derived_from: 'Write "type": a definition has a type, it does not derive from one',
+  },
+});
 
 /** Reads a parameter definition; anything that is not a map of its keynames is the short form. */
 export const parameterDefinition: Reader<ParameterDefinition> = shapedLike(

@@ -34,13 +34,27 @@ const operationCall: Reader<Read<typeof longOperationCall>> = shapedLike(
   },
 );
 
-/** Reads an activity (TOSCA 2.0, section 13.5): exactly one of its keynames is there, which is checked later. */
-export const activityDefinition = entity("activity", {
+const longActivity = entity("activity", {
   delegate: workflowCall,
   set_state: text,
   call_operation: operationCall,
   inline: workflowCall,
 }, { drafts: { operation: offerName("call_operation") } });
+
+/** Reads an activity (TOSCA 2.0, section 13.5): exactly one of its keynames is there, which is checked later. */
+export const activityDefinition: typeof longActivity = shapedLike(
+  longActivity,
+  (node, report, label) => {
+    const name = stringOf(node);
+    if (!name) return longActivity(node, report, label);
+    report.error("TOSCA_KIND", node, {
+      what: `Cannot read ${label}: it must be a map, found a string`,
+      why: "An activity that is a bare name belongs to an earlier TOSCA, not to 2.0",
+      fix: `Write "call_operation: ${name}"`,
+    });
+    return { at: node, isPartial: true };
+  },
+);
 
 export type ActivityDefinition = Read<typeof activityDefinition>;
 

@@ -24,7 +24,8 @@ export function fulfilFixed(service: Instantiation, demand: Demand): boolean {
     node = index === undefined ? undefined : nodes[Number(index)];
     if (index !== undefined && !node) reportIndex(service, demand, index, nodes.length);
   }
-  if (node) connectFixed(service, demand, node); // Else its count is 0, or what is wrong was reported.
+  if (node) connectFixed(service, demand, node);
+  else if (!assignment.targetIndex) reportNoNodes(service, demand);
   service.settle(demand);
   return true;
 }
@@ -77,6 +78,23 @@ function reportIndex(service: Instantiation, demand: Demand, index: bigint, coun
       assignment.target!.name
     }" makes ${count} nodes, none with the index ${index}`,
     fix: "Raise the count of the target, or compute another index",
+  });
+}
+
+/** Reports a mandatory requirement whose target has the count 0 (TOSCA 2.0, sections 4.2.2 and 8.5.4). */
+function reportNoNodes(service: Instantiation, { assignment, source }: Demand): void {
+  const { report } = service.model;
+  const { name, type, definition: { count } } = assignment.target!;
+  // Without a count, or with a wrong one, the cause is reported at the target.
+  if (assignment.isOptional || !type || !count || report.hasErrorIn(count)) return;
+  // Validation has no inputs, so a computed count may be higher in a deploy.
+  if (service.isLenient && count.kind !== "scalar") return;
+  report.error("TOSCA_UNFULFILLED", siteOf(assignment), {
+    what: `Cannot fulfil requirement "${assignment.requirement.name}" of ${source.label}`,
+    why: `The requirement is mandatory, and node template "${name}" has the count 0 (${
+      placeOf(count)
+    })`,
+    fix: `Raise the count of "${name}", or write { node: ${name}, optional: true }`,
   });
 }
 

@@ -12,6 +12,7 @@ import type { ToscaFileCache } from "./tosca_file_cache.ts";
 /** A TOSCA file that was read, with the files that it imports. */
 export interface ToscaFile {
   /** Unique among all files of a run. */
+  /** Unique in the process, because a run may use cached files of earlier runs. */
   readonly id: string;
   readonly path: string;
   /** As problems name it. */
@@ -22,6 +23,8 @@ export interface ToscaFile {
   readonly isContained: boolean;
   /** What stands before the paths of its artifacts' files in the graph. */
   readonly artifactPrefix: string;
+  /** See `SourceFiles.profilePaths`. */
+  readonly profilePaths?: ReadonlySet<string>;
   readonly definition: FileDefinition;
   /** Names that have come into its profile later, as its metadata says: they give way to others. */
   readonly added: ReadonlySet<string>;
@@ -119,16 +122,17 @@ export class Loader {
     file: string,
     from: FileRequest,
   ): ToscaFile {
-    const { id, path, files } = from;
+    const { path, files } = from;
     // What a section that could not be read would have defined is unknown, as if it were imported from nowhere.
     const failed = definition.isPartial ? [undefined] : [];
     const toscaFile: ToscaFile = {
-      id,
+      id: String(++filesLoaded),
       path,
       file,
       root: from.root,
       isContained: files.isContained ?? false,
       artifactPrefix: files.artifactPrefix ?? "",
+      profilePaths: files.profilePaths,
       definition,
       added: addedNames(definition),
       profile: definition.profile?.value ?? from.profile,
@@ -314,6 +318,8 @@ export class Loader {
     });
   }
 }
+
+let filesLoaded = 0;
 
 /** Of the community's profile the files are in an earlier grammar: who names them by their address gets the one of that name. */
 const simpleProfile = "org.oasis-open.simple:2.0";

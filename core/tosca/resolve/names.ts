@@ -1,6 +1,6 @@
 import { nearest } from "../../base/mod.ts";
 import { type Entry, listed } from "../read/grammar.ts";
-import { type Fix, offerMeant, offerNearest } from "../read/offers.ts";
+import { type Fix, offerMeant, offerName, offerNearest } from "../read/offers.ts";
 import { placeOf, type Report } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { ResolvedImport, ToscaFile } from "./load_files.ts";
@@ -133,6 +133,15 @@ export class Names {
           this.visibleNames(toscaFile, section, name.value).filter(isFit),
         ) ??
           absent?.fix ?? `Import the file with "namespace: ${prefix}"`,
+      });
+      return;
+    }
+    const withColon = name.value.replace(".", ":");
+    if (withColon !== name.value && this.find(toscaFile, section, withColon)) {
+      report.error("TOSCA_TYPE_UNKNOWN", name.node, {
+        what: `Cannot find the ${kind} "${name.value}" of ${label}`,
+        why: "A dot after a namespace belongs to an earlier TOSCA, not to 2.0",
+        fix: offerName(withColon),
       });
       return;
     }

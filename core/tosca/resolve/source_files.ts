@@ -16,6 +16,8 @@ export interface SourceFiles {
   failure?(path: string): string | undefined;
   /** What stands before the path of an artifact's file in the graph; nothing where absent. */
   readonly artifactPrefix?: string;
+  /** The paths of a profile's files. An artifact with another path is expected in the package of the template. */
+  readonly profilePaths?: ReadonlySet<string>;
 }
 
 /** A profile that templates may import by name. */
@@ -49,9 +51,9 @@ export function memoryFiles(
  */
 export function findProfiles(
   contents: ReadonlyMap<string, Uint8Array>,
-  options: { readonly prefix?: string } = {},
+  options: { readonly prefix?: string; readonly artifactPrefix?: string } = {},
 ): ProfileSource[] {
-  const files = memoryFiles(contents, options);
+  const files = { ...memoryFiles(contents, options), profilePaths: new Set(contents.keys()) };
   const decoder = new TextDecoder();
   const found: ProfileSource[] = [];
   for (const [entry, bytes] of contents) {

@@ -227,7 +227,10 @@ function toArtifact(
     : noValues;
   const file = filePath(definition, toscaFile);
   const isUnpacked = type !== undefined && typeMetadata(type).get("khutulun.unpacked") === true;
-  model.artifacts.push({ node: node.id, name, file, label, definition, isUnpacked });
+  // A client has only the TOSCA files of a registered profile, so only an agent can check its artifacts.
+  if (!toscaFile.profilePaths || toscaFile.artifactPrefix !== "") {
+    model.artifacts.push({ node: node.id, name, file, label, definition, isUnpacked });
+  }
   return {
     types: type?.lineage ?? [],
     file,
@@ -251,7 +254,8 @@ function filePath(definition: ArtifactDefinition, toscaFile: ToscaFile): string 
   if (repository) return `${repository.replace(/\/?$/, "/")}${file}`;
   if (/^[a-z][a-z0-9+.-]*:/i.test(file)) return file;
   if (/^https?:/i.test(toscaFile.path)) return new URL(file, toscaFile.path).href;
-  return toscaFile.artifactPrefix + joinPath(toscaFile.path, file);
+  const path = joinPath(toscaFile.path, file);
+  return toscaFile.profilePaths?.has(path) === false ? path : toscaFile.artifactPrefix + path;
 }
 
 function interfacesOf(
@@ -289,6 +293,7 @@ function toOperation(
 ): Operation {
   const own = assigned?.operations?.get(operation.name)?.value;
   const implementation = own?.implementation ?? operation.implementation?.definition;
+  const typeFile = own?.implementation ? undefined : operation.implementation?.toscaFile;
   const inputs = new Map<string, Value>();
   const { template } = self instanceof GraphNode ? self : self.source;
   const { toscaFile } = template;
@@ -324,7 +329,9 @@ function toOperation(
     return target ? [[name, target] as const] : [];
   }));
   return {
-    ...(implementation ? { implementation: toImplementation(implementation, toscaFile) } : {}),
+    ...(implementation
+      ? { implementation: toImplementation(implementation, toscaFile, typeFile) }
+      : {}),
     inputs,
     ...(implementation && mapped.length > 0 && { mapped }),
     ...(implementation && sets.size > 0 && { sets }),
@@ -341,12 +348,17 @@ function targetOf(mapping: YamlNode, { type }: GraphNode): OutputTarget | undefi
   return { path: [attribute, ...keys], type: keys.length > 0 ? "string" : schema.type.base };
 }
 
+/** @param typeFile The file of the type that defines the implementation. If it is part of a profile, the profile may have the scripts. */
 function toImplementation(
   definition: ImplementationDefinition,
   toscaFile: ToscaFile,
+  typeFile: ToscaFile | undefined,
 ): NonNullable<Operation["implementation"]> {
-  const nameOf = (each: NonNullable<ImplementationDefinition["primary"]>) =>
-    "at" in each ? filePath(each, toscaFile) : each.value;
+  const nameOf = (each: NonNullable<ImplementationDefinition["primary"]>): string => {
+    const path = joinPath(typeFile?.path ?? "", ("at" in each ? each.file : each)?.value ?? "");
+    if (typeFile?.profilePaths?.has(path)) return typeFile.artifactPrefix + path;
+    return "at" in each ? filePath(each, toscaFile) : each.value;
+  };
   return {
     ...(definition.primary ? { primary: nameOf(definition.primary) } : {}),
     dependencies: (definition.dependencies ?? []).map(nameOf),
