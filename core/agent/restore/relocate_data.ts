@@ -1,4 +1,4 @@
-import { type Problem, problem, toProblem } from "../../base/mod.ts";
+import { parentOf, type Problem, problem, toProblem } from "../../base/mod.ts";
 import { contentKind, type Instance, mountedType, type Step } from "../../plan/mod.ts";
 import { FileError } from "../../ports/mod.ts";
 import type { DataMarks } from "../data/data_marks.ts";
@@ -80,11 +80,18 @@ export async function plannedRenames(
     );
     const to = attributes.get(id)?.path;
     if (!isHere || typeof to !== "string" || from === to || !await files.stat(from)) continue;
+    const parent = parentOf(to) || "/";
+    const needs = await files.stat(parent) ? [] : [`make directory ${parent} for ${id}`];
+    for (const key of needs) {
+      const why = `make the directory "${parent}"`;
+      const exec = { argv: ["mkdir", "-p", "--", parent] };
+      steps.push({ key, item: id, why, needs: [], owns: [], timeoutMs: 60_000, do: { exec } });
+    }
     steps.push({
       key: `rename directory ${from}`,
       item: id,
       why: `rename the directory "${from}", with all that is in it, while nothing uses it`,
-      needs: [],
+      needs,
       owns: [],
       timeoutMs: 60_000,
       do: { exec: { argv: ["mv", "-T", "--", from, to] } },

@@ -1,4 +1,4 @@
-import { fail, type Problem, problem, toProblem } from "../../base/mod.ts";
+import { fail, parentOf, type Problem, problem, toProblem } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import { followsOf, type HostPlan, type Instance, type Step } from "../../plan/mod.ts";
 import type { Item } from "../../plugin/mod.ts";
@@ -122,7 +122,11 @@ export class Restore {
     const { ref } = this.#snapshot;
     const { id } = this.#instance;
     const path = this.#path();
-    if (this.#copy) await this.#checkPlace(this.#copy, path);
+    if (this.#copy) {
+      await this.#checkPlace(this.#copy, path);
+      // Before any user stops, so that a failure causes no downtime.
+      await this.#makeParent(path);
+    }
     const inTheWay = await this.#inTheWay(path);
     await this.#stopUsers(signal);
     if (inTheWay) await this.#executePlan([inTheWay], signal);
@@ -168,6 +172,23 @@ export class Restore {
       fix: `Stop what uses it, and copy it: cp -a ${aside}/. ${path}; or continue without ` +
         `it: khutulun service restart ${this.#snapshot.ref.service} ${this.#instance.id}`,
     });
+  }
+
+  async #makeParent(path: string): Promise<void> {
+    const { disks, files, options } = this.#context;
+    const parent = parentOf(path) || "/";
+    if (await files.stat(parent) !== undefined) return;
+    const disk = await disks.missing(path);
+    if (disk !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: `Cannot create "${parent}" for the data of ${this.#instance.id}`,
+        where: { host: options.hostName, subject: this.#instance.id },
+        why: `The disk "${disk.at}" is not mounted`,
+        fix: "Mount the disk; the agent tries again automatically",
+      });
+    }
+    await files.makeDirectory(parent, { parents: true });
+    await new LocalDirectories(this.#context).makeLast(parent);
   }
 
   /** Returns the step that takes away what is in the place of the copy, in the way in which it would be taken away in the end. */
