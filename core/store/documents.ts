@@ -474,6 +474,8 @@ export interface SecretSpec {
   /** When it was set, RFC 3339, and by whom. */
   readonly at: string;
   readonly by: string;
+  /** By service: the processes that had started with an earlier value when it was set. */
+  readonly readers?: Readonly<Record<string, readonly string[]>>;
 }
 
 /** A secret's name in the state. */

@@ -2,6 +2,7 @@ import { fail, formatServiceRef, isDnsLabel, nearest, ProblemError } from "../..
 import type { Random } from "../../ports/mod.ts";
 import { changeDocument, isConflict, type SecretRef, type SecretSpec } from "../../store/mod.ts";
 import { type AgentContext, timeText } from "../context/agent_context.ts";
+import { outdatedInstances, runningReaders } from "../service/outdated_secrets.ts";
 import { usersOfSecret } from "../service/secrets_read.ts";
 import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
 import type { HostTrust } from "./host_trust.ts";
@@ -32,21 +33,45 @@ export class SecretDesk {
     const at = timeText(this.#context.clock.nowMs());
     const written = await changeDocument(
       this.#context.store.secret(ref),
-      async () => ({
-        ...await this.#seals.seal(nameOf(ref), value, only),
-        ...(only && { only }),
-        at,
-        by,
-      }),
+      async (before) => {
+        const readers = await this.#hasValue(ref, before, base64)
+          ? before?.readers
+          : await runningReaders(ref, this.#context.store);
+        return {
+          ...await this.#seals.seal(nameOf(ref), value, only),
+          ...(only && { only }),
+          at,
+          by,
+          ...(readers && Object.keys(readers).length > 0 && { readers }),
+        };
+      },
     );
-    return viewOf(ref, written!.spec, written!.generation);
+    return await this.#view(ref, written!.spec, written!.generation);
+  }
+
+  /** Whether a secret has this value already. Returns false if this host cannot open the secret. */
+  async #hasValue(ref: SecretRef, spec: SecretSpec | undefined, base64: string): Promise<boolean> {
+    try {
+      return spec !== undefined &&
+        (await this.#seals.open(nameOf(ref), spec)).toBase64() === base64;
+    } catch (error) {
+      if (error instanceof ProblemError) return false;
+      throw error;
+    }
+  }
+
+  async #view(ref: SecretRef, spec: SecretSpec, generation: number): Promise<SecretView> {
+    const { at, by, to } = spec;
+    const outdated = await outdatedInstances(ref, spec, this.#context.store);
+    const hosts = Object.keys(to).sort();
+    return { ...ref, generation, at, by, hosts, ...(outdated.length > 0 && { outdated }) };
   }
 
   async list(namespace?: string): Promise<SecretView[]> {
     const views: SecretView[] = [];
     for (const ref of await this.#context.store.secrets(namespace)) {
       const latest = await this.#context.store.secret(ref).listed();
-      if (latest) views.push(viewOf(ref, latest.spec, latest.generation));
+      if (latest) views.push(await this.#view(ref, latest.spec, latest.generation));
     }
     return views;
   }
@@ -97,9 +122,9 @@ export class SecretDesk {
     if (!latest || latest.spec.to[host] === undefined) return;
     if (reachOf(latest.spec, keys, latest.spec.only) === "all") return;
     const { value } = await this.open(ref);
-    const { only, at, by } = latest.spec;
+    const { only, at, by, readers } = latest.spec;
     const sealed = await this.#seals.seal(nameOf(ref), value, only);
-    const spec = { ...sealed, ...(only && { only }), at, by };
+    const spec = { ...sealed, ...(only && { only }), at, by, ...(readers && { readers }) };
     await store.secret(ref).write(spec, latest.generation);
   }
 
@@ -116,10 +141,6 @@ export class SecretDesk {
         : `Set it: khutulun secret set ${ref.name} --namespace ${ref.namespace} --file FILE`,
     });
   }
-}
-
-function viewOf(ref: SecretRef, { at, by, to }: SecretSpec, generation: number): SecretView {
-  return { ...ref, generation, at, by, hosts: Object.keys(to).sort() };
 }
 
 /** What a sealed secret is bound to. */

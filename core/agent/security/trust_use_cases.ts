@@ -121,6 +121,11 @@ export interface SecretView extends SecretRef {
   readonly by: string;
   /** Hosts that can open it. */
   readonly hosts: readonly string[];
+  /** Instances that started with an earlier value; absent if there are none. */
+  readonly outdated?: readonly {
+    readonly service: string;
+    readonly instances: readonly string[];
+  }[];
 }
 
 export type { AuditEntry } from "../../store/mod.ts";

@@ -94,6 +94,7 @@ export const secretView: z.ZodType<SecretView> = z.strictObject({
   at: z.string(),
   by: z.string(),
   hosts: texts,
+  outdated: z.array(z.strictObject({ service: z.string(), instances: texts })).optional(),
 }).meta({ id: "Secret" });
 
 export const auditEntry: z.ZodType<AuditEntry> = z.strictObject({

@@ -1,6 +1,7 @@
-import { defaultNamespace, fail } from "../../base/mod.ts";
+import { defaultNamespace, fail, formatServiceRef } from "../../base/mod.ts";
 import type { SecretView } from "../../api/mod.ts";
 import { askHidden } from "../ask.ts";
+import { commandLine } from "../command_line.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
@@ -33,7 +34,21 @@ export async function setSecret(
     flags,
     (client) => client.call("setSecret", { path: pathOf(flags, name), body }),
   );
+  await printSecret(it, flags, view);
+}
+
+/** Prints a secret, and the commands that restart the instances that have an earlier value. */
+async function printSecret(it: Surroundings, flags: SecretFlags, view: SecretView): Promise<void> {
   await printRows(it, flags.output, [view], listing);
+  const { namespace, outdated } = view;
+  if (outdated === undefined || (flags.output !== "table" && flags.output !== "wide")) return;
+  const commands = outdated.map(({ service, instances }) => {
+    const name = formatServiceRef({ namespace, service });
+    return `  ${commandLine(it, flags, "service", "restart", name, ...instances)}\n`;
+  });
+  it.stderr.write(
+    `These instances started with an earlier value. To restart them:\n${commands.join("")}`,
+  );
 }
 
 export async function listSecrets(it: Surroundings, flags: SecretFlags): Promise<void> {
@@ -64,7 +79,7 @@ export async function showSecret(
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(it, flags.output, view);
   }
-  await printRows(it, flags.output, [view], listing);
+  await printSecret(it, flags, view);
 }
 
 export async function removeSecret(

@@ -117,6 +117,38 @@ Deno.test("a program has the value of a secret in a variable, byte for byte", as
   });
 });
 
+Deno.test("secret set, secret show and why name the instances that have an earlier value", async () => {
+  await RealCluster.with(["alpha"], async (cluster) => {
+    const alpha = cluster.of("alpha");
+    await set(alpha, "first");
+    await alpha.must("service", "deploy", "shop", await alpha.write("shop.yaml", valueTemplate));
+    const outdated = async () => (await alpha.ask("secret", "show", "db-password")).outdated;
+    await set(alpha, "first");
+    assert.equal(await outdated(), undefined);
+
+    const path = await alpha.write("value", "second");
+    const command = /khutulun (service restart shop job-0)/;
+    assert.match(
+      (await alpha.run(["secret", "set", "db-password", "--file", path])).stderr,
+      command,
+    );
+    await set(alpha, "second");
+    assert.match((await alpha.run(["secret", "show", "db-password"])).stderr, command);
+    assert.deepEqual(await outdated(), [{ service: "shop", instances: ["job-0"] }]);
+    const why = await alpha.ask("why", "shop");
+    assert.match(
+      why.lines.join("\n"),
+      /job-0 started with an earlier value of secret "db-password"/,
+    );
+
+    await alpha.must(...command.exec(why.fix)![1].split(" "));
+    await logged(alpha, `digest ${await digestOf("second")}`);
+    assert.equal(await outdated(), undefined);
+    assert.equal((await alpha.ask("why", "shop")).fix, undefined);
+    await alpha.must("service", "delete", "shop");
+  });
+});
+
 Deno.test("a secret is sealed to who joins later, and to nobody but --host where that is said", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
