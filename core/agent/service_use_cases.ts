@@ -1,6 +1,7 @@
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
 import type { Asking, Progress } from "./context/progress.ts";
 import type {
+  Confirmation,
   DeleteOptions,
   DeployAnswer,
   DeployRequest,
@@ -38,7 +39,9 @@ export interface ServiceUseCases {
   /** The host plans of a fresh deploy, for `service script`. */
   script(request: DeployRequest): Promise<{ readonly script: string }>;
   /** Writes the new generation and returns; `follow` tells how it goes. */
-  deploy(request: DeployRequest & { readonly plan?: SavedPlan } & Asking): Promise<DeployAnswer>;
+  deploy(
+    request: DeployRequest & { readonly plan?: SavedPlan } & Confirmation & Asking,
+  ): Promise<DeployAnswer>;
   delete(ref: ServiceRef, options: DeleteOptions & Asking): Promise<DeployAnswer>;
   /** Takes a service out of the state, and leaves all that its hosts have of it. */
   eject(ref: ServiceRef, options: EjectOptions & Asking): Promise<EjectAnswer>;

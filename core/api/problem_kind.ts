@@ -65,6 +65,8 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   AGENT_ALREADY_SEEDED: "not-member",
   AGENT_PACKAGE_USED: "conflict",
   AGENT_SERVICE_USED: "conflict",
+  PLAN_DATA_EMPTY: "conflict",
+  CLI_PRUNE_MANY: "conflict",
   AGENT_EJECT: "conflict",
   AGENT_ADOPT: "not-found",
   AGENT_NO_SUCH_HOST: "not-found",

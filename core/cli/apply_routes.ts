@@ -15,6 +15,7 @@ export type ApplyFlags = AgentFlags & OutputFlags & {
   readonly check?: boolean;
   readonly yes?: boolean;
   readonly prune?: boolean;
+  readonly confirm?: boolean;
   readonly release?: boolean;
   readonly watch?: boolean;
   readonly every: number;
@@ -26,7 +27,8 @@ export const applyCommand = command<ApplyFlags, [string]>({
   details: [
     "Shows one plan for all services, and asks. Changes that were made by other commands since the last",
     "apply are named, and undone. A service that has left the folder is named, and deleted only with",
-    "--prune; its data is set aside.",
+    "--prune; its data is set aside. Deleting all services of a file, or most of the folder, also needs",
+    "--confirm.",
   ].join(" "),
   load: async () => (await import("./commands/apply.ts")).apply,
   parameters: {
@@ -37,6 +39,9 @@ export const applyCommand = command<ApplyFlags, [string]>({
       check: switchFlag("Like --dry-run, but end with exit code 1 if anything differs"),
       yes: switchFlag("Do not ask"),
       prune: switchFlag("Delete services that have left the folder"),
+      confirm: switchFlag(
+        "Confirm deleting many services, or leaving an instance without its data",
+      ),
       release: switchFlag("Keep services that have left the folder, and stop naming them"),
       watch: switchFlag("Keep applying the folder until Ctrl-C; needs --yes"),
       every: {

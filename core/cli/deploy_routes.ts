@@ -10,6 +10,7 @@ import {
   waitFlag,
 } from "./flags.ts";
 import {
+  confirmEmptyFlag,
   type DeleteFlags,
   type DeployFlags,
   dryRunFlag,
@@ -74,6 +75,7 @@ export const deploy = command<DeployFlags, [string, string?]>({
         brief: "Deploy a plan from service plan --save; fails if anything has changed since",
       },
       ...turnFlags,
+      confirm: confirmEmptyFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
     },
@@ -96,6 +98,7 @@ export const update = command<UpdateFlags, [string, string?]>({
       ...madeFlags,
       dryRun: dryRunFlag,
       ...turnFlags,
+      confirm: confirmEmptyFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
     },
@@ -138,6 +141,7 @@ export const rollback = command<RollbackFlags, [string]>({
         placeholder: "REQUEST",
         brief: "Deploy the request with this number (see service history)",
       },
+      confirm: confirmEmptyFlag,
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,

@@ -11,6 +11,7 @@ import {
   parsePositive,
   parseSpan,
   rootFlag,
+  switchFlag,
   timeoutFlag,
   waitFlag,
   type WaitFlags,
@@ -31,6 +32,7 @@ export interface TurnFlags {
 }
 
 export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & TurnFlags & {
+  readonly confirm?: boolean;
   readonly dryRun?: boolean;
   readonly plan?: string;
 };
@@ -41,7 +43,7 @@ export type ChangeFlags = ServiceFlags & OutputFlags & WaitFlags;
 /** What those take that can show beforehand what they would do. */
 export type PlannedFlags = ChangeFlags & { readonly dryRun?: boolean };
 
-export type UpdateFlags = PlannedFlags & InputFlags & TurnFlags;
+export type UpdateFlags = PlannedFlags & InputFlags & TurnFlags & { readonly confirm?: boolean };
 
 export type DeleteFlags = PlannedFlags & {
   readonly forget?: readonly string[];
@@ -56,7 +58,7 @@ export type MoveFlags = ChangeFlags & {
   readonly verify?: boolean;
 };
 
-export type RollbackFlags = PlannedFlags & { readonly to?: number };
+export type RollbackFlags = PlannedFlags & { readonly to?: number; readonly confirm?: boolean };
 
 export type ExecFlags = ServiceFlags & { readonly interactive?: boolean; readonly tty?: boolean };
 
@@ -96,6 +98,9 @@ export const dryRunFlag = {
   withNegated: false,
   brief: "Show the plan, and change nothing",
 } as const;
+export const confirmEmptyFlag = switchFlag(
+  "Confirm a change that leaves an instance without its data",
+);
 export const plannedFlags = {
   ...shownFlags,
   dryRun: dryRunFlag,

@@ -5,6 +5,8 @@ import type { JsonObject, ServiceRef } from "../base/mod.ts";
 export interface FolderSpec {
   /** By `NAMESPACE/NAME`: when the request was made that the folder has left; empty until it is deployed. */
   readonly services: Readonly<Record<string, string>>;
+  /** By `NAMESPACE/NAME`: the file that describes the service, relative to the folder. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 /** Who is told of causes. */

@@ -27,8 +27,11 @@ function withoutSite(policies: Json = []) {
 }
 
 async function drop({ useCases }: Agent): Promise<void> {
-  const { generation, problems } = await useCases.services.deploy(withoutSite());
-  assert.deepEqual(problems, []);
+  const { generation, problems } = await useCases.services.deploy({
+    ...withoutSite(),
+    confirm: true,
+  });
+  assert.deepEqual(problems.filter(({ code }) => code !== "PLAN_DATA_EMPTY"), []);
   const end = await follow(useCases, generation);
   assert.equal(end?.kind, "settled", JSON.stringify(end));
 }

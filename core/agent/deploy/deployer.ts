@@ -23,9 +23,11 @@ import { toRestart, toStart, toStop } from "./change_programs.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
 import type { DeployContext } from "./deploy_context.ts";
 import { besideIn, Drafter, type Drafting, type Redraft } from "./draft.ts";
+import { unlessConfirmed } from "./emptied_data.ts";
 import { earlierSpec, hasPersonAsked, withPartsOf } from "./history.ts";
 import { refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
 import type {
+  Confirmation,
   DeployAnswer,
   DeployRequest,
   PlannedChange,
@@ -41,7 +43,7 @@ import { askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
 const attemptsMax = 5;
 
 /** How a generation is made from a change. */
-interface ChangeOptions extends RequestOrigin, PlannedChange {
+interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation {
   /** Whether the new graph says nothing else than the one that is there. */
   readonly isNothing?: (before: Clout, after: Clout) => boolean;
 }
@@ -94,13 +96,15 @@ export class Deployer {
     return viewOf(request, await drafter.draft(request));
   }
 
-  deploy(request: DeployRequest & { readonly plan?: SavedPlan } & Asking): Promise<DeployAnswer> {
-    const { plan: saved, by, ...asked } = request;
+  deploy(
+    request: DeployRequest & { readonly plan?: SavedPlan } & Confirmation & Asking,
+  ): Promise<DeployAnswer> {
+    const { plan: saved, by, confirm, ...asked } = request;
     const { turns } = asked;
     const wanted = saved ? { ...saved.request, ...(turns && { turns }) } : asked;
     return this.#holding(
       request.ref,
-      () => this.#redoing(() => this.#deployOnce(wanted, { saved, by })),
+      () => this.#redoing(() => this.#deployOnce(wanted, { saved, by, confirm })),
     );
   }
 
@@ -210,7 +214,7 @@ export class Deployer {
       if (revisions.size === 0) return undefined;
       rolledBack = { ...rolledBack, isRestart: true };
       return { spec: { ...asked.spec, rolledBack }, revisions };
-    }, { isRolledBack: true });
+    }, { isRolledBack: true, confirm: true });
     if (!changed) return undefined;
     const { problem: cause, item } = failed;
     const found = rolledBackProblem(ref, rolledBack, cause);
@@ -302,17 +306,17 @@ export class Deployer {
 
   async #deployOnce(
     request: DeployRequest,
-    { saved, dryRun, state, source, ...asking }:
+    { saved, dryRun, confirm, state, source, ...asking }:
       & { readonly saved?: SavedPlan; readonly dryRun?: boolean }
+      & Confirmation
       & RequestOrigin
       & Drafting,
   ): Promise<DeployAnswer> {
     const draft = await this.#drafter.draft(request, { state, source });
     const plan = viewOf(request, draft);
     const generation = draft.state.graph?.generation ?? 0;
-    if (hasErrors(plan.problems)) {
-      return { generation, changed: false, plan, problems: plan.problems };
-    }
+    const problems = unlessConfirmed(plan.problems, confirm || dryRun);
+    if (hasErrors(problems)) return { generation, changed: false, plan, problems };
     if (saved) refuseStale(saved, plan);
     if (isNothingNew(draft)) return { generation, changed: false, plan, problems: plan.problems };
     if (dryRun) return { generation, changed: false, plan, problems: plan.problems };
@@ -338,7 +342,7 @@ export class Deployer {
     ref: ServiceRef,
     cause: GenerationCause,
     change: (state: ServiceState) => Decided | undefined | Promise<Decided | undefined>,
-    { dryRun = false, plan: saved, isNothing, ...asking }: ChangeOptions = {},
+    { dryRun = false, plan: saved, confirm, isNothing, ...asking }: ChangeOptions = {},
   ): Promise<DeployAnswer> {
     const once = async (): Promise<DeployAnswer> => {
       const state = await this.#newest(ref);
@@ -360,7 +364,7 @@ export class Deployer {
       }
       const draft = await this.#drafter.redraft(state, wanted);
       const plan = viewOf({ ref }, draft);
-      const { problems } = plan;
+      const problems = unlessConfirmed(plan.problems, confirm || dryRun);
       if (hasErrors(problems)) return { generation, changed: false, plan, problems };
       if (saved) refuseStale(saved, plan);
       const isSame = isNothing

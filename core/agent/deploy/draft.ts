@@ -37,6 +37,7 @@ import { changedSources } from "./changed_sources.ts";
 import { warnOfParent } from "./child_services.ts";
 import { type Compiled, compileRequest } from "./compile_request.ts";
 import type { DeployContext } from "./deploy_context.ts";
+import { emptiedData } from "./emptied_data.ts";
 import { findTemplate, readTemplate, type TemplateSource } from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
 import { compileKeeping } from "./kept_inputs.ts";
@@ -261,6 +262,7 @@ export class Drafter {
     const problems = [
       ...[...before, ...missing, ...elsewhere.problems],
       ...[...earlier, ...sources, ...service.problems],
+      ...emptiedData(state, clout, service.instances),
       ...clockChangeProblems(clout, this.#context.clock.nowMs(), hostZone()),
     ];
     const hosts = hasErrors(problems) ? [] : await this.askHosts(parts, graph, service.instances);

@@ -6,10 +6,14 @@ export interface FolderView {
   readonly name: string;
   /** By `NAMESPACE/NAME`: `changed` of the service as the folder has left it; empty until it is deployed. */
   readonly services: Readonly<Record<string, string>>;
+  /** By `NAMESPACE/NAME`: the file that describes the service, relative to the folder. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 /** What is to be different about a folder's services; null for one that is no longer of it. */
-export type FolderChange = Readonly<Record<string, string | null>>;
+export type FolderChange = Readonly<
+  Record<string, string | { readonly changed: string; readonly file: string } | null>
+>;
 
 /** Which services belong to which folder: so a service that leaves its folder is noticed. */
 export interface FolderUseCases {
@@ -21,8 +25,8 @@ export interface FolderUseCases {
 export async function listFolders({ upkeep }: Store): Promise<FolderView[]> {
   const views: FolderView[] = [];
   for (const name of await upkeep.folders()) {
-    const services = (await upkeep.folder(name).newest())?.spec.services ?? {};
-    if (Object.keys(services).length > 0) views.push({ name, services });
+    const spec = (await upkeep.folder(name).newest())?.spec;
+    if (spec && Object.keys(spec.services).length > 0) views.push({ name, ...spec });
   }
   return views;
 }
@@ -34,10 +38,17 @@ export async function changeFolder(
 ): Promise<FolderView> {
   const written = await changeDocument(upkeep.folder(name), (before) => {
     const entries = Object.entries({ ...before?.services, ...change })
-      .filter((each): each is [string, string] => each[1] !== null)
       .sort(([a], [b]) => compareStrings(a, b));
-    const services = Object.fromEntries(entries);
-    return sameJson(services, before?.services ?? {}) ? undefined : { services };
+    const services: Record<string, string> = {};
+    const files: Record<string, string> = {};
+    for (const [key, value] of entries) {
+      if (value === null) continue;
+      services[key] = typeof value === "string" ? value : value.changed;
+      const file = typeof value === "string" ? before?.files?.[key] : value.file;
+      if (file !== undefined) files[key] = file;
+    }
+    const spec = { services, ...(Object.keys(files).length > 0 && { files }) };
+    return sameJson(spec, before ?? { services: {} }) ? undefined : spec;
   });
-  return { name, services: written?.spec.services ?? {} };
+  return { name, services: {}, ...written?.spec };
 }

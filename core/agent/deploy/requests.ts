@@ -54,6 +54,11 @@ export interface PlannedChange {
   readonly plan?: SavedPlan;
 }
 
+export interface Confirmation {
+  /** Makes the change even if it leaves an instance without its data. */
+  readonly confirm?: boolean;
+}
+
 export interface SavedPlan {
   readonly ref: ServiceRef;
   readonly baseGeneration: number;
@@ -112,7 +117,7 @@ export interface StopOptions extends PlannedChange {
   readonly instances?: readonly string[];
 }
 
-export interface RollbackOptions extends PlannedChange {
+export interface RollbackOptions extends PlannedChange, Confirmation {
   /** The request to return to; if absent, the newest one that differs from the current request. */
   readonly to?: number;
 }

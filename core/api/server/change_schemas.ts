@@ -21,6 +21,7 @@ export const stopOptions: z.ZodType<StopOptions> = z.strictObject({ instances, .
 
 export const rollbackOptions: z.ZodType<RollbackOptions> = z.strictObject({
   to: z.number().int().min(1).optional(),
+  confirm: z.boolean().optional(),
   ...plannedFields,
 });
 

@@ -82,7 +82,10 @@ export const contract = {
   service: { path: serviceAddress, answer: services.serviceDetail },
   deploy: {
     path: serviceAddress,
-    body: plans.deployBody.extend({ plan: plans.savedPlan.optional() }),
+    body: plans.deployBody.extend({
+      plan: plans.savedPlan.optional(),
+      confirm: z.boolean().optional(),
+    }),
     answer: plans.deployAnswer,
   },
   delete: {

@@ -22,11 +22,15 @@ import { dnsLabel, serviceRef, texts } from "./schemas.ts";
 export const folderView: z.ZodType<FolderView> = z.strictObject({
   name: z.string(),
   services: z.record(z.string(), z.string()),
+  files: z.record(z.string(), z.string()).optional(),
 }).meta({ id: "Folder", description: "A folder that was applied, with its services" });
 
 export const folderChange: z.ZodType<FolderChange> = z.record(
   z.string().regex(/^[a-z0-9-]{1,63}\/[a-z0-9-]{1,63}$/, "is not NAMESPACE/NAME"),
-  z.string().max(64).nullable(),
+  z.union([
+    z.string().max(64),
+    z.strictObject({ changed: z.string().max(64), file: z.string().max(4_096) }),
+  ]).nullable(),
 ).meta({ id: "FolderChange" });
 
 const minuteOfDay = z.number().int().min(0).max(24 * 60 - 1);

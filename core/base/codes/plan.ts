@@ -1,6 +1,7 @@
 /** Codes of the room `plan/`. */
 export const planCodes = {
   PLAN_REFUSED: "An instance cannot be placed",
+  PLAN_DATA_EMPTY: "A change would leave an instance without the data that it has written",
   PLAN_DATA_LEFT: "An instance leaves its host, and its data stays there",
   PLAN_DATA_MOVES: "An instance moves, and its data is copied to its new host first",
   PLAN_DATA_STAYS: "An instance waits for the host that has its data, or stays on it",

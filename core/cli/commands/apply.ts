@@ -4,6 +4,7 @@ import type { ApplyFlags } from "../apply_routes.ts";
 import { isWanted } from "../ask.ts";
 import { exitCodes } from "../exit_codes.ts";
 import { type Applied, applyPlan } from "../folder/apply_plan.ts";
+import { withConfirmations } from "../folder/confirm_plan.ts";
 import { formatFolder, type Leaving } from "../folder/format_folder.ts";
 import { type FolderPlan, keyOf, planFolder } from "../folder/plan_folder.ts";
 import { readWanted } from "../folder/read_folder.ts";
@@ -45,7 +46,14 @@ export async function apply(it: Surroundings, flags: ApplyFlags, path: string): 
   });
 }
 
-function checkFlags({ watch, yes, dryRun, check, prune, release }: ApplyFlags): void {
+function checkFlags({ watch, yes, dryRun, check, prune, release, confirm }: ApplyFlags): void {
+  if (watch && confirm) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --watch and --confirm together",
+      why: "That would confirm changes that nobody has seen yet",
+      fix: "Apply the folder once with --confirm, then watch it",
+    });
+  }
   if (prune && release) {
     fail("CLI_USAGE", {
       what: "Cannot use --prune and --release together",
@@ -115,7 +123,9 @@ async function withPlan<T>(
   const wanted = await readWanted(it, path);
   return await withAgent(it, flags, async (client) => {
     const plan = await planFolder(it, client, wanted).catch(tellOlder("apply a folder"));
-    return await action(plan, client);
+    const { prune = false, confirm, dryRun, check } = flags;
+    const isRefused = !confirm && !dryRun && !check;
+    return await action(withConfirmations(plan, { prune, isRefused }), client);
   });
 }
 

@@ -48,7 +48,7 @@ export async function deployService(
     return await printPlan(it, flags, await fetchPlan(it, flags, request), request);
   }
   const path = { namespace: ref.namespace, name: ref.service };
-  const body = { ...request.body, ...(plan && { plan }) };
+  const body = { ...request.body, ...(plan && { plan }), ...confirmationOf(flags) };
   const answer = await untilAnswered(
     it,
     ref,
@@ -83,12 +83,23 @@ export async function updateService(
   if (flags.dryRun) {
     return await printPlan(it, flags, await fetchPlan(it, flags, { ...request, body }), request);
   }
+  const confirmed = { ...body, ...confirmationOf(flags) };
   const answer = await untilAnswered(
     it,
     ref,
-    withSources(it, flags, request.source, (client) => client.call("deploy", { path, body })),
+    withSources(
+      it,
+      flags,
+      request.source,
+      (client) => client.call("deploy", { path, body: confirmed }),
+    ),
   );
   return await finish(it, flags, ref, answer, { ...request, undo: undoOf(ref, answer) });
+}
+
+/** The field is sent only if it is set, because agents of earlier versions refuse it. */
+export function confirmationOf({ confirm }: { readonly confirm?: boolean }): { confirm?: true } {
+  return confirm ? { confirm } : {};
 }
 
 /** Returns how running instances are to change, as far as the flags say. */

@@ -6,7 +6,7 @@ import type { RollbackFlags, ServiceFlags } from "../service_flags.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilAnswered, withAgent } from "../with_agent.ts";
-import { finish, undoOf } from "./deploy.ts";
+import { confirmationOf, finish, undoOf } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 import { runListing } from "./run.ts";
 
@@ -54,7 +54,7 @@ export async function rollbackService(
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const body = { to: flags.to, dryRun: flags.dryRun };
+  const body = { to: flags.to, dryRun: flags.dryRun, ...confirmationOf(flags) };
   const answering = withAgent(it, flags, (client) => client.call("rollback", { path, body }));
   if (flags.dryRun) return await printDryRun(it, flags, ref, answering);
   const answer = await untilAnswered(it, ref, answering);

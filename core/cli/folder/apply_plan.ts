@@ -8,6 +8,7 @@ import { type FolderPlan, keyOf, type PlannedService } from "./plan_folder.ts";
 
 export interface Applying extends AgentFlags {
   readonly leaving: Leaving;
+  readonly confirm?: boolean;
   /** How long each service may take. */
   readonly timeout: number;
   /** Ends it after the request that is under way. */
@@ -57,12 +58,22 @@ export async function applyPlan(
 
 async function record(
   client: Client,
-  { name, recorded }: FolderPlan,
+  { name, recorded, files, recordedFiles }: FolderPlan,
   services: Readonly<Record<string, string | null>>,
 ): Promise<void> {
-  const news = Object.entries(services).filter(([key, value]) => recorded[key] !== value);
+  const news = Object.entries(services).filter(([key, value]) =>
+    recorded[key] !== value || recordedFiles[key] !== files[key]
+  );
   if (news.length === 0) return;
-  await client.call("changeFolder", { path: { name }, body: Object.fromEntries(news) });
+  const path = { name };
+  const body = Object.fromEntries(
+    news.map(([key, changed]) => [key, changed === null ? null : { changed, file: files[key] }]),
+  );
+  await client.call("changeFolder", { path, body }).catch((error) => {
+    if (toProblems(error, "record the folder")[0].code !== "API_BAD_REQUEST") throw error;
+    // An agent of an earlier version records no files.
+    return client.call("changeFolder", { path, body: Object.fromEntries(news) });
+  });
 }
 
 class Applier implements Applied {
@@ -86,10 +97,16 @@ class Applier implements Applied {
     for (const [each, answer] of asked) await this.#attempt(each, () => this.#await(each, answer));
   }
 
-  async #ask({ ref, request }: PlannedService): Promise<DeployAnswer> {
+  async #ask({ ref, request, plan }: PlannedService): Promise<DeployAnswer> {
     const path = { namespace: ref.namespace, name: ref.service };
+    // The confirmation covers only what the plan has shown.
+    const isConfirmed = this.#applying.confirm &&
+      plan?.problems.some(({ code }) => code === "PLAN_DATA_EMPTY");
     const answer = request
-      ? await this.#client.call("deploy", { path, body: request.body })
+      ? await this.#client.call("deploy", {
+        path,
+        body: { ...request.body, ...(isConfirmed && { confirm: true }) },
+      })
       : await this.#client.call("delete", { path, query: {} });
     if (hasErrors(answer.problems)) throw new ProblemsError(answer.problems);
     return answer;

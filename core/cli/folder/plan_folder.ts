@@ -22,6 +22,9 @@ export interface FolderPlan {
   readonly services: readonly PlannedService[];
   /** What the cluster has recorded of the folder. */
   readonly recorded: FolderView["services"];
+  /** The file of each service, by its key: now, and when the folder was last applied. */
+  readonly files: Readonly<Record<string, string>>;
+  readonly recordedFiles: Readonly<Record<string, string>>;
   readonly problems: readonly Problem[];
 }
 
@@ -44,7 +47,8 @@ export async function planFolder(
 ): Promise<FolderPlan> {
   const folders = await client.call("folders", {});
   refuseOthers(wanted, folders.filter((each) => each.name !== name));
-  const recorded = folders.find((each) => each.name === name)?.services ?? {};
+  const { services: recorded = {}, files: recordedFiles = {} } =
+    folders.find((each) => each.name === name) ?? {};
   const views = await client.call("services", { query: {} });
   const there = new Map(
     views.filter(({ phase }) => phase !== "deleting").map((each) => [keyOf(each.ref), each]),
@@ -71,7 +75,15 @@ export async function planFolder(
   const left = [...there].filter(([key]) => key in recorded && !keys.has(key))
     .map(([, { ref }]): PlannedService => ({ ref, change: "remove", drift: [] }));
   const once = new Map(problems.map((each) => [JSON.stringify(each), each]));
-  return { name, services: [...planned, ...left], recorded, problems: [...once.values()] };
+  const files = Object.fromEntries(wanted.map(({ ref, file }) => [keyOf(ref), file]));
+  return {
+    name,
+    services: [...planned, ...left],
+    recorded,
+    files,
+    recordedFiles,
+    problems: [...once.values()],
+  };
 }
 
 function refuseOthers(wanted: readonly WantedService[], others: readonly FolderView[]): void {

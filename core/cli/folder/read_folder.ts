@@ -27,6 +27,8 @@ export interface WantedService {
   readonly inputs: JsonObject;
   readonly scale: Readonly<Record<string, number>>;
   readonly position: SourcePosition;
+  /** The file that describes it, relative to the folder. */
+  readonly file: string;
 }
 
 export interface WantedFolder {
@@ -50,7 +52,7 @@ export async function readWanted(it: Surroundings, path: string): Promise<Wanted
       fix: `Write ${top}, such as: { name: home, services: { shop: { template: shop.yaml } } }`,
     });
   }
-  const reader = new FolderReader(it);
+  const reader = new FolderReader(it, parentOf(top));
   for (const file of await filesBelow(it, parentOf(top))) await reader.read(file, file === top);
   if (reader.problems.length > 0) throw new ProblemsError(reader.problems);
   return { name: reader.name, services: [...reader.services.values()] };
@@ -82,8 +84,10 @@ class FolderReader {
   readonly services = new Map<string, WantedService>();
   readonly problems: Problem[] = [];
   readonly #it: Surroundings;
+  readonly #folder: string;
 
-  constructor(it: Surroundings) {
+  constructor(it: Surroundings, folder: string) {
+    this.#folder = folder;
     this.#it = it;
   }
 
@@ -141,6 +145,7 @@ class FolderReader {
       inputs: inputs && this.#map(inputs, "inputs") ? toJson(inputs) as JsonObject : {},
       scale: this.#scale(described.get("scale")),
       position,
+      file: file.slice(this.#folder.length).replace(/^\//, ""),
     });
   }
 

@@ -110,3 +110,28 @@ Deno.test("apply --watch follows the folder, and does not repeat a change that w
     match(stderr, /AGENT_ROLLED_BACK/);
     equal((await history()).length, 3);
   }));
+
+Deno.test("apply --prune needs --confirm to delete all services of a file or of the folder", () =>
+  withFolder(async ({ agent, describe, apply, names }) => {
+    await describe(shop);
+    await agent.write(
+      "git/module/services.yaml",
+      "services: { wiki: { template: ../sleep.yaml } }",
+    );
+    equal((await apply("--yes")).code, 0);
+
+    await Deno.remove(`${agent.directory}/git/module/services.yaml`);
+    const refused = await apply("--yes", "--prune");
+    match(
+      refused.stderr,
+      /CLI_PRUNE_MANY[^]*wiki[^]*"module\/services.yaml" is missing[^]*--confirm/,
+    );
+    equal(refused.code === 0, false);
+    equal((await apply("--dry-run", "--prune")).code, 0);
+    await agent.write("git/services.yaml", "name: home\n");
+    match((await apply("--yes", "--prune")).stderr, /Folder "home" no longer has any service/);
+    deepEqual(await names(), ["shop", "wiki"]);
+
+    equal((await apply("--yes", "--prune", "--confirm")).code, 0);
+    deepEqual(await names(), []);
+  }));
