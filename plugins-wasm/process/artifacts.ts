@@ -161,13 +161,8 @@ export class Artifacts {
   }
 }
 
-/** A file without a mode is executable, because a command may name it. */
+/** Other files are executable, because a command may name them. */
 function modeOf(artifact: Json): string {
-  // A template's own artifact type may have a `mode` with another meaning.
-  const found = artifact.objectOr("properties").find("mode");
-  const quoted = found === null ? "" : found.toString();
-  const mode = quoted.substring(1, quoted.length - 1);
-  let isOctal = quoted.startsWith('"') && (mode.length == 3 || mode.length == 4);
-  for (let i = 0; i < mode.length; i++) isOctal = isOctal && "01234567".includes(mode.charAt(i));
-  return isOctal ? mode : "0755";
+  const isPrivate = artifact.at("types").asTexts().includes("org.khutulun:1.0::PrivateFile");
+  return isPrivate ? artifact.at("properties").textOr("mode", "0600") : "0755";
 }

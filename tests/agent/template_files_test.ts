@@ -58,21 +58,22 @@ Deno.test("deploy() keeps a file private on the host for as long as its source i
   const files = {
     "key": "key",
     "page": "page",
+    "pin": "pin",
     "service.yaml": `${head}service_template:
   node_templates:
     web:
       type: Process
       properties: { command: [ web ] }
-      artifacts: { key: { type: File, file: key }, page: { type: File, file: page } }
+      artifacts: { key: { type: File, file: key }, page: { type: File, file: page }, pin: { type: PrivateFile, file: pin } }
 `,
   };
   const modes = (): unknown[] =>
-    ["key", "page"].map((name) =>
+    ["key", "page", "pin"].map((name) =>
       host.machine.disk.stat(`/own/data/khutulun.hello.web-0/${name}`)?.mode
     );
   await deploy({ ...files, [privateFilesName]: "key\n" });
-  deepEqual(modes(), [0o600, 0o755]);
+  deepEqual(modes(), [0o600, 0o755, 0o600]);
   await deploy(files);
-  deepEqual(modes(), [0o755, 0o755]);
+  deepEqual(modes(), [0o755, 0o755, 0o600]);
   await life.stop();
 });

@@ -4,9 +4,10 @@ import { isRendered, isUnpacked } from "../items/artifact_names.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 
 const profile = "org.khutulun:1.0::";
+const privateType = `${profile}PrivateFile`;
 
 /**
- * Gives a `mode` to the artifacts whose source files only their owner could read, so that they stay private on the host. Files that
+ * Makes a `PrivateFile` of each artifact whose source only its owner could read, so that it stays private on the host. Files that
  * are mounted into a container are left out: the user in an image is unknown, and may need the file.
  *
  * @param current The deployed graph. An artifact that loses its mode gets the default explicitly, so that hosts apply it.
@@ -34,13 +35,14 @@ export function withPrivateArtifacts(
       return isProgram ? "0700" : "0600";
     }
     const before = current?.vertexes.get(vertex.id)?.artifacts.get(name);
-    return before?.properties.has("mode") && !isRendered(before) ? "0755" : undefined;
+    return before && hasType(before, privateType) ? "0755" : undefined;
   };
   const vertexes = [...clout.vertexes].map(([id, vertex]): [string, Vertex] => {
     const artifacts = [...vertex.artifacts].map(([name, artifact]): [string, Artifact] => {
       const mode = modeOf(vertex, name, artifact);
       if (mode === undefined) return [name, artifact];
-      return [name, { ...artifact, properties: new Map([...artifact.properties, ["mode", mode]]) }];
+      const properties = new Map([...artifact.properties, ["mode", mode]]);
+      return [name, { ...artifact, types: [...artifact.types, privateType], properties }];
     });
     return [id, artifacts.length > 0 ? { ...vertex, artifacts: new Map(artifacts) } : vertex];
   });

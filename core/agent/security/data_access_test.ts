@@ -92,8 +92,10 @@ Deno.test("grant() leaves the data directory traversable if an ACL cannot give a
 
 Deno.test("grant() restricts an instance's files to its user or its container", async () => {
   const folder = `${data}/khutulun.shop.web-0`;
-  const key = { types: [], path: "", digest: "", fileName: "key", hostPath: `${folder}/key` };
-  const artifacts = { key: { ...key, properties: { mode: "0600" } } };
+  const key = { path: "", digest: "", fileName: "key", hostPath: `${folder}/key` };
+  const artifacts = {
+    key: { ...key, types: ["org.khutulun:1.0::PrivateFile"], properties: { mode: "0600" } },
+  };
   const cases: [string, Item["properties"], string, string][] = [
     ["Process", { user: "www" }, "750 0:33", "600 33:33"],
     ["Process", {}, "755 0:0", "600 0:0"],

@@ -2,7 +2,6 @@
 import type { Item } from "../../plugin/mod.ts";
 import type { Files, Processes } from "../../ports/mod.ts";
 import { findUser, type HostUser } from "../context/find_user.ts";
-import { isRendered } from "../items/artifact_names.ts";
 import { containerType } from "../service/secrets_read.ts";
 import { hasDynamicUser, userOf } from "./workload_users.ts";
 
@@ -12,6 +11,8 @@ interface FilePorts {
 }
 
 const processType = "org.khutulun:1.0::Process";
+const renderedType = "org.khutulun:1.0::RenderedFile";
+const privateFileType = "org.khutulun:1.0::PrivateFile";
 
 /** The modes of an instance's directory. Any other mode was set by a script or an administrator, and is kept. */
 const directoryModes = {
@@ -66,9 +67,10 @@ export async function setArtifactModes(
   for (const artifact of Object.values(item.artifacts)) {
     const { hostPath, properties: { mode: text } } = artifact;
     // The default of a rendered file must not widen a mode that was set by hand.
-    const isDefault = isRendered(artifact) && text === "0644";
-    if (isDefault || !/^[0-7]{3,4}$/.test(String(text))) continue;
-    const mode = parseInt(String(text), 8);
+    const hasMode = artifact.types.includes(privateFileType) ||
+      (artifact.types.includes(renderedType) && text !== "0644");
+    if (!hasMode || typeof text !== "string") continue;
+    const mode = parseInt(text, 8);
     const found = await files.stat(hostPath);
     if (found?.kind !== "file" || (found.mode === mode && !setsOwners)) continue;
     const user = isProcess && (mode & 0o004) === 0 ? await accountOf(ports, item) : undefined;

@@ -111,7 +111,7 @@ async function beside(it: Service, item: YamlNode, mounted: Mount, source: strin
       it.say("differs", item, "is private here, but every user in the container can read it", {
         place,
         item: path,
-        fix: 'To let only root read it, give its artifact properties: { mode: "0600" }',
+        fix: "To let only root read it, change the type of its artifact to PrivateFile",
       });
     }
     return place;

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: What runs, and what it needs on its host.
 
 metadata:
-  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, File.mode, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Unit ]
+  khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Unit ]
 
 imports:
 - data.yaml
@@ -17,14 +17,6 @@ artifact_types:
 
   File:
     description: A file that comes with the template.
-    properties:
-      mode:
-        description: >-
-          Permission bits of a file of a Process or a Container, as chmod takes them. The default is 0755, but a file of a Process
-          stays private if only its owner can read its source.
-        type: string
-        required: false
-        validation: { $matches: [ $value, "^[0-7]{3,4}$" ] }
 
   Script:
     description: A file that is run, with its executable bit set.

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: What runs in something, and what it runs in.
 
 metadata:
-  khutulun.added: [ Archive, Container, Containerfile, Elsewhere, Network, Pod ]
+  khutulun.added: [ Archive, PrivateFile, Container, Containerfile, Elsewhere, Network, Pod ]
 
 imports:
 - data.yaml
@@ -26,6 +26,16 @@ artifact_types:
         type: integer
         default: 0
         validation: { $greater_or_equal: [ $value, 0 ] }
+
+  PrivateFile:
+    description: A file of a Process or a Container that other users cannot read. It belongs to the user of a Process, or to root.
+    derived_from: File
+    properties:
+      mode:
+        description: Permission bits, as chmod takes them.
+        type: string
+        default: "0600"
+        validation: { $matches: [ $value, "^[0-7]{3,4}$" ] }
 
   Containerfile:
     description: What an image is built from, as the artifact `containerfile` of a Container. A File does as well, without options.

@@ -37,7 +37,7 @@ export const drafts: readonly Mistake[] = [
     "draft ops direct other",
     "        operations: { start: { implementation: run } }",
     "        reboot: { implementation: run }",
-    "TOSCA_KEYNAME_UNKNOWN 50",
+    "TOSCA_KEYNAME_DRAFT 50",
   ],
   [
     "draft range",
@@ -129,6 +129,6 @@ export const drafts: readonly Mistake[] = [
     "draft import short map",
     "repositories:",
     "imports: [ other: a.yaml ]\nrepositories:",
-    "TOSCA_KEYNAME_UNKNOWN 2",
+    "TOSCA_KEYNAME_DRAFT 2",
   ],
 ];
