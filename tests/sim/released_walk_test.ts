@@ -106,7 +106,9 @@ Deno.test("a directory stays until the last of the copies that use it runs witho
   await host.clock.run(
     deployAndFollow(life.agent, { isAlone: true, content: "data", policies }),
   );
-  await host.clock.run(life.agent.useCases.services.deploy(withoutSite(policies)));
+  await host.clock.run(
+    life.agent.useCases.services.deploy({ ...withoutSite(policies), confirm: true }),
+  );
   const seen = new Set<number>();
   const using = () => host.machine.running().filter(({ env }) => env.SITE !== undefined).length;
   const sites = () => [0, 1, 2].filter((at) => host.machine.disk.find(site.replace("0", `${at}`)));
