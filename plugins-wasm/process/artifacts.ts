@@ -99,7 +99,7 @@ export class Artifacts {
       new Step(key, this.item.id, `bring "${artifact.at("fileName").asText()}" of ${this.item.id}`)
         .needingAll(isRendered(artifact) ? image : [])
         .owning(`directory:${this.directory}`).owning(`file:${path}`)
-        .copy(path, "0755", artifact.at("path").asText(), artifact.at("digest").asText());
+        .copy(path, modeOf(artifact), artifact.at("path").asText(), artifact.at("digest").asText());
       (this.readAgain.includes(this.differing[i]) ? this.reloadKeys : keys).push(key);
     }
     for (let i = 0; i < this.packed.length; i++) {
@@ -159,4 +159,10 @@ export class Artifacts {
       ? new Archive(this.item, artifact).packed
       : artifact.at("hostPath").asText();
   }
+}
+
+/** Other files are executable, because a command may name them. */
+function modeOf(artifact: Json): string {
+  const isPrivate = artifact.at("types").asTexts().includes("org.khutulun:1.0::PrivateFile");
+  return isPrivate ? artifact.at("properties").textOr("mode", "0600") : "0755";
 }
