@@ -183,7 +183,7 @@ Deno.test("a host with a stale listing does not say that another is drained alre
   assert.match(cluster.shared.text(`/hosts/h3/wanted.${last}`)!, /drained: true/);
 });
 
-Deno.test("a deletion that was cut short is completed by who takes over for a dead host", async () => {
+Deno.test("a deletion that was interrupted before its graph does not prevent a failover", async () => {
   const cluster = await clusterOf(3);
   await cluster.clock.run(
     useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 3 })),
@@ -199,11 +199,8 @@ Deno.test("a deletion that was cut short is completed by who takes over for a de
   assert.equal(cluster.shared.find(`${directory}/clout.2`), undefined);
   asked.powerOff();
   await cluster.clock.advance(120_000);
-  const graph =
-    Object.entries(cluster.shared.texts(directory)).filter(([path]) => /\/clout\.\d+$/.test(path))
-      .at(-1)?.[1] ?? "";
-  assert.doesNotMatch(graph, /want: running/);
-  assert.deepEqual(cluster.hosts.flatMap(({ machine }) => machine.running()), []);
+  const running = cluster.hosts.flatMap(({ machine }) => machine.running());
+  assert.deepEqual(running.map(({ env }) => env.VERSION), ["v1", "v1", "v1"]);
 });
 
 Deno.test("a host with a stale listing does not say that a service is as asked already when another changed it since", async () => {

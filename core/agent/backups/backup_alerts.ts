@@ -72,6 +72,6 @@ function causeOf(
     of: { ref, name: rule.policy, instance: directory.id },
     title,
     why: reasonOf(fault),
-    fix: fix?.includes(retry) ? fix : `${fix ? `${fix}. Then` : "Try again"}: ${retry}`,
+    fix: `${fix ? `${fix}. To try again` : "Try again"}: ${retry}`,
   };
 }

@@ -9,7 +9,7 @@ Deno.test("readServiceState() asks for what an instance's host has observed, als
     newest: () => Promise.resolve(found),
   });
   const store = {
-    asked: document({ generation: 1 }),
+    asked: document({ generation: 1, spec: {} }),
     graph: document(graph),
     observers: () => Promise.resolve([]),
     observed: (_: unknown, host: string) => ({ read: () => Promise.resolve({ holds: [host] }) }),

@@ -50,7 +50,7 @@ function checkFlags({ watch, yes, dryRun, check, prune, release, confirm }: Appl
   if (watch && confirm) {
     fail("CLI_USAGE", {
       what: "Cannot use --watch and --confirm together",
-      why: "That would confirm changes that nobody has seen yet",
+      why: "That would confirm future changes before you have seen them",
       fix: "Apply the folder once with --confirm, then watch it",
     });
   }
