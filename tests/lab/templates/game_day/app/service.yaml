@@ -18,7 +18,7 @@ service_template:
       type: Process
       properties:
         command: [python3, { $get_artifact: [SELF, program] }]
-        drain_timeout: 1 min # The default of 10 s can expire on a busy test machine.
+        drain_timeout: 60 s # The default of 10 s can expire on a busy test machine.
         environment:
           PORT: { $text: [{ $get_attribute: [http, port] }] }
           VERSION: { $get_input: version }
