@@ -25,7 +25,7 @@ import type { DeployContext } from "./deploy_context.ts";
 import { besideIn, Drafter, type Drafting, type Redraft } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
 import { earlierSpec, hasPersonAsked, withPartsOf } from "./history.ts";
-import { refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
+import { failStale, refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
 import type {
   Confirmation,
   DeployAnswer,
@@ -229,7 +229,11 @@ export class Deployer {
     { to, ...asking }: RollbackOptions & Asking,
   ): Promise<DeployAnswer> {
     const { store } = this.#context;
-    const { generation } = await earlierSpec(store, await requireService(store, ref), to);
+    const current = await requireService(store, ref);
+    // A stale plan is the cause to report, even if no earlier request is left to roll back to.
+    const base = current.graph?.generation ?? 0;
+    if (asking.plan && asking.plan.baseGeneration < base) failStale(asking.plan, base);
+    const { generation } = await earlierSpec(store, current, to);
     const change = async (state: ServiceState) => ({
       spec: (await earlierSpec(store, state, generation)).spec,
       keepsSet: true,
@@ -365,7 +369,9 @@ export class Deployer {
       }
       const draft = await this.#drafter.redraft(state, wanted);
       const plan = viewOf({ ref }, draft);
-      const problems = unlessConfirmed(plan.problems, confirm || dryRun);
+      // Only a new request needs confirmation. A failover must not be refused because of a request that is already stored.
+      const isConfirmed = confirm || dryRun || wanted.spec === undefined;
+      const problems = unlessConfirmed(plan.problems, isConfirmed);
       if (hasErrors(problems)) return { generation, changed: false, plan, problems };
       if (saved) refuseStale(saved, plan);
       const isSame = isNothing

@@ -86,12 +86,15 @@ export function withProblems(
 
 /** Refuses a saved plan where the same request gives another one by now. */
 export function refuseStale(saved: SavedPlan, now: PlanView): void {
-  if (saved.digest === now.saved.digest) return;
-  const isMoved = saved.baseGeneration !== now.saved.baseGeneration;
+  if (saved.digest !== now.saved.digest) failStale(saved, now.saved.baseGeneration);
+}
+
+/** Refuses a saved plan, given the generation that the service has now. */
+export function failStale(saved: SavedPlan, generation: number): never {
   fail("AGENT_STALE_PLAN", {
     what: `Cannot carry out the plan of service "${formatServiceRef(saved.ref)}"`,
-    why: isMoved
-      ? `It was made from generation ${saved.baseGeneration}, and the service is at ${now.saved.baseGeneration}`
+    why: saved.baseGeneration !== generation
+      ? `It was made from generation ${saved.baseGeneration}, and the service is at ${generation}`
       : "The same request now gives other instances, claims or steps",
     fix: "Make a new plan, check it, and carry out that one",
   });
