@@ -120,7 +120,9 @@ Deno.test("explainConnection() does not propose another host for a port whose pr
   const lost = state({ isAway: true });
   const port = instance("http-0", "b");
   (lost.instances as Instance[]).push(port);
-  Object.assign(lost.observed.get("b")!, { holds: [{ users: ["web-0"] }] });
+  Object.assign(lost.observed.get("b")!, {
+    holds: [{ directory: { id: "site-0" }, users: ["web-0"] }],
+  });
   const { lines, fix } = explainConnection(findConnection("web-0.port.0", [lost])!, []);
   assert.equal(lines[1], 'http-0 is lost: host "b", which has the data of web-0, is down');
   assert.match(fix!, /^Start host "b": web-0 then continues/);

@@ -16,7 +16,8 @@ export function describeWaits(state: ServiceState): WaitProgress[] {
   const held = reported.find(({ seen, phase }) => seen.outdated !== undefined && phase === "ready");
   const unready = ["starting", "degraded", "pending"].flatMap((wanted) =>
     reported.filter(({ instance, seen, phase }) =>
-      instance.want === "running" && phase === wanted && seen.why !== undefined
+      instance.want === "running" && phase === wanted && seen.why !== undefined &&
+      seen.busy === undefined // A running step reports its own progress.
     )
   ).at(0);
   return [
