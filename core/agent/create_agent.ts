@@ -11,6 +11,7 @@ import { Listeners } from "./claims/listeners.ts";
 import type { AgentOptions, AgentPorts } from "./context/agent_ports.ts";
 import { Bus } from "./context/bus.ts";
 import { filesAt } from "./context/files_at.ts";
+import { Nudge } from "./context/nudge.ts";
 import { Recorder } from "./context/recorder.ts";
 import { Tallies } from "./context/tallies.ts";
 import { Copies } from "./data/copies.ts";
@@ -347,6 +348,7 @@ async function assemble(
         recent.forget();
         bus.publish({ kind: "unit", unit: undefined });
       });
+      const maintenance = new Nudge();
       try {
         await Promise.all([
           loop.run(both),
@@ -360,8 +362,8 @@ async function assemble(
           context.summaries.prepare(clock, both),
           keepFailingOver(context, deployer, isolation, both),
           keepTellingAbsences(context, isolation, heartbeatBefore, both),
-          runHeartbeat(context, isolation, both),
-          keepHouse(context, deployer, isolation, both),
+          runHeartbeat(context, isolation, maintenance, both),
+          keepHouse(context, deployer, isolation, maintenance, both),
           keepBuiltIn(context, isolation, both),
           keepOwnWish(context, deployer, isolation, both),
           options.listen.names && keepNames(context, ports, options.listen.names, both),

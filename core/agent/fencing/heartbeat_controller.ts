@@ -1,8 +1,12 @@
 import { ProblemError } from "../../base/mod.ts";
 import type { Clock, Logger } from "../../ports/mod.ts";
+import type { Nudge } from "../context/nudge.ts";
 import type { Isolation } from "./isolation.ts";
 
 const heartbeatIntervalMs = 2_000;
+
+/** Periodic maintenance runs every 20 s. It shares the heartbeat's timer, so that an idle agent wakes up less often. */
+const beatsPerMaintenance = 10;
 
 interface HeartbeatContext {
   readonly clock: Clock;
@@ -11,21 +15,23 @@ interface HeartbeatContext {
 }
 
 /**
- * Writes the heartbeat, which also detects unreachable shared storage. This loop must do nothing else: if the heartbeat is late, the
+ * Writes the heartbeat, which also detects unreachable shared storage. This loop must wait for nothing else: if the heartbeat is late, the
  * host stops its exclusive instances, and other hosts may take them over.
  */
 export async function runHeartbeat(
   { clock, heartbeat, logger }: HeartbeatContext,
   isolation: Pick<Isolation, "problem" | "consider">,
+  maintenance: Pick<Nudge, "now">,
   signal: AbortSignal,
 ): Promise<void> {
-  while (!signal.aborted) {
+  for (let beat = 1; !signal.aborted; beat++) {
     try {
       if (!isolation.problem) await heartbeat.beat();
     } catch (error) {
       if (error instanceof ProblemError) isolation.consider(error.problem);
       logger.log("warning", "The heartbeat could not be written", { error: String(error) });
     }
+    if (beat % beatsPerMaintenance === 0) maintenance.now();
     await clock.sleep(heartbeatIntervalMs, signal).catch(() => {});
   }
 }

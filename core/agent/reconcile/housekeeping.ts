@@ -1,11 +1,10 @@
 import { ProblemError, toProblem } from "../../base/mod.ts";
 import { type ClaimReview, reviewClaims } from "../claims/forgotten_claims.ts";
+import type { Nudge } from "../context/nudge.ts";
 import type { Deployer } from "../deploy/deployer.ts";
 import type { Isolation } from "../fencing/isolation.ts";
 import { tellLostTables } from "./lost_tables.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
-
-const tickMs = 20_000;
 
 /** Claims and listeners are checked at every third tick, and firewall rules at every tick. */
 const ticksPerReview = 3;
@@ -18,9 +17,10 @@ export async function keepHouse(
   context: ReconcileContext,
   deployer: Deployer,
   isolation: Isolation,
+  ticks: Pick<Nudge, "only">,
   signal: AbortSignal,
 ): Promise<void> {
-  const { bus, clock, logger } = context;
+  const { bus, logger } = context;
   const review: ClaimReview = { forgotten: new Map(), looks: 0 };
   const stop = bus.listen(({ kind }) => {
     if (kind === "graph" || kind === "observed") review.placed = undefined;
@@ -44,7 +44,7 @@ export async function keepHouse(
         logger.log("warning", what, { why });
       }
     }
-    await clock.sleep(tickMs, signal).catch(() => {});
+    await ticks.only(signal);
   }
 }
 

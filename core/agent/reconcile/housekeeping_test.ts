@@ -51,7 +51,8 @@ Deno.test("keepHouse() frees what nobody has any more, and leaves alone what a d
   const deployer = { isUnderway: () => false } as unknown as Deployer;
   const isolation = { problem: undefined, consider() {} } as unknown as Isolation;
   const ended = new AbortController();
-  const running = keepHouse(context, deployer, isolation, ended.signal);
+  const ticks = { only: (signal: AbortSignal) => clock.sleep(20_000, signal).catch(() => {}) };
+  const running = keepHouse(context, deployer, isolation, ticks, ended.signal);
   await clock.advance(200_000);
   assert.deepEqual([...new Set(freed)], ["81"]);
   ended.abort();
