@@ -51,6 +51,7 @@ export interface SeenLife {
 const servicesPath = "/namespaces/default/service";
 const document = new RegExp(`^${servicesPath}/([^/.]+)/(service|clout)\\.(\\d+)$`);
 const directory = new RegExp(`^${servicesPath}/([^/.]+)$`);
+const observed = new RegExp(`^${servicesPath}/[^/.]+/observed/[^/.]+\\.yaml$`);
 
 export class StateWitness {
   readonly findings: string[] = [];
@@ -100,6 +101,7 @@ export class StateWitness {
     if (made) this.#document(made[1], made[2], Number(made[3]), this.#disk.text(to!)!);
     if (operation === "remove") return this.#withdrawn(from.match(document));
     if (operation !== "rename") return;
+    if (observed.test(to!)) return this.#checkStatus(to!);
     const moved = from.match(directory);
     const back = this.#aside.get(from);
     if (moved) return this.#movedAside(moved[1], to!);
@@ -178,6 +180,13 @@ export class StateWitness {
           `${service}: ${instance.id} moves from ${earlier.host} to ${instance.host} in the same epoch`,
         );
       }
+    }
+  }
+
+  /** The plugins of a simulation are correct, so a pass must never use up its rounds by planning the same steps again. */
+  #checkStatus(path: string): void {
+    if (this.#disk.text(path)?.includes("AGENT_NEVER_DONE")) {
+      this.#find(`${path} reports AGENT_NEVER_DONE`);
     }
   }
 
