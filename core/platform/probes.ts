@@ -20,7 +20,7 @@ export class NetworkProbes implements Probes {
         socket.destroy();
         resolve(result);
       };
-      const onAbort = () => settle({ ok: false, detail: "no longer wanted" });
+      const onAbort = () => settle({ ok: false, detail: "the check was interrupted" });
       const timer = setTimeout(() => settle(noAnswer(timeoutMs)), timeoutMs);
       signal?.addEventListener("abort", onAbort, { once: true });
       socket.once("connect", () => settle({ ok: true, detail: "accepts connections" }));
@@ -38,7 +38,7 @@ export class NetworkProbes implements Probes {
         asked.abort();
         resolve(result);
       };
-      const onAbort = () => settle({ ok: false, detail: "no longer wanted" });
+      const onAbort = () => settle({ ok: false, detail: "the check was interrupted" });
       const timer = setTimeout(() => settle(noAnswer(timeoutMs)), timeoutMs);
       signal?.addEventListener("abort", onAbort, { once: true });
       const refuse = (error: Error) => settle({ ok: false, detail: describe(error) });

@@ -81,3 +81,23 @@ Deno.test("a bad update reports the failing check and the waiting replica at onc
   deepEqual(passwords(web), ["old", "old"]);
   await web.cluster.close();
 });
+
+Deno.test("a health check that a newer change interrupts does not make a replica degraded", async () => {
+  const web = await WebCluster.started(1);
+  await web.deploy("shop", appTemplate(1, { hasProxy: true }));
+  web.checkMs = 500;
+  const phases = new Set<string>();
+  for (let change = 0; change < 4; change++) {
+    const { services } = web.useCases;
+    await web.run((change % 2 ? services.start : services.stop)(refOf("shop"), {
+      instances: ["proxy-0"],
+    }));
+    for (let step = 0; step < 4 + 2 * change; step++) {
+      await web.cluster.clock.advance(100);
+      const instances = await web.run(services.instances(refOf("shop")));
+      phases.add(instances.find(({ id }) => id === "web-0")!.phase);
+    }
+  }
+  deepEqual([...phases], ["ready"]);
+  await web.cluster.close();
+});

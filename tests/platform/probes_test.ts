@@ -43,7 +43,7 @@ Deno.test("http() says what is wrong with an address, and ends where it is no lo
   assert.equal((await probes.http("http://[", 5_000)).ok, false);
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const url = `http://127.0.0.1:${(listener.addr as Deno.NetAddr).port}/`;
-  const unwanted = { ok: false, detail: "no longer wanted" };
+  const unwanted = { ok: false, detail: "the check was interrupted" };
   const aborted = new AbortController();
   const asked = probes.http(url, 5_000, aborted.signal);
   aborted.abort();

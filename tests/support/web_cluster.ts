@@ -87,6 +87,8 @@ export class WebCluster {
   readonly unhealthyHosts = new Set<string>();
   /** How long a web server that is seen for the first time takes to pass its health check. */
   startMs = 0;
+  /** How long a health check takes. */
+  checkMs = 0;
   readonly cluster = new SimulatedCluster();
   /** From when each web server is healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
@@ -96,14 +98,16 @@ export class WebCluster {
     const { cluster } = web;
     cluster.language = toscaLanguage();
     cluster.profiles = new Map([["org.khutulun:1.0", await readTree(profilePath)]]);
-    const probe = (endpoint: string) => {
+    const probe = async (endpoint: string, signal?: AbortSignal) => {
+      if (web.checkMs > 0) await cluster.clock.sleep(web.checkMs, signal).catch(() => {});
+      if (signal?.aborted) return { ok: false, detail: "interrupted" };
       const ok = web.isHealthy(endpoint);
-      return Promise.resolve({ ok, detail: ok ? "200" : "500" });
+      return { ok, detail: ok ? "200" : "500" };
     };
     cluster.surroundingsOf = () => ({
       probes: {
-        tcp: (address, port) => probe(`${address}:${port}`),
-        http: (url) => probe(new URL(url).host),
+        tcp: (address, port, _timeoutMs, signal) => probe(`${address}:${port}`, signal),
+        http: (url, _timeoutMs, signal) => probe(new URL(url).host, signal),
       },
       renderer: {
         render: (_file, { to }) => Promise.resolve(formatBackends(to)),

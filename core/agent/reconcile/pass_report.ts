@@ -62,6 +62,8 @@ export class PassReport {
     const { store, host, clock, bus, membership } = this.#context;
     const { state, before } = this.#subject;
     const findings = await this.#findings();
+    // An interrupted health check says nothing about its instance. The next pass writes the status.
+    if (this.#state.signal.aborted) return { problems: [] };
     const gone = await finishTombstones(this.#context, state, {
       items: this.#state.items,
       records: this.#records,

@@ -98,7 +98,7 @@ export async function waitFor(
     const failed = verdicts.find((each) => each.problem !== undefined);
     if (failed) return failed.problem;
     waiting = verdicts.filter((each) => !each.passed).map((each) => each.item);
-    if (waiting.length === 0) return undefined;
+    if (waiting.length === 0 || signal.aborted) return undefined;
     const nowMs = clock.monotonicMs();
     for (const { item, stopped } of verdicts) {
       if (stopped === undefined) stoppedSince.delete(item);
