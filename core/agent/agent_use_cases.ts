@@ -26,6 +26,7 @@ import { DataDesk } from "./moving/data_desk.ts";
 import type { DataExports } from "./moving/data_exports.ts";
 import type { MoveDesk } from "./moving/move_desk.ts";
 import { whyUnnamed } from "./mesh/name_sources.ts";
+import type { Loop } from "./reconcile/loop.ts";
 import type { ReconcileContext } from "./reconcile/reconcile_context.ts";
 import type { RunDesk } from "./runs/run_desk.ts";
 import type { TrustDesk } from "./security/mod.ts";
@@ -38,6 +39,7 @@ import type { UseCases } from "./use_cases.ts";
 interface Parts {
   readonly deployer: Deployer;
   readonly isolation: Isolation;
+  readonly loop: Pick<Loop, "hasReconciled">;
   readonly moves: MoveDesk;
   readonly exports: DataExports;
   readonly runs: RunDesk;
@@ -51,7 +53,7 @@ interface Parts {
 /** The use cases of one agent. Each reads the state at the moment of the call, or calls the part of the agent that does the work. */
 export function agentUseCases(
   context: ReconcileContext,
-  { deployer, isolation, moves, exports, runs, trust, upkeep, admin, here }: Parts,
+  { deployer, isolation, loop, moves, exports, runs, trust, upkeep, admin, here }: Parts,
   ports: AgentPorts,
 ): UseCases {
   const dataDesk = new DataDesk(context, deployer, here);
@@ -64,7 +66,7 @@ export function agentUseCases(
     certificates: (perService) => certificateMetrics(context, perService),
   });
   const stories = new StoryDesk(context);
-  const services = answerServices(context, { deployer, isolation, moves, runs });
+  const services = answerServices(context, { deployer, isolation, loop, moves, runs });
   const hosts = answerHosts(context, admin, isolation);
   return {
     services,

@@ -13,15 +13,17 @@ import { readNamedServices } from "./inspect/read_services.ts";
 import { readOptions } from "./inspect/service_options.ts";
 import { readOutputs, showInstances, showService } from "./inspect/service_detail.ts";
 import type { MoveDesk } from "./moving/move_desk.ts";
+import type { Loop } from "./reconcile/loop.ts";
 import type { RunDesk } from "./runs/run_desk.ts";
 import type { ServiceUseCases } from "./service_use_cases.ts";
 
 /** Answers what people ask of services. */
 export function answerServices(
   context: DeployContext,
-  { deployer, isolation, moves, runs }: {
+  { deployer, isolation, loop, moves, runs }: {
     readonly deployer: Deployer;
     readonly isolation: Isolation;
+    readonly loop: Pick<Loop, "hasReconciled">;
     readonly moves: MoveDesk;
     readonly runs: RunDesk;
   },
@@ -53,7 +55,7 @@ export function answerServices(
     deploy: (request) => isolation.guard(() => deployer.deploy(request)),
     delete: (ref, options) => isolation.guard(() => deployer.delete(ref, options)),
     eject: (ref, options) => isolation.guard(() => ejectService(context, deployer, ref, options)),
-    follow: (ref, generation, signal) => follow(context, ref, generation, signal),
+    follow: (ref, generation, signal) => follow(context, loop, { ref, generation }, signal),
 
     history: (ref) => isolation.guard(() => readHistory(context.store, ref)),
     rollback: (ref, options) => isolation.guard(() => deployer.rollBackTo(ref, options)),

@@ -325,7 +325,7 @@ async function assemble(
     membership,
     useCases: agentUseCases(
       context,
-      { deployer, isolation, moves, exports, runs, trust, upkeep, admin, here },
+      { deployer, isolation, loop, moves, exports, runs, trust, upkeep, admin, here },
       ports,
     ),
     peer,

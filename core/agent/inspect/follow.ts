@@ -25,17 +25,21 @@ import { describeWaits } from "./wait_progress.ts";
 /** How often the state is read for what other hosts did; this host's own doing is told at once. */
 const readEveryMs = 2_000;
 
+interface Reconciler {
+  hasReconciled(ref: ServiceRef): boolean;
+}
+
 /**
  * Yields how a generation of a service goes, until it is settled or has failed. A newer generation takes its place: who
  * waits for one that was replaced waits for what replaced it.
  */
 export async function* follow(
   context: PlanContext,
-  ref: ServiceRef,
-  generation: number,
+  loop: Reconciler,
+  { ref, generation }: { readonly ref: ServiceRef; readonly generation: number },
   signal: AbortSignal,
 ): AsyncIterable<Progress> {
-  for await (const progress of untilSettled(context, ref, generation, signal)) {
+  for await (const progress of untilSettled(context, loop, ref, generation, signal)) {
     if (progress.kind === "settled") yield* losses(context, ref, progress);
     yield progress;
   }
@@ -57,6 +61,7 @@ async function* losses(
 
 async function* untilSettled(
   context: PlanContext,
+  loop: Reconciler,
   ref: ServiceRef,
   generation: number,
   signal: AbortSignal,
@@ -87,7 +92,9 @@ async function* untilSettled(
         yield { at, kind: "phase", ...news, done, total };
       }
       seen = seenElsewhere(state, context.host);
-      const end = endOf(context, state, generation);
+      const isStale = state.instances.some(({ host }) => host === context.host) &&
+        !loop.hasReconciled(ref);
+      const end = isStale ? undefined : endOf(context, state, generation);
       if (end) return yield end;
       if (quietTicks > 1) {
         const waits = describeWaits(state);

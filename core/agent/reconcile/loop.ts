@@ -271,6 +271,11 @@ export class Loop {
     return entry;
   }
 
+  /** Whether this host's status of a service has been checked since the agent started. An older status may precede a reboot. */
+  hasReconciled(ref: ServiceRef): boolean {
+    return (this.#entries.get(formatServiceRef(ref))?.generation ?? 0) > 0;
+  }
+
   /** Whether a unit belongs to a service here, whoever has made it. */
   isWatching(unit: string): boolean {
     return this.#entries.values().some(({ worker }) => worker.isWatching(unit));
