@@ -1,4 +1,11 @@
-import { fail, formatServiceRef, isDnsLabel, nearest, ProblemError } from "../../base/mod.ts";
+import {
+  defaultNamespace,
+  fail,
+  formatServiceRef,
+  isDnsLabel,
+  nearest,
+  ProblemError,
+} from "../../base/mod.ts";
 import type { Random } from "../../ports/mod.ts";
 import { changeDocument, isConflict, type SecretRef, type SecretSpec } from "../../store/mod.ts";
 import { type AgentContext, timeText } from "../context/agent_context.ts";
@@ -87,6 +94,14 @@ export class SecretDesk {
         fix: "Delete these services, or deploy them without it; to replace its value, set it again",
       });
     }
+    const receiver = await this.#receiverUsing(ref);
+    if (receiver !== undefined) {
+      fail("TRUST_SECRET_IN_USE", {
+        what: `Cannot remove the secret "${nameOf(ref)}"`,
+        why: `The alert receiver "${receiver}" needs it to send alerts`,
+        fix: `Remove the receiver first: khutulun alert remove ${receiver}`,
+      });
+    }
     await this.#context.store.removeSecret(ref);
   }
 
@@ -126,6 +141,14 @@ export class SecretDesk {
     const sealed = await this.#seals.seal(nameOf(ref), value, only);
     const spec = { ...sealed, ...(only && { only }), at, by, ...(readers && { readers }) };
     await store.secret(ref).write(spec, latest.generation);
+  }
+
+  async #receiverUsing({ namespace, name }: SecretRef): Promise<string | undefined> {
+    if (namespace !== defaultNamespace) return undefined;
+    const document = await this.#context.store.upkeep.receivers().newest();
+    return document?.spec.receivers
+      .find(({ webhookSecret, tokenSecret }) => webhookSecret === name || tokenSecret === name)
+      ?.name;
   }
 
   async #latest(ref: SecretRef) {

@@ -81,3 +81,15 @@ Deno.test("remove() keeps a secret that a service of its namespace reads, and na
     assert.deepEqual((await desk.list()).map(({ namespace }) => namespace), ["shop"]);
   });
 });
+
+Deno.test("remove() keeps a secret that an alert receiver needs", async () => {
+  await withDesk(async ({ desk, store }) => {
+    const receivers = [{ name: "chat", webhookSecret: "url", tokenSecret: "token" }];
+    await store.upkeep.receivers().write({ receivers }, 0);
+    for (const name of ["url", "token"]) {
+      const ref = { namespace: "default", name };
+      await desk.set(ref, { base64: btoa("x") }, "admin:root");
+      await assert.rejects(desk.remove(ref), /TRUST_SECRET_IN_USE/);
+    }
+  });
+});

@@ -24,7 +24,7 @@ export const trustCodes = {
   TRUST_CONNECTION: "The certificates of a trusted connection cannot be made",
   TRUST_ACME: "An ACME server has not issued a certificate",
   TRUST_CERTIFICATE_UNKNOWN: "The service has no such certificate",
-  TRUST_SECRET_IN_USE: "A service uses the secret",
+  TRUST_SECRET_IN_USE: "A service or an alert receiver uses the secret",
   TRUST_SECRET_INVALID: "The sealed secret cannot be opened",
   TRUST_SECRET_UNKNOWN: "The secret does not exist",
   TRUST_MATERIAL_MISSING: "The host has no certificate of its cluster",
