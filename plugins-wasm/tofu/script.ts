@@ -87,14 +87,18 @@ try() {
   : >../out
   case $1 in apply | destroy) session=setsid ;; *) session= ;; esac
   interrupted=
-  $session "$program" "$@" >../out 2>&1 &
+  $session "$program" "$@" >../out 2>&1 9<&- &
   pid=$!
+  # This process holds the folder's lock for as long as the program runs. A daemon that the program starts must not inherit the lock.
+  [ -z "$session" ] || setsid tail --pid=$pid --sleep-interval=0.1 --follow /dev/null >/dev/null 2>&1 &
   trap 'trap : TERM; interrupted=1; [ -z "$session" ] || kill -TERM $pid || :' TERM
   tail --pid=$pid --sleep-interval=0.1 --lines=+1 --follow ../out || :
   code=0
   while kill -0 $pid 2>/dev/null; do wait $pid && code=0 || code=$?; done
   wait $pid && code=0 || { now=$?; [ $now = 127 ] || code=$now; }
   trap - TERM
+  # An interrupted program leaves the children of its provisioners running.
+  [ -z "$interrupted" ] || [ -z "$session" ] || kill -KILL -$pid 2>/dev/null || :
   { tail -n 5000 ../log 2>/dev/null; echo "$ $program $*"; cat ../out; } >../log.new || :
   cat ../log.new >../log || :
   [ -z "$interrupted" ] || [ "$1" = apply ] || fail "$program $1 was interrupted"
