@@ -197,7 +197,7 @@ export class Manager extends Provider {
     if (state.restarts > 0 || item.attributes.has("restarts")) {
       answer.attribute("restarts", Json.number(state.restarts as f64));
     }
-    if (!this.files.has(item.id)) return answer.owned([]);
+    if (!this.files.has(item.id)) return answer.owned(this.variableResources(item));
     const owned = this.resourcesOf(item);
     const marks: string[] = [];
     if (this.isOutdated(item)) marks.push(this.mark(item));
@@ -216,13 +216,17 @@ export class Manager extends Provider {
     const answer = tellJob(new Answer(item.id), this.stateOf(item), isSetUp)
       .attribute("unit", Json.text(this.unitOf(item)));
     tellLimits(answer, item, this.idleOf(item));
-    const owned = isThere ? this.resourcesOf(item) : [];
+    const owned = isThere ? this.resourcesOf(item) : this.variableResources(item);
     return answer.owned(timer.known.length > 0 ? owned.concat(timer.resources()) : owned);
   }
 
   /** Returns the resources of an item's unit, and its existing variable files. */
   private resourcesOf(item: Item): string[] {
-    const owned = this.placeOf(item).resources();
+    return this.placeOf(item).resources().concat(this.variableResources(item));
+  }
+
+  private variableResources(item: Item): string[] {
+    const owned: string[] = [];
     const files = this.variableFiles.get(item.id);
     for (let i = 0; i < files.length; i++) if (files[i].exists) owned.push(`file:${files[i].path}`);
     return owned;
@@ -614,7 +618,9 @@ export class Manager extends Provider {
         .exec(this.systemctl(["--no-reload", "disable", unit]));
       keys.push(`disable ${unit}`);
     }
-    if (!it.fenced && !it.job.isJob && !state.isEnabled) {
+    // After an interrupted removal, systemd reports a disabled unit as enabled until the next reload.
+    const mayBeDisabled = !this.files.has(item.id) || !state.isLive && this.isDismissed(item);
+    if (!it.fenced && !it.job.isJob && (!state.isEnabled || mayBeDisabled)) {
       this.step(item, `enable ${unit}`, `start ${item.id} at every boot`)
         .needingAll(keys.slice(0)).joinable().exec(this.systemctl(["--no-reload", "enable", unit]));
       keys.push(`enable ${unit}`);

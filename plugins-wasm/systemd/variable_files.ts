@@ -11,7 +11,8 @@ export class VariableFile {
 
   /** @param wanted Empty if the item needs no such file. */
   constructor(item: Item, readonly path: string, readonly wanted: string) {
-    const file = wanted.length > 0 || item.owns(`file:${path}`) ? readFile(path) : null;
+    const mayExist = wanted.length > 0 || item.want == "absent" || item.owns(`file:${path}`);
+    const file = mayExist ? readFile(path) : null;
     this.known = file === null ? null : file.text;
   }
 

@@ -760,7 +760,7 @@ Deno.test("process reconcile starts again what was to go, wherever that was cut 
   const hosts = ["system", "none"] as const;
   for (
     const [systemd, cut] of hosts.flatMap((each) =>
-      [0, 1, 2, 3, 4].map((cut) => [each, cut] as const)
+      [0, 1, 2, 3, 4, 5].map((cut) => [each, cut] as const)
     )
   ) {
     await onHost({ systemd }, async (host) => {
