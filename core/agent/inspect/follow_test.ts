@@ -12,7 +12,7 @@ Deno.test("follow() does not report the status from before a power loss as the r
   host.machine.boot();
 
   const life = await host.start();
-  const end = await host.clock.run(follow(life.agent.useCases, 1));
+  const end = (await host.clock.run(follow(life.agent.useCases, 1)))!;
   equal(end.kind === "settled", host.machine.running().length === 2, end.message);
   await life.stop();
 });
