@@ -1,7 +1,7 @@
 import { type JsonObject, ProblemError } from "../base/mod.ts";
 import { writeYaml } from "../yaml/mod.ts";
 import type { StoreContext } from "./_context.ts";
-import { makeLastingDirectory, parentOf, readIfThere, removeIfThere } from "./_directories.ts";
+import { makeLastingDirectory, parentOf, readIfThere } from "./_directories.ts";
 import type { DocumentCache } from "./_document_cache.ts";
 import {
   checkFormat,
@@ -90,11 +90,16 @@ export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
   }
 
   remove(): Promise<void> {
-    return guarded(
-      this.#context,
-      `remove "${this.#path}"`,
-      () => removeIfThere(this.#context, this.#path),
-    );
+    return guarded(this.#context, `remove "${this.#path}"`, async () => {
+      const { files } = this.#context;
+      try {
+        await files.remove(this.#path);
+        // Otherwise a power loss can restore the document.
+        await files.syncDirectory(parentOf(this.#path));
+      } catch (error) {
+        if (!isFileError(error, "ENOENT")) throw error;
+      }
+    });
   }
 
   async #makeParents(): Promise<void> {

@@ -134,6 +134,20 @@ Deno.test("data is set aside though the power failed while it was, and its disk 
   }
 });
 
+Deno.test("a power loss does not restore a host's claim to the data of a deleted service", async () => {
+  const { cluster, clock, home, to, useCases, boot, data, remove } = await withoutDisk();
+  await boot("mount");
+  await remove();
+  const options = { isAlone: true, content: "data", policies: onHost(to) } as const;
+  await clock.run(useCases.services.deploy(helloRequest(options)));
+  await clock.advance(20_000);
+  await boot("unmount");
+  deepEqual(await data(), [`site-0 ${to} used web-0`, `site-0 ${home} aside not mounted`]);
+  const { disk } = cluster.of(home).host.machine;
+  deepEqual(disk.texts("/own/marks"), {});
+  await cluster.close();
+});
+
 Deno.test("a host forgets nothing on a missing disk that is back before the deletion has ended", async () => {
   const { cluster, clock, home, to, useCases, boot, data, pages } = await withoutDisk();
   const [policy] = onHost(to);
