@@ -3,7 +3,7 @@ import type { Item } from "../../plugin/mod.ts";
 import type { PlacementsSpec } from "../../store/mod.ts";
 import { freeOrphanedClaims } from "../claims/free_claims.ts";
 import { dataAtRest } from "../data/data_marks.ts";
-import { noteLeaving } from "../data/note_leaving.ts";
+import { leavingRecorder } from "../data/leaving_recorder.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import type { BuiltItem } from "../items/items.ts";
@@ -207,7 +207,7 @@ export class OrphanCleanup {
         // A step that stops something returns when it has stopped.
         gate: () => Promise.resolve(undefined),
         report: () => {},
-        before: (step) => noteLeaving(this.#context.own, ref, step),
+        before: leavingRecorder(this.#context.own, ref),
       }, signal);
       for (const { item: { id, name, kind } } of going) {
         const steps = plan.steps.filter((step) => step.item === id);

@@ -1,8 +1,8 @@
 import { type Problem, ProblemError, toProblem } from "../../base/mod.ts";
 import { type HostPlan, isLasting, type Step, stepText } from "../../plan/mod.ts";
 import { timeText } from "../context/agent_context.ts";
+import { leavingRecorder } from "../data/leaving_recorder.ts";
 import { hasNewestData } from "../data/newest_data.ts";
-import { noteLeaving } from "../data/note_leaving.ts";
 import type { ExecutionResult, StepOutcome } from "../execute/execute.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { isUnderWay } from "../execute/execution.ts";
@@ -41,13 +41,14 @@ export class PlanRun {
     for (const id of this.#state.portsToOpen()) {
       if (!opening.has(id)) this.#tellElsewhere(id, "start");
     }
+    const recordLeaving = leavingRecorder(this.#state.context.own, this.#state.subject.state.ref);
     return executePlan(this.#state.context, this.#state.subject.state.ref, plan, {
       items: this.#state.items.map(({ item }) => item),
       before: async (step) => {
         await this.#state.endings.quiet(step, this.#state.signal);
         await this.#state.fenced.pass(step);
         if (step.gate === "start") await checkStart?.(step.item);
-        await noteLeaving(this.#state.context.own, this.#state.subject.state.ref, step);
+        await recordLeaving(step);
         await this.#starts.begins(step, this.#startFacts(step.item));
       },
       after: (step) => {
