@@ -47,6 +47,31 @@ Deno.test("a proxy in another service lists only healthy replicas on hosts that 
   await web.cluster.close();
 });
 
+Deno.test("a proxy follows a status whose notification was lost", async () => {
+  for (const fault of ["partition", "lost notification"]) {
+    const web = await WebCluster.started(2);
+    const { clock, network } = web.cluster;
+    await web.deploy("shop", appTemplate(2));
+    await web.deploy("front", frontTemplate("shop"));
+    await clock.advance(10_000);
+    const hosts = () => web.backends("front", "shop").map((each) => web.servers().get(each)?.host);
+    equal(hosts().length, 2);
+    web.unhealthyHosts.add("bravo");
+    if (fault === "partition") {
+      const { address } = web.cluster.of("bravo");
+      network.cut(address);
+      await clock.advance(20_000);
+      network.mend(address);
+      await clock.advance(8_000);
+    } else {
+      web.cluster.agent("bravo").membership.hint = () => {};
+      await clock.advance(65_000);
+    }
+    deepEqual(hosts(), ["alpha"], fault);
+    await web.cluster.close();
+  }
+});
+
 Deno.test("a replica is removed only after the proxy in another service has stopped using it", async () => {
   const web = await WebCluster.started(3);
   await web.deploy("shop", appTemplate(3));

@@ -60,7 +60,7 @@ export class GossipMembership implements Membership {
   readonly #doubted: DoubtedHosts;
   readonly #told = new Map<string, Liveness>();
   readonly #apis = new Map<string, Endpoint>();
-  readonly #onChange = new Set<() => void>();
+  readonly #onChange = new Set<(hosts: readonly string[]) => void>();
   readonly #onMoved = new Set<(host: string) => void>();
   readonly #onHint = new Set<(hint: Hint) => void>();
   readonly #onRefusal = new Set<(refusal: Refusal) => void>();
@@ -166,7 +166,7 @@ export class GossipMembership implements Membership {
     if (this.#doubted.hosts.has(host)) await this.#doubted.read(host);
   }
 
-  onChange(callback: () => void): () => void {
+  onChange(callback: (hosts: readonly string[]) => void): () => void {
     this.#onChange.add(callback);
     return () => this.#onChange.delete(callback);
   }
@@ -360,14 +360,14 @@ export class GossipMembership implements Membership {
 
   /** Calls back where the liveness of any of these hosts is not what was told last. */
   #tell(hosts: Iterable<string>): void {
-    let isNews = false;
+    const changed: string[] = [];
     for (const id of hosts) {
       const now = this.liveness(id);
       if (this.#told.get(id) === now) continue;
       this.#told.set(id, now);
-      isNews = true;
+      changed.push(id);
     }
-    if (isNews) { for (const callback of [...this.#onChange]) callback(); }
+    if (changed.length > 0) { for (const callback of [...this.#onChange]) callback(changed); }
   }
 }
 

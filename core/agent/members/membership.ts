@@ -43,8 +43,8 @@ export interface Membership {
   stillMs(host: string): number;
   /** Reads the heartbeat of a host that is watched once more, so that what is said of it is true now. */
   look(host: string): Promise<void>;
-  /** Calls back when the liveness of any host may have changed. Returns how to stop. */
-  onChange(callback: () => void): () => void;
+  /** Calls back with the hosts whose liveness has changed. Returns how to stop. */
+  onChange(callback: (hosts: readonly string[]) => void): () => void;
   /** Calls back with each host that is reached at another place than before. Returns how to stop. */
   onMoved(callback: (host: string) => void): () => void;
   /** Tells all hosts, as far as gossip reaches: they look at the state at once instead of some time. */

@@ -32,6 +32,12 @@ const looksAtOnce = 8;
 /** A look for a newer generation is cheap; every so many of them the host itself is looked at too. */
 const resyncsPerPass = 10;
 
+/**
+ * Gossip can lose the notification of a new status. So every resync reconciles a service whose rendered files may list replicas on
+ * other hosts, unless that pass would read the status of more hosts than this.
+ */
+const resyncedHostsMax = 32;
+
 const backoffMinMs = 1_000;
 const backoffMaxMs = 60_000;
 
@@ -73,7 +79,6 @@ export class Loop {
   readonly #idle: (() => void)[] = [];
   #signal = AbortSignal.abort();
   #busy = 0;
-  #away: ReadonlySet<string> = new Set();
   /** It is being seen to what comes before all starts; nothing else is begun meanwhile. */
   #isBeginning = false;
   #begun: Promise<void> = Promise.resolve();
@@ -107,7 +112,7 @@ export class Loop {
     });
     const stopHints = this.#context.membership.onHint((hint) => void this.#takeHint(hint));
     const stopMoved = this.#context.membership.onMoved((host) => this.#wantUsersOf(host));
-    const stopLiveness = this.#context.membership.onChange(() => this.#checkLiveness());
+    const stopLiveness = this.#context.membership.onChange((hosts) => this.#wantProxiesOf(hosts));
     const stopLifted = this.#isolation.onLifted(() => void this.#begin());
     signal.addEventListener("abort", () => this.#abortAll(), { once: true });
     await this.#begin();
@@ -216,14 +221,13 @@ export class Loop {
     }
   }
 
-  /** Renders files again if a host has gone down or returned. Neither event has to change a graph or a status file. */
-  #checkLiveness(): void {
-    const away = new Set(this.#context.membership.away());
-    const changed = [...away.symmetricDifference(this.#away)];
-    this.#away = away;
-    if (changed.length === 0) return;
+  /**
+   * Renders files again if the liveness of hosts has changed. That event need not change a graph or a status file, and a host
+   * that was suspect could not notify this host of its status.
+   */
+  #wantProxiesOf(hosts: readonly string[]): void {
     for (const { ref, worker } of this.#entries.values()) {
-      if (changed.some((host) => worker.listsReplicasOn(host))) this.#want(ref);
+      if (hosts.some((host) => worker.listsReplicasOn(host))) this.#want(ref);
     }
   }
 
@@ -390,8 +394,11 @@ export class Loop {
     const generation = (await this.#context.store.graph(entry.ref).history()).at(-1) ?? 0;
     const isNewer = generation !== entry.generation;
     if (isNewer) this.#context.bus.publish({ kind: "observed", ref: entry.ref, host: "" });
+    const { listedHostCount } = entry.worker;
+    const isDue = entry.resyncs % resyncsPerPass === 0 ||
+      listedHostCount > 0 && listedHostCount <= resyncedHostsMax;
     if (isNewer) this.#wantNewer(entry.ref);
-    else if (entry.resyncs % resyncsPerPass === 0) this.#want(entry.ref);
+    else if (isDue) this.#want(entry.ref);
   }
 
   /** Takes up what the agent's life before wrote down: of a service that has gone since, nothing else may tell. */

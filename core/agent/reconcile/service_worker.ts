@@ -130,7 +130,12 @@ export class ServiceWorker {
 
   /** Whether the rendered files on this host may list a replica on `host`. */
   listsReplicasOn(host: string): boolean {
-    return this.#memory.steadiness.size > 0 && this.concerns(host);
+    return this.listedHostCount > 0 && this.concerns(host);
+  }
+
+  /** The number of other hosts whose replicas the rendered files on this host may list. */
+  get listedHostCount(): number {
+    return this.#memory.steadiness.size > 0 ? this.#memory.neighbours.size : 0;
   }
 
   /** Whether it is a child of a service, and goes with that. */
