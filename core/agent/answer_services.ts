@@ -2,6 +2,7 @@ import { ProblemError } from "../base/mod.ts";
 import type { Deployer } from "./deploy/deployer.ts";
 import { ejectService } from "./deploy/eject.ts";
 import { readHistory } from "./deploy/history.ts";
+import { rollBackTo } from "./deploy/rollbacks.ts";
 import { renderScript } from "./deploy/script.ts";
 import type { Isolation } from "./fencing/isolation.ts";
 import type { DeployContext } from "./deploy/deploy_context.ts";
@@ -58,7 +59,7 @@ export function answerServices(
     follow: (ref, generation, signal) => follow(context, loop, { ref, generation }, signal),
 
     history: (ref) => isolation.guard(() => readHistory(context.store, ref)),
-    rollback: (ref, options) => isolation.guard(() => deployer.rollBackTo(ref, options)),
+    rollback: (ref, options) => isolation.guard(() => rollBackTo(context, deployer, ref, options)),
 
     restart: (ref, instances, asking) =>
       isolation.guard(() => deployer.restart(ref, instances, asking)),

@@ -10,29 +10,24 @@ import {
 } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import { isRefusal, type RestoredData } from "../../plan/mod.ts";
-import type { ServiceSpec } from "../../store/mod.ts";
 import type { GenerationCause } from "../context/happenings.ts";
 import type { Asking } from "../context/progress.ts";
 import { isBeingDeleted } from "../service/being_deleted.ts";
-import { notRestarted, rollingBackProblem } from "../service/rolled_back.ts";
 import { readServiceState, requireService, type ServiceState } from "../service/service_state.ts";
 import { announce } from "./announce.ts";
 import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
-import { parentRolledBack } from "./child_wish.ts";
 import { toRestart, toStart, toStop } from "./change_programs.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
 import type { DeployContext } from "./deploy_context.ts";
 import { besideIn, Drafter, type Drafting, type Redraft } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
-import { earlierSpec, hasPersonAsked, withPartsOf } from "./history.ts";
-import { failStale, refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
+import { refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
 import type {
   Confirmation,
   DeployAnswer,
   DeployRequest,
   PlannedChange,
   PlanView,
-  RollbackOptions,
   SavedPlan,
   StopOptions,
 } from "./requests.ts";
@@ -174,77 +169,6 @@ export class Deployer {
       );
       return isLost ? {} : undefined;
     });
-  }
-
-  /**
-   * Takes up again what was asked before an update that failed; a restart that failed goes no further. Nothing happens where
-   * `generation` is not the newest, or there is nothing to go back to. Returns the problem that tells of it, where it was done.
-   */
-  async rollBack(
-    ref: ServiceRef,
-    generation: number,
-    failed: { readonly item: string; readonly problem: Problem },
-  ): Promise<Problem | undefined> {
-    const { store } = this.#context;
-    const why = failed.problem.why
-      ? `${failed.problem.what}: ${failed.problem.why}`
-      : failed.problem.what;
-    let rolledBack: NonNullable<ServiceSpec["rolledBack"]> = {
-      from: generation,
-      item: failed.item,
-      why,
-    };
-    const { changed } = await this.change(ref, { action: "roll-back" }, async (state) => {
-      const { asked, graph } = state;
-      if (graph?.generation !== generation || !asked || asked.spec.deleting) return undefined;
-      const { previous } = graph.spec;
-      if (previous !== undefined) {
-        const before = await store.asked(ref).at(previous);
-        // Where programs alone have changed anything since, one of their values is what has failed.
-        const keepsSet = await hasPersonAsked(store, ref, previous);
-        const parent = parentRolledBack(
-          asked.spec.asked.parent,
-          before?.spec.asked.parent,
-          askedNow(this.#context),
-        );
-        const spec = before && { ...before.spec, rolledBack };
-        return spec && { spec, keepsSet, parent, rollbackTo: previous };
-      }
-      const revisions = notRestarted(state);
-      if (revisions.size === 0) return undefined;
-      rolledBack = { ...rolledBack, isRestart: true };
-      return { spec: { ...asked.spec, rolledBack }, revisions };
-    }, { isRolledBack: true, confirm: true });
-    if (!changed) return undefined;
-    const { problem: cause, item } = failed;
-    const found = rollingBackProblem(ref, rolledBack, cause);
-    const data = { generation, why: `${found.what}: ${cause.what}` };
-    await this.#context.recorder.record({ ref, item, type: "rolled-back", data });
-    return found;
-  }
-
-  /** Asks again what was asked in an earlier generation; see `ServiceUseCases.rollback`. */
-  async rollBackTo(
-    ref: ServiceRef,
-    { to, ...asking }: RollbackOptions & Asking,
-  ): Promise<DeployAnswer> {
-    const { store } = this.#context;
-    const current = await requireService(store, ref);
-    // A stale plan is the cause to report, even if no earlier request is left to roll back to.
-    const base = current.graph?.generation ?? 0;
-    if (asking.plan && asking.plan.baseGeneration < base) failStale(asking.plan, base);
-    const { generation } = await earlierSpec(store, current, to);
-    const change = async (state: ServiceState) => ({
-      spec: (await earlierSpec(store, state, generation)).spec,
-      keepsSet: true,
-      rollbackTo: generation,
-    });
-    const answer = await withPartsOf(
-      ref,
-      generation,
-      () => this.change(ref, { action: "roll-back", to: generation }, change, asking),
-    );
-    return { ...answer, request: generation };
   }
 
   /** Returns why instances of a service find no place but the one that they have, as things are now; nothing is changed. */

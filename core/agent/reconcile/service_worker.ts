@@ -3,6 +3,7 @@ import { followsOf, type Instance, otherNodesIn } from "../../plan/mod.ts";
 import { bootChecks } from "../boot/boot_gate.ts";
 import { dataAtRest, DataMarks } from "../data/data_marks.ts";
 import type { Deployer } from "../deploy/deployer.ts";
+import { rollBackFailedUpdate } from "../deploy/rollbacks.ts";
 import { currentSnapshot } from "../items/current_snapshot.ts";
 import { isOpenToOthers } from "../items/find_callers.ts";
 import type { BuiltItem, ServiceSnapshot } from "../items/items.ts";
@@ -31,7 +32,7 @@ import { Trials } from "./trials.ts";
 /** What passes ask of the part of the agent that writes new generations. */
 export type WorkersDeployer = Pick<
   Deployer,
-  "isUnderway" | "rollBack" | "delete" | "deleteChildren"
+  "isUnderway" | "change" | "delete" | "deleteChildren"
 >;
 
 /**
@@ -65,7 +66,8 @@ export class ServiceWorker {
     this.#parent = new ParentWatch(context, deployer);
     const runs = new Runs();
     this.#memory = {
-      rollBack: (generation, failed) => deployer.rollBack(ref, generation, failed),
+      rollBack: (generation, failed) =>
+        rollBackFailedUpdate(context, deployer, ref, generation, failed),
       isDeploying: () => deployer.isUnderway(ref),
       deleteChildren: (state) => deployer.deleteChildren(state),
       forgetMade: async () => await this.#made.forgetGone(await context.own.ledger.of(ref)),
