@@ -1,7 +1,13 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { helloGraph, type HelloOptions } from "../../../tests/support/hello_graph.ts";
+import { SimulatedCluster } from "../../../tests/support/simulated_cluster.ts";
 import { SimulatedHost, uploadOf } from "../../../tests/support/simulated_host.ts";
-import { deployHello, follow, helloRef as ref } from "../../../tests/support/simulated_service.ts";
+import {
+  deployAndFollow,
+  deployHello,
+  follow,
+  helloRef as ref,
+} from "../../../tests/support/simulated_service.ts";
 import type { Problem } from "../../base/mod.ts";
 import type { DeployRequest } from "./requests.ts";
 
@@ -55,6 +61,30 @@ Deno.test("deploy() and rollback() need confirmation to give a program an empty 
   deepEqual([back.changed, summary(back.problems)], [false, ["error PLAN_DATA_EMPTY"]]);
   equal((await host.clock.run(services.rollback(ref, { confirm: true }))).changed, true);
   await life.stop();
+});
+
+Deno.test("a failover needs no confirmation after a confirmed deploy was interrupted", async () => {
+  const cluster = await SimulatedCluster.started(3);
+  const { clock } = cluster;
+  const types = ["org.khutulun:1.0::Placement"];
+  const policies = [
+    { name: "web", types, properties: { hosts: ["alpha"] }, targets: ["web"] },
+    { name: "client", types, properties: { hosts: ["bravo", "charlie"] }, targets: ["client"] },
+  ];
+  const options = { content: "data", isAlone: false, policies } as const;
+  await clock.run(deployAndFollow(cluster.agent("alpha"), options));
+  const [lost] = cluster.running("client");
+  const { faults, agent } = cluster.of(lost).life!;
+  faults.add({ operations: ["link"], subject: /clout\.2$/, fault: { stop: "before" } });
+  void agent.useCases.services.deploy({ ...renamed({ site: "store" }, options), confirm: true });
+  await clock.advance(2_000);
+  const has = (name: string) => !!cluster.shared.find(`/namespaces/default/service/hello/${name}`);
+  deepEqual([has("service.2"), has("clout.2")], [true, false]);
+
+  await cluster.powerOff(lost);
+  await clock.advance(120_000);
+  deepEqual(cluster.running("client"), [lost === "bravo" ? "charlie" : "bravo"]);
+  await cluster.close();
 });
 
 Deno.test("deploy() needs no confirmation if the program keeps its data, or has none", async () => {
