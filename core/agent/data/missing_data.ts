@@ -1,4 +1,5 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
+import type { Store } from "../../store/mod.ts";
 
 /** Tells that what was written to a directory is not where it was, and the ways out. */
 export function missingData(ref: ServiceRef, id: string, host: string, why: string): Problem {
@@ -10,5 +11,20 @@ export function missingData(ref: ServiceRef, id: string, host: string, why: stri
       `To start with an empty directory: khutulun data restore ${
         formatServiceRef(ref)
       } ${id} --empty --confirm`,
+  });
+}
+
+/** Returns the hosts whose status reports that the data or the disk of a directory is missing. */
+export async function hostsReportingMissing(
+  store: Pick<Store, "observed" | "observers">,
+  ref: ServiceRef,
+  directory: string,
+): Promise<string[]> {
+  const hosts = await store.observers(ref);
+  const statuses = await Promise.all(hosts.map((host) => store.observed(ref, host).read()));
+  return hosts.filter((_, index) => {
+    const { holds = [], items = [] } = statuses[index] ?? {};
+    return holds.some((each) => each.directory.id === directory && each.unmounted !== undefined) ||
+      items.some(({ id, code }) => id === directory && code === "AGENT_DATA_MISSING");
   });
 }

@@ -2,7 +2,11 @@
 import { deepEqual, match, ok } from "node:assert/strict";
 import { directoryByCommands } from "../../../tests/support/model_plugins.ts";
 import { SimulatedCluster } from "../../../tests/support/simulated_cluster.ts";
-import { helloRef, helloRequest } from "../../../tests/support/simulated_service.ts";
+import {
+  deployAndFollow,
+  helloRef,
+  helloRequest,
+} from "../../../tests/support/simulated_service.ts";
 import { parseFstab } from "./data_disks.ts";
 
 const site = "/own/data/khutulun.hello.site-0";
@@ -77,6 +81,27 @@ Deno.test("data restore --empty does not give up a disk that goes missing after 
   dataDisk!.mount();
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [home]);
+  await cluster.close();
+});
+
+Deno.test("a slow request for an empty directory does not give up a disk that goes missing meanwhile", async () => {
+  const plugins = { directory: directoryByCommands };
+  const cluster = await SimulatedCluster.started(2, plugins, undefined, "/own/data");
+  const { clock } = cluster;
+  await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data" }));
+  const [home] = cluster.running("web");
+  const { agent, faults } = cluster.of(home === "alpha" ? "bravo" : "alpha").life!;
+  const resume = faults.add({ subject: /\/service\/hello$/, fault: { hang: true } });
+  const request = agent.useCases.data.restore(helloRef, { directory: "site-0", empty: true });
+  await clock.advance(100);
+  await cluster.powerOff(home);
+  cluster.of(home).host.machine.dataDisk!.unmount();
+  await cluster.boot(home);
+  await clock.advance(10_000);
+  resume();
+  ok((await clock.run(request)).changed);
+  await clock.advance(30_000);
+  deepEqual(cluster.running("web"), []);
   await cluster.close();
 });
 

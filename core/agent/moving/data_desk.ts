@@ -13,6 +13,7 @@ import type { Asking } from "../context/progress.ts";
 import { takeBackup } from "../data/backups.ts";
 import { copiesOf, type Copy } from "../data/earlier_data.ts";
 import { hourMs } from "../data/kept_hours.ts";
+import { hostsReportingMissing } from "../data/missing_data.ts";
 import { emptyKey, restoreKey } from "../data/restore_keys.ts";
 import type { DeployContext } from "../deploy/deploy_context.ts";
 import type { Deployer } from "../deploy/deployer.ts";
@@ -101,6 +102,9 @@ export class DataDesk {
       });
     }
     const { clock, membership, store } = this.#context;
+    // The user can only give up a disk that was already reported as missing. So read the reports first, and only once: the change
+    // may be slow or be retried, and a disk can go missing meanwhile.
+    const reporting = await hostsReportingMissing(store, ref, directory);
     const chosen = to === undefined ? undefined : await findHost(store, to);
     const at = timeText(clock.nowMs());
     return await this.#deployer.restoreData(ref, (state) => {
@@ -109,8 +113,7 @@ export class DataDesk {
       const host = chosen ?? now!.host;
       const liveness = membership.liveness(host);
       if (liveness === "dead" || liveness === "left") refuseDown(host, directory);
-      // The user can only give up a disk that the host has reported as missing.
-      const key = emptyKey(at, { needsDisk: !isReportedMissing(state, host, directory) });
+      const key = emptyKey(at, { needsDisk: !reporting.includes(host) });
       return [restored(state, { item: directory, host }, key)];
     }, { by });
   }
@@ -221,11 +224,4 @@ export class DataDesk {
       fix: `Start host "${host}", then try again`,
     }));
   }
-}
-
-/** Whether a host has reported that the data or the disk of a directory is missing. */
-function isReportedMissing({ observed }: ServiceState, host: string, directory: string): boolean {
-  const { holds = [], items = [] } = observed.get(host) ?? {};
-  return holds.some((each) => each.directory.id === directory && each.unmounted !== undefined) ||
-    items.some(({ id, code }) => id === directory && code === "AGENT_DATA_MISSING");
 }
