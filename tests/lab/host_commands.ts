@@ -3,14 +3,13 @@ import { readArguments, refuse } from "../../scripts/read_arguments.ts";
 import { cloudImageNeed } from "./cloud_image.ts";
 import { isFetched } from "./fetched.ts";
 import { bootHosts, Host } from "./host.ts";
+import { hostsMax } from "./lab_host.ts";
 import { keepLaboratory, labCache, openLaboratory, prefixOf, removeKept } from "./laboratory.ts";
 import { debians, defaultDebian, whyNoLab } from "./machine.ts";
 import { ensureRoot, pruneRoots } from "./root.ts";
 import { allScenarios, needsOf } from "./scenarios.ts";
 import { stage } from "./stage.ts";
-
-/** The hosts' `/etc/hosts` lists this many hosts. */
-const hostsMax = 3;
+import { UmlHost } from "./uml_host.ts";
 
 const task = "deno task lab";
 
@@ -75,12 +74,19 @@ export async function enterCommand(args: readonly string[]): Promise<void> {
   };
   const argv = args.slice(1);
   const { words: [where] } = readArguments(usage, args.slice(0, 1));
-  const [, number, host] = where?.match(/^(\d+)\/h([1-3])$/) ?? [];
+  const [, number, host] = where?.match(/^(\d+)\/h([1-5])$/) ?? [];
   if (!host) refuse(usage, 'which host? RUN/HOST, as in "0/h1"');
   const folder = `${labCache}/runs/${number}`;
-  const laboratory = { number: Number(number), folder, prefix: prefixOf(Number(number)) };
-  const command = await Host.existing(laboratory, Number(host))
-    .enterCommand(argv.length > 0 ? argv : ["bash", "--login"]);
+  const prefix = prefixOf(Number(number));
+  const ground = { number: Number(number), folder, prefix, shared: "", root: "" };
+  const hasOwnKernel = await UmlHost.isAt(`${folder}/h${host}`);
+  if (hasOwnKernel && argv.length === 0) {
+    refuse(usage, "a host with its own kernel needs a COMMAND");
+  }
+  const existing = hasOwnKernel
+    ? new UmlHost(ground, Number(host), "")
+    : new Host(ground, Number(host));
+  const command = await existing.enterCommand(argv.length > 0 ? argv : ["bash", "--login"]);
   const { code } = await new Deno.Command(command[0], { args: command.slice(1) }).spawn().status;
   Deno.exit(code);
 }

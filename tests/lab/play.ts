@@ -1,5 +1,5 @@
 import type { Ended } from "./command.ts";
-import type { Host } from "./host.ts";
+import type { LabHost } from "./lab_host.ts";
 import type { Scenario } from "./scenarios.ts";
 import { isAsExpected, type LabEntry, type Mode, type TypedEntry } from "./transcript.ts";
 
@@ -34,7 +34,7 @@ export -f systemctl journalctl systemd-run
  */
 export async function play(
   scenario: Scenario,
-  hosts: ReadonlyMap<string, Host>,
+  hosts: ReadonlyMap<string, LabHost>,
   say: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
@@ -50,7 +50,7 @@ export async function play(
 
 async function playAction(
   { action, forMs }: LabEntry,
-  host: Host,
+  host: LabHost,
   say: (line: string) => void,
 ): Promise<void> {
   say(`lab> ${action} ${host.name}${forMs === undefined ? "" : ` for ${forMs / 1000}s`}`);
@@ -62,7 +62,7 @@ async function playAction(
 
 async function playTyped(
   entry: TypedEntry,
-  host: Host,
+  host: LabHost,
   scenario: Scenario,
   say: (line: string) => void,
   signal: AbortSignal,
@@ -96,7 +96,7 @@ async function playTyped(
  */
 async function typeIn(
   entry: TypedEntry,
-  host: Host,
+  host: LabHost,
   { mode, release = "" }: Scenario,
 ): Promise<Ended> {
   const isUser = entry.account === "user" || (entry.account === "mode" && mode === "user");

@@ -16,7 +16,9 @@ const usage = {
       about: "plays the core list, in which each scenario has a fixed mode and version of Debian",
       notBeside: ["all", "debian"],
     },
-    all: { about: "includes the scenarios whose hosts need additional packages" },
+    all: {
+      about: "includes the scenarios whose hosts need additional packages or their own kernels",
+    },
     debian: {
       value: "12|13|both",
       oneOf: [...debians, "both"],
@@ -41,7 +43,7 @@ export async function playCommand(args: readonly string[]): Promise<void> {
   const { core, all, debian = defaultDebian, keep, cold, verbose } = values;
   const candidates = core ? await coreScenarios() : (await allScenarios())
     .filter((each) => debian === "both" || each.debian === debian)
-    .filter((each) => all || filters.length > 0 || each.transcript.packages.length === 0);
+    .filter((each) => all || filters.length > 0 || isPlain(each));
   const scenarios = applyFilters(candidates, filters, core ? "core list" : `Debian ${debian} set`);
   if (keep && scenarios.length > lanesMax) {
     refuse(usage, `--keep works with at most ${lanesMax} scenarios, not ${scenarios.length}`);
@@ -55,6 +57,10 @@ export async function playCommand(args: readonly string[]): Promise<void> {
   const { text, isFailed } = reportOf(results, leftovers);
   console.log(text);
   Deno.exitCode = isFailed ? 1 : 0;
+}
+
+function isPlain({ transcript }: Scenario): boolean {
+  return transcript.packages.length === 0 && !transcript.hasOwnKernels;
 }
 
 /** Rejects a filter that selects no scenario, because an empty run would pass. */

@@ -1,8 +1,10 @@
 /** Plays one scenario: boots its hosts, plays its transcript under a time limit, and removes the hosts. */
 import { formatDurationMs } from "../../core/base/mod.ts";
-import { bootHosts, type Ground, type Host } from "./host.ts";
+import { Host } from "./host.ts";
+import { boot, type Ground, type LabHost } from "./lab_host.ts";
 import { play } from "./play.ts";
 import type { Result, Scenario } from "./scenarios.ts";
+import { UmlHost } from "./uml_host.ts";
 
 export interface PlayOptions {
   /** Leaves the hosts running at the end. */
@@ -14,8 +16,9 @@ export interface PlayOptions {
 /** A scenario hangs if it exceeds its declared duration (`takes:`) by this much. */
 const hangTimeoutMs = 15 * 60_000;
 
+/** If `image` is given, the hosts boot their own kernels from that image. */
 export async function playScenario(
-  ground: Ground,
+  { image, ...ground }: Ground & { readonly image?: string },
   scenario: Scenario,
   { keep, onLine }: PlayOptions,
 ): Promise<Result> {
@@ -26,26 +29,29 @@ export async function playScenario(
     lines.push(line);
     onLine?.(line);
   };
-  const hosts = new Map<string, Host>();
+  const hosts = Array.from(
+    { length: transcript.hosts },
+    (_, index) => image ? new UmlHost(ground, index + 1, image) : new Host(ground, index + 1),
+  );
   const limitMs = transcript.takesMs + hangTimeoutMs;
   const timeout = AbortSignal.timeout(limitMs);
   let detail: string | undefined;
   try {
-    await bootHosts(ground, transcript.hosts, hosts, transcript.disk);
-    await play(scenario, hosts, log, timeout);
+    await boot(hosts, transcript.disk);
+    await play(scenario, new Map(hosts.map((host) => [host.name, host])), log, timeout);
   } catch (error) {
     if (timeout.aborted) log(`The scenario hangs: no result after ${formatDurationMs(limitMs)}`);
-    const journals = await Promise.all([...hosts.values()].map(journalTail));
+    const journals = await Promise.all(hosts.map(journalTail));
     detail = [...lines, error instanceof Error ? error.message : String(error), ...journals]
       .join("\n");
   }
-  if (!keep) { for (const host of hosts.values()) await host.destroy(); }
+  if (!keep) { for (const host of hosts) await host.destroy(); }
   const seconds = (performance.now() - start) / 1000;
   return { scenario, outcome: detail === undefined ? "passed" : "failed", seconds, detail };
 }
 
 /** Returns the last journal lines of the agents on a host. */
-async function journalTail(host: Host): Promise<string> {
+async function journalTail(host: LabHost): Promise<string> {
   const argv = ["journalctl", "--quiet", "--identifier=khutulun", "--lines=15", "--no-hostname"];
   const { stdout } = await host.exec(argv, 10_000).catch(() => ({ stdout: "(no answer)" }));
   return `--- end of the journal of ${host.name}\n${stdout.trimEnd()}`;

@@ -4,10 +4,11 @@ import { whyNoInterface } from "./machine.ts";
 import { ensureRoot, pruneRoots } from "./root.ts";
 import { needsOf, type Scenario } from "./scenarios.ts";
 import { stage, stageAgain } from "./stage.ts";
+import { ensureUmlImage, umlPackages } from "./uml_image.ts";
 
 /** A scenario with the root file system of its hosts, or with the reason why it cannot be played. */
 export type Prepared =
-  | { readonly scenario: Scenario; readonly root: string }
+  | { readonly scenario: Scenario; readonly root: string; readonly image?: string }
   | { readonly scenario: Scenario; readonly problem: string };
 
 /**
@@ -41,11 +42,13 @@ export async function prepare(
 function buildRoots(cache: string, scenarios: readonly Scenario[]): Promise<Prepared[]> {
   const builds = new Map<string, Promise<string>>();
   return Promise.all(scenarios.map(async (scenario) => {
-    const { debian, transcript: { packages } } = scenario;
+    const { debian, transcript: { packages: named, hasOwnKernels } } = scenario;
+    const packages = hasOwnKernels ? [...umlPackages, ...named] : named;
     const key = [`Debian ${debian}`, ...packages].join(", ");
     if (!builds.has(key)) builds.set(key, ensureRoot(cache, console.log, { debian, packages }));
     try {
-      return { scenario, root: await builds.get(key)! };
+      const root = await builds.get(key)!;
+      return { scenario, root, ...(hasOwnKernels && { image: await ensureUmlImage(cache, root) }) };
     } catch (error) {
       const problem = `Cannot build the root file system (${key}). Check that the machine's APT ` +
         `mirror is reachable and that ${cache} has free space.\n${(error as Error).message}`;

@@ -95,15 +95,15 @@ async function prepareAndPlay(
   record: (result: Result) => Promise<void>,
 ): Promise<void> {
   const { cold = false } = options;
-  const roots = new Map<Scenario, string>();
+  const roots = new Map<Scenario, { readonly root: string; readonly image?: string }>();
   for (const each of await timed("preparation", () => prepare(laboratories, scenarios, cold))) {
-    if ("root" in each) roots.set(each.scenario, each.root);
+    if ("root" in each) roots.set(each.scenario, { root: each.root, image: each.image });
     else await record(failure(each.scenario, each.problem));
   }
   const staged = new Set(namesIn(laboratories[0].shared));
   const play = async (scenario: Scenario, laboratory: Laboratory): Promise<void> => {
     await clearExcept(laboratory.shared, staged);
-    const ground = { ...laboratory, root: roots.get(scenario)! };
+    const ground = { ...laboratory, ...roots.get(scenario)! };
     await record(await playScenario(ground, scenario, options));
   };
   await timed("scenarios", () => playInLanes([...roots.keys()], laboratories, play));

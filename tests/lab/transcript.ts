@@ -41,6 +41,8 @@ export interface Transcript {
   readonly debian?: string;
   /** A kind of network interface that the kernel of its hosts must have. */
   readonly kernel?: string;
+  /** `kernels: own`: each host runs User-Mode Linux, and can be an NFS client or server. */
+  readonly hasOwnKernels: boolean;
   /** Size of each host's disk, as truncate(1) takes it. */
   readonly disk?: string;
   /** About how long it takes on two cores: what takes long is begun first. */
@@ -105,7 +107,7 @@ export function parseTranscript(text: string): Transcript {
     const line = lines[at];
     if (line.trim() === "" || line.startsWith("#")) continue;
     const field = entries.length === 0 &&
-      line.match(/^(hosts|modes|needs|packages|debian|kernel|disk|takes|alone): *(.*)$/);
+      line.match(/^(hosts|modes|needs|packages|debian|kernel|kernels|disk|takes|alone): *(.*)$/);
     if (field) {
       header.set(field[1], field[2].trim());
       continue;
@@ -115,7 +117,7 @@ export function parseTranscript(text: string): Transcript {
       scope = release === "all" ? {} : { release };
       continue;
     }
-    const lab = line.match(/^lab> (\w+) (h[1-3])(?: for (\d+)s)?$/);
+    const lab = line.match(/^lab> (\w+) (h[1-5])(?: for (\d+)s)?$/);
     if (lab) {
       entries.push({ ...labEntry(at + 1, lab[1], lab[2], lab[3]), ...scope });
       continue;
@@ -134,6 +136,7 @@ export function parseTranscript(text: string): Transcript {
     packages: words("packages"),
     debian: header.get("debian"),
     kernel: header.get("kernel"),
+    hasOwnKernels: header.get("kernels") === "own",
     disk: header.get("disk"),
     takesMs: header.has("takes") ? parseInt(header.get("takes")!) * 1000 : takesMsUsual,
     isAlone: header.get("alone") === "yes",
@@ -155,7 +158,7 @@ function readTyped(
   lines: readonly string[],
   at: number,
 ): { entry: TypedEntry; last: number } | undefined {
-  const prompt = lines[at].match(/^(h[1-3])(?: within (\d+)s)?([#$%]) (.*)$/);
+  const prompt = lines[at].match(/^(h[1-5])(?: within (\d+)s)?([#$%]) (.*)$/);
   if (!prompt) return undefined;
   const [, host, seconds, sign, first] = prompt;
   let last = at;
@@ -180,7 +183,7 @@ function readTyped(
 
 function isEnd(line: string | undefined): boolean {
   return line === undefined || line.trim() === "" ||
-    /^(h[1-3][^#$%]*[#$%]|lab>|release>) /.test(line);
+    /^(h[1-5][^#$%]*[#$%]|lab>|release>) /.test(line);
 }
 
 function readExpected(lines: readonly string[]): Expected {
