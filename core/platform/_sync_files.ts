@@ -1,5 +1,6 @@
 import { FileError, type FileInfo, isSameFile, type ReplaceOptions } from "../ports/mod.ts";
 import { pathOf, toFileError } from "./_file_errors.ts";
+import { isNfsDevice, isOnNfs, nfsFiles } from "./_nfs_files.ts";
 
 /** How long one message has paths looked at, one after the other: others wait for it, and its deadline is near on a slow network. */
 export const looksMs = 100;
@@ -75,7 +76,7 @@ export const syncFiles = {
       throw new FileError("ESTALE", "replace", witness.path);
     };
     check();
-    syncFiles.append(temporary, content);
+    (isOnNfs(path) ? nfsFiles : syncFiles).append(temporary, content);
     try {
       check();
     } catch (error) {
@@ -84,6 +85,18 @@ export const syncFiles = {
     }
     Deno.renameSync(temporary, path);
   },
+
+  overwrite(path: string, content: string): void {
+    const file = Deno.openSync(path, { write: true });
+    try {
+      writeAll(file, content);
+      file.syncDataSync();
+    } finally {
+      file.close();
+    }
+  },
+
+  recall: (path: string): void => Deno.openSync(path, { write: true }).close(),
 
   remove(path: string): void {
     refuseDirectory(Deno.lstatSync(path), path);
@@ -112,7 +125,7 @@ export const syncFiles = {
   },
 
   statMany(paths: readonly string[]): Float64Array {
-    const look = isRemembered(paths[0]) ? lookOpened : Deno.lstatSync;
+    const look = isOnNfs(`${paths[0]}/`) || isOnNfs(paths[0]) ? lookOpened : Deno.lstatSync;
     const marks = new Float64Array(paths.length * 2).fill(NaN);
     const endMs = performance.now() + looksMs;
     let index = 0;
@@ -146,7 +159,9 @@ export type FileOperation = keyof typeof syncFiles;
 /** Runs one operation, turning the system's errors into `FileError`s. */
 export function runFileOperation(operation: FileOperation, args: readonly unknown[]): unknown {
   try {
-    return (syncFiles[operation] as (...args: readonly unknown[]) => unknown)(...args);
+    const isDirect = operation in nfsFiles && isOnNfs(pathOf(args));
+    const files = isDirect ? nfsFiles as typeof syncFiles : syncFiles;
+    return (files[operation] as (...args: readonly unknown[]) => unknown)(...args);
   } catch (error) {
     throw toFileError(error, operation, pathOf(args));
   }
@@ -165,6 +180,7 @@ export function toFileInfo(info: Deno.FileInfo): FileInfo {
     device: info.dev,
     inode: info.ino ?? 0,
     links: info.nlink ?? 1,
+    ...(isNfsDevice(info.dev) && { isNfs: true }),
   };
 }
 
@@ -179,23 +195,6 @@ function quickInfo(
     if (isAbsence(error)) return undefined;
     throw error;
   }
-}
-
-/** Whether a path is on NFS, where the kernel may answer from a cache that is a minute old (nfs(5), `acdirmax`). */
-function isRemembered(path: string): boolean {
-  try {
-    return isNfs(Deno.lstatSync(path).dev, Deno.readTextFileSync("/proc/self/mountinfo"));
-  } catch {
-    return true; // it has just gone, maybe
-  }
-}
-
-/** Whether a device number, as stat(2) has it, is that of a mounted NFS in a list as that of `/proc/PID/mountinfo`. */
-export function isNfs(device: number, mounts: string): boolean {
-  // What has no disk has the major number 0, and a minor one of 20 bits.
-  const [major, high] = [device >>> 8 & 0xfff, device >>> 20];
-  const number = `${major}:${high * 0x100 + (device & 0xff)}`;
-  return new RegExp(`^\\d+ \\d+ ${number} .* - nfs4? `, "m").test(mounts);
 }
 
 /** Opens a directory to look at it: the kernel then asks an NFS server, as for a listing, and not its own cache. */

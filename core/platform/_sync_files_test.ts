@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { isNfs, lookOpened } from "./_sync_files.ts";
+import { listsAsNfs } from "./_nfs_files.ts";
+import { lookOpened } from "./_sync_files.ts";
 
 Deno.test("lookOpened() opens what it tells of, so that an NFS client asks the server", async () => {
   const directory = await Deno.makeTempDir();
@@ -17,13 +18,13 @@ Deno.test("lookOpened() opens what it tells of, so that an NFS client asks the s
   }
 });
 
-Deno.test("isNfs() finds the mount of a device, also of one with a large number", () => {
+Deno.test("listsAsNfs() finds the mount of a device, also of one with a large number", () => {
   const mounts = `22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw
 36 22 0:45 / /mnt/a\\040b rw shared:2 master:3 - nfs4 nas:/a rw,vers=4.2
 37 22 0:300 / /mnt/old rw - nfs nas:/old rw
 38 22 0:44 / /tmp rw - tmpfs nfs4 rw
 `;
-  const found = [0xfe00, 45, 0x10002c, 44, 30].map((device) => isNfs(device, mounts));
+  const found = [0xfe00, 45, 0x10002c, 44, 30].map((device) => listsAsNfs(mounts, device));
   assert.deepEqual(found, [false, true, true, false, false]);
 });
 

@@ -84,6 +84,16 @@ export class LocalFiles implements Files {
     runFileOperation("replace", [path, content, options]);
   }
 
+  // deno-lint-ignore require-await -- a few short calls
+  async overwrite(path: string, content: string): Promise<void> {
+    runFileOperation("overwrite", [path, content]);
+  }
+
+  // deno-lint-ignore require-await -- a few short calls
+  async recall(path: string): Promise<void> {
+    runFileOperation("recall", [path]);
+  }
+
   remove(path: string): Promise<void> {
     return attempt("remove", path, async () => {
       refuseDirectory(await Deno.lstat(path), path);

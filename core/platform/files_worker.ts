@@ -13,6 +13,12 @@ export interface FilesRequest {
   readonly args: readonly unknown[];
 }
 
+/** A batch. Before each request, the worker stores the request's index in `progress`, which is shared memory; at the end, -1. */
+export interface FilesMessage {
+  readonly requests: readonly FilesRequest[];
+  readonly progress: Int32Array;
+}
+
 /**
  * What the worker answers to a batch, in its order; `ready` once, before anything else. Of a batch that takes long, or whose answer
  * would be large, only the first requests are done: one at least.
@@ -35,24 +41,25 @@ export type FilesAnswer =
 const answerCharactersMax = 4 * 1_024 * 1_024;
 
 const heldLocks = new Map<number, () => void>();
-let lastLock = 0;
 
-function answerBatch(requests: readonly FilesRequest[]): readonly FilesAnswer[] {
+function answerBatch({ requests, progress }: FilesMessage): readonly FilesAnswer[] {
   const answers: FilesAnswer[] = [];
   const endMs = performance.now() + looksMs;
   let characters = 0;
   for (const request of requests) {
+    Atomics.store(progress, 0, answers.length);
     const done = answer(request);
     answers.push(done);
     if ("value" in done && typeof done.value === "string") characters += done.value.length;
     if (characters >= answerCharactersMax || performance.now() >= endMs) break;
   }
+  Atomics.store(progress, 0, -1);
   return answers;
 }
 
 function answer({ id, operation, args }: FilesRequest): FilesAnswer {
   try {
-    return { id, value: run(operation, args) };
+    return { id, value: run({ id, operation, args }) };
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
     const { code, path, message } = error;
@@ -61,17 +68,18 @@ function answer({ id, operation, args }: FilesRequest): FilesAnswer {
   }
 }
 
-function run(operation: FilesRequest["operation"], args: readonly unknown[]): unknown {
-  if (operation === "tryLock") return takeLock(args[0] as string);
+function run({ id, operation, args }: FilesRequest): unknown {
+  if (operation === "tryLock") return takeLock(id, args[0] as string);
   if (operation === "release") return releaseLock(args[0] as number);
   return runFileOperation(operation, args);
 }
 
-function takeLock(path: string): number | undefined {
+/** The request's id names the lock, so that a release which reaches a later worker cannot release another lock. */
+function takeLock(id: number, path: string): number | undefined {
   const release = tryLockSync(path);
   if (!release) return undefined;
-  heldLocks.set(++lastLock, release);
-  return lastLock;
+  heldLocks.set(id, release);
+  return id;
 }
 
 function releaseLock(lock: number): void {
@@ -80,7 +88,7 @@ function releaseLock(lock: number): void {
 }
 
 const scope = self as unknown as {
-  onmessage: ((event: MessageEvent<readonly FilesRequest[]>) => void) | null;
+  onmessage: ((event: MessageEvent<FilesMessage>) => void) | null;
   postMessage(message: FilesAnswers): void;
 };
 scope.onmessage = (event) => scope.postMessage(answerBatch(event.data));

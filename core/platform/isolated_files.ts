@@ -1,3 +1,12 @@
+/**
+ * Files and locks on a mount that may hang. A worker thread runs the operations, one change or one batch of reads at a time.
+ *
+ * 1. If an operation is slow, it keeps its worker, and a new worker serves the queue. So one slow file delays no other file.
+ * 2. Operations on the same path wait for the slow operation, so that they cannot overtake it.
+ * 3. The number of blocked workers is limited. Recalls can take only some of them, and the last is reserved for the heartbeat.
+ * 4. An operation fails with `ETIMEDOUT` when it, or the operation that it waits for, passes the deadline. An operation that was
+ *    already running may still happen later. One that was waiting never does.
+ */
 import {
   FileError,
   type FileErrorCode,
@@ -7,212 +16,206 @@ import {
   type Locks,
 } from "../ports/mod.ts";
 import { pathOf } from "./_file_errors.ts";
-import type { FilesAnswer, FilesAnswers, FilesRequest } from "./files_worker.ts";
+import { FilesThread } from "./_files_thread.ts";
+import type { FilesAnswer, FilesRequest } from "./files_worker.ts";
 
 export interface IsolatedFilesOptions {
-  /** How long one operation may take; 10 s unless told. */
+  /** How long one operation may take; 10 s by default. */
   readonly deadlineMs?: number;
-  /** When it is tried again first; later tries come at twice the distance, up to 30 s. 1 s unless told. */
-  readonly retryMs?: number;
-  /** Makes the worker that runs `files_worker.ts`; a bundle says where its copy of it is. */
+  /** Creates the worker that runs `files_worker.ts`. A bundle has its own copy of that file. */
   readonly startWorker?: () => Worker;
-  /** Called when the file system stops answering, and when it answers again. */
-  readonly onChange?: (isIsolated: boolean) => void;
 }
 
-interface Waiting extends FilesRequest {
+interface Call extends FilesRequest {
+  readonly paths: readonly string[];
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: FileError) => void;
 }
 
-const deadlineMsDefault = 10_000;
-/** A worker that has not said `ready` by then never will; generous, for a machine that is busy. */
-const startDeadlineMs = 60_000;
-/** Workers that hang are kept until the kernel lets them go: about 12 MB each, so few. */
-const stuckWorkersMax = 3;
-const retryMsDefault = 1_000;
-const retryMsMax = 30_000;
-/** Looks that wait at the same time go to the worker together: a message costs more than what it asks for. */
-const batchMax = 128;
-const looks: ReadonlySet<FilesRequest["operation"]> = new Set(["list", "stat", "readText"]);
+interface SlowCall {
+  readonly call: Call;
+  readonly thread: FilesThread;
+  readonly timer: ReturnType<typeof setTimeout>;
+  isOverdue: boolean;
+}
 
-/**
- * Files and locks on a mount that may hang: every operation runs in a worker, under a deadline.
- *
- * Past its deadline an operation is `ETIMEDOUT`, as are all that wait behind it, and the mount is *isolated*: the worker
- * is replaced, and further operations fail at once but for one try now and then (after 1 s, 2 s, … 30 s). An operation
- * that timed out may still happen later. The first answer of any worker, the stuck ones too, ends the isolation.
- *
- * One operation that changes anything is given to the worker at a time, so nothing that was refused here runs later by
- * surprise. Looks go together; on a slow file system the worker answers the first of them, and the others get a deadline of their
- * own. A worker that hangs in the kernel outlives `close()`: only `Deno.exit()` ends such a process.
- */
+type Operation = FilesRequest["operation"];
+
+const deadlineMsDefault = 10_000;
+
+/** After this long, an operation no longer holds up the queue. */
+const slowMs = 500;
+
+/** A blocked worker takes about 12 MB until the kernel releases it. */
+const blockedMax = 6;
+const blockedRecallsMax = 3;
+
+/** Concurrent reads go to the worker together, because a message costs more than a read. */
+const batchMax = 128;
+const reads: ReadonlySet<Operation> = new Set(["list", "stat", "readText"]);
+
+/** The operations that write the heartbeat. They go to the front of the queue. */
+const urgent: ReadonlySet<Operation> = new Set(["overwrite", "replace"]);
+
+/** A worker that is blocked in the kernel outlives `close()`. Only `Deno.exit()` ends such a process. */
 export class IsolatedFiles {
   readonly files: Files;
   readonly locks: Locks;
   readonly #deadlineMs: number;
-  readonly #retryMs: number;
   readonly #startWorker: () => Worker;
-  readonly #onChange: (isIsolated: boolean) => void;
-  readonly #queue: Waiting[] = [];
-  readonly #stuck = new Set<Worker>();
-  #worker: Worker | undefined;
-  #isReady = false;
-  /** What the worker was given, oldest first; empty while it has nothing to do. */
-  #current: readonly Waiting[] = [];
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #slow = new Set<SlowCall>();
+  #queue: Call[] = [];
+  #thread: FilesThread | undefined;
+  /** The calls that `#thread` is running. */
+  #batch: readonly Call[] = [];
+  #slowTimer: ReturnType<typeof setTimeout> | undefined;
   #lastId = 0;
-  #isIsolated = false;
-  #failures = 0;
-  #retryAtMs = 0;
   #isClosed = false;
 
   constructor(options: IsolatedFilesOptions = {}) {
     this.#deadlineMs = options.deadlineMs ?? deadlineMsDefault;
-    this.#retryMs = options.retryMs ?? retryMsDefault;
     this.#startWorker = options.startWorker ?? startFilesWorker;
-    this.#onChange = options.onChange ?? (() => {});
     this.files = remoteFiles((operation, args) => this.#call(operation, args));
     this.locks = { tryLock: (path) => this.#tryLock(path) };
   }
 
-  /** Whether the last operation that was tried passed its deadline. */
-  get isIsolated(): boolean {
-    return this.#isIsolated;
-  }
-
-  /** Ends the workers. What is under way fails. */
+  /** Terminates the workers. Pending operations fail. */
   close(): void {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
-    for (const worker of [this.#worker, ...this.#stuck]) worker?.terminate();
-    this.#worker = undefined;
-    this.#stuck.clear();
+    this.#thread?.terminate();
+    for (const { call, thread, timer } of this.#slow) {
+      clearTimeout(timer);
+      thread.terminate();
+      call.reject(timedOut(call, "the files were closed"));
+    }
+    this.#slow.clear();
     this.#failAll("the files were closed");
   }
 
   async #tryLock(path: string): Promise<HeldLock | undefined> {
     const lock = await this.#call("tryLock", [path]);
     if (lock === undefined) return undefined;
-    const worker = this.#worker;
+    const thread = this.#thread;
     return {
       release: async () => {
-        // A worker that was replaced lets go of its locks as it ends.
-        if (this.#worker === worker && !this.#isClosed) await this.#call("release", [lock]);
+        // A worker that was replaced releases its locks when it is terminated.
+        if (thread && this.#thread === thread) await this.#call("release", [lock]);
       },
     };
   }
 
-  #call(operation: FilesRequest["operation"], args: readonly unknown[]): Promise<unknown> {
+  #call(operation: Operation, args: readonly unknown[]): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const request: Waiting = { id: ++this.#lastId, operation, args, resolve, reject };
-      const refusal = this.#refusal();
-      if (refusal) return reject(timedOut(request, refusal));
-      this.#queue.push(request);
-      this.#next();
+      const hasTarget = operation === "rename" || operation === "link";
+      const paths = hasTarget ? args as string[] : [pathOf(args)];
+      const call: Call = { id: ++this.#lastId, operation, args, paths, resolve, reject };
+      if (this.#isClosed) return reject(timedOut(call, "the files were closed"));
+      if (urgent.has(operation)) this.#queue.unshift(call);
+      else this.#queue.push(call);
+      this.#dispatch();
     });
   }
 
-  #refusal(): string | undefined {
-    if (this.#isClosed) return "the files were closed";
-    if (!this.#isIsolated || this.#current.length > 0) return undefined;
-    if (this.#stuck.size >= stuckWorkersMax) return "the file system does not answer";
-    return performance.now() < this.#retryAtMs ? "the file system does not answer" : undefined;
+  #dispatch(): void {
+    if (this.#batch.length > 0) return;
+    const batch = this.#takeBatch();
+    if (batch.length === 0) return;
+    this.#batch = batch;
+    this.#thread ??= new FilesThread(this.#startWorker(), {
+      onReady: () => this.#send(),
+      onAnswers: (answers) => this.#receive(answers),
+      onFailure: (why) => this.#failAll(why),
+    });
+    if (this.#thread.isReady) this.#send();
   }
 
-  #next(): void {
-    if (this.#current.length > 0 || this.#queue.length === 0) return;
-    this.#current = this.#queue.splice(0, this.#batchLength());
-    if (!this.#worker) this.#start();
-    else if (this.#isReady) this.#send();
+  /** Removes the next change, or the next reads, from the queue. Fails the calls that wait for an overdue call. */
+  #takeBatch(): Call[] {
+    const batch: Call[] = [];
+    const waiting: Call[] = [];
+    let taken = 0;
+    for (const call of this.#queue) {
+      const blockers = this.#blockersOf(call);
+      const fits = batch.length === 0 ||
+        batch.length < batchMax && reads.has(batch[0].operation) && reads.has(call.operation);
+      if (blockers.length === 0 && !fits) break;
+      taken++;
+      if (blockers.length === 0) batch.push(call);
+      else if (blockers.some(({ isOverdue }) => !isOverdue)) waiting.push(call);
+      else call.reject(timedOut(call, "an earlier operation has not returned"));
+    }
+    this.#queue = waiting.concat(this.#queue.slice(taken));
+    return batch;
   }
 
-  /** How many of those that wait go next: as many looks as are first in the row, or one change. */
-  #batchLength(): number {
-    const end = this.#queue.findIndex(({ operation }, index) =>
-      index >= batchMax || !looks.has(operation)
+  /** Returns the slow calls that keep a call from starting. */
+  #blockersOf({ operation, paths }: Call): readonly SlowCall[] {
+    if (this.#slow.size === 0) return [];
+    const all = [...this.#slow];
+    // A recall changes nothing, so reads of its file may overtake it.
+    const onPath = all.filter(({ call }) =>
+      call.paths.some((path) => paths.includes(path)) &&
+      (call.operation !== "recall" || !reads.has(operation) && operation !== "readPart")
     );
-    return end === -1 ? this.#queue.length : Math.max(1, end);
-  }
-
-  #start(): void {
-    const worker = this.#startWorker();
-    this.#worker = worker;
-    this.#isReady = false;
-    worker.onmessage = (event: MessageEvent<FilesAnswers>) => this.#receive(worker, event.data);
-    worker.onerror = (event) => {
-      event.preventDefault();
-      if (worker === this.#worker) this.#abandon(`its worker failed: ${event.message}`);
-      worker.terminate(); // it is dead, not stuck: nothing will come of it
-      this.#stuck.delete(worker);
-    };
-    this.#arm(startDeadlineMs, "its worker did not start");
+    if (onPath.length > 0) return onPath;
+    const recalls = all.filter(({ call }) => call.operation === "recall");
+    if (operation === "recall" && recalls.length >= blockedRecallsMax) return recalls;
+    return all.length >= blockedMax + (urgent.has(operation) ? 1 : 0) ? all : [];
   }
 
   #send(): void {
-    const batch = this.#current.map(({ id, operation, args }): FilesRequest => ({
-      id,
-      operation,
-      args,
-    }));
-    this.#arm(this.#deadlineMs, `no answer within ${this.#deadlineMs} ms`);
-    this.#worker!.postMessage(batch);
+    this.#slowTimer = setTimeout(() => this.#leaveSlowCall(), slowMs);
+    this.#thread!.send(this.#batch);
   }
 
-  #arm(durationMs: number, why: string): void {
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#abandon(why), durationMs);
+  /** The worker may answer only the first calls of a batch. */
+  #receive(answers: readonly FilesAnswer[]): void {
+    clearTimeout(this.#slowTimer);
+    const batch = this.#batch;
+    this.#batch = [];
+    this.#queue.unshift(...batch.slice(answers.length));
+    answers.forEach((answer, index) => settle(batch[index], answer));
+    this.#dispatch();
   }
 
-  #receive(worker: Worker, answers: FilesAnswers): void {
-    if (worker !== this.#worker) return this.#receiveLate(worker);
-    if ("ready" in answers) {
-      this.#isReady = true;
-      clearTimeout(this.#timer);
-      if (this.#current.length > 0) this.#send();
-      return;
-    }
-    const requests = this.#current.slice(0, answers.length);
-    if (requests[0]?.id !== answers[0]?.id) return;
-    clearTimeout(this.#timer);
-    this.#queue.unshift(...this.#current.slice(answers.length));
-    this.#current = [];
-    this.#setIsolated(false);
-    requests.forEach((request, index) => settle(request, answers[index]));
-    this.#next();
-  }
-
-  /** The kernel let go of a worker that hung: the file system is back. */
-  #receiveLate(worker: Worker): void {
-    worker.terminate();
-    if (!this.#stuck.delete(worker)) return;
-    this.#retryAtMs = 0;
-    this.#failures = 0;
-  }
-
-  #abandon(why: string): void {
-    clearTimeout(this.#timer);
-    if (this.#worker) this.#stuck.add(this.#worker);
-    this.#worker = undefined;
-    this.#isReady = false;
-    this.#retryAtMs = performance.now() + Math.min(retryMsMax, this.#retryMs * 2 ** this.#failures);
-    this.#failures = Math.min(this.#failures + 1, 10);
-    this.#setIsolated(true);
-    this.#failAll(why);
+  /** Leaves the worker to the call that it is running. The other reads of the batch are repeated by the next worker. */
+  #leaveSlowCall(): void {
+    const thread = this.#thread!;
+    const call = this.#batch[thread.runningIndex];
+    if (call === undefined) return; // The main thread was busy, and the answer is on its way.
+    const timer = setTimeout(() => {
+      slow.isOverdue = true;
+      call.reject(timedOut(call, `no answer within ${this.#deadlineMs} ms`));
+      this.#dispatch();
+    }, this.#deadlineMs - slowMs);
+    const slow: SlowCall = { call, thread, timer, isOverdue: false };
+    const finish = (answer: FilesAnswer | undefined): void => {
+      clearTimeout(timer);
+      thread.terminate();
+      this.#slow.delete(slow);
+      if (answer) settle(call, answer);
+      else call.reject(timedOut(call, "its worker failed"));
+      this.#dispatch();
+    };
+    thread.events = {
+      onReady: () => {},
+      onAnswers: (answers) => finish(answers.find(({ id }) => id === call.id)),
+      onFailure: () => finish(undefined),
+    };
+    this.#slow.add(slow);
+    this.#queue.unshift(...this.#batch.filter((each) => each !== call));
+    this.#batch = [];
+    this.#thread = undefined;
+    this.#dispatch();
   }
 
   #failAll(why: string): void {
-    const failed = [...this.#current, ...this.#queue];
-    this.#current = [];
-    this.#queue.length = 0;
-    for (const request of failed) request.reject(timedOut(request, why));
-  }
-
-  #setIsolated(isIsolated: boolean): void {
-    if (!isIsolated) this.#failures = 0;
-    if (this.#isIsolated === isIsolated) return;
-    this.#isIsolated = isIsolated;
-    this.#onChange(isIsolated);
+    clearTimeout(this.#slowTimer);
+    const failed = [...this.#batch, ...this.#queue];
+    this.#thread = undefined;
+    this.#batch = [];
+    this.#queue = [];
+    for (const call of failed) call.reject(timedOut(call, why));
   }
 }
 
@@ -220,7 +223,7 @@ function startFilesWorker(): Worker {
   return new Worker(new URL("./files_worker.ts", import.meta.url), { type: "module" });
 }
 
-function settle(request: Waiting, answer: FilesAnswer): void {
+function settle(request: Call, answer: FilesAnswer): void {
   if ("value" in answer) request.resolve(answer.value);
   else request.reject(rebuildError(answer.error));
 }
@@ -235,9 +238,9 @@ function rebuildError(
   return new FileError(error.code, error.operation, error.path, error.detail || undefined);
 }
 
-type Call = (operation: keyof Files, args: readonly unknown[]) => Promise<unknown>;
+type Invoke = (operation: keyof Files, args: readonly unknown[]) => Promise<unknown>;
 
-function remoteFiles(call: Call): Files {
+function remoteFiles(call: Invoke): Files {
   return {
     readText: (...args) => call("readText", args) as Promise<string>,
     readBytes: (...args) => call("readBytes", args) as Promise<Uint8Array>,
@@ -247,6 +250,8 @@ function remoteFiles(call: Call): Files {
     link: (...args) => call("link", args) as Promise<void>,
     rename: (...args) => call("rename", args) as Promise<void>,
     replace: (...args) => call("replace", args) as Promise<void>,
+    overwrite: (...args) => call("overwrite", args) as Promise<void>,
+    recall: (...args) => call("recall", args) as Promise<void>,
     remove: (...args) => call("remove", args) as Promise<void>,
     makeDirectory: (...args) => call("makeDirectory", args) as Promise<void>,
     removeDirectory: (...args) => call("removeDirectory", args) as Promise<void>,

@@ -11,6 +11,8 @@ export interface FileInfo {
   readonly inode: number;
   /** How many names the file has. */
   readonly links: number;
+  /** The file is on NFS, where the kernel caches missing names and the results of `stat()` for up to a minute. */
+  readonly isNfs?: true;
 }
 
 /** POSIX names of the failures that callers tell apart; anything else is `EIO` with its own message. */
@@ -91,12 +93,19 @@ export interface Files {
    * All of it is one operation, so that a file can be written every few seconds at little cost.
    */
   replace(path: string, content: string, options: ReplaceOptions): Promise<void>;
+  /** Writes over the start of an existing file, and fsyncs it. Not atomic for readers, but a single write for a file server. */
+  overwrite(path: string, content: string): Promise<void>;
+  /**
+   * Opens a file for writing and closes it, so that an NFS server recalls the delegations of other clients. Unlike the change that
+   * is to follow, this call has no late effect if it times out, and does not lock the file's directory while it waits.
+   */
+  recall(path: string): Promise<void>;
   /** Removes one name of a file. */
   remove(path: string): Promise<void>;
   /** Makes a directory; with `parents`, what is missing above it, and an existing one is no error. */
   makeDirectory(path: string, options?: { mode?: number; parents?: boolean }): Promise<void>;
   removeDirectory(path: string): Promise<void>;
-  /** Returns the names in a directory, sorted. On a network file system the list may be a minute old. */
+  /** Returns the names in a directory, sorted. The list is fresh on NFS, but may be stale on other network file systems. */
   list(path: string): Promise<string[]>;
   /** Returns what a path is, without following a final symbolic link; nothing where there is none. */
   stat(path: string): Promise<FileInfo | undefined>;

@@ -103,6 +103,14 @@ export class MemoryDisk {
     this.#commit();
   }
 
+  overwrite(path: string, bytes: Uint8Array): void {
+    const file = this.#existing("overwrite", path);
+    if (file.kind !== "file") throw new FileError("EISDIR", "overwrite", path);
+    file.bytes = concatenate(bytes, file.bytes.subarray(bytes.length));
+    file.syncedBytes = file.bytes.slice();
+    file.modifiedMs = file.changedMs = this.nowMs();
+  }
+
   link(from: string, to: string): void {
     const source = this.#existing("link", from, false);
     if (source.kind === "directory") throw new FileError("EPERM", "link", from);

@@ -111,6 +111,15 @@ export class MemoryFiles implements Files {
     await this.rename(temporary, path);
   }
 
+  overwrite(path: string, content: string): Promise<void> {
+    const bytes = encoder.encode(content);
+    return this.#change("overwrite", path, (disk, at) => disk.overwrite(at, bytes));
+  }
+
+  recall(path: string): Promise<void> {
+    return this.#look("recall", path, (disk, at) => void disk.readBytes(at));
+  }
+
   remove(path: string): Promise<void> {
     return this.#change("remove", path, (disk, at) => disk.remove(at));
   }

@@ -42,6 +42,7 @@ export {
   type PluginModel,
 } from "./model_plugins.ts";
 export { modelRenderer } from "./model_renderer.ts";
+export type { NfsVersion } from "./nfs_server.ts";
 export { type LogLine, RecordingLogger } from "./recording_logger.ts";
 export { SeededRandom } from "./seeded_random.ts";
 export { type Timers, VirtualClock, type VirtualClockOptions } from "./virtual_clock.ts";

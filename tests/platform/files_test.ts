@@ -130,6 +130,16 @@ check(
   },
 );
 
+check("overwrites the start of a file, and creates none", async ({ files }, directory) => {
+  const path = `${directory}/a`;
+  assert.equal(await codeOf(files.overwrite(path, "new")), "ENOENT");
+  assert.equal(await codeOf(files.recall(path)), "ENOENT");
+  await files.writeNew(path, "old text");
+  await files.recall(path);
+  await files.overwrite(path, "new");
+  assert.equal(await files.readText(path), "new text");
+});
+
 check("counts the names of a linked file and knows it again", async ({ files }, directory) => {
   await files.writeNew(`${directory}/a`, "x");
   await files.link(`${directory}/a`, `${directory}/b`);

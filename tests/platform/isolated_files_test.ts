@@ -31,28 +31,43 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   );
 }
 
-Deno.test("IsolatedFiles gives a hung operation and those behind it up at the deadline, and goes on", () =>
+Deno.test("IsolatedFiles serves other files while one hangs, and gives that one up at the deadline", () =>
   withFifo(async (fifo, directory) => {
-    const changes: boolean[] = [];
-    const isolated = new IsolatedFiles({
-      deadlineMs,
-      onChange: (isIsolated) => void changes.push(isIsolated),
-    });
+    const isolated = new IsolatedFiles({ deadlineMs });
     try {
-      const hung = codeOf(isolated.files.readText(fifo));
-      const behind = codeOf(isolated.files.list(directory));
-      let ticks = 0;
-      const ticking = setInterval(() => ticks++, 10);
-      assert.equal(await hung, "ETIMEDOUT");
-      assert.equal(await behind, "ETIMEDOUT");
-      clearInterval(ticking);
-      assert.ok(ticks > 3, "the process went on while the operation hung");
-      assert.equal(isolated.isIsolated, true);
-      assert.equal(await codeOf(isolated.files.list(directory)), "ETIMEDOUT");
+      const order: string[] = [];
+      const [before, hung, behind, same] = [
+        isolated.files.list(directory),
+        isolated.files.readText(fifo),
+        isolated.files.list(directory),
+        isolated.files.remove(fifo),
+      ].map((work, index) => codeOf(work).finally(() => order.push(String(index))));
+      assert.deepEqual([await before, await behind], ["answered", "answered"]);
+      assert.deepEqual(order, ["0", "2"]);
+      assert.deepEqual([await hung, await same], ["ETIMEDOUT", "ETIMEDOUT"]);
+      assert.equal(await codeOf(isolated.files.stat(fifo)), "ETIMEDOUT");
       await unblock(fifo);
+      await eventually(async () => await codeOf(isolated.files.stat(fifo)) === "answered");
+      assert.deepEqual(await isolated.files.list(directory), ["fifo"], "the removal never ran");
+    } finally {
+      isolated.close();
+    }
+  }));
+
+Deno.test("IsolatedFiles limits the blocked workers, and keeps one for the heartbeat", () =>
+  withFifo(async (_, directory) => {
+    const paths = Array.from({ length: 8 }, (_, index) => `${directory}/hung${index}`);
+    await new Deno.Command("mkfifo", { args: paths }).output();
+    await Deno.writeTextFile(`${directory}/heartbeat`, "old");
+    const isolated = new IsolatedFiles({ deadlineMs: 1_500 });
+    try {
+      const reads = await Promise.all(paths.map((path) => codeOf(isolated.files.readText(path))));
+      assert.deepEqual(reads, paths.map(() => "ETIMEDOUT"));
+      assert.equal(await codeOf(isolated.files.list(directory)), "ETIMEDOUT");
+      await isolated.files.overwrite(`${directory}/heartbeat`, "new");
+      assert.equal(await Deno.readTextFile(`${directory}/heartbeat`), "new");
+      for (const path of paths.slice(0, 6)) await unblock(path);
       await eventually(async () => await codeOf(isolated.files.list(directory)) === "answered");
-      assert.deepEqual(changes, [true, false]);
-      assert.deepEqual(await isolated.files.list(directory), ["fifo"]);
     } finally {
       isolated.close();
     }
@@ -133,7 +148,6 @@ Deno.test("IsolatedFiles refuses what comes after close()", async () => {
 Deno.test("IsolatedFiles replaces workers that die, however many", async () => {
   let deaths = 0;
   const isolated = new IsolatedFiles({
-    retryMs: 10,
     startWorker: () => {
       const dying = "data:text/javascript,throw new Error('dead')";
       const sound = new URL("../../core/platform/files_worker.ts", import.meta.url);

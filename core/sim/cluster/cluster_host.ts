@@ -16,6 +16,8 @@ import { MemoryFiles, MemoryLocks } from "../memory_files.ts";
 import { MemoryTrees } from "../memory_trees.ts";
 import { ModelPlugins, type PluginModel } from "../model_plugins.ts";
 import { modelRenderer } from "../model_renderer.ts";
+import { NfsClient } from "../nfs_client.ts";
+import type { NfsServer } from "../nfs_server.ts";
 import { RecordingLogger } from "../recording_logger.ts";
 import type { SeededRandom } from "../seeded_random.ts";
 import type { VirtualClock } from "../virtual_clock.ts";
@@ -55,6 +57,8 @@ export interface ClusterPlaces {
   readonly clock: VirtualClock;
   readonly network: SimNetwork;
   readonly shared: MemoryDisk;
+  /** Without a server, the hosts see `shared` as a local disk. */
+  readonly nfs?: NfsServer;
   readonly random: SeededRandom;
 }
 
@@ -73,6 +77,7 @@ const apiPort = 7947;
 export class ClusterHost implements NetworkHost {
   readonly clock: HostClock;
   readonly machine: FakeMachine;
+  readonly nfs?: NfsClient;
   isPowered = true;
   life?: AgentLife;
   /** What an agent did that none may: an end that says no problem. */
@@ -106,6 +111,14 @@ export class ClusterHost implements NetworkHost {
       systemd: "none",
       program: parts.program(name),
       dataDisk: dataPath,
+    });
+    this.nfs = places.nfs && new NfsClient({
+      client: name,
+      at: statePath,
+      disk: places.shared,
+      server: places.nfs,
+      clock: places.clock,
+      isMounted: () => this.#isStateMounted,
     });
     places.network.add(this);
   }
@@ -154,6 +167,7 @@ export class ClusterHost implements NetworkHost {
     }];
     const files = new MemoryFiles(this.machine.disk, faults, mounts);
     const locks = new MemoryLocks(files, faults);
+    const state = this.nfs?.wrap(files, locks, (ms) => clock.sleep(ms)) ?? { files, locks };
     const logger = new RecordingLogger(200);
     const transports = this.#places.network.transports(this, faults);
     let api: Transport | undefined;
@@ -163,8 +177,8 @@ export class ClusterHost implements NetworkHost {
       clock,
       random: this.#places.random.stream("life", `${this.name}/${++this.#lives}`),
       files,
-      stateFiles: files,
-      stateLocks: locks,
+      stateFiles: state.files,
+      stateLocks: state.locks,
       locks,
       processes,
       background: new FakeBackgroundCommands(this.machine, faults, processes),
@@ -264,6 +278,7 @@ export class ClusterHost implements NetworkHost {
     this.isPowered = false;
     this.life?.faults.stop();
     this.machine.powerLoss();
+    this.nfs?.powerOff();
   }
 
   /** Boots the machine; the agent starts with it. */
@@ -273,6 +288,7 @@ export class ClusterHost implements NetworkHost {
     this.#boots++;
     this.clock.thaw();
     this.machine.boot();
+    this.nfs?.boot();
     this.start();
   }
 

@@ -1,5 +1,6 @@
 import { type Embedded, joinCluster, seedCluster } from "../../agent/mod.ts";
 import type { NetworkFaults } from "../gossip/network_faults.ts";
+import { NfsServer, type NfsVersion } from "../nfs_server.ts";
 import { SeededRandom } from "../seeded_random.ts";
 import { VirtualClock } from "../virtual_clock.ts";
 import { ClusterHost, type ClusterParts } from "./cluster_host.ts";
@@ -12,6 +13,8 @@ export interface SimulatedClusterOptions {
   readonly parts: ClusterParts;
   readonly embedded: Embedded;
   readonly faults?: Partial<NetworkFaults>;
+  /** The hosts mount the shared disk by this version of NFS. */
+  readonly nfs?: NfsVersion;
 }
 
 /** Machines with their agents, the network between them and the disk that they share, in one process under one seed. */
@@ -20,6 +23,7 @@ export class SimulatedCluster {
   readonly random: SeededRandom;
   readonly network: SimNetwork;
   readonly shared: WatchedDisk;
+  readonly nfs?: NfsServer;
   readonly hosts: readonly ClusterHost[];
   /** The cluster's own id. */
   id = "";
@@ -28,6 +32,7 @@ export class SimulatedCluster {
     const { clock } = this;
     this.random = new SeededRandom(options.seed);
     this.shared = new WatchedDisk(() => clock.nowMs());
+    this.nfs = options.nfs && new NfsServer(clock, options.nfs);
     this.network = new SimNetwork({
       clock,
       random: this.random.stream("network"),

@@ -4,7 +4,7 @@
  */
 import { ProblemError } from "../../../core/base/mod.ts";
 import type { UseCases } from "../../../core/agent/mod.ts";
-import { SeededRandom } from "../../../core/sim/mod.ts";
+import { type NfsVersion, SeededRandom } from "../../../core/sim/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import {
   type Change,
@@ -77,6 +77,12 @@ export function meshedIn(seed: ClusterStory["seed"]): string | undefined {
 /** Whether the run of a seed has the services of `dependent_services.ts`. */
 export function hasDependentServices(seed: ClusterStory["seed"]): boolean {
   return meshedIn(seed) === undefined && new SeededRandom(seed).stream("dependent").chance(0.25);
+}
+
+/** Returns the version of NFS by which the hosts of a seed mount the state, if they use NFS. */
+function nfsOf(seed: ClusterStory["seed"]): NfsVersion | undefined {
+  const random = new SeededRandom(seed).stream("nfs");
+  return random.chance(0.4) ? random.pick(["3", "4.0", "4.2"] as const) : undefined;
 }
 
 /** What services write into, by their names: those that are not there have no directory. It is drawn for each story. */
@@ -157,6 +163,7 @@ class Teller {
       hosts,
       parts: { ...clusterParts, commands, models, isHealthy, ...parts },
       embedded,
+      nfs: nfsOf(seed),
     });
     this.#cluster = cluster;
     this.#witness = new StateWitness(cluster.shared, () => cluster.clock.monotonicMs());
@@ -172,6 +179,7 @@ class Teller {
     this.#dataWishes = new DataWishes(cluster, this.#witness, this.#history);
     await cluster.start();
     await cluster.clock.advance(5_000);
+    if (cluster.nfs) this.#say(`the state is on NFS ${cluster.nfs.version}`);
     if (this.#boundTo) this.#say(`a part of ${boundService} is bound to ${this.#boundTo}`);
     if (this.#isEachHost) this.#say(`a part of ${eachHostService} is on each host`);
     for (const [service, content] of this.#contents) {

@@ -39,7 +39,11 @@ const stateRules: readonly ((random: SeededRandom) => FaultRule)[] = [
     fault: { timesOutMs: 5_000, isDone: "late" },
     times: 3,
   }),
-  () => ({ operations: ["writeNew", "append"], subject: state, fault: { fail: "ENOSPC" } }),
+  () => ({
+    operations: ["writeNew", "append", "overwrite"],
+    subject: state,
+    fault: { fail: "ENOSPC" },
+  }),
   () => ({ operations: ["writeNew", "rename", "link"], subject: state, fault: { fail: "EIO" } }),
   () => ({ operations: ["readText", "list", "stat"], subject: state, fault: { fail: "ESTALE" } }),
   () => ({ operations: ["list"], subject: state, fault: { staleListMs: 60_000 } }),
@@ -102,7 +106,11 @@ const kinds: readonly (readonly [number, Begin])[] = [
   [1, (_cluster, host) => {
     return { what: `the state is unmounted on ${host.name}`, end: host.unmountState() };
   }],
-  [1, ({ hosts }) => {
+  [1, ({ hosts, nfs }) => {
+    if (nfs) {
+      nfs.restart();
+      return { what: "the NFS server restarts", end: () => nfs.endGrace() };
+    }
     // Until its grace time is over, a file server that was started again lets clients take up what they had, and nobody write.
     const ends = hosts.map((host) =>
       host.afflict({

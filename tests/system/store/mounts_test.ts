@@ -111,13 +111,11 @@ testWith(
         ]);
         assert.ok(await isPending(waiting), "the event loop runs while the calls hang");
         assert.deepEqual(await waiting, Array(3).fill("STATE_UNREACHABLE"));
-        assert.equal(isolated.isIsolated, true);
-        const refused = codeOf(store.hosts());
-        assert.ok(!await isPending(refused), "isolated, it fails at once");
+        const refused = codeOf(store.beat("a", 2));
+        assert.ok(!await isPending(refused), "a file that is overdue fails at once");
         assert.equal(await refused, "STATE_UNREACHABLE");
         Deno.kill(server.pid, "SIGCONT");
         await eventually(async () => await codeOf(store.hosts()) === "none");
-        assert.equal(isolated.isIsolated, false);
         const generation = await latestGeneration(store);
         assert.ok(generation === 1 || generation === 2, "what timed out has happened or has not");
         await store.asked(shop).write(serviceSpec(), generation);
