@@ -14,11 +14,13 @@ import {
   type UnitWatchOptions,
   watchAgentUnit,
 } from "../core/agent/install/mod.ts";
+import { checkShare } from "../core/agent/mod.ts";
 import { type Problem, ProblemError } from "../core/base/mod.ts";
 import type { InstalledAgent, SeedOptions } from "../core/cli/mod.ts";
 import type { Step } from "../core/plan/mod.ts";
 import { readBuildFacts } from "../core/platform/embedded/mod.ts";
 import {
+  IsolatedFiles,
   LocalFiles,
   LocalLocks,
   systemClock,
@@ -43,7 +45,33 @@ export async function install(
   options: SeedOptions,
   say: (why: string) => void,
 ): Promise<void> {
-  await execute(await planHere(source, kind, options), say);
+  const steps = await planHere(source, kind, options);
+  if (kind === "install") await checkNewState(source, options, say);
+  await execute(steps, say);
+}
+
+/** Checks the share of a host that belongs to no cluster yet, so that no unit is installed if the share is unsafe. */
+async function checkNewState(
+  source: URL,
+  { mode = usualMode(), state }: SeedOptions,
+  say: (line: string) => void,
+): Promise<void> {
+  const { knownState, usualState } = await factsHere(source, mode);
+  if (knownState !== undefined) return;
+  const share = new IsolatedFiles();
+  try {
+    await checkShare(
+      {
+        ...{ clock: systemClock, random: systemRandom, files: new LocalFiles() },
+        ...{ stateFiles: share.files, stateLocks: share.locks },
+        processes: new SystemProcesses(systemClock, {}),
+      },
+      { state: resolve(state ?? usualState), uid: Deno.uid()! },
+      (line) => say(`warning: ${line}`),
+    );
+  } finally {
+    share.close();
+  }
 }
 
 /** Has this host resolve names of a cluster's services, or no longer where none is told; returns whether there was anything to do. */

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { joinByToken } from "../core/agent/mod.ts";
+import { checkShare, joinByToken } from "../core/agent/mod.ts";
 import type { JoinOptions } from "../core/cli/mod.ts";
 import { lineLogger } from "../core/platform/mod.ts";
 import { defaultAddress, openWorld } from "../core/platform/world/mod.ts";
@@ -20,6 +20,7 @@ export async function join(
   try {
     const options = agentOptions(world, mode, paths, rootOf(asked.root) !== undefined);
     const state = resolve(asked.state ?? parseToken(token, Date.now()).state);
+    await checkShare(world.ports, { state, uid: Deno.uid()! }, (line) => say(`warning: ${line}`));
     const address = asked.address ?? await defaultAddress(world.ports.files);
     const isAddressGiven = asked.address !== undefined;
     const joined = await joinByToken(

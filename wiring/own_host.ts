@@ -3,6 +3,7 @@ import {
   type AgentOptions,
   checkMachine,
   checkSeed,
+  checkShare,
   chooseOwnAddress,
   type Embedded,
   HostTrust,
@@ -13,11 +14,12 @@ import {
   type SeedOptions,
   type TrustOwner,
 } from "../core/agent/mod.ts";
-import { ProblemError } from "../core/base/mod.ts";
+import { ProblemError, shareLines } from "../core/base/mod.ts";
 import type { SeedOptions as Asked } from "../core/cli/mod.ts";
 import type { HeldLock } from "../core/ports/mod.ts";
 import { defaultAddress, type HostWorld, localAddresses } from "../core/platform/world/mod.ts";
 import { openOwnStore } from "../core/store/mod.ts";
+import { rootOf } from "./places.ts";
 
 /**
  * Makes a cluster of one where the host belongs to none, and returns the options with the state that is the host's. A seed
@@ -44,6 +46,11 @@ export async function seedWhereNew(
     address: asked.address ?? await defaultAddress(files),
     isAddressGiven: asked.address !== undefined,
   };
+  const isShared = await checkShare(
+    ports,
+    { state, uid: Deno.uid()! },
+    (line) => logger.log("warning", line),
+  );
   await checkSeed(ports, { ...options, state }, seed.name);
   await files.makeDirectory(options.config, { parents: true });
   if (!cutShort) await files.writeNew(note, JSON.stringify(seed));
@@ -56,6 +63,11 @@ export async function seedWhereNew(
   });
   await files.remove(note);
   logger.log("info", `Created cluster "${cluster.name}"`, { host, mode: options.mode, state });
+  if (!isShared && rootOf(asked.root) === undefined) {
+    const hosts = { server: seed.address, client: "NEW_HOST", mode: options.mode };
+    logger.log("info", "The state is on this host's disk. Share it before you add a host");
+    for (const line of shareLines({ ...hosts, path: state })) logger.log("info", line);
+  }
   return listeningAt(seed.address, { ...options, state });
 }
 

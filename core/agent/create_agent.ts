@@ -30,6 +30,7 @@ import { Heartbeat } from "./fencing/heartbeat.ts";
 import { runHeartbeat } from "./fencing/heartbeat_controller.ts";
 import { Isolation } from "./fencing/isolation.ts";
 import { loadMeter } from "./fencing/load_meter.ts";
+import { recordOutages } from "./fencing/outage_events.ts";
 import { tellRestart } from "./fencing/tell_restart.ts";
 import { HostPlanner } from "./host_plan/host_planner.ts";
 import { lookupService } from "./host_plan/lookup_service.ts";
@@ -151,7 +152,7 @@ async function assemble(
     facts: options.facts,
   };
   const renderedFiles = new RenderedFiles({ renderer: ports.renderer, stateFiles }, facts);
-  const recorder = new Recorder(store, bus, logger, tallies);
+  const recorder = new Recorder({ clock, store, bus, logger, tallies });
   if (before === undefined && (await store.hosts()).some((each) => each !== self.host)) {
     await recorder.record({ type: "host-joined", data: { host: options.hostName } });
   }
@@ -283,6 +284,7 @@ async function assemble(
     sockets: new MeshSockets(processes, options.paths.runtime, given.doors?.(() => mesh)),
   };
   const isolation = new Isolation(clock, logger, () => context.heartbeat.beat(), ended.signal);
+  recordOutages(context, isolation);
   const deployer = new Deployer(context);
   const mesh = new MeshDesk(context, {
     deployer,

@@ -85,3 +85,4 @@ export type * from "./packages/views.ts";
 export type * from "./runs/requests.ts";
 export type * from "./service/views.ts";
 export type * from "./stories/views.ts";
+export { checkShare } from "./hosts/check_share.ts";

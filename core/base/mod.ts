@@ -6,6 +6,8 @@
 export { formatBytes, formatMemory } from "./bytes.ts";
 export { assert, InvariantError, unreachable } from "./assert.ts";
 export { mapAtOnce } from "./at_once.ts";
+export { shareLines } from "./share_lines.ts";
+export { waitAtMost } from "./wait_at_most.ts";
 export { awaitedNames } from "./awaited_names.ts";
 export { type ProblemCode, problemCodes } from "./codes/mod.ts";
 export { formatDurationMs, parseDurationMs } from "./duration.ts";

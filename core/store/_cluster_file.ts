@@ -10,6 +10,8 @@ import { Layout } from "./layout.ts";
 export function readCluster(context: StoreContext): Promise<ClusterSpec> {
   const path = new Layout(context.root).cluster;
   return guarded(context, `read "${path}"`, async () => {
+    // Opening the directory makes an NFS client forget that the file was missing.
+    await context.files.statMany([context.root]);
     const text = await readIfThere(context, path);
     if (text === undefined) return await explainAbsence(context);
     const json = parseObject(text, path);

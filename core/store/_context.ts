@@ -17,6 +17,8 @@ export interface StoreContext {
   /** Directories that are known to outlast a power loss. */
   readonly lasting: Set<string>;
   readonly fileTime: FileTime;
+  /** Whether the state was on NFS when its mount was last checked. */
+  readonly isOnNfs: () => boolean;
   readonly knownSince: KnownSince;
 }
 
@@ -58,6 +60,7 @@ export function contextOf(options: StoreOptions): StoreContext {
     root: trimmed,
     lasting: new Set(),
     fileTime: {},
+    isOnNfs: () => false,
     knownSince: new KnownSince(clock),
   };
 }

@@ -17,7 +17,15 @@ const denied: Explanation = {
 const unreachable: Explanation = {
   code: "STATE_UNREACHABLE",
   why: "The file system does not answer; the change may or may not be written",
-  fix: "Check the mount and its server; this host continues automatically once it answers",
+  fix:
+    "Check the mount and its server; an NFS server may refuse access for 90 s after it starts. " +
+    "A running agent continues automatically once the server answers",
+};
+
+const delegated: Explanation = {
+  code: "STATE_UNREACHABLE",
+  why: "The NFS server does not answer, or waits for a dead client that has read this file",
+  fix: "Check the server. A dead client delays the file until its lease expires, 90 s by default",
 };
 
 const explanations: Partial<Record<FileErrorCode, Explanation>> = {
@@ -51,7 +59,7 @@ const explanations: Partial<Record<FileErrorCode, Explanation>> = {
 
 /** Returns the problem of a failed file operation; the state is as it was, unless `why` says otherwise. */
 export function fileProblem(error: FileError, doing: string, host: string): Problem {
-  const { code, why, fix } = explanations[error.code] ?? {
+  const { code, why, fix } = (isRecallTimeout(error) ? delegated : explanations[error.code]) ?? {
     code: "STATE_IO" as const,
     why: error.message,
     fix: "Check the disk or the mount (dmesg); no completed change is lost",
@@ -76,4 +84,9 @@ export async function guarded<T>(
 /** Whether an error is a failed file operation of one of these codes. */
 export function isFileError(error: unknown, ...codes: readonly FileErrorCode[]): boolean {
   return error instanceof FileError && codes.includes(error.code);
+}
+
+/** Whether a change was not attempted because the recall of its file's delegations timed out. */
+export function isRecallTimeout(error: unknown): boolean {
+  return error instanceof FileError && error.code === "ETIMEDOUT" && error.operation === "recall";
 }

@@ -1,17 +1,18 @@
 import type { HeldLock } from "../ports/mod.ts";
 import type { StoreContext } from "./_context.ts";
-import { isFileError } from "./_file_problems.ts";
 
 /**
  * Does `work` under a lock, or without it where its holder keeps it too long: dead or paused, and what `work` does is
  * right without it too. Nothing slow belongs under it.
+ *
+ * No lock is taken on NFS: a dead host may hold a delegation on the lock file, and opening that file would block its whole directory.
  */
 export async function underLock<T>(
   context: StoreContext,
   path: string,
   work: () => Promise<T>,
 ): Promise<T> {
-  const lock = await takeLock(context, path);
+  const lock = context.isOnNfs() ? undefined : await takeLock(context, path);
   try {
     return await work();
   } finally {
@@ -29,9 +30,8 @@ async function takeLock(
     let lock: HeldLock | undefined;
     try {
       lock = await locks.tryLock(path);
-    } catch (error) {
-      // A mount without locks, a full disk: the write goes on, and says itself what is wrong with it.
-      if (isFileError(error, "ETIMEDOUT")) throw error;
+    } catch {
+      // A mount without locks, a full disk or a timeout: the write continues, and reports its own errors.
       return undefined;
     }
     if (lock || clock.monotonicMs() >= deadlineMs) return lock;

@@ -10,6 +10,7 @@ import type { StoreContext } from "./_context.ts";
 import { readIfThere } from "./_directories.ts";
 import { isDamaged, parseObject } from "./_document_text.ts";
 import { isFileError } from "./_file_problems.ts";
+import { filesOnNfs } from "./_on_nfs.ts";
 import { Layout } from "./layout.ts";
 
 /** Changes that follow each other this closely share one look before them. */
@@ -32,9 +33,11 @@ const stalePausesMs = [0, 1_100, 1_100];
 export function whileMounted(context: StoreContext, cluster: string): StoreContext {
   const mounted = new MountedState(context, cluster);
   const { files, locks } = context;
+  const isOnNfs = (): boolean => mounted.isNfs;
   return {
     ...context,
-    files: filesWhile(mounted, files),
+    isOnNfs,
+    files: filesOnNfs({ ...context, isOnNfs, files: filesWhile(mounted, files) }),
     locks: {
       tryLock: async (path) => {
         await mounted.checkBefore();
@@ -62,6 +65,10 @@ class MountedState {
     this.#context = context;
     this.#cluster = cluster;
     this.#path = new Layout(context.root).cluster;
+  }
+
+  get isNfs(): boolean {
+    return this.#known?.isNfs === true;
   }
 
   /** Checks before a change. */
@@ -211,6 +218,9 @@ function filesWhile(mounted: MountedState, files: Files): Files {
         await replace(); // a person has changed `cluster.yaml`, and it names this cluster all the same
       }
     },
+    // The file cannot exist below the mount point, and the heartbeat must not wait for a check.
+    overwrite: (...args) => files.overwrite(...args),
+    recall: (path) => files.recall(path),
     remove: (path) => change(() => files.remove(path)),
     makeDirectory: (...args) => change(() => files.makeDirectory(...args)),
     removeDirectory: (path) => change(() => files.removeDirectory(path)),

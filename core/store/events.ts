@@ -2,7 +2,7 @@ import { formatServiceRef } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
 import { mergeByTime, parseEvent } from "./_event_lines.ts";
 import { listNames, makeLastingDirectory, readIfThere } from "./_directories.ts";
-import { guarded, isFileError } from "./_file_problems.ts";
+import { guarded, isFileError, isRecallTimeout } from "./_file_problems.ts";
 import type { StateEvent } from "./documents.ts";
 import { HostEventTail } from "./event_tail.ts";
 import { Layout } from "./layout.ts";
@@ -16,7 +16,13 @@ const oldLogsMax = 3;
 /** So much is read of a host's logs where all together are too much. */
 const hostBytesMin = 64 * 1024;
 
+/** While a dead NFS client holds the log, an append is retried for longer than any usual lease. */
+const heldRetryMs = 2_000;
+const heldMsMax = 300_000;
+
 type NewEvent = Omit<StateEvent, "id" | "at" | "host">;
+
+type TimedEvent = Omit<StateEvent, "id" | "host">;
 
 /**
  * The events of all hosts: `hosts/<host>/events.jsonl`, appended by that host alone, rotated to `events.1.jsonl` and on.
@@ -29,7 +35,7 @@ export class HostEventLog implements EventLog {
   #sequence: number | undefined;
   #turn: Promise<unknown> = Promise.resolve();
   /** What is written by the next append: all that came while the last one was under way. */
-  #next: { readonly events: NewEvent[]; readonly written: Promise<StateEvent[]> } | undefined;
+  #next: { readonly events: TimedEvent[]; readonly written: Promise<StateEvent[]> } | undefined;
 
   constructor(context: StoreContext) {
     this.#context = context;
@@ -39,16 +45,17 @@ export class HostEventLog implements EventLog {
   async append(event: NewEvent): Promise<StateEvent> {
     this.#next ??= this.#begin();
     const { events, written } = this.#next;
-    const index = events.push(event) - 1;
+    const index =
+      events.push({ ...event, at: new Date(this.#context.clock.nowMs()).toISOString() }) - 1;
     return (await written)[index];
   }
 
   /** In turns: ids increase in the order of the lines. */
-  #begin(): { events: NewEvent[]; written: Promise<StateEvent[]> } {
-    const events: NewEvent[] = [];
+  #begin(): { events: TimedEvent[]; written: Promise<StateEvent[]> } {
+    const events: TimedEvent[] = [];
     const written = this.#turn.then(() => {
       this.#next = undefined;
-      return guarded(this.#context, "write an event", () => this.#append(events));
+      return guarded(this.#context, "write an event", () => this.#appendWhenFree(events));
     });
     this.#turn = written.catch(() => {});
     return { events, written };
@@ -74,8 +81,21 @@ export class HostEventLog implements EventLog {
     return new HostEventTail(this.#context, options);
   }
 
-  async #append(events: readonly NewEvent[]): Promise<StateEvent[]> {
-    const { clock, files, writer } = this.#context;
+  async #appendWhenFree(events: readonly TimedEvent[]): Promise<StateEvent[]> {
+    const { clock } = this.#context;
+    const endMs = clock.monotonicMs() + heldMsMax;
+    for (;;) {
+      try {
+        return await this.#append(events);
+      } catch (error) {
+        if (!isRecallTimeout(error) || clock.monotonicMs() >= endMs) throw error;
+      }
+      await clock.sleep(heldRetryMs);
+    }
+  }
+
+  async #append(events: readonly TimedEvent[]): Promise<StateEvent[]> {
+    const { files, writer } = this.#context;
     const directory = this.#layout.host(writer.host);
     const path = `${directory}/events.jsonl`;
     let lead = "";
@@ -87,10 +107,9 @@ export class HostEventLog implements EventLog {
       const before = await readIfThere(this.#context, `${directory}/events.1.jsonl`) ?? "";
       this.#sequence = lastSequence(`${before}\n${text}`, writer.boot);
     }
-    const at = new Date(clock.nowMs()).toISOString();
     const { boot, host } = writer;
     const whole: StateEvent[] = [];
-    for (const event of events) {
+    for (const { at, ...event } of events) {
       whole.push({ id: `${boot}-${++this.#sequence}`, at, host, ...event });
     }
     try {
@@ -99,7 +118,9 @@ export class HostEventLog implements EventLog {
       this.#sequence = undefined; // a full disk may have taken a part: the next append looks where that ends
       throw error;
     }
-    await this.#rotate(directory, path);
+    await this.#rotate(directory, path).catch((error) => {
+      if (!isRecallTimeout(error)) throw error; // The events are written. The next append rotates.
+    });
     return whole;
   }
 

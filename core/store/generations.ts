@@ -1,4 +1,4 @@
-import { fail, RecentlyUsed } from "../base/mod.ts";
+import { fail, RecentlyUsed, waitAtMost } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
 import { listNames, makeLastingDirectory, readIfThere, removeIfThere } from "./_directories.ts";
 import type { DocumentCache } from "./_document_cache.ts";
@@ -24,6 +24,8 @@ const historyMsDefault = 60 * 60 * 1_000;
 const removedMax = 20;
 /** How many old generations are kept for good, of those that are to be. */
 const keptMax = 10;
+/** The cleanup after a write continues in the background after this long: a dead NFS client may hold one of its files. */
+const cleanupWaitMs = 1_000;
 /** How often a list is read again because what it named was gone. */
 const listAttemptsMax = 8;
 
@@ -172,7 +174,9 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
     await this.#checkPlace(base + 1, names);
-    await this.#tidy(text, base + 1, names).catch(() => {}); // the write is done; the next one tidies
+    // The write is complete. If the cleanup fails, the next write repeats it.
+    const cleanup = this.#tidy(text, base + 1, names).catch(() => {});
+    await waitAtMost(this.#context.clock, cleanupWaitMs, cleanup);
   }
 
   /**

@@ -3,6 +3,9 @@ import { makeLastingDirectory, readIfThere, removeIfThere } from "./_directories
 import { guarded, isFileError } from "./_file_problems.ts";
 import type { Layout } from "./layout.ts";
 
+/** Longer than any heartbeat, so that an overwrite leaves no rest of the previous text. Readers of all versions trim the text. */
+const paddedLength = 160;
+
 /** Writes this host's heartbeat, and reads those of others. */
 export class HeartbeatFiles {
   readonly #context: StoreContext;
@@ -23,6 +26,7 @@ export class HeartbeatFiles {
       const added = words === undefined ? "" : `${words} `;
       // Other hosts, of any version, take the last word for the time.
       const text = `${writer.boot} ${sequence} ${added}${new Date(clock.nowMs()).toISOString()}\n`;
+      if (this.#context.isOnNfs() && await this.#overwrite(path, text)) return;
       // Without fsync: a heartbeat says that we live, and is of no use after a power loss.
       // What a life before, or a beat that failed, has left would be appended to.
       if (!this.#isBeatWhole) await removeIfThere(this.#context, temporary);
@@ -36,6 +40,20 @@ export class HeartbeatFiles {
       }
       this.#isBeatWhole = true;
     });
+  }
+
+  /**
+   * Costs an NFS server one synchronous write, where a replacement costs three. A reader may see a mix of two heartbeats, which counts
+   * as a change like any other. Returns false if the file has to be created.
+   */
+  async #overwrite(path: string, text: string): Promise<boolean> {
+    try {
+      await this.#context.files.overwrite(path, `${text.trimEnd().padEnd(paddedLength)}\n`);
+      return true;
+    } catch (error) {
+      if (isFileError(error, "ENOENT", "ESTALE")) return false;
+      throw error;
+    }
   }
 
   read(host: string): Promise<string | undefined> {

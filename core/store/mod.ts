@@ -56,7 +56,7 @@ export { isAskedByPerson } from "./asked_by_person.ts";
 export { nextCursor } from "./events.ts";
 export type { HandEdit } from "./hand_edits.ts";
 export { decodeName, encodeName, Layout } from "./layout.ts";
-export { isInMemory, isShared, type Mount, mountOf, parseMounts } from "./mount_table.ts";
+export { isInMemory, isShared, type Mount, mountAt, mountOf, parseMounts } from "./mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./probe_mount.ts";
 export { openHeartbeats, openStore } from "./open_store.ts";
 export { openOwnStore, type OwnStoreOptions } from "./own_store.ts";

@@ -1,4 +1,5 @@
 import { isMemoryFileSystem, isSharedFileSystem } from "../base/mod.ts";
+import type { Files } from "../ports/mod.ts";
 
 /** One line of `/proc/self/mountinfo` (proc_pid_mountinfo(5)): where a file system is mounted, and how. */
 export interface Mount {
@@ -31,6 +32,11 @@ export function mountOf(mounts: readonly Mount[], path: string): Mount | undefin
   return candidates.findLast(({ at }) => at.length === longest);
 }
 
+/** Returns this host's mount for a path without symbolic links; `undefined` if the mount table cannot be read. */
+export async function mountAt(local: Files, path: string): Promise<Mount | undefined> {
+  return mountOf(parseMounts(await local.readText("/proc/self/mountinfo").catch(() => "")), path);
+}
+
 /** Whether other machines may have the same files there. */
 export function isShared({ type }: Mount): boolean {
   return isSharedFileSystem(type);
@@ -46,6 +52,12 @@ export function unfitOptions(mount: Mount): { why: string; fix: string } | undef
   const { options, at } = mount;
   if (options.includes("ro")) {
     return { why: `"${at}" is mounted read-only`, fix: "Mount it read-write" };
+  }
+  if (options.includes("nocto")) {
+    return {
+      why: `"${at}" is mounted with "nocto": this host would read outdated files`,
+      fix: 'Mount it without "nocto"',
+    };
   }
   const local = options.find((each) => /^(nolock|local_lock=(all|flock))$/.test(each));
   if (!local) return undefined;

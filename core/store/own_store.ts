@@ -80,6 +80,7 @@ class HostOwnStore implements OwnStore {
       lockWaitMs: lockWaitMsDefault,
       lasting: new Set(),
       fileTime: {},
+      isOnNfs: () => false,
       knownSince: new KnownSince(rest.clock),
     };
     this.#placements = `${directory}/placements`;

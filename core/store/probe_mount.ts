@@ -2,15 +2,18 @@ import { formatDurationMs } from "../base/mod.ts";
 import { FileError, type Files, type Processes } from "../ports/mod.ts";
 import { contextOf, type StoreContext, type StoreOptions, uniqueName } from "./_context.ts";
 import { removeTree } from "./_directories.ts";
-import { fileProblem } from "./_file_problems.ts";
-import { leaseSecondsOf, mountOf, parseMounts, unfitOptions } from "./mount_table.ts";
+import { fileProblem, isFileError } from "./_file_problems.ts";
+import {
+  checkOptions,
+  type CheckResult as Result,
+  checkSquashed,
+  deniedByServer,
+} from "./mount_checks.ts";
+import { type Mount, mountAt } from "./mount_table.ts";
 
 /** What a look at the mount has found: a line of `khutulun doctor`. */
-export interface MountFinding {
+export interface MountFinding extends Result {
   readonly check: string;
-  readonly status: "ok" | "warning" | "failed" | "skipped";
-  readonly message: string;
-  readonly fix?: string;
 }
 
 export interface ProbeOptions extends StoreOptions {
@@ -18,16 +21,17 @@ export interface ProbeOptions extends StoreOptions {
   readonly local: Files;
   /** To try locks between processes, with flock(1); skipped where absent. */
   readonly processes?: Processes;
-  /** Who we are: files that we make must belong to this user. */
+  /** The agent's user. If new files belong to another user, the share is squashed. */
   readonly uid?: number;
 }
 
-type Result = Omit<MountFinding, "check">;
+const unknownMount: Result = {
+  status: "skipped",
+  message: "The list of mounts cannot be read on this machine",
+};
 
 /** How far the clock of the file system may be from ours. */
 const skewMsMax = 2_000;
-/** Exclusive instances are stopped 45 s after the last heartbeat. */
-const leaseSecondsMax = 30;
 /** How many try to make one link at the same time. */
 const contenders = 8;
 
@@ -38,11 +42,13 @@ const contenders = 8;
 export async function probeMount(options: ProbeOptions): Promise<MountFinding[]> {
   const context = contextOf(options);
   const directory = `${context.root}/.probe.${uniqueName(context)}.tmp`;
+  const path = await context.files.realPath(context.root).catch(() => context.root);
+  const mount = await mountAt(options.local, path);
   const checks: [string, () => Promise<Result>][] = [
-    ["state: mount", () => probeTable(context, options.local)],
-    ["state: writable", () => probeWriting(context, directory, options.uid)],
+    ["state: mount", async () => mount ? await checkOptions(mount, options.local) : unknownMount],
+    ["state: writable", () => probeWriting(context, directory, options, mount)],
     ["state: hard links", () => probeLinks(context, directory)],
-    ["state: locks", () => probeLocks(context, directory, options.processes)],
+    ["state: locks", () => probeLocks(context, directory, options.processes).catch(slowLocks)],
     ["state: clock", () => probeClock(context, directory)],
   ];
   const findings: MountFinding[] = [];
@@ -61,46 +67,25 @@ async function attempt(context: StoreContext, probe: () => Promise<Result>): Pro
   }
 }
 
-async function probeTable(context: StoreContext, local: Files): Promise<Result> {
-  const path = await context.files.realPath(context.root);
-  const text = await local.readText("/proc/self/mountinfo").catch(() => undefined);
-  const mount = text === undefined ? undefined : mountOf(parseMounts(text), path);
-  if (!mount) {
-    return { status: "skipped", message: "The list of mounts cannot be read on this machine" };
-  }
-  const unfit = unfitOptions(mount);
-  if (unfit) return { status: "failed", message: unfit.why, fix: unfit.fix };
-  const statistics = await local.readText("/proc/self/mountstats").catch(() => "");
-  const leaseSeconds = leaseSecondsOf(mount, statistics) ?? 0;
-  if (leaseSeconds > leaseSecondsMax) {
-    return {
-      status: "warning",
-      message: `After a restart of its server, "${mount.at}" cannot be written for about ` +
-        `${leaseSeconds} s: hosts are isolated, and exclusive instances stop`,
-      fix: "Set grace-time and lease-time to 10 in the section [nfsd] of the server's " +
-        "/etc/nfs.conf, then restart it",
-    };
-  }
-  return { status: "ok", message: `${mount.type} from "${mount.source}" at "${mount.at}"` };
-}
-
 async function probeWriting(
   { files }: StoreContext,
   directory: string,
-  uid: number | undefined,
+  { local, uid }: ProbeOptions,
+  mount: Mount | undefined,
 ): Promise<Result> {
-  await files.makeDirectory(directory);
+  try {
+    await files.makeDirectory(directory);
+  } catch (error) {
+    if (mount?.type.startsWith("nfs") && isFileError(error, "EACCES")) return deniedByServer(mount);
+    throw error;
+  }
   await files.writeNew(`${directory}/file`, "probe\n");
   await files.syncDirectory(directory);
-  const info = await files.stat(`${directory}/file`);
-  if (uid === undefined || info?.uid === uid) {
+  const owner = (await files.stat(`${directory}/file`))?.uid;
+  if (mount === undefined || uid === undefined || owner === undefined || owner === uid) {
     return { status: "ok", message: "Files can be written, synced and read" };
   }
-  return {
-    status: "failed",
-    message: `Files made by user ${uid} belong to user ${info?.uid}`,
-    fix: "Export it without squashing (no_root_squash), or run the agent as one user everywhere",
-  };
+  return await checkSquashed(mount, { uid, owner, local });
 }
 
 async function probeLinks({ files }: StoreContext, directory: string): Promise<Result> {
@@ -164,6 +149,16 @@ async function probeLocks(
   } finally {
     await held.release();
   }
+}
+
+/** After its start, a Linux NFS server delays all locks for its grace time, even if it accepts other calls. */
+function slowLocks(error: unknown): Result {
+  if (!isFileError(error, "ETIMEDOUT")) throw error;
+  return {
+    status: "warning",
+    message: "A lock was not granted in time; the state stays correct without locks",
+    fix: "If the file server has just started, run khutulun doctor again in two minutes",
+  };
 }
 
 async function lockFromOutside(

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../tests/support/memory_store.ts";
 import { type FaultRule, MemoryDisk, MemoryFiles } from "../sim/mod.ts";
+import { checkSquashed } from "./mount_checks.ts";
 import { probeMount } from "./probe_mount.ts";
 
 /** Returns the status of each check, with what is wrong. */
@@ -47,6 +48,8 @@ Deno.test("probeMount() finds nothing wrong with a good file system, and leaves 
 Deno.test("probeMount() refuses a mount without shared locks, or read-only", async () => {
   assert.deepEqual(await check([], "rw,nolock"), { ...fine, mount: "failed" });
   assert.deepEqual(await check([], "ro"), { ...fine, mount: "failed" });
+  assert.deepEqual(await check([], "rw,nocto"), { ...fine, mount: "failed" });
+  assert.deepEqual(await check([], "rw,vers=4.0"), { ...fine, mount: "warning" });
 });
 
 Deno.test("probeMount() refuses a file system without hard links, or whose links are not atomic", async () => {
@@ -59,6 +62,8 @@ Deno.test("probeMount() refuses a file system without hard links, or whose links
 Deno.test("probeMount() warns of locks that do not lock and of clocks that disagree", async () => {
   const lost = { operations: ["tryLock"], fault: { lostLock: true } } as const;
   assert.deepEqual(await check([lost]), { ...fine, locks: "warning" });
+  const slow = { operations: ["tryLock"], fault: { fail: "ETIMEDOUT" } } as const;
+  assert.deepEqual(await check([slow]), { ...fine, locks: "warning" });
   assert.deepEqual(await check([], "rw", 60_000), { ...fine, clock: "warning" });
   assert.deepEqual(await check([], "rw", -60_000), { ...fine, clock: "warning" });
 });
@@ -68,8 +73,24 @@ Deno.test("probeMount() warns of a server that takes no writes for long after a 
   assert.deepEqual(await check([], "rw", 0, 0, 10), fine);
 });
 
-Deno.test("probeMount() refuses squashed owners, and what cannot be written", async () => {
+Deno.test("probeMount() refuses a squashed share that other users can reach, and a share that is not writable", async () => {
   assert.deepEqual(await check([], "rw", 0, 1000), { ...fine, writable: "failed" });
   const found = await check([{ operations: ["makeDirectory"], fault: { fail: "EROFS" } }]);
   assert.equal(found.writable, "failed");
+});
+
+Deno.test("checkSquashed() needs a directory above the mount that only the agent's user can enter", async () => {
+  const mount = { at: "/mnt/private/state", type: "nfs4", source: "nas:/export", options: [] };
+  const cases = [[0o700, 0, "ok"], [0o710, 0, "failed"], [0o700, 1000, "failed"]] as const;
+  for (const [mode, uid, status] of cases) {
+    const disk = new MemoryDisk();
+    disk.makeDirectory(mount.at, 0o700, true);
+    disk.change("/mnt/private", { mode, uid });
+    const found = await checkSquashed(mount, {
+      uid: 0,
+      owner: 65534,
+      local: new MemoryFiles(disk),
+    });
+    assert.equal(found.status, status);
+  }
 });

@@ -1,4 +1,4 @@
-import { defaultNamespace, type Problem, ProblemError, toProblem } from "../../base/mod.ts";
+import { defaultNamespace, type Problem, toProblem } from "../../base/mod.ts";
 import type { HttpClient } from "../../ports/mod.ts";
 import { changeDocument, type ReceiverSpec, type SecretRef } from "../../store/mod.ts";
 import { nodePaths } from "../board/cause_text.ts";
@@ -84,7 +84,6 @@ export class AlertKeeper {
     while (!signal.aborted) {
       const beganMs = clock.monotonicMs();
       await this.#look(beganMs >= settledMs).catch((error) => {
-        if (error instanceof ProblemError) this.#parts.isolation.consider(error.problem);
         const { what, why } = toProblem(error, "tell receivers of alerts");
         logger.log("warning", what, { why });
       });

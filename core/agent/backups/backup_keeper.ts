@@ -1,4 +1,4 @@
-import { formatServiceRef, ProblemError, type ServiceRef, toProblem } from "../../base/mod.ts";
+import { formatServiceRef, type ServiceRef, toProblem } from "../../base/mod.ts";
 import { hasBackups } from "../../plan/mod.ts";
 import { timeText } from "../context/agent_context.ts";
 import { LongTasks } from "../context/long_tasks.ts";
@@ -40,7 +40,7 @@ const patienceMs = 10 * minuteMs;
 /** Makes the backups of directories on this host when they are due, one at a time, and does what other hosts ask for. */
 export class BackupKeeper {
   readonly #context: BackupContext;
-  readonly #isolation: Pick<Isolation, "problem" | "consider">;
+  readonly #isolation: Pick<Isolation, "problem">;
   readonly #tasks: LongTasks<readonly BackupResult[]>;
   readonly #nudge = new Nudge();
   readonly #ended = new AbortController();
@@ -52,7 +52,7 @@ export class BackupKeeper {
   readonly #recoveries = new Map<string, Promise<void>>();
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(context: BackupContext, isolation: Pick<Isolation, "problem" | "consider">) {
+  constructor(context: BackupContext, isolation: Pick<Isolation, "problem">) {
     this.#context = context;
     this.#isolation = isolation;
     this.#tasks = new LongTasks(context.clock);
@@ -152,7 +152,6 @@ export class BackupKeeper {
       for (const group of groupsOf(state, here)) waits.push(await this.#lookAt(state, group));
       return Math.min(...waits);
     } catch (error) {
-      if (error instanceof ProblemError) this.#isolation.consider(error.problem);
       const { what, why } = toProblem(error, "see to backups");
       if (!this.#ended.signal.aborted) logger.log("warning", what, { ...ref, why });
       return busyMs;

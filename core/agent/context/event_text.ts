@@ -129,6 +129,10 @@ const texts: {
   "host-lost": ({ host }) => `Host "${host}" is marked as lost: its instances move`,
   "host-removed": ({ host, why }) =>
     `Host "${host}" is removed${why === undefined ? "" : `; not every host knows yet: ${why}`}`,
+  "state-outage": ({ host, durationMs, stopped }) =>
+    `Host "${host}" could not reach the shared state for ${
+      formatDurationMs(Math.round(durationMs / 1_000) * 1_000)
+    }${stopped.length === 0 ? "" : `, and stopped ${stopped.join(", ")}`}`,
 
   registered: (data) =>
     "version" in data

@@ -99,6 +99,12 @@ export interface EventValues extends Record<Phase, PhaseValues> {
   readonly "host-lost": { readonly host: string };
   /** With a reason where not every host knows yet. */
   readonly "host-removed": { readonly host: string; readonly why?: string };
+  /** The host could not reach shared storage. `stopped` lists the instances that it stopped for that reason. */
+  readonly "state-outage": {
+    readonly host: string;
+    readonly durationMs: number;
+    readonly stopped: readonly string[];
+  };
 
   readonly registered:
     | { readonly kind: string; readonly name: string; readonly digest: string }

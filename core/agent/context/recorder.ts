@@ -1,29 +1,47 @@
-import type { JsonObject } from "../../base/mod.ts";
-import type { Logger } from "../../ports/mod.ts";
+import { type JsonObject, waitAtMost } from "../../base/mod.ts";
+import type { Clock, Logger } from "../../ports/mod.ts";
 import type { Store } from "../../store/mod.ts";
 import type { Bus } from "./bus.ts";
 import { eventText } from "./event_text.ts";
 import type { Happening } from "./happenings.ts";
 import type { Tallies } from "./tallies.ts";
 
-/** Writes what happens to the host's event log, and tells those who watch. */
-export class Recorder {
-  readonly #store: Store;
-  readonly #bus: Bus;
-  readonly #logger: Logger;
-  readonly #tallies: Tallies | undefined;
+/** A slower write continues in the background, so that the event log cannot delay a failover. */
+const writeWaitMs = 1_000;
 
-  constructor(store: Store, bus: Bus, logger: Logger, tallies?: Tallies) {
-    this.#store = store;
-    this.#bus = bus;
-    this.#logger = logger;
-    this.#tallies = tallies;
+interface RecorderParts {
+  readonly clock: Clock;
+  readonly store: Pick<Store, "events">;
+  readonly bus: Bus;
+  readonly logger: Logger;
+  readonly tallies?: Tallies;
+}
+
+/** Writes events to the host's event log, and publishes them to watchers. */
+export class Recorder {
+  readonly #parts: RecorderParts;
+  #isLogSlow = false;
+
+  constructor(parts: RecorderParts) {
+    this.#parts = parts;
   }
 
-  /** An event that cannot be written is only logged: what happened has happened. */
+  /** Never fails: an event that cannot be written is only logged. */
   async record(happening: Happening): Promise<void> {
+    let isWritten = false;
+    const writing = this.#write(happening).then(() => {
+      isWritten = true;
+      this.#isLogSlow = false;
+    });
+    if (this.#isLogSlow) return;
+    await waitAtMost(this.#parts.clock, writeWaitMs, writing);
+    this.#isLogSlow = !isWritten;
+  }
+
+  async #write(happening: Happening): Promise<void> {
+    const { bus, logger, store, tallies } = this.#parts;
     const { ref, item, request, by, type } = happening;
-    this.#tallies?.events.add(type);
+    tallies?.events.add(type);
     const message = eventText(happening);
     // A reason may be the end of a log: once is enough.
     const { why: _, ...values } = happening.data as JsonObject;
@@ -33,16 +51,16 @@ export class Recorder {
       ...values,
     };
     try {
-      const event = await this.#store.events.append({
+      const event = await store.events.append({
         ...(ref && { namespace: ref.namespace, service: ref.service }),
         ...(item !== undefined && { item }),
         type,
         message,
         ...(Object.keys(data).length > 0 && { data }),
       });
-      this.#bus.publish({ kind: "event", event });
+      bus.publish({ kind: "event", event });
     } catch (error) {
-      this.#logger.log("warning", "An event could not be written", { type, message, error });
+      logger.log("warning", "An event could not be written", { type, message, error });
     }
   }
 }

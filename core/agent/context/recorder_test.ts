@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { RecordingLogger } from "../../sim/mod.ts";
+import { RecordingLogger, VirtualClock } from "../../sim/mod.ts";
 import type { StateEvent, Store } from "../../store/mod.ts";
 import { Bus } from "./bus.ts";
 import type { Happening } from "./happenings.ts";
@@ -9,7 +9,12 @@ Deno.test("record() writes type, values and sentence, and a reason only once", a
   const written: unknown[] = [];
   const append = (event: StateEvent) => Promise.resolve(written.push(event));
   const store = { events: { append } } as unknown as Store;
-  const recorder = new Recorder(store, new Bus(), new RecordingLogger());
+  const recorder = new Recorder({
+    clock: new VirtualClock(),
+    store,
+    bus: new Bus(),
+    logger: new RecordingLogger(),
+  });
   const record = async (happening: Happening) => {
     await recorder.record(happening);
     return written.pop();

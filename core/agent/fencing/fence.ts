@@ -58,6 +58,7 @@ export class Fence {
   #guardSeenMs = -Infinity;
   #written: Promise<void> = Promise.resolve();
   #isDown = false;
+  #lastStop = { atMs: -Infinity, instances: [] as readonly string[] };
   #onFenced = () => {};
 
   constructor(
@@ -166,15 +167,20 @@ export class Fence {
     if (kept.length < this.#fenced.length) await this.#keep(kept);
   }
 
+  /** Returns the instances that the fence has stopped since a monotonic time, as `SERVICE/INSTANCE`. */
+  stoppedSince(sinceMs: number): readonly string[] {
+    return this.#lastStop.atMs >= sinceMs ? this.#lastStop.instances : [];
+  }
+
   async #stopAll(): Promise<void> {
     if (this.#isDown) return;
     this.#isDown = true;
+    const instances = this.#fenced.map(({ service, item }) => `${service}/${item}`);
+    this.#lastStop = { atMs: this.#clock.monotonicMs(), instances };
     this.#logger.log(
       "error",
       "Stopping the instances that may not run while the host is isolated: its heartbeat was not acknowledged",
-      {
-        instances: this.#fenced.map(({ service, item }) => `${service}/${item}`).join(", "),
-      },
+      { instances: instances.join(", ") },
     );
     if (this.#systemd === "none") {
       await Promise.all(this.#fenced.map(async ({ pidPath }) => {

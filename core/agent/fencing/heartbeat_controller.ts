@@ -20,15 +20,16 @@ interface HeartbeatContext {
  */
 export async function runHeartbeat(
   { clock, heartbeat, logger }: HeartbeatContext,
-  isolation: Pick<Isolation, "problem" | "consider">,
+  isolation: Pick<Isolation, "problem" | "heartbeatFailed">,
   maintenance: Pick<Nudge, "now">,
   signal: AbortSignal,
 ): Promise<void> {
   for (let beat = 1; !signal.aborted; beat++) {
+    const beganMs = clock.monotonicMs();
     try {
       if (!isolation.problem) await heartbeat.beat();
     } catch (error) {
-      if (error instanceof ProblemError) isolation.consider(error.problem);
+      if (error instanceof ProblemError) isolation.heartbeatFailed(error.problem, beganMs);
       logger.log("warning", "The heartbeat could not be written", { error: String(error) });
     }
     if (beat % beatsPerMaintenance === 0) maintenance.now();

@@ -5,17 +5,17 @@ import type { Clock, Logger } from "../../ports/mod.ts";
 const tryEveryMs = 2_000;
 
 /**
- * Whether the shared state answers.
+ * Tracks whether shared storage is reachable. Only the heartbeat decides: a timeout on any other file may concern that file alone.
  *
- * While it does not, the host is isolated: what runs goes on running, nothing is started or ended, and the agent says so. It
- * ends by itself.
+ * While the host is isolated, running instances keep running and nothing is started. The isolation ends with the next heartbeat that
+ * succeeds.
  */
 export class Isolation {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #try: () => Promise<unknown>;
   readonly #signal: AbortSignal;
-  readonly #onLifted = new Set<() => void>();
+  readonly #onLifted = new Set<(sinceMs: number) => void>();
   #problem: Problem | undefined;
 
   constructor(clock: Clock, logger: Logger, attempt: () => Promise<unknown>, signal: AbortSignal) {
@@ -30,8 +30,8 @@ export class Isolation {
     return this.#problem;
   }
 
-  /** Calls back each time the state answers again. Returns how to stop. */
-  onLifted(callback: () => void): () => void {
+  /** Calls back when an isolation ends, with the monotonic time of its start. Returns how to stop. */
+  onLifted(callback: (sinceMs: number) => void): () => void {
     this.#onLifted.add(callback);
     return () => this.#onLifted.delete(callback);
   }
@@ -39,16 +39,11 @@ export class Isolation {
   /** Does something with the shared state: refused at once while it is known not to answer. */
   async guard<T>(work: () => Promise<T>): Promise<T> {
     if (this.#problem) throw new ProblemError(this.#problem);
-    try {
-      return await work();
-    } catch (error) {
-      if (error instanceof ProblemError) this.consider(error.problem);
-      throw error;
-    }
+    return await work();
   }
 
-  /** Takes note of a failed operation: of one that never came back, the host is isolated from now on. */
-  consider(found: Problem): void {
+  /** Isolates the host if the heartbeat that started at `sinceMs` failed because shared storage is unreachable. */
+  heartbeatFailed(found: Problem, sinceMs: number): void {
     if (found.code !== "STATE_UNREACHABLE" || this.#problem !== undefined) return;
     this.#problem = problem("AGENT_ISOLATED", {
       what: "The shared state does not answer",
@@ -58,10 +53,10 @@ export class Isolation {
       cause: found,
     });
     this.#logger.log("error", this.#problem.what, { why: this.#problem.why });
-    this.#recover();
+    this.#recover(sinceMs);
   }
 
-  async #recover(): Promise<void> {
+  async #recover(sinceMs: number): Promise<void> {
     while (!this.#signal.aborted) {
       await this.#clock.sleep(tryEveryMs, this.#signal).catch(() => {});
       if (this.#signal.aborted) return;
@@ -76,6 +71,6 @@ export class Isolation {
     }
     this.#problem = undefined;
     this.#logger.log("info", "The shared state answers again");
-    for (const callback of [...this.#onLifted]) callback();
+    for (const callback of [...this.#onLifted]) callback(sinceMs);
   }
 }

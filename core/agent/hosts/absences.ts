@@ -23,7 +23,7 @@ interface Absence {
 /** Sees to it that the cluster's events tell of each host that is down, and is back: once, whoever dies over it. */
 export async function keepTellingAbsences(
   context: HostsContext,
-  isolation: Pick<Isolation, "problem" | "consider">,
+  isolation: Pick<Isolation, "problem">,
   heartbeatBefore: string | undefined,
   signal: AbortSignal,
 ): Promise<void> {
@@ -38,7 +38,6 @@ export async function keepTellingAbsences(
         returned = () => Promise.resolve();
         waitMs = await lookOnce(context, absences, signal);
       } catch (error) {
-        if (error instanceof ProblemError) isolation.consider(error.problem);
         note(context, error);
       }
     }

@@ -41,7 +41,7 @@ interface Memory {
 export async function keepFailingOver(
   context: HostsContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
-  isolation: Pick<Isolation, "problem" | "consider">,
+  isolation: Pick<Isolation, "problem">,
   signal: AbortSignal,
 ): Promise<void> {
   const memory: Memory = { goneSince: new Map(), stranded: new Map() };
@@ -52,7 +52,6 @@ export async function keepFailingOver(
       try {
         waitMs = await lookOnce(context, deployer, memory, signal);
       } catch (error) {
-        if (error instanceof ProblemError) isolation.consider(error.problem);
         const { what, why } = toProblem(error, "move the instances of a host that is down");
         context.logger.log("warning", what, { why });
       }
@@ -84,8 +83,9 @@ async function lookOnce(
     } catch (error) {
       // One service that cannot be read or placed keeps no other where its host is dead.
       const found = toProblem(error, `place service "${formatServiceRef(ref)}" again`);
-      if (found.code === "STATE_UNREACHABLE") throw error;
-      await leave(context, memory, ref, found);
+      if (found.code !== "STATE_UNREACHABLE") await leave(context, memory, ref, found);
+      else if (context.heartbeat.problem) throw error;
+      else context.logger.log("warning", found.what, { ...ref, why: found.why });
     }
   }
   return waitMs;
@@ -100,8 +100,7 @@ async function affected(
     const all = await summaries.all();
     return all.filter(({ hosts }) => hosts.some(({ host }) => gone.has(host)))
       .map(({ view }) => view.ref);
-  } catch (error) {
-    if (toProblem(error, "read the services").code === "STATE_UNREACHABLE") throw error;
+  } catch {
     return await store.services();
   }
 }

@@ -1,4 +1,10 @@
-import { fail, formatDurationMs, type ProblemCode, ProblemError } from "../../base/mod.ts";
+import {
+  fail,
+  formatDurationMs,
+  type ProblemCode,
+  ProblemError,
+  shareLines,
+} from "../../base/mod.ts";
 import {
   type ClusterSpec,
   openOwnStore,
@@ -19,6 +25,8 @@ export interface JoinOptions {
   readonly isAddressGiven?: boolean;
   /** The cluster that is to be joined, where that is known beforehand: its state has to be that one. */
   readonly cluster?: string;
+  /** The address of a host of the cluster, for instructions. */
+  readonly peer?: string;
   /** Is told what is done before something that may take a while: `look whether …`. */
   readonly say?: (doing: string) => void;
 }
@@ -78,6 +86,7 @@ export async function checkJoin(
   if (before !== undefined) await checkMachine(files, options, before);
   const { store, cluster } = await openJoined(
     { clock, random, files: stateFiles, locks: stateLocks, root: options.state, writer },
+    { client: join.address, server: join.peer ?? "THAT_HOST", mode: options.mode },
   );
   if (join.cluster !== undefined && cluster.id !== join.cluster) {
     refuseOther(options, cluster, join.cluster);
@@ -104,6 +113,7 @@ export async function checkJoin(
 /** Opens the state of the cluster that is to be joined. Where there is none here, that is no cause to make a new cluster. */
 async function openJoined(
   options: StoreOptions,
+  hosts: Omit<Parameters<typeof shareLines>[0], "path">,
 ): Promise<{ readonly store: Store; readonly cluster: ClusterSpec }> {
   try {
     const store = await openStore(options);
@@ -119,7 +129,11 @@ async function openJoined(
       why,
       fix:
         "Mount the same file system here as on the hosts of the cluster. To see which, run on one of them: " +
-        `findmnt --target ${root}. If it is mounted at another path here, add: --state DIR`,
+        `findmnt --target ${root}. If it is mounted at another path here, add: --state DIR\n` +
+        [
+          "If the state is on the disk of one host, share it by NFS:",
+          ...shareLines({ ...hosts, path: root }),
+        ].join("\n"),
     });
   }
 }
@@ -174,7 +188,7 @@ async function checkUser(
     why:
       `What this host writes there belongs to user ${ours.uid}, the cluster's files to user ${theirs.uid}`,
     fix:
-      "Run the agent as the same user id on every host, and mount the share without squashing it",
+      "Run the agent as the same user id on every host, and export the share to all hosts with the same options",
   });
 }
 

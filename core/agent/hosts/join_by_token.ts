@@ -58,7 +58,8 @@ export async function joinByToken(
   door: JoinDoor,
 ): Promise<TokenJoined> {
   const token = parseToken(word, ports.clock.nowMs());
-  const join = { address, isAddressGiven, cluster: token.cluster, say };
+  const peer = parseEndpoint(token.endpoints[0] ?? "")?.host;
+  const join = { address, isAddressGiven, cluster: token.cluster, peer, say };
   const { commit, host, cluster, isHalfSeeded } = await checkJoin(ports, options, join);
   const owner = { own: options.own, cluster: cluster.id, host, address };
   const before = isHalfSeeded ? undefined : await openWhereWhole(ports, owner);

@@ -9,6 +9,7 @@ import type { HostTrust } from "../security/mod.ts";
 import { readServiceState } from "../service/service_state.ts";
 import { examineContainers } from "./examine_containers.ts";
 import { examineMachines } from "./examine_machines.ts";
+import { examineShareServer } from "./examine_share.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
 import type { DoctorFinding } from "./views.ts";
@@ -48,7 +49,9 @@ export async function examine(
       writer: { host: context.host, boot: "doctor" },
       local: context.files,
       processes: context.processes,
+      uid: context.options.facts.uid as number | undefined,
     }),
+    ...await examineShareServer(context),
   );
   findings.push(...await examineTrust(context, trust));
   findings.push(...await examineVersions(context));

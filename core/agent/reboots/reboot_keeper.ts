@@ -1,4 +1,4 @@
-import { formatDurationMs, ProblemError, sameJson, toProblem } from "../../base/mod.ts";
+import { formatDurationMs, sameJson, toProblem } from "../../base/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../store/mod.ts";
 import { noteFailure } from "../board/failures.ts";
 import { Ages } from "../context/ages.ts";
@@ -16,7 +16,7 @@ const farBeats = 60;
 /** Takes part in rounds of reboots. No host leads: each does its own turn, and its neighbours stop the round where that does not end. */
 export class RebootKeeper {
   readonly #context: HostsContext;
-  readonly #isolation: Pick<Isolation, "problem" | "consider">;
+  readonly #isolation: Pick<Isolation, "problem">;
   readonly #turn: OwnTurn;
   readonly #nudge = new Nudge();
   readonly #ages: Ages;
@@ -24,7 +24,7 @@ export class RebootKeeper {
   constructor(
     context: HostsContext,
     { isolation, ...parts }: TurnParts & {
-      readonly isolation: Pick<Isolation, "problem" | "consider">;
+      readonly isolation: Pick<Isolation, "problem">;
     },
   ) {
     this.#context = context;
@@ -41,7 +41,6 @@ export class RebootKeeper {
     const { heartbeat, logger } = this.#context;
     while (!signal.aborted) {
       const isNear = this.#isolation.problem !== undefined || await this.#look().catch((error) => {
-        if (error instanceof ProblemError) this.#isolation.consider(error.problem);
         const { what, why, code } = toProblem(error, "take part in a round of reboots");
         logger.log("warning", what, { why });
         return code !== "STATE_DAMAGED";

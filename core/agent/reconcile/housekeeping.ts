@@ -1,4 +1,4 @@
-import { ProblemError, toProblem } from "../../base/mod.ts";
+import { toProblem } from "../../base/mod.ts";
 import { type ClaimReview, reviewClaims } from "../claims/forgotten_claims.ts";
 import type { Nudge } from "../context/nudge.ts";
 import type { Deployer } from "../deploy/deployer.ts";
@@ -36,7 +36,6 @@ export async function keepHouse(
         }
         if (tick > 0) await tellLostTables(context);
       } catch (error) {
-        if (error instanceof ProblemError) isolation.consider(error.problem);
         const { what, why } = toProblem(
           error,
           "look at what is claimed, who listens and whom ports let in",

@@ -2,7 +2,6 @@ import {
   formatDurationMs,
   formatServiceRef,
   type Problem,
-  ProblemError,
   type ServiceRef,
   toProblem,
 } from "../../base/mod.ts";
@@ -419,7 +418,6 @@ export class Loop {
   #note(error: unknown, doing: string): void {
     const found = toProblem(error, doing);
     this.#context.logger.log("warning", found.what, { why: found.why });
-    if (error instanceof ProblemError) this.#isolation.consider(error.problem);
   }
 
   #abortAll(): void {

@@ -1,6 +1,5 @@
 import {
   formatServiceRef,
-  ProblemError,
   RecentlyUsed,
   sameJson,
   type ServiceRef,
@@ -47,7 +46,7 @@ interface Look {
 export class Runner {
   readonly #context: DeployContext;
   readonly #tasks: TaskRunner;
-  readonly #isolation: Pick<Isolation, "problem" | "consider" | "onLifted">;
+  readonly #isolation: Pick<Isolation, "problem" | "onLifted">;
   readonly #looks = new Map<string, Look>();
   readonly #parts = new Map<string, OwnPart>();
   /** Since when (monotonic) runs are known to be over. */
@@ -64,7 +63,7 @@ export class Runner {
   constructor(
     context: DeployContext,
     tasks: TaskRunner,
-    isolation: Pick<Isolation, "problem" | "consider" | "onLifted">,
+    isolation: Pick<Isolation, "problem" | "onLifted">,
   ) {
     this.#context = context;
     this.#tasks = tasks;
@@ -327,7 +326,6 @@ export class Runner {
   #note(error: unknown, ref: ServiceRef): true {
     const { what, why } = toProblem(error, "go over the runs of a service");
     this.#context.logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
-    if (error instanceof ProblemError) this.#isolation.consider(error.problem);
     return true;
   }
 }

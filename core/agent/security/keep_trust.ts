@@ -1,4 +1,3 @@
-import { ProblemError } from "../../base/mod.ts";
 import type { AgentContext } from "../context/agent_context.ts";
 import type { Isolation } from "../fencing/isolation.ts";
 import type { TrustDesk } from "./trust_desk.ts";
@@ -24,7 +23,6 @@ export async function keepTrust(
   while (!signal.aborted) {
     if (!isolation.problem) {
       await trust.keep().catch((error) => {
-        if (error instanceof ProblemError) isolation.consider(error.problem);
         logger.log("warning", "Certificates, keys or secrets could not be kept up", {
           error: String(error),
         });

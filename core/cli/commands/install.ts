@@ -1,5 +1,5 @@
 import { Client } from "../../api/mod.ts";
-import { fail, formatDurationMs, type Problem, ProblemError } from "../../base/mod.ts";
+import { fail, formatDurationMs, type Problem, ProblemError, shareLines } from "../../base/mod.ts";
 import { formatEffect } from "../render/plan.ts";
 import type { InstalledAgent, PlannedStep, SeedOptions, Surroundings } from "../surroundings.ts";
 
@@ -135,9 +135,15 @@ async function tellHowToJoin(it: Surroundings, installed: InstalledAgent): Promi
     it.stdout.write([
       "",
       "To add a host:",
-      shared
-        ? `  1. Mount the same file system at ${state} on the new host: ${shared}`
-        : `  1. Share ${state}, which is on the disk of this host (for example by NFS), and mount it at the same path on the new host`,
+      shared ? `  1. Mount the same file system at ${state} on the new host: ${shared}` : [
+        `  1. Share ${state}, which is on the disk of this host:`,
+        ...shareLines({
+          path: state,
+          server: hosts[0].address,
+          client: "NEW_HOST",
+          mode: cluster.mode,
+        }),
+      ].join("\n     "),
       installed.isPackaged
         ? `  2. Install the package "khutulun" on the new host, as on this one`
         : `  2. Copy this program to the new host: scp ${installed.program} HOST:`,

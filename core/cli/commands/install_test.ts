@@ -35,6 +35,8 @@ Deno.test("seed --install says each step, and that the agent runs when it answer
 Deno.test("seed --install prints what has to be typed on a second host, until there is one", async () => {
   const first = await run("seed --install");
   assert.match(first.stdout, /\n {2}1\. Share \/\S+, which is on the disk of this host/);
+  assert.match(first.stdout, /\/etc\/exports.*\n +\/\S+ NEW_HOST\(rw,sync,/);
+  assert.match(first.stdout, /\/etc\/fstab.*\n +\S+:(\/\S+) \1 nfs hard,_netdev,bg 0 0\n/);
   assert.match(first.stdout, /\n {2}2\. .* scp \/usr\/local\/bin\/khutulun HOST:\n/);
   assert.match(first.stdout, /\n\.\/khutulun join kht1_word\n/);
   const packaged = await run("seed --install", undefined, { isPackaged: true });
