@@ -38,6 +38,7 @@ const coreList: readonly ScenarioKey[] = [
   { name: "cluster_runs", mode: "system", debian: "13" },
   { name: "cluster_connections", mode: "system", debian: "13" },
   { name: "game_day", mode: "system", debian: "13" },
+  { name: "nfs_failover", mode: "system", debian: "13" },
 ];
 
 /** Throws if an entry names no existing scenario. */
