@@ -52,7 +52,7 @@ Deno.test("tasks refuse what is no option and names nothing", async () => {
     ["scripts/sim.ts", ["--minutes", "10"], /: option "--minutes" goes with "--hosts" only/],
     ["tests/lab/lab.ts", ["cluster_lots"], /: no scenario .* "cluster_lots" .*mean "cluster_loss"/],
     ["tests/lab/lab.ts", ["--debian", "11"], /: option "--debian" wants one of 12, 13, both, /],
-    ["tests/lab/lab.ts", ["--boot", "12"], /lab --boot: 1 to 3 hosts can be booted, not "12"/],
+    ["tests/lab/lab.ts", ["--boot", "12"], /lab --boot: 1 to 5 hosts can be booted, not "12"/],
     ["tests/lab/lab.ts", ["--enter", "h1"], /lab --enter: which host\? RUN\/HOST/],
     ["tests/lab/lab.ts", ["--remove", "all"], /lab --remove: a run has a number, not "all"/],
     ["tests/lab/lab.ts", ["--bench", "strore"], /lab --bench: no row has "strore"/],

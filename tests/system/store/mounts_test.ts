@@ -111,7 +111,7 @@ testWith(
         ]);
         assert.ok(await isPending(waiting), "the event loop runs while the calls hang");
         assert.deepEqual(await waiting, Array(3).fill("STATE_UNREACHABLE"));
-        const refused = codeOf(store.beat("a", 2));
+        const refused = codeOf(store.hosts());
         assert.ok(!await isPending(refused), "a file that is overdue fails at once");
         assert.equal(await refused, "STATE_UNREACHABLE");
         Deno.kill(server.pid, "SIGCONT");
