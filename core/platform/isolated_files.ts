@@ -6,6 +6,7 @@
  * 3. The number of blocked workers is limited. Recalls can take only some of them, and the last is reserved for the heartbeat.
  * 4. An operation fails with `ETIMEDOUT` when it, or the operation that it waits for, passes the deadline. An operation that was
  *    already running may still happen later. One that was waiting never does.
+ * 5. An operation on a lost server never returns. If its mount is replaced, the operation no longer blocks others.
  */
 import {
   FileError,
@@ -17,6 +18,7 @@ import {
 } from "../ports/mod.ts";
 import { pathOf } from "./_file_errors.ts";
 import { FilesThread } from "./_files_thread.ts";
+import { mountIdOf } from "./_mount_id.ts";
 import type { FilesAnswer, FilesRequest } from "./files_worker.ts";
 
 export interface IsolatedFilesOptions {
@@ -36,6 +38,7 @@ interface SlowCall {
   readonly call: Call;
   readonly thread: FilesThread;
   readonly timer: ReturnType<typeof setTimeout>;
+  readonly mountId: string | undefined;
   isOverdue: boolean;
 }
 
@@ -112,8 +115,17 @@ export class IsolatedFiles {
       if (this.#isClosed) return reject(timedOut(call, "the files were closed"));
       if (urgent.has(operation)) this.#queue.unshift(call);
       else this.#queue.push(call);
+      if (this.#blockersOf(call).length > 0) this.#abandonUnmounted();
       this.#dispatch();
     });
+  }
+
+  #abandonUnmounted(): void {
+    for (const slow of this.#slow) {
+      if (!slow.isOverdue || slow.mountId === mountIdOf(slow.call.paths[0])) continue;
+      slow.thread.terminate();
+      this.#slow.delete(slow);
+    }
   }
 
   #dispatch(): void {
@@ -188,7 +200,13 @@ export class IsolatedFiles {
       call.reject(timedOut(call, `no answer within ${this.#deadlineMs} ms`));
       this.#dispatch();
     }, this.#deadlineMs - slowMs);
-    const slow: SlowCall = { call, thread, timer, isOverdue: false };
+    const slow: SlowCall = {
+      call,
+      thread,
+      timer,
+      mountId: mountIdOf(call.paths[0]),
+      isOverdue: false,
+    };
     const finish = (answer: FilesAnswer | undefined): void => {
       clearTimeout(timer);
       thread.terminate();

@@ -129,6 +129,35 @@ testWith(
     }),
 );
 
+testWith(
+  ["root", "fuse", "bindfs"],
+  "an operation that hangs on a replaced mount no longer blocks its path",
+  () =>
+    withDirectory(async (directory) => {
+      const [behind, root] = [`${directory}/behind`, `${directory}/my mount`];
+      for (const each of [behind, root]) await Deno.mkdir(each);
+      const server = new Deno.Command("bindfs", { args: ["-f", behind, root], stdin: "null" })
+        .spawn();
+      const isolated = new IsolatedFiles({ deadlineMs: 1_000 });
+      const isMounted = () =>
+        Deno.readTextFileSync("/proc/self/mountinfo").includes(`${directory}/my`);
+      try {
+        await eventually(isMounted);
+        Deno.kill(server.pid, "SIGSTOP");
+        for (let attempt = 0; attempt < 2; attempt++) {
+          await assert.rejects(isolated.files.list(root), { code: "ETIMEDOUT" });
+        }
+        await must("umount", "--lazy", "--no-canonicalize", root);
+        assert.deepEqual(await isolated.files.list(root), []);
+      } finally {
+        Deno.kill(server.pid, "SIGCONT");
+        isolated.close();
+        if (isMounted()) await must("umount", "--lazy", root);
+        await server.status;
+      }
+    }),
+);
+
 Deno.test("probeMount() finds a local disk fit, with locks that hold between processes", () =>
   withDirectory(async (root) => {
     await createCluster(storeOptions(root), { name: "t", mode: "user" });
