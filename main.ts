@@ -84,6 +84,9 @@ const surroundings: Surroundings = {
   async certificateOf(certificate) {
     return (await import("./wiring/contexts.ts")).readCertificate(certificate);
   },
+  async restoreState(...given) {
+    return await (await import("./wiring/restore_state.ts")).restoreOwnState(...given);
+  },
   async join(options, say) {
     return await (await import("./wiring/join.ts")).join(options, say);
   },

@@ -110,7 +110,9 @@ export const innerRooms: Readonly<Record<string, Readonly<Record<string, readonl
       "security",
     ],
     reboots: ["members", "service", "context", "fencing", "board", "deploy", "hosts"],
+    recovery: ["members", "service", "context", "fencing", "board", "backups", "hosts"],
     reconcile: [
+      "recovery",
       "members",
       "service",
       "context",

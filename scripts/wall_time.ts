@@ -31,6 +31,8 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/board/failures.ts",
       "core/cli/commands/alerts.ts",
       "core/cli/commands/backups.ts",
+      "core/cli/commands/state_backups.ts",
+      "core/agent/recovery/replay_mirror.ts",
       "core/cli/commands/certificates.ts",
       "core/agent/data/copies.ts",
       "core/agent/board/board_desk.ts",
@@ -112,6 +114,8 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/backups/retention.ts",
       "core/agent/backups/series.ts",
       "core/agent/backups/tell_backups.ts",
+      "core/agent/recovery/state_archive.ts",
+      "core/agent/recovery/state_backup_controller.ts",
     ],
   },
   {

@@ -18,7 +18,7 @@ import { ProblemError, shareLines } from "../core/base/mod.ts";
 import type { SeedOptions as Asked } from "../core/cli/mod.ts";
 import type { HeldLock } from "../core/ports/mod.ts";
 import { defaultAddress, type HostWorld, localAddresses } from "../core/platform/world/mod.ts";
-import { openOwnStore } from "../core/store/mod.ts";
+import { openOwnStore, type OwnStore } from "../core/store/mod.ts";
 import { rootOf } from "./places.ts";
 
 /**
@@ -141,7 +141,7 @@ async function atOwnAddress(
   }
 }
 
-function ownStoreOf(ports: HostWorld["ports"], options: AgentOptions) {
+export function ownStoreOf(ports: HostWorld["ports"], options: AgentOptions): OwnStore {
   return openOwnStore({
     ...ports,
     configDirectory: options.config,

@@ -61,6 +61,8 @@ import { type HostServices, httpService, PluginInvoker } from "./plugins/mod.ts"
 import { keepHouse } from "./reconcile/housekeeping.ts";
 import { Loop } from "./reconcile/loop.ts";
 import type { ReconcileContext } from "./reconcile/reconcile_context.ts";
+import { Mirror } from "./recovery/mirror.ts";
+import { RestoreController } from "./recovery/restore_controller.ts";
 import { Leavings } from "./runs/leavings.ts";
 import { RunDesk } from "./runs/run_desk.ts";
 import { Runner } from "./runs/runner.ts";
@@ -207,6 +209,22 @@ async function assemble(
     authorities: () => trust.authorities,
     certificateOf: (ref, need) => upkeep.certificates.current(ref, need),
   });
+  const reconnect = () => context.heartbeat.beat().then(() => restore.check());
+  const isolation = new Isolation(clock, logger, reconnect, ended.signal);
+  let hostSpec = spec;
+  const mirror = await Mirror.open({ ...dataParts, bus, cluster });
+  const restore: RestoreController = new RestoreController({
+    ...dataParts,
+    membership,
+    options,
+    peers: ports.peers,
+  }, {
+    mirror,
+    isolation,
+    random,
+    publishHost: () => hostDocument.write(hostSpec).then(() => copies.tell()),
+  });
+  await restore.check();
   const context: ReconcileContext = {
     options,
     host: self.host,
@@ -281,9 +299,9 @@ async function assemble(
     }),
     startFiles,
     trustedFiles,
+    restore,
     sockets: new MeshSockets(processes, options.paths.runtime, given.doors?.(() => mesh)),
   };
-  const isolation = new Isolation(clock, logger, () => context.heartbeat.beat(), ended.signal);
   recordOutages(context, isolation);
   const deployer = new Deployer(context);
   const mesh = new MeshDesk(context, {
@@ -334,7 +352,8 @@ async function assemble(
     mesh,
     apiBefore: parseEndpoint(before?.api ?? ""),
     async announce({ api }) {
-      await hostDocument.write({ ...spec, api: formatEndpoint(api) });
+      hostSpec = { ...spec, api: formatEndpoint(api) };
+      await hostDocument.write(hostSpec);
       membership.announce(api);
     },
     attach: (command, terminal) => attachAnywhere(ports, command, terminal),
@@ -354,6 +373,8 @@ async function assemble(
       try {
         await Promise.all([
           loop.run(both),
+          mirror.run(isolation, () => restore.check(), both),
+          restore.run(both),
           runner.run(both),
           triggers.run(both),
           upkeep.run(both),

@@ -192,6 +192,7 @@ Deno.test("run() touches nothing when the agent comes back", async () => {
   const host = await SimulatedHost.seeded();
   const first = await host.start();
   await deployHello(host, first);
+  await host.clock.advance(15_000); // until the status is mirrored
   first.faults.stop(); // as kill -9
   const started = [...host.machine.started];
   const texts = traces(host).map((path) => [path, host.files()[path]]);

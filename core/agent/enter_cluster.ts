@@ -90,6 +90,7 @@ export async function enterCluster(
     ...(options.builtIn && { brings: options.builtIn.digest }),
     runs: true,
     ejects: true,
+    mirrors: true,
     boot: options.boot,
     facts: options.facts,
   };
@@ -119,7 +120,8 @@ function refuseState(error: unknown, options: AgentOptions): never {
   throw new ProblemError({
     ...problem,
     fix: "Mount the state of this host's cluster there. If it has moved, run once: " +
-      "khutulun seed --state DIR. If that cluster no longer exists, let this host forget it: " +
+      "khutulun seed --state DIR. If it is lost, restore a backup: khutulun cluster restore FILE. " +
+      "If that cluster no longer exists, let this host forget it: " +
       forget(options),
   });
 }

@@ -70,6 +70,8 @@ export type * from "./alerts/alert_use_cases.ts";
 export type * from "./backups/backup_use_cases.ts";
 export type { CertificateUseCases, CertificateView } from "./certificates/tell_certificates.ts";
 export type * from "./board/views.ts";
+export { type RestoredState, restoreState } from "./recovery/restore_state.ts";
+export type * from "./recovery/state_backup_use_cases.ts";
 export type * from "./hosts/views.ts";
 export type * from "./hosts/rehearsal_views.ts";
 export type * from "./inspect/views.ts";

@@ -18,7 +18,7 @@ function deedsOf(effects: readonly string[], planned: readonly string[]): string
   return effects.flatMap((line) => {
     const [operation, ...rest] = line.split(" ");
     const last = rest.at(-1) ?? "";
-    if (/^\/(state|own\/(ledger|placements|agent|marks))/.test(last)) return [];
+    if (/^\/(state|own\/(ledger|placements|agent|marks|mirror))/.test(last)) return [];
     if (operation === "run") return [`run ${rest.join(" ")}`];
     if (operation === "spawnDetached") return [`spawn ${rest.join(" ")}`];
     if (operation === "rename") return [`write ${last}`];

@@ -25,6 +25,7 @@ import { RebootKeeper } from "./reboots/reboot_keeper.ts";
 import { withoutRebooting } from "./reboots/round.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
 import type { ReconcileContext } from "./reconcile/reconcile_context.ts";
+import { StateBackupController } from "./recovery/state_backup_controller.ts";
 import type { TrustDesk } from "./security/mod.ts";
 import type { ServiceState } from "./service/service_state.ts";
 import type { UseCases } from "./use_cases.ts";
@@ -45,6 +46,7 @@ export class Upkeep {
   readonly #parts: UpkeepParts;
   readonly #alerts: AlertKeeper;
   readonly #backups: BackupKeeper;
+  readonly #stateBackups: StateBackupController;
   readonly #reboots: RebootKeeper;
   readonly #control: HostControl;
   readonly #keys: SealedKeys;
@@ -71,6 +73,7 @@ export class Upkeep {
       ...{ ...context, exports, openSecret, queue: new BackupQueue(context, random) },
       inside: ({ ref }, instance, argv) => findExec(context, ref, instance, argv, { here: true }),
     }, isolation);
+    this.#stateBackups = new StateBackupController(context, isolation);
     this.#reboots = new RebootKeeper(context, { admin, deployer, control, isolation });
     const keys = this.#keys = new SealedKeys(context, () => trust.seals());
     const server = this.#challenges = new ChallengeServer(ports, context.host);
@@ -78,7 +81,7 @@ export class Upkeep {
   }
 
   /** Answers what people ask. */
-  useCases(): Pick<UseCases, "alerts" | "backups" | "certificates" | "reboots"> {
+  useCases(): Pick<UseCases, "alerts" | "backups" | "certificates" | "reboots" | "stateBackups"> {
     const context = this.#context;
     const { deployer, isolation } = this.#parts;
     const guarded =
@@ -96,6 +99,7 @@ export class Upkeep {
     const parts = { keeper: this.#reboots, control: this.#control, random: this.#random };
     const reboots = new RebootDesk(context, parts);
     return {
+      stateBackups: this.#stateBackups,
       alerts: {
         list: guarded(() => alerts.list()),
         add: guarded((receiver) => alerts.add(receiver)),
@@ -144,7 +148,8 @@ export class Upkeep {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#alerts, this.#backups, this.#reboots].map((each) => each.run(signal)));
+    const controllers = [this.#alerts, this.#backups, this.#stateBackups, this.#reboots];
+    await Promise.all(controllers.map((each) => each.run(signal)));
     await this.certificates.close();
   }
 
@@ -154,6 +159,7 @@ export class Upkeep {
       case "look":
         this.#alerts.look();
         this.#reboots.look();
+        if (!this.#parts.isolation.problem) await this.#context.restore.check();
         return {};
       case "state":
         return this.#alerts.standing();

@@ -21,6 +21,7 @@ import type { JobUseCases } from "./jobs/job_use_cases.ts";
 import type { DataUseCases } from "./moving/data_use_cases.ts";
 import type { PackageUseCases } from "./packages/package_use_cases.ts";
 import type { RebootUseCases } from "./reboots/reboot_use_cases.ts";
+import type { StateBackupUseCases } from "./recovery/state_backup_use_cases.ts";
 import type { TrustUseCases } from "./security/trust_use_cases.ts";
 import type { ServiceUseCases } from "./service_use_cases.ts";
 import type { StoryFilter, StoryView } from "./stories/views.ts";
@@ -36,6 +37,7 @@ export interface UseCases {
   /** What services have written. */
   readonly data: DataUseCases;
   readonly backups: BackupUseCases;
+  readonly stateBackups: StateBackupUseCases;
   /** What is to end, and runs when it is due or asked for. */
   readonly jobs: JobUseCases;
   readonly hosts: HostUseCases;

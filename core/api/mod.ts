@@ -64,6 +64,7 @@ export type {
   ServiceOptions,
   ServiceView,
   State,
+  StateBackupOutcome,
   StoryView,
   TokenView,
   TypeDetail,

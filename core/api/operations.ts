@@ -261,6 +261,26 @@ export const operations = {
     "Show the certificate of the cluster's own authority for services",
   ),
 
+  stateBackups: get("/v1/cluster/backup/schedule", "List the schedules for backups of the state"),
+  createStateBackup: {
+    kind: "answer",
+    method: "POST",
+    path: "/v1/cluster/backup",
+    summary: "Back up the shared state to a directory of the host that answers",
+  },
+  scheduleStateBackup: {
+    kind: "answer",
+    method: "PUT",
+    path: "/v1/cluster/backup/schedule",
+    summary: "Set the schedule on which the host that answers backs up the shared state",
+  },
+  unscheduleStateBackup: {
+    kind: "answer",
+    method: "DELETE",
+    path: "/v1/cluster/backup/schedule/{host}",
+    summary: "Remove a host's schedule for backups of the state",
+  },
+
   receivers: getInPrivate("/v1/receiver", "List the receivers of alerts"),
   addReceiver: {
     kind: "answer",

@@ -39,6 +39,7 @@ import {
   tokenRoutes,
 } from "./trust_routes.ts";
 import { typeRoutes } from "./type_routes.ts";
+import { restoreStateCommand, stateBackupRoutes } from "./state_backup_routes.ts";
 import { toscaRoutes } from "./tosca_routes.ts";
 
 const listFlags = {
@@ -163,6 +164,8 @@ export const routes = group({
           load: async () => (await import("./commands/cluster_status.ts")).showCluster,
           parameters: listFlags,
         }),
+        backup: stateBackupRoutes,
+        restore: restoreStateCommand,
         token: tokenRoutes,
         key: keyRoutes,
         authority: authorityRoutes,

@@ -219,6 +219,12 @@ export interface Surroundings {
     options: JoinOptions,
     say: (doing: string) => void,
   ): Promise<{ readonly host: string; readonly cluster: string; readonly by?: string }>;
+  /** Unpacks a backup into the empty state directory. */
+  restoreState(
+    backup: string,
+    options: SeedOptions,
+    warn: (line: string) => void,
+  ): Promise<{ readonly cluster: string; readonly state: string }>;
   /** Runs the agent until it is told to end, and returns the exit code. */
   seed(options: SeedOptions): Promise<number>;
   /** The built-in profiles: name (`org.khutulun:1.0`) → path → bytes. */

@@ -16,7 +16,7 @@ export {
 } from "./certificates.ts";
 export { type Calendar, parseCalendar, zoneNamed } from "./calendar.ts";
 export { nextTimeWithoutGaps } from "./calendar_shifts.ts";
-export { countTimes, nextTime } from "./calendar_times.ts";
+export { countTimes, isEverDue, nextTime } from "./calendar_times.ts";
 export { type ControlRule, readControls } from "./control.ts";
 export { arrangeHostPlan } from "./arrange_host_plan.ts";
 export { planDigest, type WholePlan } from "./plan_digest.ts";

@@ -394,6 +394,8 @@ export interface HostSpec {
   readonly runs?: true;
   /** Its agent lets go of what is ejected; versions before this was written would delete it. */
   readonly ejects?: true;
+  /** Its agent takes part in a restore of the state. Released agents do not. */
+  readonly mirrors?: true;
   readonly boot: string;
   readonly facts: JsonObject;
 }

@@ -19,7 +19,7 @@ import type { PackageRef } from "./documents.ts";
  *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>,
  *         relocation.<generation>
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
- *         absence.<generation>
+ *         absence.<generation>, mirror/sequence.<generation>
  *     hosts/<host>/claims/<kind>/<key>
  */
 export class Layout {

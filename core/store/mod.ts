@@ -56,6 +56,8 @@ export { isAskedByPerson } from "./asked_by_person.ts";
 export { nextCursor } from "./events.ts";
 export type { HandEdit } from "./hand_edits.ts";
 export { decodeName, encodeName, Layout } from "./layout.ts";
+export type * from "./mirror_documents.ts";
+export { shortDigest } from "./mirror_files.ts";
 export { isInMemory, isShared, type Mount, mountAt, mountOf, parseMounts } from "./mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./probe_mount.ts";
 export { openHeartbeats, openStore } from "./open_store.ts";

@@ -9,6 +9,7 @@ import { KnownSince } from "./_known_since.ts";
 import { servicesIn } from "./_service_files.ts";
 import { decodeName, encodeName } from "./layout.ts";
 import { JournalLedger } from "./ledger.ts";
+import { LocalMirror } from "./local_mirror.ts";
 import { ReplacedDocument } from "./own_document.ts";
 import { isTemporary } from "./_temporary_files.ts";
 import { AsideRecords } from "./aside_records.ts";
@@ -65,6 +66,7 @@ class HostOwnStore implements OwnStore {
   readonly agent: OwnDocument<AgentSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
+  readonly mirror: LocalMirror;
   readonly disks: OwnStore["disks"];
   readonly staleFolders: OwnStore["staleFolders"];
   readonly #context: StoreContext;
@@ -92,6 +94,7 @@ class HostOwnStore implements OwnStore {
     );
     this.ledger = new JournalLedger(this.#context);
     this.aside = new AsideRecords(this.#context);
+    this.mirror = new LocalMirror(this.#context);
     this.disks = new ReplacedDocument(
       this.#context,
       `${directory}/disks.yaml`,

@@ -45,6 +45,7 @@ import { HeartbeatFiles } from "./heartbeat_files.ts";
 import { HostEventLog } from "./events.ts";
 import { LinkedGenerations, type SeenGenerations } from "./generations.ts";
 import { decodeName, encodeName, Layout } from "./layout.ts";
+import { MirrorFiles } from "./mirror_files.ts";
 import { ReplacedDocument } from "./own_document.ts";
 import { DirectoryPackages } from "./packages.ts";
 import { RunFiles } from "./run_files.ts";
@@ -96,6 +97,7 @@ export class SharedStore implements Store {
   readonly audit: AuditLog;
   readonly runs: RunStore;
   readonly upkeep: UpkeepFiles;
+  readonly mirror: MirrorFiles;
   readonly #context: StoreContext;
   readonly #layout: Layout;
   readonly #seen: SeenGenerations = new RecentlyUsed({ entriesMax: seenMax });
@@ -120,6 +122,7 @@ export class SharedStore implements Store {
     const known = { seen: this.#seen, cache: this.#cache };
     this.runs = new RunFiles(context, this.#layout, known);
     this.upkeep = new UpkeepFiles(context, this.#layout, known);
+    this.mirror = new MirrorFiles(context, this.#layout, known);
   }
 
   cluster(): Promise<ClusterSpec> {
@@ -255,7 +258,9 @@ export class SharedStore implements Store {
   removeHost(host: string): Promise<void> {
     return guarded(this.#context, `remove host "${host}"`, async () => {
       const path = this.#layout.host(host);
-      for (const name of ["wanted", "absence"]) this.#seen.delete(`${path}/${name}`);
+      for (const name of ["wanted", "absence", "mirror/sequence"]) {
+        this.#seen.delete(`${path}/${name}`);
+      }
       await this.#removeWhole(path, this.#layout.hosts);
     });
   }

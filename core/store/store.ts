@@ -29,6 +29,8 @@ import type {
   TrustedSpec,
 } from "./documents.ts";
 import type { HandEdit } from "./hand_edits.ts";
+import type { LocalMirror } from "./local_mirror.ts";
+import type { MirrorFiles } from "./mirror_files.ts";
 import type { PackageFile } from "./package_digest.ts";
 import type { LeftSpec, ResultsSpec, RunSpec } from "./run_documents.ts";
 import type { FilePart } from "./sent_files.ts";
@@ -128,6 +130,7 @@ export interface Store {
   readonly packages: Packages;
   readonly runs: RunStore;
   readonly upkeep: UpkeepFiles;
+  readonly mirror: MirrorFiles;
 
   hosts(): Promise<string[]>;
   host(host: string): OwnDocument<HostSpec>;
@@ -318,6 +321,7 @@ export interface OwnStore {
   readonly agent: OwnDocument<AgentSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
+  readonly mirror: LocalMirror;
   /** The disks that this host has used for data. */
   readonly disks: OwnDocument<{ readonly disks: readonly DiskSpec[] }>;
   /** The script folders to clean up when their disks are mounted again. */

@@ -92,6 +92,22 @@ export interface FailureSpec {
   readonly since: string;
 }
 
+/** The schedules for backups of the shared state, by the host that makes the backups. */
+export interface StateBackupsSpec {
+  readonly hosts: Readonly<Record<string, StateBackupSpec>>;
+}
+
+export interface StateBackupSpec {
+  readonly to: string;
+  readonly schedule: string;
+  readonly keep: number;
+  /** The next backup is due at the first scheduled time after this one. */
+  readonly since: string;
+  readonly last?: { readonly path: string; readonly at: string };
+  /** The reason for the failure of the last attempt. */
+  readonly why?: string;
+}
+
 /** What is known of the backups of a service. A backup is named by its time: `20261225T013000Z`. */
 export interface BackupsSpec {
   /** By `POLICY/DIRECTORY`. */

@@ -18,6 +18,7 @@ import type {
   RebootSpec,
   ReceiversSpec,
   RotationSpec,
+  StateBackupsSpec,
 } from "./upkeep_documents.ts";
 
 /** What a cluster keeps to look after itself. Agents of earlier versions read none of it. */
@@ -81,6 +82,10 @@ export class UpkeepFiles {
 
   failures(): Generations<FailuresSpec> {
     return this.#generations(this.#layout.upkeep("failures"), "failures");
+  }
+
+  stateBackups(): Generations<StateBackupsSpec> {
+    return this.#generations(this.#layout.upkeep("state-backups"), "schedules", "state-backups");
   }
 
   backupQueue(): Generations<BackupQueueSpec> {

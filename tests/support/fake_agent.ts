@@ -548,6 +548,13 @@ export function fakeAgent(
       list: () => Promise.resolve([{ name: "home", services: { "default/hello": at } }]),
       change: (name) => Promise.resolve({ name, services: {} }),
     },
+    stateBackups: {
+      list: () =>
+        Promise.resolve([{ host: "alpha", to: "/var/backups", schedule: "hourly", keep: 48 }]),
+      create: ({ to }) => Promise.resolve({ host: "alpha", path: `${to}/home.alpha.tar` }),
+      schedule: (schedule) => Promise.resolve({ host: "alpha", ...schedule }),
+      unschedule: () => Promise.resolve(),
+    },
     alerts: {
       list: () => Promise.resolve([{ name: "ops", mail: ["ops@example.org"], waiting: 0 }]),
       add: (receiver) => Promise.resolve({ ...receiver, waiting: 0 }),
@@ -594,6 +601,7 @@ export function fakeAgent(
     hosts,
     packages,
     trust,
+    stateBackups,
     ...rest
   } = overrides;
   return {
@@ -602,6 +610,7 @@ export function fakeAgent(
     folders: record({ ...answers.folders, ...folders }, "folders."),
     alerts: record({ ...answers.alerts, ...alerts }, "alerts."),
     backups: record({ ...answers.backups, ...backups }, "backups."),
+    stateBackups: record({ ...answers.stateBackups, ...stateBackups }, "stateBackups."),
     reboots: record({ ...answers.reboots, ...reboots }, "reboots."),
     certificates: record({ ...answers.certificates, ...certificates }, "certificates."),
     data: record({ ...answers.data, ...data }, "data."),

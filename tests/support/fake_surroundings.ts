@@ -165,6 +165,7 @@ export async function runInMemory(args: readonly string[], world: CliWorld = {})
     openBrowser: (url) => world.openBrowser?.(url) ?? false,
     makeContextKey: (name) => Promise.resolve({ request: `request of ${name}`, privateKey: "key" }),
     certificateOf: () => Promise.resolve({ notAfterMs: Date.parse("2026-02-02T03:05:05.000Z") }),
+    restoreState: () => Promise.reject(new Error("The test has no state to restore")),
     join: world.join ??
       (() => Promise.resolve({ host: "beta", cluster: "home", by: "alpha" })),
     seed: world.seed ?? (() => Promise.resolve(0)),

@@ -44,7 +44,8 @@ export function deleteHello(host: SimulatedHost, { agent }: Life) {
 export function traces(host: SimulatedHost): string[] {
   return Object.keys(host.files()).filter((path) =>
     !path.startsWith("/state/hosts/") && !path.includes("/template/") &&
-    path !== "/own/agent.lock" && path !== "/own/summaries.json" && !isTemporary(path)
+    !["/own/agent.lock", "/own/summaries.json", "/own/mirror/index.json"].includes(path) &&
+    !isTemporary(path)
   );
 }
 

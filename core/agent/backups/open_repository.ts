@@ -63,7 +63,7 @@ async function toolOf(
 }
 
 /** Refuses a folder on a file system that fstab lists and that is not mounted. */
-async function checkMounted(commands: RepositoryCommands): Promise<void> {
+export async function checkMounted(commands: RepositoryCommands): Promise<void> {
   const fstab = await commands.attempt(["findmnt", "--fstab", "--json", "--output=TARGET"]);
   if (fstab.exit !== 0) return; // The host has no entries, or no findmnt.
   const entries: readonly { readonly target: string | null }[] =

@@ -99,7 +99,11 @@ export function madeAt(backup: string): string {
 }
 
 /** Returns when the next backup is due, which may have passed. What is in the future by a clock that was wrong counts as now. */
-export function dueMs({ schedule }: BackupRule, since: string, nowMs: number): number | undefined {
+export function dueMs(
+  { schedule }: Pick<BackupRule, "schedule">,
+  since: string,
+  nowMs: number,
+): number | undefined {
   const calendar = parseCalendar(schedule);
   return calendar && nextTimeWithoutGaps(calendar, Math.min(Date.parse(since), nowMs), hostZone());
 }

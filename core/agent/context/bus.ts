@@ -10,6 +10,8 @@ export type Signal =
   | { readonly kind: "observed"; readonly ref: ServiceRef; readonly host: string }
   /** This host has written a new status of a service. */
   | { readonly kind: "reported"; readonly ref: ServiceRef }
+  /** This host has written the status of a service's jobs. */
+  | { readonly kind: "jobs"; readonly ref: ServiceRef }
   /** A command that took long has ended, which the service's last pass did not wait for. */
   | { readonly kind: "ended"; readonly ref: ServiceRef }
   /** A unit on this host changed; nothing where any may have. */

@@ -133,6 +133,10 @@ const texts: {
     `Host "${host}" could not reach the shared state for ${
       formatDurationMs(Math.round(durationMs / 1_000) * 1_000)
     }${stopped.length === 0 ? "" : `, and stopped ${stopped.join(", ")}`}`,
+  "state-restored": ({ host, services }) =>
+    `Host "${host}" uses the restored state${
+      services.length === 0 ? "" : `, and added its changes to ${services.join(", ")}`
+    }`,
 
   registered: (data) =>
     "version" in data

@@ -20,14 +20,14 @@ interface HeartbeatContext {
  */
 export async function runHeartbeat(
   { clock, heartbeat, logger }: HeartbeatContext,
-  isolation: Pick<Isolation, "problem" | "heartbeatFailed">,
+  isolation: Pick<Isolation, "isUnreachable" | "heartbeatFailed">,
   maintenance: Pick<Nudge, "now">,
   signal: AbortSignal,
 ): Promise<void> {
   for (let beat = 1; !signal.aborted; beat++) {
     const beganMs = clock.monotonicMs();
     try {
-      if (!isolation.problem) await heartbeat.beat();
+      if (!isolation.isUnreachable) await heartbeat.beat();
     } catch (error) {
       if (error instanceof ProblemError) isolation.heartbeatFailed(error.problem, beganMs);
       logger.log("warning", "The heartbeat could not be written", { error: String(error) });

@@ -14,6 +14,7 @@ export function recordOutages(
   isolation: Pick<Isolation, "onLifted">,
 ): void {
   isolation.onLifted((sinceMs) => {
+    if (sinceMs === undefined) return;
     const durationMs = Math.round(clock.monotonicMs() - sinceMs);
     const data = { host: options.hostName, durationMs, stopped: fence.stoppedSince(sinceMs) };
     void recorder.record({ type: "state-outage", data });

@@ -39,7 +39,8 @@ export async function listHosts(
 
 /** What agents tell each other of what their versions can do is of no use to people. */
 function withoutAbilities(
-  { brings: _brings, contracts: _contracts, runs: _runs, ejects: _ejects, ...spec }: HostSpec,
+  host: HostSpec,
 ) {
+  const { brings: _b, contracts: _c, runs: _r, ejects: _e, mirrors: _m, ...spec } = host;
   return spec;
 }

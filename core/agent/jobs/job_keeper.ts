@@ -111,6 +111,7 @@ export class JobKeeper {
     this.#jobs = jobs;
     if (!sameJson(before, jobs)) {
       await store.jobs(this.#ref, host).write({ jobs });
+      this.#context.bus.publish({ kind: "jobs", ref: this.#ref });
       for (const { result } of endedSince(before, jobs)) this.#context.tallies.jobRuns.add(result);
     }
     await strikeRequests(store, this.#ref, requests, asked);

@@ -2,6 +2,7 @@ import type { StartFiles } from "../boot/start_files.ts";
 import type { DeployContext } from "../deploy/deploy_context.ts";
 import type { FencingContext } from "../fencing/fencing_context.ts";
 import type { MeshSockets } from "../mesh/mesh_sockets.ts";
+import type { RestoreController } from "../recovery/restore_controller.ts";
 import type { SecretFiles } from "../security/secret_files.ts";
 import type { TrustedFiles } from "../security/trusted_files.ts";
 
@@ -15,4 +16,5 @@ export interface ReconcileContext extends DeployContext, FencingContext {
   readonly sockets: MeshSockets;
   /** What this host keeps so that its service manager starts programs by itself. */
   readonly startFiles: StartFiles;
+  readonly restore: Pick<RestoreController, "check" | "verify">;
 }

@@ -152,10 +152,11 @@ export class ServiceWorker {
 
   /** Goes over the service once. Nothing new is begun after the signal. */
   async pass(signal: AbortSignal): Promise<PassResult> {
-    const { clock, host, lasting, membership, store } = this.#context;
+    const { clock, host, lasting, membership, restore, store } = this.#context;
     const begunMs = clock.monotonicMs();
     this.#memory.changed.clear();
     const state = await readServiceState(store, this.#ref, membership);
+    await restore.verify(state);
     const parentMs = await this.#parent.look(state);
     // Before anything is planned: what a command has left when it was ended is there then.
     const isGoing = (item: string): boolean => !isWantedOn(host, item, state.instances);
@@ -237,6 +238,7 @@ export class ServiceWorker {
     const ledger = await own.ledger.of(this.#ref);
     if (![...ledger.values()].some((owned) => owned.length > 0)) return;
     const state = await readServiceState(store, this.#ref, membership);
+    await this.#context.restore.verify(state);
     if (state.graph === undefined) return;
     // What was ejected while the host was away starts as it did.
     if (state.instances.some((each) => isEjectedHere(this.#context, each))) return;

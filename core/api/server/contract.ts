@@ -223,6 +223,11 @@ export const contract = {
   },
   certificateAuthority: { answer: z.strictObject({ certificate: z.string() }) },
 
+  stateBackups: { answer: z.array(upkeep.stateBackupView) },
+  createStateBackup: { body: upkeep.stateBackupRequest, answer: upkeep.stateBackupOutcome },
+  scheduleStateBackup: { body: upkeep.stateBackupSchedule, answer: upkeep.stateBackupView },
+  unscheduleStateBackup: { path: z.strictObject({ host: z.string() }), answer: z.null() },
+
   receivers: { answer: z.array(upkeep.receiverView) },
   addReceiver: { path: named, body: upkeep.receiver, answer: upkeep.receiverView },
   removeReceiver: { path: named, answer: z.null() },

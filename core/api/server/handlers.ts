@@ -119,6 +119,12 @@ export const answerHandlers: {
   renewCertificates: ({ certificates }, { path, body }) => certificates.renew(refOf(path), body),
   certificateAuthority: ({ certificates }) => certificates.authority(),
 
+  stateBackups: ({ stateBackups }) => stateBackups.list(),
+  createStateBackup: ({ stateBackups }, { body }) => stateBackups.create(body),
+  scheduleStateBackup: ({ stateBackups }, { body }) => stateBackups.schedule(body),
+  unscheduleStateBackup: ({ stateBackups }, { path }) =>
+    stateBackups.unschedule(path.host).then(() => null),
+
   receivers: ({ alerts }) => alerts.list(),
   addReceiver: ({ alerts }, { path, body }) => alerts.add({ ...path, ...body }),
   removeReceiver: ({ alerts }, { path }) => alerts.remove(path.name).then(() => null),

@@ -15,7 +15,7 @@ const readable: readonly OperationName[] = [
   ...["plan", "script", "rehearse", "runs", "runOf", "jobs", "jobRuns", "data"] as const,
   ...["events", "watchEvents", "follow", "followRun", "logs"] as const,
   ...["packages", "package", "profiles", "types", "type"] as const,
-  ...["folders", "backups", "certificates", "certificateAuthority"] as const,
+  ...["folders", "backups", "stateBackups", "certificates", "certificateAuthority"] as const,
 ];
 
 Deno.test("readers may ask what is listed here, and each other operation refuses them", async () => {

@@ -11,6 +11,9 @@ import type {
   RebootView,
   Receiver,
   ReceiverView,
+  StateBackupOutcome,
+  StateBackupSchedule,
+  StateBackupView,
   UpkeepAnswer,
   UpkeepRequest,
 } from "../../agent/mod.ts";
@@ -56,6 +59,36 @@ export const receiverView: z.ZodType<ReceiverView> = reached.extend({
   sent: z.string().optional(),
   why: z.string().optional(),
 }).meta({ id: "Receiver", description: "Who gets alerts, and how" });
+
+const absolutePath = z.string().max(4_096).regex(/^\/[^\0\n]*$/, "is not an absolute path");
+
+const scheduled = z.strictObject({
+  to: absolutePath,
+  schedule: z.string().max(255),
+  keep: z.number().int().min(1).max(10_000),
+});
+
+export const stateBackupSchedule: z.ZodType<StateBackupSchedule> = scheduled
+  .meta({ id: "StateBackupSchedule" });
+
+export const stateBackupView: z.ZodType<StateBackupView> = scheduled.extend({
+  host: z.string(),
+  last: z.strictObject({ path: z.string(), at: z.string() }).optional(),
+  next: z.string().optional(),
+  why: z.string().optional(),
+}).meta({ id: "StateBackups", description: "A host's schedule for backups of the shared state" });
+
+export const stateBackupRequest: z.ZodType<{ readonly id: string; readonly to: string }> = z
+  .strictObject({ id: z.string().min(1).max(64), to: absolutePath })
+  .meta({ id: "StateBackupRequest" });
+
+export const stateBackupOutcome: z.ZodType<StateBackupOutcome> = z.strictObject({
+  host: z.string(),
+  path: z.string().optional(),
+}).meta({
+  id: "StateBackupOutcome",
+  description: "If path is absent, the backup is in progress: repeat the request with the same id",
+});
 
 export const backupView: z.ZodType<BackupView> = z.strictObject({
   ref: serviceRef,

@@ -1,0 +1,75 @@
+import { command, group } from "./command.ts";
+import { type AgentFlags, outputFlag, type OutputFlags, rootFlag, textFlag } from "./flags.ts";
+
+export type ScheduleFlags = AgentFlags & OutputFlags & {
+  readonly at?: string;
+  readonly keep?: number;
+};
+export type RestoreStateFlags = AgentFlags & { readonly state?: string };
+
+const keepMax = 10_000;
+
+const listed = { flags: { root: rootFlag, output: outputFlag }, aliases: { o: "output" } } as const;
+
+function argument(placeholder: string, brief: string) {
+  return { kind: "tuple", parameters: [{ parse: String, placeholder, brief }] } as const;
+}
+
+const directory = argument("DIR", "Directory for the backups, on the host that answers");
+
+/** `khutulun cluster backup …`. */
+export const stateBackupRoutes = group({
+  brief: "Back up the shared state",
+  routes: {
+    create: command<AgentFlags & OutputFlags, [string]>({
+      brief: "Back up the shared state now",
+      load: async () => (await import("./commands/state_backups.ts")).createBackup,
+      parameters: { ...listed, positional: directory },
+    }),
+    schedule: command<ScheduleFlags, [string]>({
+      brief: "Back up the shared state now and on a schedule",
+      details: "Each host has its own schedule, and this command replaces the schedule of the " +
+        "host that answers. A backup that fails raises an alert.",
+      load: async () => (await import("./commands/state_backups.ts")).scheduleBackups,
+      parameters: {
+        ...listed,
+        flags: {
+          ...listed.flags,
+          at: textFlag("CALENDAR", "Back up at these times, as in systemd (default: hourly)"),
+          keep: { ...textFlag("N", "Keep the newest N backups (default: 48)"), parse: parseKeep },
+        },
+        positional: directory,
+      },
+    }),
+    list: command<AgentFlags & OutputFlags, []>({
+      brief: "List the schedules, with their last backups",
+      load: async () => (await import("./commands/state_backups.ts")).listSchedules,
+      parameters: listed,
+    }),
+    unschedule: command<AgentFlags, [string]>({
+      brief: "Remove the schedule of a host, and keep its backups",
+      load: async () => (await import("./commands/state_backups.ts")).unscheduleBackups,
+      parameters: { flags: { root: rootFlag }, positional: argument("HOST", "Name of the host") },
+    }),
+  },
+});
+
+/** `khutulun cluster restore`. */
+export const restoreStateCommand = command<RestoreStateFlags, [string]>({
+  brief: "Restore the shared state to an empty directory",
+  details: "Mount the new share on all hosts first, then run this command on one of them. " +
+    "Services keep running, and each host adds its changes since the backup.",
+  load: async () => (await import("./commands/state_backups.ts")).restoreState,
+  parameters: {
+    flags: {
+      root: rootFlag,
+      state: textFlag("DIR", "Restore to this directory (default: this host's state directory)"),
+    },
+    positional: argument("FILE", "Backup of the state, on this machine"),
+  },
+});
+
+function parseKeep(text: string): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= keepMax) return Number(text);
+  throw new SyntaxError(`"${text}" is not a number from 1 to ${keepMax}`);
+}

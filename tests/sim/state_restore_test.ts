@@ -1,0 +1,194 @@
+/** The state is restored from a backup while the services keep running. */
+import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
+import { guardName, SeededRandom } from "../../core/sim/mod.ts";
+import { ProcessWatch } from "../support/cluster/cluster_checkers.ts";
+import {
+  clusterParts,
+  embedded,
+  refOf,
+  type ServiceParts,
+  wholeRequest,
+} from "../support/cluster/cluster_service.ts";
+import { backUpState, restoreState } from "../support/cluster/state_backup.ts";
+
+async function started(seed = 1) {
+  const options = { seed, hosts: 4, parts: clusterParts, embedded };
+  const cluster = await SimulatedCluster.formed({ ...options, nfs: seed % 2 ? "4.2" : undefined });
+  const { clock, hosts } = cluster;
+  const watch = new ProcessWatch(cluster);
+  await cluster.start();
+  await clock.advance(5_000);
+  const useCases = () => hosts.find(({ life }) => life?.agent)!.life!.agent!.useCases;
+  const settle = async (change: Promise<unknown>) => {
+    await clock.run(change);
+    await clock.advance(40_000);
+  };
+  const deploy = (service: string, version: string, count: number, parts?: ServiceParts) =>
+    settle(useCases().services.deploy(wholeRequest(service, { version, count }, parts)));
+  const remove = (service: string) => settle(useCases().services.delete(refOf(service), {}));
+  const running = () =>
+    hosts.flatMap(({ name, machine }) =>
+      machine.running().filter(({ unit }) => unit !== guardName).map((process) => ({
+        name,
+        process,
+      }))
+    );
+  const hostOf = (service: string) =>
+    hosts.find(({ machine }) => machine.running().some(({ env }) => env.SERVICE === service))!;
+
+  /** Returns everything that a restore must preserve. An outage restarts exclusive instances, so their process ids are left out. */
+  const facts = async () => ({
+    processes: running().map(({ name, process: { unit, env, pid } }) =>
+      `${name} ${unit} ${env.VERSION} ${env.SERVICE?.startsWith("only") ? "" : pid}`
+    ).sort(),
+    services: (await clock.run(useCases().services.list()))
+      .map(({ ref, phase, generation }) => `${ref.service} ${phase} ${generation}`),
+    data: await clock.run(useCases().data.list({})).then((all) =>
+      JSON.stringify(all, (key, value) => key === "ageHours" ? undefined : value)
+    ),
+    claims: Object.entries(cluster.shared.texts())
+      .filter(([path]) => /\/claims\/\w+\/[^.]/.test(path))
+      .map(([path, text]) => `${path} ${/service: (\S+)/.exec(text)![1]}`).sort(),
+    findings: [...watch.findings, ...cluster.findings()],
+  });
+
+  /** Loses the share, and returns for each host how to mount the restored one. */
+  const lose = async (backup: ReturnType<typeof backUpState>, given = {}) => {
+    const mounts = hosts.map((host) => host.unmountState());
+    await clock.advance(60_000);
+    await restoreState(cluster, backup, given);
+    return mounts;
+  };
+  return { cluster, clock, hosts, useCases, settle, deploy, remove, hostOf, facts, lose };
+}
+
+/** Returns a cluster with a backup, after which every kind of change has been made. */
+async function changedSinceBackup() {
+  const run = await started();
+  const { cluster, deploy, remove, useCases, hostOf, settle } = run;
+  await deploy("same", "v1", 2);
+  await deploy("updated", "v1", 1, { isBackend: true });
+  await deploy("front", "v1", 1, { proxyOf: "updated" });
+  await deploy("moved", "v1", 1, { content: "data" });
+  await deploy("deleted", "v1", 2, { content: "data" });
+  for (const version of ["v1", "v2", "v3"]) await deploy("again", version, 1);
+  const backup = backUpState(cluster);
+  await deploy("updated", "v2", 3, { isBackend: true });
+  await remove("deleted");
+  await remove("again");
+  await deploy("again", "v4", 2);
+  await deploy("new", "v1", 2, { content: "data" });
+  await deploy("only-new", "v1", 1);
+  const from = hostOf("moved").name;
+  await settle(
+    useCases().services.move(refOf("moved"), {
+      instance: "web-0",
+      to: from === "h1" ? "h2" : "h1",
+    }),
+  );
+  ok(hostOf("moved").name !== from);
+  return { ...run, backup, before: await run.facts() };
+}
+
+Deno.test("after a restore, the hosts add their changes since the backup and touch no service", async () => {
+  const { backup, before, clock, deploy, facts, lose, useCases } = await changedSinceBackup();
+  for (const mount of await lose(backup)) mount();
+  await clock.advance(300_000);
+  deepEqual(await facts(), before);
+  const events = await clock.run(useCases().events({ limit: 1_000 }));
+  const restored = events.filter(({ type }) => type === "state-restored");
+  deepEqual(restored.map(({ host }) => host).sort(), ["h1", "h2", "h3", "h4"]);
+  deepEqual(
+    [...new Set(restored.flatMap(({ data }) => data!.services as string[]))].sort(),
+    ["again", "deleted", "moved", "new", "only-new", "updated"],
+  );
+  await deploy("new", "v2", 3, { content: "data" });
+  ok((await facts()).services.includes("new ready 2"));
+});
+
+Deno.test("a restore waits for a live host that has not mounted the new share, and names it", async () => {
+  const { backup, before, clock, facts, lose, useCases } = await changedSinceBackup();
+  const mounts = await lose(backup);
+  for (const mount of mounts.slice(0, -1)) mount();
+  await clock.advance(300_000);
+  await rejects(clock.run(useCases().services.list()), ({ problem }) => {
+    match(`${problem.code} ${problem.why}`, /^AGENT_ISOLATED Host "h4" has not added/);
+    return true;
+  });
+  mounts.at(-1)!();
+  await clock.advance(300_000);
+  deepEqual(await facts(), before);
+});
+
+Deno.test("the hosts detect a snapshot that was rolled back without `cluster restore`, also twice", async () => {
+  const { backup, before, clock, facts, lose } = await changedSinceBackup();
+  for (let round = 0; round < 2; round++) {
+    for (const mount of await lose(backup, { isMarked: false })) mount();
+    await clock.advance(300_000);
+    deepEqual(await facts(), before);
+  }
+});
+
+Deno.test("a host that returns after the restore adds its services, but does not undo later changes", async () => {
+  const { cluster, clock, deploy, facts, hostOf, lose } = await started();
+  await deploy("kept", "v1", 1, { content: "data" });
+  const late = hostOf("kept");
+  await deploy("changed", "v1", 4);
+  const backup = backUpState(cluster);
+  await deploy("kept", "v2", 1, { content: "data" });
+  for (const version of ["v2", "v3", "v4"]) await deploy("changed", version, 4);
+  late.stop();
+  // The other hosts never see the last versions, as if only the late host had mirrored them.
+  for (const host of cluster.hosts.filter((each) => each !== late)) {
+    host.machine.disk.removeAll("/own/mirror/services");
+  }
+  for (const mount of await lose(backup)) mount();
+  await clock.advance(120_000);
+  await deploy("changed", "v5", 1);
+  late.start();
+  await clock.advance(300_000);
+  const { processes, findings } = await facts();
+  const versions = processes.map((each) =>
+    /\.(\w+)\.web-\d\S* (v\d)/.exec(each)!.slice(1).join(" ")
+  );
+  deepEqual([versions.sort(), findings], [["changed v5", "kept v2"], []]);
+  equal(hostOf("kept"), late);
+});
+
+Deno.test("random changes survive a restore during which agents crash", async () => {
+  const seeds = Number(Deno.env.get("KHUTULUN_RESTORE_SEEDS") ?? 4);
+  for (let seed = 1; seed <= seeds; seed++) {
+    const random = new SeededRandom(seed);
+    const { cluster, clock, deploy, facts, hosts, lose, remove } = await started(seed);
+    const deployed = new Set<string>();
+    const backups = [backUpState(cluster)];
+    for (let step = 1; step <= 12; step++) {
+      const service = random.pick(["plain", "stateful", "only-one"]);
+      if (random.chance(0.25) && deployed.delete(service)) await remove(service);
+      else {
+        const count = service === "only-one" ? 1 : random.integer(1, 4);
+        const parts = service === "stateful" ? { content: "data" as const } : {};
+        await deploy(service, `v${step}`, service === "stateful" ? 2 : count, parts);
+        deployed.add(service);
+      }
+      backups.push(backUpState(cluster));
+    }
+    const before = await facts();
+    const mounts = await lose(random.pick(backups));
+    for (const [index, mount] of mounts.entries()) {
+      if (random.chance(0.5)) {
+        hosts[index].crashAt(
+          random.integer(0, 60),
+          random.pick(["before", "torn", "after"] as const),
+        );
+      }
+      mount();
+      await clock.advance(random.integer(0, 10_000));
+    }
+    await clock.advance(30_000);
+    for (const host of hosts) host.spare();
+    await clock.advance(300_000);
+    deepEqual(await facts(), before, `seed ${seed}`);
+  }
+});
