@@ -1,7 +1,7 @@
 /**
  * The core list: the scenarios that `deno task lab --core` plays before every merge.
  *
- * The budget is 17 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
+ * The budget is 20 minutes on two idle cores, starting from an empty cache. Each distinct pair of Debian version and
  * `packages:` line costs one package layer, so add such pairs sparingly. No entry may need micromamba or the cloud image.
  */
 import { allScenarios, idOf, type Scenario, type ScenarioKey } from "./scenarios.ts";

@@ -129,14 +129,16 @@ export abstract class LabHost {
   protected async waitForBoot(isListening: () => Promise<boolean>, pollMs: number): Promise<void> {
     const deadline = performance.now() + bootMsMax;
     while (performance.now() < deadline) {
-      if (await isListening()) {
-        const { stdout } = await this.exec(["systemctl", "is-system-running", "--wait"]);
-        if (/^(running|degraded)/.test(stdout)) return;
-      }
+      if (await isListening() && await this.hasBooted()) return;
       await sleep(pollMs);
     }
     const log = await Deno.readTextFile(this.consolePath).catch(() => "");
     throw new Error(`Host ${this.name} does not boot:\n${log.split("\n").slice(-15).join("\n")}`);
+  }
+
+  protected async hasBooted(): Promise<boolean> {
+    const { stdout } = await this.exec(["systemctl", "is-system-running", "--wait"]);
+    return /^(running|degraded)/.test(stdout);
   }
 
   protected get consolePath(): string {

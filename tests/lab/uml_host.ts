@@ -94,6 +94,13 @@ export class UmlHost extends LabHost {
     await this.waitForBoot(async () => (await this.exec(["true"], 5_000)).exit === 0, 500);
   }
 
+  /** The boot never finishes while systemd waits for a share whose server is down, so that wait counts as booted too. */
+  protected override async hasBooted(): Promise<boolean> {
+    const script = "systemctl is-system-running; systemctl list-jobs --no-legend";
+    const { stdout } = await this.exec(["sh", "-c", script]);
+    return /^(running|degraded)|khutulun\S*\.mount +start +running/.test(stdout);
+  }
+
   /** The page cache is lost, and peers get no answer. */
   override async kill(): Promise<void> {
     await killGroup(this.group);
