@@ -475,6 +475,7 @@ class Teller {
       ...this.#watch.findings,
       ...this.#witness.findings,
       ...this.#incarnations.findings,
+      ...this.#cluster.shared.stat("/upkeep/restore") ? ["a fault was taken for a restore"] : [],
       ...historyFindings(this.#witness, this.#changes),
       ...this.#history.findings,
       ...this.#mesh?.findings() ?? [],
