@@ -50,6 +50,7 @@ export async function enterCluster(
   const options = underOwnName(given, self.host, logger);
   const writer = { host: self.host, boot };
   const own = openOwnStore({ ...ownOptions, writer });
+  await own.syncDirectories();
   const store = await openStore({
     clock,
     random,

@@ -18,6 +18,8 @@ interface Book {
   lines: number;
   /** A crash may have cut the last line short: it is ended before the next. */
   isTorn: boolean;
+  /** False until this process has synced the journal: a crash may have come between the last append and its sync. */
+  isSynced: boolean;
 }
 
 /**
@@ -57,6 +59,10 @@ export class JournalLedger implements Ledger {
         if (add.length === 0) continue;
         changes.push({ item, add });
         items.set(item, [...had, ...add]);
+      }
+      if (changes.length === 0 && book.lines > 0 && !book.isSynced) {
+        await this.#context.files.append(path, "", { sync: true });
+        book.isSynced = true;
       }
       await this.#write(path, book, items, changes);
     });
@@ -189,6 +195,7 @@ export class JournalLedger implements Ledger {
     await files.append(path, `${lead}${text}`, { sync: true, mode: 0o600 });
     if (book.lines === 0) await files.syncDirectory(parentOf(path));
     book.isTorn = false;
+    book.isSynced = true;
     book.lines += changes.length;
     book.items = items;
     if (book.lines > items.size + slackLines) await this.#compact(path, book);
@@ -219,7 +226,8 @@ function readBook(text: string): Book {
     if (joined.length > 0) items.set(change.item, joined);
     else items.delete(change.item);
   }
-  return { items, lines: lines.length, isTorn: text !== "" && !text.endsWith("\n") };
+  const isTorn = text !== "" && !text.endsWith("\n");
+  return { items, lines: lines.length, isTorn, isSynced: false };
 }
 
 type Change = { item: string; add: string[] } | { item: string; set: string[] };

@@ -195,3 +195,24 @@ Deno.test("the journal stays short however often it changes, and reads back what
     { numRuns: 20 },
   );
 });
+
+Deno.test("an entry that the next agent repeats survives a power loss, wherever the first agent crashed", async () => {
+  const owned = [{ item: "data-0", resources: ["directory:/srv/data"] }];
+  const open = ({ root: _root, ...rest }: StoreOptions) =>
+    openOwnStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" });
+  for (const operation of ["append", "syncDirectory"]) {
+    for (const stop of ["before", "torn", "after"] as const) {
+      const state = await MemoryState.seeded();
+      const first = state.life();
+      first.faults.add({ operations: [operation], subject: /ledger\/default/, fault: { stop } });
+      open(first.options).ledger.add(ref, owned).catch(() => {});
+      await state.clock.advance(1_000);
+      assert.ok(first.faults.isStopped);
+      const second = open(state.life().options);
+      await state.clock.run(second.syncDirectories().then(() => second.ledger.add(ref, owned)));
+      state.disk.powerLoss();
+      const found = await state.clock.run(ledger(state.life().options).of(ref));
+      assert.deepEqual([...found.keys()], ["data-0"], `${stop} ${operation}`);
+    }
+  }
+});

@@ -128,6 +128,25 @@ class HostOwnStore implements OwnStore {
     return new ReplacedDocument(this.#context, path, codec, { mode: 0o600, cache: this.#cache });
   }
 
+  syncDirectories(): Promise<void> {
+    const { files, root } = this.#context;
+    return guarded(this.#context, `sync "${root}"`, async () => {
+      const names = await listNames(this.#context, root);
+      for (
+        const name of ["aside", "ledger", "marks", "placements"].filter((each) =>
+          names.includes(each)
+        )
+      ) {
+        const namespaces = name === "aside"
+          ? []
+          : await listNames(this.#context, `${root}/${name}`);
+        for (const each of namespaces) await files.syncDirectory(`${root}/${name}/${each}`);
+        await files.syncDirectory(`${root}/${name}`);
+      }
+      if (names.length > 0) await files.syncDirectory(root);
+    });
+  }
+
   tidyPlacements(): Promise<ServiceRef[]> {
     return guarded(this.#context, `list "${this.#placements}"`, async () => {
       const found: ServiceRef[] = [];

@@ -337,6 +337,11 @@ export interface OwnStore {
    * before anything is written there.
    */
   tidyPlacements(): Promise<ServiceRef[]>;
+  /**
+   * Makes the files durable that a crashed agent has created, renamed or removed without syncing their directories. The next agent
+   * sees those changes, so it would not repeat them.
+   */
+  syncDirectories(): Promise<void>;
 }
 
 /** Directories that were set aside on this host: a file for each, `aside/<copy>.yaml`. */
