@@ -90,6 +90,8 @@ export class StoryLife {
     const answer = wanted === "gone"
       ? await useCases.services.delete(ref, {})
       : await useCases.services.deploy(requestFor(wanted));
+    // The timers of a killed agent still fire on the host's clock, but a dead process sends no answer.
+    if (this.faults.isStopped) await new Promise(() => {});
     assert.deepEqual(answer.problems, []);
     return answer.generation;
   }
