@@ -16,7 +16,7 @@ import {
   userFiles,
   userTerminal,
 } from "./core/platform/terminal/mod.ts";
-import { lazyConnection } from "./wiring/lazy_connection.ts";
+import { lazyConnection } from "./core/wiring/lazy_connection.ts";
 import {
   homeDirectory,
   isListening,
@@ -25,8 +25,8 @@ import {
   rootOf,
   socketOf,
   startCommand,
-} from "./wiring/places.ts";
-import { version } from "./wiring/version.ts";
+} from "./core/wiring/places.ts";
+import { version } from "./core/wiring/version.ts";
 
 const here = new URL("./", import.meta.url);
 
@@ -64,7 +64,7 @@ const surroundings: Surroundings = {
     if (rootOf(root) !== undefined || contextOf(root) !== undefined) return false;
     if (await isListening(socket)) return false;
     const isSystem = socket === pathsOf(undefined, "system").socket;
-    const { isAgentStarting } = await import("./wiring/install.ts");
+    const { isAgentStarting } = await import("./core/wiring/install.ts");
     return await isAgentStarting(isSystem ? "system" : "user");
   },
   connectContext: contextConnection,
@@ -72,46 +72,50 @@ const surroundings: Surroundings = {
     return (await import("./core/platform/mod.ts")).sshSession();
   },
   async serveDashboard(connection, options) {
-    return (await import("./wiring/dashboard.ts")).serveDashboard(connection, options);
+    return (await import("./core/wiring/dashboard.ts")).serveDashboard(connection, options);
   },
   openBrowser,
   get contexts() {
     return userContexts();
   },
   async makeContextKey(name, options) {
-    return await (await import("./wiring/contexts.ts")).makeContextKey(name, options);
+    return await (await import("./core/wiring/contexts.ts")).makeContextKey(name, options);
   },
   async certificateOf(certificate) {
-    return (await import("./wiring/contexts.ts")).readCertificate(certificate);
+    return (await import("./core/wiring/contexts.ts")).readCertificate(certificate);
   },
   async restoreState(...given) {
-    return await (await import("./wiring/restore_state.ts")).restoreOwnState(...given);
+    return await (await import("./core/wiring/restore_state.ts")).restoreOwnState(...given);
   },
   async join(options, say) {
-    return await (await import("./wiring/join.ts")).join(options, say);
+    return await (await import("./core/wiring/join.ts")).join(options, say);
   },
   async seed(options) {
-    return await (await import("./wiring/run_agent.ts")).runAgent(here, options);
+    return await (await import("./core/wiring/run_agent.ts")).runAgent(here, options);
   },
   async install(kind, options, say) {
-    await (await import("./wiring/install.ts")).install(here, kind, options, say);
+    await (await import("./core/wiring/install.ts")).install(here, kind, options, say);
   },
   async whileUpgrading(options, work) {
-    await (await import("./wiring/while_upgrading.ts")).whileUpgrading(options, work);
+    await (await import("./core/wiring/while_upgrading.ts")).whileUpgrading(options, work);
   },
   async installNames(names, options, say) {
-    return await (await import("./wiring/install.ts")).installNames(here, names, options, say);
+    return await (await import("./core/wiring/install.ts")).installNames(here, names, options, say);
   },
   async whyNotInstalled(options, foreground) {
-    return await (await import("./wiring/install.ts")).whyNotInstalled(here, options, foreground);
+    return await (await import("./core/wiring/install.ts")).whyNotInstalled(
+      here,
+      options,
+      foreground,
+    );
   },
   async installedAgent(options) {
-    return await (await import("./wiring/install.ts")).installedAgent(options);
+    return await (await import("./core/wiring/install.ts")).installedAgent(options);
   },
   async demo({ keep }) {
-    const { playDemo } = await import("./demo/play_demo.ts");
+    const { playDemo } = await import("./core/demo/play_demo.ts");
     const { fileURLToPath } = await import("node:url");
-    const { checkoutProgram } = await import("./demo/session.ts");
+    const { checkoutProgram } = await import("./core/demo/session.ts");
     const { readBuildFacts } = await import("./core/platform/embedded/mod.ts");
     const { executable } = await readBuildFacts(here, Deno.env.toObject());
     const argv = executable ? [executable] : checkoutProgram.argv.with(-1, Deno.mainModule);
@@ -122,7 +126,7 @@ const surroundings: Surroundings = {
     return await readBuildFacts(here, Deno.env.toObject());
   },
   async workbench() {
-    return await (await import("./wiring/workbench.ts")).workbench(here);
+    return await (await import("./core/wiring/workbench.ts")).workbench(here);
   },
   async licences() {
     return await (await import("./core/platform/embedded/mod.ts")).readLicences(here);
@@ -132,10 +136,12 @@ const surroundings: Surroundings = {
     return (await readEmbedded(here)).profiles;
   },
   async placeProfile(name, files) {
-    return await (await import("./wiring/editor.ts")).placeProfile(name, files);
+    return await (await import("./core/wiring/editor.ts")).placeProfile(name, files);
   },
   startChecker(hear, onEnd) {
-    const starting = import("./wiring/editor.ts").then((each) => each.startChecker(hear, onEnd));
+    const starting = import("./core/wiring/editor.ts").then((each) =>
+      each.startChecker(hear, onEnd)
+    );
     return { send: (message) => void starting.then((thread) => thread.postMessage(message)) };
   },
 };
@@ -164,7 +170,7 @@ function contextConnection(name: string): Connection {
         fix: "See them: khutulun context list",
       });
     }
-    const { openContext } = await import("./wiring/contexts.ts");
+    const { openContext } = await import("./core/wiring/contexts.ts");
     return openContext(
       name,
       text,

@@ -39,7 +39,7 @@ const embedded = [
 /** What a bundle is made from besides packages. */
 const sources = [
   ...["main.ts", "deno.json", "deno.lock"],
-  ...["core", "dashboard", "demo", "wiring", "scripts"],
+  ...["core", "dashboard", "scripts"],
 ];
 
 /** All parts of a checkout that an executable is made from. */

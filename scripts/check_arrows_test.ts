@@ -20,7 +20,7 @@ Deno.test("checkFile() names an arrow that was turned round", () => {
 });
 
 Deno.test("checkFile() names an arrow that was turned round between rooms inside of one", () => {
-  const [plan, items] = ["core/agent/host_plan/x.ts", "core/agent/items/x.ts"];
+  const [plan, items] = ["core/agent/engine/host_plan/x.ts", "core/agent/services/items/x.ts"];
   check(plan, `import { x } from "../items/items.ts";`, undefined);
   check(items, `import { x } from "../host_plan/x.ts";`, /"agent\/items" → "agent\/host_plan"/);
   check("core/tosca/read/x.ts", `import { x } from "../nodes/x.ts";`, /"tosca\/nodes"/);
@@ -51,8 +51,8 @@ Deno.test("checkFile() keeps private files in their folder and packages in their
 
 Deno.test("checkFile() lets main.ts alone import what is wired", () => {
   check("main.ts", `await import("./wiring/tls.ts");`, undefined);
-  check("wiring/tls.ts", `import { x } from "./contexts.ts";`, undefined);
-  check("scripts/dev.ts", `import { x } from "../wiring/tls.ts";`, /only main\.ts/);
+  check("core/wiring/tls.ts", `import { x } from "./contexts.ts";`, undefined);
+  check("scripts/dev.ts", `import { x } from "../core/wiring/tls.ts";`, /only main\.ts/);
 });
 
 Deno.test("checkFile() finds what the executable would not have", () => {

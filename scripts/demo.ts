@@ -7,9 +7,9 @@
  */
 import { buildDashboard } from "./build_dashboard.ts";
 import { buildPlugins } from "./build_plugins.ts";
-import { playDemo } from "../demo/play_demo.ts";
-import { say } from "../demo/say.ts";
-import { checkoutProgram } from "../demo/session.ts";
+import { playDemo } from "../core/demo/play_demo.ts";
+import { say } from "../core/demo/say.ts";
+import { checkoutProgram } from "../core/demo/session.ts";
 import { readArguments } from "./read_arguments.ts";
 
 if (import.meta.main) {

@@ -10,12 +10,12 @@
  */
 import { buildDashboard } from "./build_dashboard.ts";
 import { buildPlugins } from "./build_plugins.ts";
-import { Session } from "../demo/session.ts";
+import { Session } from "../core/demo/session.ts";
 import { readArguments } from "./read_arguments.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 const watched = [
-  ...["main.ts", "core", "dashboard", "demo", "wiring"],
+  ...["main.ts", "core", "dashboard"],
   ...["profiles", "plugins-wasm", "plugin-pdk"],
 ];
 const names = ["alpha", "bravo", "charlie", "delta", "echo", "foxtrot", "golf", "hotel"];

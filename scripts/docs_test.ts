@@ -4,7 +4,7 @@ import { walkFiles } from "./walk.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 /** A file or a folder of ours, as text names it. */
-const ownPath = /`((?:core|demo|docs|plugins-wasm|profiles|scripts|tests|wiring)\/[\w./-]+)`/g;
+const ownPath = /`((?:core|docs|plugins-wasm|profiles|scripts|tests)\/[\w./-]+)`/g;
 /** `[words](path#heading)`; what has a scheme is somewhere else. */
 const link = /\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]*))?\)/g;
 

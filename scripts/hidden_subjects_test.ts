@@ -15,7 +15,7 @@ const most: Readonly<Record<string, number>> = {
 
 Deno.test("sentences for users name the thing: no room has more words that hide it than before", () => {
   const found: Record<string, string[]> = {};
-  const rooms = ["core", "dashboard", "demo", "plugins-wasm", "wiring"];
+  const rooms = ["core", "dashboard", "plugins-wasm"];
   for (const path of [...walkFiles(root, rooms, ".ts"), ...walkFiles(root, rooms, ".tsx")]) {
     if (path.endsWith("_test.ts")) continue;
     const room = path.split("/").slice(0, path.startsWith("core/") ? 2 : 1).join("/");

@@ -9,7 +9,7 @@ const overSentence =
 
 Deno.test("no decision is made by what a sentence of ours says: problems and observations have codes", () => {
   const found: string[] = [];
-  for (const path of walkFiles(root, ["core", "dashboard", "demo", "main.ts", "wiring"], ".ts")) {
+  for (const path of walkFiles(root, ["core", "dashboard", "main.ts"], ".ts")) {
     if (path.endsWith("_test.ts")) continue;
     const lines = Deno.readTextFileSync(root + path).split("\n");
     lines.forEach((line, at) => {

@@ -3,7 +3,7 @@ import { walkFiles } from "./walk.ts";
 import { readsWallTime, wallTimeUses } from "./wall_time.ts";
 
 const root = new URL("..", import.meta.url).pathname;
-const folders = ["core", "demo", "main.ts", "plugin-pdk", "plugins-wasm", "wiring"];
+const folders = ["core", "main.ts", "plugin-pdk", "plugins-wasm"];
 
 Deno.test("every file that reads wall time is in scripts/wall_time.ts, with the reason why it may", () => {
   const found: string[] = [];

@@ -1,8 +1,8 @@
 import type { AttachedProcess, Endpoint, TerminalWish } from "../ports/mod.ts";
-import type { AttachCommand } from "./members/attach.ts";
-import type { Membership } from "./members/membership.ts";
-import type { PeerUseCases } from "./members/peers.ts";
-import type { MeshUseCases } from "./mesh/mesh_use_cases.ts";
+import type { AttachCommand } from "./runtime/members/attach.ts";
+import type { Membership } from "./runtime/members/membership.ts";
+import type { PeerUseCases } from "./runtime/members/peers.ts";
+import type { MeshUseCases } from "./features/mesh/mesh_use_cases.ts";
 import type { UseCases } from "./use_cases.ts";
 
 /** An agent of one host. */

@@ -1,10 +1,10 @@
 import { ProblemError } from "../base/mod.ts";
-import type { Isolation } from "./fencing/isolation.ts";
-import { readServices } from "./inspect/read_services.ts";
-import type { MembersContext } from "./members/members_context.ts";
-import type { DataDesk } from "./moving/data_desk.ts";
-import type { DataExports } from "./moving/data_exports.ts";
-import type { DataUseCases } from "./moving/data_use_cases.ts";
+import type { Isolation } from "./runtime/fencing/isolation.ts";
+import { readServices } from "./features/status/inspect/read_services.ts";
+import type { MembersContext } from "./runtime/members/members_context.ts";
+import type { DataDesk } from "./features/data/moves/data_desk.ts";
+import type { DataExports } from "./features/data/moves/data_exports.ts";
+import type { DataUseCases } from "./features/data/moves/data_use_cases.ts";
 
 /** Answers what people ask of data. */
 export function answerData(

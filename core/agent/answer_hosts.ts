@@ -1,8 +1,8 @@
-import type { Isolation } from "./fencing/isolation.ts";
-import type { HostsContext } from "./hosts/hosts_context.ts";
-import type { HostUseCases } from "./hosts/host_use_cases.ts";
-import { listHosts } from "./hosts/list_hosts.ts";
-import { type HostAdmin, rehearse } from "./hosts/mod.ts";
+import type { Isolation } from "./runtime/fencing/isolation.ts";
+import type { HostsContext } from "./features/hosts/admin/hosts_context.ts";
+import type { HostUseCases } from "./features/hosts/admin/host_use_cases.ts";
+import { listHosts } from "./features/hosts/admin/list_hosts.ts";
+import { type HostAdmin, rehearse } from "./features/hosts/admin/mod.ts";
 
 /** Answers what people ask of hosts. */
 export function answerHosts(

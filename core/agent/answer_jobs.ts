@@ -1,8 +1,8 @@
-import type { Isolation } from "./fencing/isolation.ts";
-import { readNamedServices } from "./inspect/read_services.ts";
-import type { JobDesk } from "./jobs/job_desk.ts";
-import type { JobUseCases } from "./jobs/job_use_cases.ts";
-import type { MembersContext } from "./members/members_context.ts";
+import type { Isolation } from "./runtime/fencing/isolation.ts";
+import { readNamedServices } from "./features/status/inspect/read_services.ts";
+import type { JobDesk } from "./features/tasks/jobs/job_desk.ts";
+import type { JobUseCases } from "./features/tasks/jobs/job_use_cases.ts";
+import type { MembersContext } from "./runtime/members/members_context.ts";
 
 /** Answers what people ask of jobs. */
 export function answerJobs(

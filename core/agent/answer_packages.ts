@@ -1,11 +1,11 @@
 import { defaultNamespace } from "../base/mod.ts";
 import type { PluginRuntime } from "../ports/mod.ts";
-import type { Isolation } from "./fencing/isolation.ts";
-import { PackageDesk } from "./packages/package_desk.ts";
-import type { PackageUseCases } from "./packages/package_use_cases.ts";
-import type { PackagesContext } from "./packages/packages_context.ts";
-import { asRegistered } from "./packages/profiles.ts";
-import { listTypes, showType } from "./packages/types.ts";
+import type { Isolation } from "./runtime/fencing/isolation.ts";
+import { PackageDesk } from "./services/packages/package_desk.ts";
+import type { PackageUseCases } from "./services/packages/package_use_cases.ts";
+import type { PackagesContext } from "./services/packages/packages_context.ts";
+import { asRegistered } from "./services/packages/profiles.ts";
+import { listTypes, showType } from "./services/packages/types.ts";
 
 /** Answers what people ask of packages. */
 export function answerPackages(

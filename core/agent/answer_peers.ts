@@ -1,11 +1,11 @@
 import { jsonToClout } from "../clout/mod.ts";
 import { type CopyRequest, CopySource } from "../copy/mod.ts";
 import type { HostPlan } from "../plan/mod.ts";
-import { Backups } from "./data/backups.ts";
-import { findShared } from "./data/moved_data.ts";
-import { planHere } from "./deploy/plan_here.ts";
-import { memoryUsedHere } from "./hosts/mod.ts";
-import { ownedHere } from "./members/owned_there.ts";
+import { Backups } from "./features/data/directories/backups.ts";
+import { findShared } from "./features/data/directories/moved_data.ts";
+import { planHere } from "./engine/deploy/plan_here.ts";
+import { memoryUsedHere } from "./features/hosts/admin/mod.ts";
+import { ownedHere } from "./runtime/members/owned_there.ts";
 import type {
   BackupAnswer,
   BackupRequest,
@@ -16,12 +16,12 @@ import type {
   OwnedWanted,
   PeerUseCases,
   UsedMemory,
-} from "./members/peers.ts";
-import type { UpkeepAnswer, UpkeepRequest } from "./members/upkeep_requests.ts";
-import type { DataExports } from "./moving/data_exports.ts";
-import type { MoveDesk } from "./moving/move_desk.ts";
-import type { ReconcileContext } from "./reconcile/reconcile_context.ts";
-import type { TrustDesk } from "./security/mod.ts";
+} from "./runtime/members/peers.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./runtime/members/upkeep_requests.ts";
+import type { DataExports } from "./features/data/moves/data_exports.ts";
+import type { MoveDesk } from "./features/data/moves/move_desk.ts";
+import type { ReconcileContext } from "./engine/reconcile/reconcile_context.ts";
+import type { TrustDesk } from "./features/security/trust/mod.ts";
 import type { Upkeep } from "./upkeep.ts";
 
 /** Answers what agents of other hosts ask, and this one's own drafts: the same questions give the same plans. */

@@ -1,21 +1,25 @@
 import { ProblemError } from "../base/mod.ts";
-import type { Deployer } from "./deploy/deployer.ts";
-import { ejectService } from "./deploy/eject.ts";
-import { readHistory } from "./deploy/history.ts";
-import { rollBackTo } from "./deploy/rollbacks.ts";
-import { renderScript } from "./deploy/script.ts";
-import type { Isolation } from "./fencing/isolation.ts";
-import type { DeployContext } from "./deploy/deploy_context.ts";
-import { findExec } from "./inspect/attach_commands.ts";
-import { findLogs } from "./inspect/find_logs.ts";
-import { readConnections } from "./inspect/connections_elsewhere.ts";
-import { follow } from "./inspect/follow.ts";
-import { readNamedServices } from "./inspect/read_services.ts";
-import { readOptions } from "./inspect/service_options.ts";
-import { readOutputs, showInstances, showService } from "./inspect/service_detail.ts";
-import type { MoveDesk } from "./moving/move_desk.ts";
-import type { Loop } from "./reconcile/loop.ts";
-import type { RunDesk } from "./runs/run_desk.ts";
+import type { Deployer } from "./engine/deploy/deployer.ts";
+import { ejectService } from "./engine/deploy/eject.ts";
+import { readHistory } from "./engine/deploy/history.ts";
+import { rollBackTo } from "./engine/deploy/rollbacks.ts";
+import { renderScript } from "./engine/deploy/script.ts";
+import type { Isolation } from "./runtime/fencing/isolation.ts";
+import type { DeployContext } from "./engine/deploy/deploy_context.ts";
+import { findExec } from "./features/status/inspect/attach_commands.ts";
+import { findLogs } from "./features/status/inspect/find_logs.ts";
+import { readConnections } from "./features/status/inspect/connections_elsewhere.ts";
+import { follow } from "./features/status/inspect/follow.ts";
+import { readNamedServices } from "./features/status/inspect/read_services.ts";
+import { readOptions } from "./features/status/inspect/service_options.ts";
+import {
+  readOutputs,
+  showInstances,
+  showService,
+} from "./features/status/inspect/service_detail.ts";
+import type { MoveDesk } from "./features/data/moves/move_desk.ts";
+import type { Loop } from "./engine/reconcile/loop.ts";
+import type { RunDesk } from "./features/tasks/runs/run_desk.ts";
 import type { ServiceUseCases } from "./service_use_cases.ts";
 
 /** Answers what people ask of services. */

@@ -8,15 +8,15 @@ import {
 import { contractVersions } from "../plugin/mod.ts";
 import { type HostSpec, openOwnStore, openStore, stateFormat } from "../store/mod.ts";
 import { ringKeys } from "../trust/mod.ts";
-import type { AgentOptions, AgentPorts } from "./context/agent_ports.ts";
-import { forget } from "./context/forget.ts";
-import { checkMode } from "./hosts/check_mode.ts";
-import { checkMachine } from "./hosts/own_machine.ts";
-import { underOwnName } from "./hosts/own_name.ts";
-import { hostIdOf } from "./hosts/seed.ts";
-import { bootCharacters } from "./hosts/tell_absence.ts";
-import { GossipMembership } from "./members/gossip_membership.ts";
-import type { HostTrust } from "./security/mod.ts";
+import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
+import { forget } from "./runtime/context/forget.ts";
+import { checkMode } from "./features/hosts/admin/check_mode.ts";
+import { checkMachine } from "./features/hosts/admin/own_machine.ts";
+import { underOwnName } from "./features/hosts/admin/own_name.ts";
+import { hostIdOf } from "./features/hosts/admin/seed.ts";
+import { bootCharacters } from "./features/hosts/admin/tell_absence.ts";
+import { GossipMembership } from "./runtime/members/gossip_membership.ts";
+import type { HostTrust } from "./features/security/trust/mod.ts";
 
 /**
  * Opens the host's own files and the state, starts the gossip, and writes the host's document: what an agent does before it has parts.

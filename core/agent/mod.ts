@@ -12,21 +12,26 @@
  *     await Promise.all([agent.run(signal), serve(agent.useCases)]);
  */
 export { createAgent } from "./create_agent.ts";
-export type { EvaluationPlace } from "./service/evaluation.ts";
-export type { Language, ProfileFiles } from "./packages/language.ts";
+export type { EvaluationPlace } from "./services/state/evaluation.ts";
+export type { Language, ProfileFiles } from "./services/packages/language.ts";
 export type { CopyRequest } from "../copy/mod.ts";
-export { copyParts } from "./data/copy_parts.ts";
-export { toscaLanguage } from "./packages/tosca_language.ts";
-export { builtInDigest } from "./packages/built_in.ts";
-export { beatMeanwhile } from "./fencing/beat_meanwhile.ts";
-export { bootCharacters } from "./hosts/tell_absence.ts";
-export { joinCluster, type JoinOptions } from "./hosts/join.ts";
-export { lockHost } from "./hosts/lock_host.ts";
-export { chooseOwnAddress } from "./hosts/own_address.ts";
-export { checkMachine } from "./hosts/own_machine.ts";
-export { checkSeed, seedCluster, type Seeded, seedingNote } from "./hosts/seed.ts";
+export { copyParts } from "./features/data/directories/copy_parts.ts";
+export { toscaLanguage } from "./services/packages/tosca_language.ts";
+export { builtInDigest } from "./services/packages/built_in.ts";
+export { beatMeanwhile } from "./runtime/fencing/beat_meanwhile.ts";
+export { bootCharacters } from "./features/hosts/admin/tell_absence.ts";
+export { joinCluster, type JoinOptions } from "./features/hosts/admin/join.ts";
+export { lockHost } from "./features/hosts/admin/lock_host.ts";
+export { chooseOwnAddress } from "./features/hosts/admin/own_address.ts";
+export { checkMachine } from "./features/hosts/admin/own_machine.ts";
+export { checkSeed, seedCluster, type Seeded, seedingNote } from "./features/hosts/admin/seed.ts";
 export type { Agent } from "./agent.ts";
-export type { AgentOptions, AgentPorts, Embedded, SeedOptions } from "./context/agent_ports.ts";
+export type {
+  AgentOptions,
+  AgentPorts,
+  Embedded,
+  SeedOptions,
+} from "./runtime/context/agent_ports.ts";
 export {
   type BackupAnswer,
   type BackupRequest,
@@ -36,8 +41,8 @@ export {
   type Peers,
   type PeerUseCases,
   unreachablePeers,
-} from "./members/peers.ts";
-export type { Hint, MemberFacts, Membership } from "./members/membership.ts";
+} from "./runtime/members/peers.ts";
+export type { Hint, MemberFacts, Membership } from "./runtime/members/membership.ts";
 export type {
   HostServices,
   LoadedPlugin,
@@ -47,44 +52,55 @@ export type {
   PluginInvoker,
   PluginRequest,
   PluginSource,
-} from "./plugins/mod.ts";
-export { HostTrust, openTrust, type TrustOwner } from "./security/mod.ts";
-export { joinByToken, type JoinDoor, type TokenJoin } from "./hosts/join_by_token.ts";
-export { rejoinWithKeys } from "./hosts/rejoin_with_keys.ts";
-export type * from "./security/trust_use_cases.ts";
+} from "./services/plugins/mod.ts";
+export { HostTrust, openTrust, type TrustOwner } from "./features/security/trust/mod.ts";
+export {
+  joinByToken,
+  type JoinDoor,
+  type TokenJoin,
+} from "./features/hosts/admin/join_by_token.ts";
+export { rejoinWithKeys } from "./features/hosts/admin/rejoin_with_keys.ts";
+export type * from "./features/security/trust/trust_use_cases.ts";
 export type { TypeDetail, TypeKind, TypeSummary, ValueDefinition } from "../tosca/mod.ts";
 export type * from "./use_cases.ts";
 export type * from "./service_use_cases.ts";
-export type * from "./hosts/host_use_cases.ts";
-export type * from "./jobs/job_use_cases.ts";
-export type * from "./jobs/views.ts";
-export type * from "./moving/data_use_cases.ts";
-export type * from "./packages/package_use_cases.ts";
-export type { EventType } from "./context/happenings.ts";
-export type * from "./context/progress.ts";
-export type { HostControl } from "./context/host_control.ts";
-export type * from "./reboots/reboot_use_cases.ts";
-export type * from "./deploy/requests.ts";
-export type { FolderChange, FolderUseCases, FolderView } from "./deploy/folders.ts";
-export type * from "./alerts/alert_use_cases.ts";
-export type * from "./backups/backup_use_cases.ts";
-export type { CertificateUseCases, CertificateView } from "./certificates/tell_certificates.ts";
-export type * from "./board/views.ts";
-export { type RestoredState, restoreState } from "./recovery/restore_state.ts";
-export type * from "./recovery/state_backup_use_cases.ts";
-export type * from "./hosts/views.ts";
-export type * from "./hosts/rehearsal_views.ts";
-export type * from "./inspect/views.ts";
-export type * from "./members/attach.ts";
-export type { BackupResult, UpkeepAnswer, UpkeepRequest } from "./members/upkeep_requests.ts";
-export type { MetricFamily } from "./metrics/family.ts";
-export type { MetricsTargets } from "./metrics/targets.ts";
-export type { InstanceDoors, MakeDoors } from "./mesh/mesh_sockets.ts";
-export type * from "./mesh/mesh_use_cases.ts";
-export { ProposalRefused } from "./deploy/proposal_refused.ts";
-export type * from "./moving/requests.ts";
-export type * from "./packages/views.ts";
-export type * from "./runs/requests.ts";
-export type * from "./service/views.ts";
-export type * from "./stories/views.ts";
-export { checkShare } from "./hosts/check_share.ts";
+export type * from "./features/hosts/admin/host_use_cases.ts";
+export type * from "./features/tasks/jobs/job_use_cases.ts";
+export type * from "./features/tasks/jobs/views.ts";
+export type * from "./features/data/moves/data_use_cases.ts";
+export type * from "./services/packages/package_use_cases.ts";
+export type { EventType } from "./runtime/context/happenings.ts";
+export type * from "./runtime/context/progress.ts";
+export type { HostControl } from "./runtime/context/host_control.ts";
+export type * from "./features/hosts/reboots/reboot_use_cases.ts";
+export type * from "./engine/deploy/requests.ts";
+export type { FolderChange, FolderUseCases, FolderView } from "./engine/deploy/folders.ts";
+export type * from "./features/status/alerts/alert_use_cases.ts";
+export type * from "./features/data/backups/backup_use_cases.ts";
+export type {
+  CertificateUseCases,
+  CertificateView,
+} from "./features/security/certificates/tell_certificates.ts";
+export type * from "./features/status/overview/views.ts";
+export { type RestoredState, restoreState } from "./features/recovery/restore_state.ts";
+export type * from "./features/recovery/state_backup_use_cases.ts";
+export type * from "./features/hosts/admin/views.ts";
+export type * from "./features/hosts/admin/rehearsal_views.ts";
+export type * from "./features/status/inspect/views.ts";
+export type * from "./runtime/members/attach.ts";
+export type {
+  BackupResult,
+  UpkeepAnswer,
+  UpkeepRequest,
+} from "./runtime/members/upkeep_requests.ts";
+export type { MetricFamily } from "./features/status/metrics/family.ts";
+export type { MetricsTargets } from "./features/status/metrics/targets.ts";
+export type { InstanceDoors, MakeDoors } from "./features/mesh/mesh_sockets.ts";
+export type * from "./features/mesh/mesh_use_cases.ts";
+export { ProposalRefused } from "./engine/deploy/proposal_refused.ts";
+export type * from "./features/data/moves/requests.ts";
+export type * from "./services/packages/views.ts";
+export type * from "./features/tasks/runs/requests.ts";
+export type * from "./services/state/views.ts";
+export type * from "./features/status/event_summaries/views.ts";
+export { checkShare } from "./features/hosts/admin/check_share.ts";

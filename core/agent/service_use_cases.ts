@@ -1,5 +1,5 @@
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
-import type { Asking, Progress } from "./context/progress.ts";
+import type { Asking, Progress } from "./runtime/context/progress.ts";
 import type {
   Confirmation,
   DeleteOptions,
@@ -13,12 +13,12 @@ import type {
   RollbackOptions,
   SavedPlan,
   StopOptions,
-} from "./deploy/requests.ts";
-import type { ServiceDetail, ServiceOptions } from "./inspect/views.ts";
-import type { AttachCommand, ExecOptions, LogOptions } from "./members/attach.ts";
-import type { MoveOptions } from "./moving/requests.ts";
-import type { RunChange, RunRequest, RunView } from "./runs/requests.ts";
-import type { ConnectionView, InstanceView, ServiceView } from "./service/views.ts";
+} from "./engine/deploy/requests.ts";
+import type { ServiceDetail, ServiceOptions } from "./features/status/inspect/views.ts";
+import type { AttachCommand, ExecOptions, LogOptions } from "./runtime/members/attach.ts";
+import type { MoveOptions } from "./features/data/moves/requests.ts";
+import type { RunChange, RunRequest, RunView } from "./features/tasks/runs/requests.ts";
+import type { ConnectionView, InstanceView, ServiceView } from "./services/state/views.ts";
 
 /** What an agent does with services and their instances. */
 export interface ServiceUseCases {

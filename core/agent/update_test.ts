@@ -7,7 +7,7 @@ import {
   helloRequest,
 } from "../../tests/support/simulated_service.ts";
 import type { JsonObject } from "../base/mod.ts";
-import type { DeployRequest } from "./deploy/requests.ts";
+import type { DeployRequest } from "./engine/deploy/requests.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 

@@ -1,33 +1,36 @@
-import { AlertDesk } from "./alerts/alert_desk.ts";
-import { AlertKeeper } from "./alerts/alert_keeper.ts";
-import { BackupDesk } from "./backups/backup_desk.ts";
-import { BackupKeeper } from "./backups/backup_keeper.ts";
-import { BackupQueue } from "./backups/backup_queue.ts";
-import { backupAges, backupNotes, viewBackups } from "./backups/tell_backups.ts";
-import { BoardDesk } from "./board/board_desk.ts";
-import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
-import { ChallengeServer } from "./certificates/challenge_server.ts";
-import { renewCertificates } from "./certificates/renew_certificates.ts";
-import { isOver } from "./certificates/renewal.ts";
-import { SealedKeys } from "./certificates/sealed_keys.ts";
-import { certificateNotes, viewCertificates } from "./certificates/tell_certificates.ts";
-import type { AgentPorts } from "./context/agent_ports.ts";
-import type { HostControl } from "./context/host_control.ts";
-import type { Deployer } from "./deploy/deployer.ts";
-import type { Isolation } from "./fencing/isolation.ts";
-import type { HostAdmin } from "./hosts/mod.ts";
-import { findExec } from "./inspect/attach_commands.ts";
-import { readServices } from "./inspect/read_services.ts";
-import type { UpkeepAnswer, UpkeepRequest } from "./members/upkeep_requests.ts";
-import type { DataExports } from "./moving/data_exports.ts";
-import { RebootDesk } from "./reboots/reboot_desk.ts";
-import { RebootKeeper } from "./reboots/reboot_keeper.ts";
-import { withoutRebooting } from "./reboots/round.ts";
-import { SystemdControl } from "./reboots/systemd_control.ts";
-import type { ReconcileContext } from "./reconcile/reconcile_context.ts";
-import { StateBackupController } from "./recovery/state_backup_controller.ts";
-import type { TrustDesk } from "./security/mod.ts";
-import type { ServiceState } from "./service/service_state.ts";
+import { AlertDesk } from "./features/status/alerts/alert_desk.ts";
+import { AlertKeeper } from "./features/status/alerts/alert_keeper.ts";
+import { BackupDesk } from "./features/data/backups/backup_desk.ts";
+import { BackupKeeper } from "./features/data/backups/backup_keeper.ts";
+import { BackupQueue } from "./features/data/backups/backup_queue.ts";
+import { backupAges, backupNotes, viewBackups } from "./features/data/backups/tell_backups.ts";
+import { BoardDesk } from "./features/status/overview/board_desk.ts";
+import { CertificateKeeper } from "./features/security/certificates/certificate_keeper.ts";
+import { ChallengeServer } from "./features/security/certificates/challenge_server.ts";
+import { renewCertificates } from "./features/security/certificates/renew_certificates.ts";
+import { isOver } from "./features/security/certificates/renewal.ts";
+import { SealedKeys } from "./features/security/certificates/sealed_keys.ts";
+import {
+  certificateNotes,
+  viewCertificates,
+} from "./features/security/certificates/tell_certificates.ts";
+import type { AgentPorts } from "./runtime/context/agent_ports.ts";
+import type { HostControl } from "./runtime/context/host_control.ts";
+import type { Deployer } from "./engine/deploy/deployer.ts";
+import type { Isolation } from "./runtime/fencing/isolation.ts";
+import type { HostAdmin } from "./features/hosts/admin/mod.ts";
+import { findExec } from "./features/status/inspect/attach_commands.ts";
+import { readServices } from "./features/status/inspect/read_services.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./runtime/members/upkeep_requests.ts";
+import type { DataExports } from "./features/data/moves/data_exports.ts";
+import { RebootDesk } from "./features/hosts/reboots/reboot_desk.ts";
+import { RebootKeeper } from "./features/hosts/reboots/reboot_keeper.ts";
+import { withoutRebooting } from "./features/hosts/reboots/round.ts";
+import { SystemdControl } from "./features/hosts/reboots/systemd_control.ts";
+import type { ReconcileContext } from "./engine/reconcile/reconcile_context.ts";
+import { StateBackupController } from "./features/recovery/state_backup_controller.ts";
+import type { TrustDesk } from "./features/security/trust/mod.ts";
+import type { ServiceState } from "./services/state/service_state.ts";
 import type { UseCases } from "./use_cases.ts";
 
 interface UpkeepParts {

@@ -1,11 +1,11 @@
 import type { StateEvent } from "../store/mod.ts";
-import type { AlertUseCases } from "./alerts/alert_use_cases.ts";
-import type { BackupUseCases } from "./backups/backup_use_cases.ts";
-import type { BoardView } from "./board/views.ts";
-import type { CertificateUseCases } from "./certificates/tell_certificates.ts";
-import type { FolderUseCases } from "./deploy/folders.ts";
-import type { HostUseCases } from "./hosts/host_use_cases.ts";
-import type { ClusterStatus } from "./hosts/views.ts";
+import type { AlertUseCases } from "./features/status/alerts/alert_use_cases.ts";
+import type { BackupUseCases } from "./features/data/backups/backup_use_cases.ts";
+import type { BoardView } from "./features/status/overview/views.ts";
+import type { CertificateUseCases } from "./features/security/certificates/tell_certificates.ts";
+import type { FolderUseCases } from "./engine/deploy/folders.ts";
+import type { HostUseCases } from "./features/hosts/admin/host_use_cases.ts";
+import type { ClusterStatus } from "./features/hosts/admin/views.ts";
 import type {
   AgentStatus,
   DoctorFinding,
@@ -13,18 +13,18 @@ import type {
   Explanation,
   FoundService,
   NamespaceView,
-} from "./inspect/views.ts";
-import type { MetricFamily } from "./metrics/family.ts";
-import type { MetricsOptions } from "./metrics/metrics_desk.ts";
-import type { MetricsTargets, TargetKind } from "./metrics/targets.ts";
-import type { JobUseCases } from "./jobs/job_use_cases.ts";
-import type { DataUseCases } from "./moving/data_use_cases.ts";
-import type { PackageUseCases } from "./packages/package_use_cases.ts";
-import type { RebootUseCases } from "./reboots/reboot_use_cases.ts";
-import type { StateBackupUseCases } from "./recovery/state_backup_use_cases.ts";
-import type { TrustUseCases } from "./security/trust_use_cases.ts";
+} from "./features/status/inspect/views.ts";
+import type { MetricFamily } from "./features/status/metrics/family.ts";
+import type { MetricsOptions } from "./features/status/metrics/metrics_desk.ts";
+import type { MetricsTargets, TargetKind } from "./features/status/metrics/targets.ts";
+import type { JobUseCases } from "./features/tasks/jobs/job_use_cases.ts";
+import type { DataUseCases } from "./features/data/moves/data_use_cases.ts";
+import type { PackageUseCases } from "./services/packages/package_use_cases.ts";
+import type { RebootUseCases } from "./features/hosts/reboots/reboot_use_cases.ts";
+import type { StateBackupUseCases } from "./features/recovery/state_backup_use_cases.ts";
+import type { TrustUseCases } from "./features/security/trust/trust_use_cases.ts";
 import type { ServiceUseCases } from "./service_use_cases.ts";
-import type { StoryFilter, StoryView } from "./stories/views.ts";
+import type { StoryFilter, StoryView } from "./features/status/event_summaries/views.ts";
 
 /**
  * What an agent does for people: the API calls these and nothing else.

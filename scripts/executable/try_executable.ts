@@ -1,4 +1,4 @@
-import { Session } from "../../demo/session.ts";
+import { Session } from "../../core/demo/session.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 

@@ -1,7 +1,7 @@
 /** Names over real sockets on loopback, asked for by a resolver that is not ours. */
 import assert from "node:assert/strict";
-import { NameDesk } from "../../core/agent/mesh/name_desk.ts";
-import { serveNames } from "../../core/agent/mesh/serve_names.ts";
+import { NameDesk } from "../../core/agent/features/mesh/name_desk.ts";
+import { serveNames } from "../../core/agent/features/mesh/serve_names.ts";
 import { copy } from "../../core/mesh/_examples.ts";
 import type { Clock } from "../../core/ports/mod.ts";
 import { networkTransports, systemClock, systemRandom } from "../../core/platform/mod.ts";

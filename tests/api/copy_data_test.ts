@@ -5,7 +5,7 @@ import { ApiServer } from "../../core/api/server/mod.ts";
 import { ProblemError } from "../../core/base/mod.ts";
 import { type CopyProgress, IncomingCopy } from "../../core/copy/mod.ts";
 import { serveByTls, type TlsServer, upgradeTlsRequest } from "../../core/platform/tls/mod.ts";
-import { tlsPeers } from "../../wiring/tls.ts";
+import { tlsPeers } from "../../core/wiring/tls.ts";
 import { localParts, withCopy } from "../support/copied_directory.ts";
 import { eventually } from "../support/eventually.ts";
 import { fakeAgent, silent } from "../support/fake_agent.ts";

@@ -6,7 +6,7 @@ import { connectToSocket, serveOnSocket } from "../../core/platform/http/mod.ts"
 import { connectByTls, serveByTls } from "../../core/platform/tls/mod.ts";
 import type { Connection } from "../../core/api/mod.ts";
 import { identityOf, type Revocation } from "../../core/trust/mod.ts";
-import { serveDashboard } from "../../wiring/dashboard.ts";
+import { serveDashboard } from "../../core/wiring/dashboard.ts";
 import { fakeAgent, silent } from "../support/fake_agent.ts";
 import { anAuthority, credentialsOf, serverName } from "../support/trust_material.ts";
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import { Bench, loadPlugin, readCases } from "../../core/author/mod.ts";
 import { fillEngine } from "../../core/platform/extism/mod.ts";
-import { workbench } from "../../wiring/workbench.ts";
+import { workbench } from "../../core/wiring/workbench.ts";
 import { compileGuest } from "../support/plugins.ts";
 
 const root = new URL("../..", import.meta.url);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { HostTrust } from "../../core/agent/mod.ts";
 import { problem, ProblemError } from "../../core/base/mod.ts";
 import { serveByTls } from "../../core/platform/tls/mod.ts";
-import { tlsPeers } from "../../wiring/tls.ts";
+import { tlsPeers } from "../../core/wiring/tls.ts";
 import { anAuthority, cluster, credentialsOf } from "../support/trust_material.ts";
 
 Deno.test("tlsPeers() throws the problem for which another agent refuses", async () => {

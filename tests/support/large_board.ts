@@ -1,8 +1,8 @@
 import * as fs from "node:fs";
-import { BoardDesk } from "../../core/agent/board/board_desk.ts";
-import { HostLoads } from "../../core/agent/members/host_loads.ts";
-import type { KnownSummary } from "../../core/agent/service/kept_summaries.ts";
-import { ServiceSummaries } from "../../core/agent/service/summaries.ts";
+import { BoardDesk } from "../../core/agent/features/status/overview/board_desk.ts";
+import { HostLoads } from "../../core/agent/runtime/members/host_loads.ts";
+import type { KnownSummary } from "../../core/agent/services/state/kept_summaries.ts";
+import { ServiceSummaries } from "../../core/agent/services/state/summaries.ts";
 import { systemClock } from "../../core/platform/mod.ts";
 import type { Store } from "../../core/store/mod.ts";
 import { largeCluster } from "./large_cluster.ts";

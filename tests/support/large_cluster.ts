@@ -1,5 +1,5 @@
-import type { BoardHost } from "../../core/agent/board/views.ts";
-import type { ServiceSummary } from "../../core/agent/service/summaries.ts";
+import type { BoardHost } from "../../core/agent/features/status/overview/views.ts";
+import type { ServiceSummary } from "../../core/agent/services/state/summaries.ts";
 
 const words = ["ad", "pay", "price", "page", "image", "chat", "user", "log", "file", "tax"];
 const parts = ["gate", "web", "sync", "store", "cache", "hook", "queue", "index", "feed", "job"];

@@ -3,9 +3,9 @@
  */
 import assert from "node:assert/strict";
 import { stableJson } from "../../core/base/mod.ts";
-import { execute } from "../../core/agent/execute/execute.ts";
-import { runStep } from "../../core/agent/execute/effects.ts";
-import { PluginInvoker, type PluginRequest } from "../../core/agent/plugins/mod.ts";
+import { execute } from "../../core/agent/engine/execute/execute.ts";
+import { runStep } from "../../core/agent/engine/execute/effects.ts";
+import { PluginInvoker, type PluginRequest } from "../../core/agent/services/plugins/mod.ts";
 import { ExtismRuntime } from "../../core/platform/extism/mod.ts";
 import type { Effect, Step } from "../../core/plan/mod.ts";
 import type {

@@ -1,7 +1,7 @@
 /**
  * Requests to plugins, with what a test does not care for filled in.
  */
-import type { PluginRequest } from "../../core/agent/plugins/mod.ts";
+import type { PluginRequest } from "../../core/agent/services/plugins/mod.ts";
 import type { HostFacts, Item, Relation, Verb } from "../../core/plugin/mod.ts";
 
 /** A host whose paths are those of system mode. */

@@ -2,7 +2,7 @@
  * Plugins for tests: the built ones, and guests that a test writes itself.
  */
 import { parse } from "yaml";
-import type { LoadedPlugin, PluginSource } from "../../core/agent/plugins/mod.ts";
+import type { LoadedPlugin, PluginSource } from "../../core/agent/services/plugins/mod.ts";
 import { problem, ProblemError } from "../../core/base/mod.ts";
 import { type Manifest, readManifest } from "../../core/plugin/mod.ts";
 import { buildPlugins, compilePlugin, kitSources } from "../../scripts/build_plugins.ts";

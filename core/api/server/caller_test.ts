@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { localAsker } from "../../agent/context/progress.ts";
+import { localAsker } from "../../agent/runtime/context/progress.ts";
 import { callerOnHost, formatCaller, localCaller } from "./caller.ts";
 
 Deno.test("who gives a command through sudo is named with the host", () => {

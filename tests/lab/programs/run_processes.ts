@@ -6,9 +6,9 @@
  *
  * Two processes print their arguments and environment as JSON: one with plain words, one with the worst there are.
  */
-import { execute } from "../../../core/agent/execute/execute.ts";
-import { runStep } from "../../../core/agent/execute/effects.ts";
-import { type LoadedPlugin, PluginInvoker } from "../../../core/agent/plugins/mod.ts";
+import { execute } from "../../../core/agent/engine/execute/execute.ts";
+import { runStep } from "../../../core/agent/engine/execute/effects.ts";
+import { type LoadedPlugin, PluginInvoker } from "../../../core/agent/services/plugins/mod.ts";
 import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import {
   lineLogger,

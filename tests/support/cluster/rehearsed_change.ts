@@ -1,4 +1,4 @@
-/** A rehearsal beside what really becomes of a cluster: what `core/agent/hosts/rehearse_test.ts` and `deno task sim --rehearse` run. */
+/** A rehearsal beside what really becomes of a cluster: what `core/agent/features/hosts/admin/rehearse_test.ts` and `deno task sim --rehearse` run. */
 import type { DeployRequest, RehearsalView } from "../../../core/agent/mod.ts";
 import { formatServiceRef, type Json, type JsonObject } from "../../../core/base/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";

@@ -1,8 +1,8 @@
 /** Holds the metrics of an agent, and the manual's page about them, to what Prometheus' own tool finds. */
 import assert from "node:assert/strict";
 import type { MetricFamily } from "../../../core/agent/mod.ts";
-import { Tallies } from "../../../core/agent/context/tallies.ts";
-import { ownMetrics } from "../../../core/agent/metrics/own_metrics.ts";
+import { Tallies } from "../../../core/agent/runtime/context/tallies.ts";
+import { ownMetrics } from "../../../core/agent/features/status/metrics/own_metrics.ts";
 import { writeMetrics } from "../../../core/api/server/metrics_text.ts";
 import { systemGauges } from "../../../core/platform/gauges.ts";
 import { testWith } from "../../support/needs.ts";

@@ -1,7 +1,7 @@
 /** The repository classes with the real restic, borg and tar. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { openRepository } from "../../../core/agent/backups/open_repository.ts";
-import type { Repository } from "../../../core/agent/backups/repository.ts";
+import { openRepository } from "../../../core/agent/features/data/backups/open_repository.ts";
+import type { Repository } from "../../../core/agent/features/data/backups/repository.ts";
 import type { ProblemError } from "../../../core/base/mod.ts";
 import type { BackupRule, BackupTool } from "../../../core/plan/mod.ts";
 import { systemClock } from "../../../core/platform/clock.ts";

@@ -1,6 +1,6 @@
 /** Secrets of a workload that runs as another user than the agent, with real users. */
 import assert from "node:assert/strict";
-import { SecretFiles } from "../../../core/agent/security/secret_files.ts";
+import { SecretFiles } from "../../../core/agent/features/security/trust/secret_files.ts";
 import { LocalFiles } from "../../../core/platform/mod.ts";
 import type { Processes } from "../../../core/ports/mod.ts";
 import { item } from "../../support/plugin_requests.ts";

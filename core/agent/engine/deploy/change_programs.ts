@@ -1,0 +1,83 @@
+import { didYouMean, fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { type Instance, isProgram, type Stopped, stoppedBy } from "../../../plan/mod.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import type { Redraft } from "./draft.ts";
+
+/** Restarts instances, or all programs that run. One that is named and stopped is started. */
+export function toRestart(state: ServiceState, names: readonly string[]): Redraft {
+  const there = state.instances.filter(({ want }) => want !== "absent");
+  const ids = there.map(({ id }) => id);
+  const unknown = names.find((each) => !ids.includes(each));
+  if (unknown !== undefined) refuseUnknown(state.ref, unknown, ids);
+  const running = programsOf(state).filter(({ want }) => want === "running");
+  if (names.length === 0 && running.length === 0) refuseStopped(state.ref);
+  const asked = names.length > 0 ? names : running.map(({ id }) => id);
+  const stopped = there.filter((each) => asked.includes(each.id) && stoppedBy(each));
+  return { restart: new Set(asked), stops: new Map(stopped.map(({ id }) => [id, undefined])) };
+}
+
+/** Stops programs that run; nothing where none does. */
+export function toStop(
+  state: ServiceState,
+  names: readonly string[],
+  stopped: Stopped,
+): Redraft | undefined {
+  // Programs that are stopped only for a moment, as for an export, stay stopped from now on.
+  const running = choosePrograms(state, names, "stop")
+    .filter((each) => each.want === "running" || each.stopped?.hold);
+  if (running.length === 0) return undefined;
+  return { stops: new Map(running.map(({ id }) => [id, stopped])) };
+}
+
+/** Starts programs that were stopped; nothing where none was. */
+export function toStart(state: ServiceState, names: readonly string[]): Redraft | undefined {
+  const stopped = choosePrograms(state, names, "start").filter((each) => stoppedBy(each));
+  if (stopped.length === 0) return undefined;
+  return { stops: new Map(stopped.map(({ id }) => [id, undefined])) };
+}
+
+/** Returns the instances that are programs, also those that are stopped. */
+function programsOf({ graph, instances }: ServiceState): Instance[] {
+  return instances.filter(({ want, vertex }) =>
+    want !== "absent" && isProgram(graph?.spec.clout.vertexes.get(vertex))
+  );
+}
+
+/** Returns the programs that are named; all where none is. */
+function choosePrograms(
+  state: ServiceState,
+  names: readonly string[],
+  verb: "stop" | "start",
+): readonly Instance[] {
+  const programs = programsOf(state);
+  const ids = programs.map(({ id }) => id);
+  const other = names.find((each) => !ids.includes(each));
+  if (other === undefined) {
+    return names.length === 0 ? programs : programs.filter(({ id }) => names.includes(id));
+  }
+  if (!state.instances.some(({ id, want }) => id === other && want !== "absent")) {
+    refuseUnknown(state.ref, other, ids);
+  }
+  fail("AGENT_NOT_SUPPORTED", {
+    what: `Cannot ${verb} ${other}`,
+    where: { subject: other },
+    why: "It is not a program: it exists as long as an instance uses it",
+    fix: `Name a program: ${ids.join(", ")}`,
+  });
+}
+
+function refuseStopped(ref: ServiceRef): never {
+  const service = formatServiceRef(ref);
+  fail("AGENT_STOPPED", {
+    what: `Cannot restart service "${service}"`,
+    why: "All its instances are stopped",
+    fix: `Start them: khutulun service start ${service}`,
+  });
+}
+
+function refuseUnknown(ref: ServiceRef, instance: string, ids: readonly string[]): never {
+  fail("AGENT_INSTANCE_UNKNOWN", {
+    what: `Service "${formatServiceRef(ref)}" has no instance "${instance}"`,
+    fix: didYouMean(instance, ids) ?? `It has: ${ids.join(", ")}`,
+  });
+}

@@ -1,0 +1,219 @@
+import {
+  formatServiceRef,
+  problem,
+  ProblemError,
+  type ServiceRef,
+  visibleLine,
+} from "../../../base/mod.ts";
+import {
+  type ChildRequest,
+  mergeInputs,
+  type Parent,
+  type Proposer,
+  refuseChild,
+  refuseDeletion,
+  rulesFor,
+  tooSoon,
+} from "../../../mesh/mod.ts";
+import { readControls } from "../../../plan/mod.ts";
+import type { ChildWish, InputChange, ParentSpec } from "../../../store/mod.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { ChangeAges } from "./change_ages.ts";
+import { childrenOf, servicesAbove, whyWithParent } from "./child_services.ts";
+import { fromTo, isSameWish, withChange } from "./child_wish.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import type { Deployer } from "./deployer.ts";
+import { findTemplate, readTemplate } from "./find_template.ts";
+import { ProposalRefused } from "./proposal_refused.ts";
+import { templateOfProposer } from "./proposer.ts";
+import type { DeployAnswer } from "./requests.ts";
+import { askedNow } from "./write_draft.ts";
+
+/** Who asks for a change of which child service. */
+interface Asked {
+  readonly parent: ServiceRef;
+  readonly instance: string;
+  readonly service: string;
+}
+
+/** How a proposal is carried out. */
+interface Options {
+  /** Only answers what would change. */
+  readonly dryRun?: boolean;
+}
+
+/** Deploys and deletes child services, as instances of their parents propose. */
+export class ChildProposals {
+  readonly #context: DeployContext;
+  readonly #deployer: Deployer;
+  readonly #ages: ChangeAges;
+
+  constructor(context: DeployContext, deployer: Deployer) {
+    this.#context = context;
+    this.#deployer = deployer;
+    this.#ages = new ChangeAges(context.clock);
+  }
+
+  /**
+   * Makes a child service as an instance of its parent wants it. Asking for the same again changes nothing, whatever a person has
+   * changed since. Throws `ProposalRefused`.
+   */
+  async deploy(asked: Asked, request: ChildRequest, { dryRun }: Options): Promise<DeployAnswer> {
+    const why = request.why && visibleLine(request.why);
+    const by = nameOf(asked);
+    const ref = refOf(asked);
+    const answer = await this.#deployer.deployChild(
+      ref,
+      (state) => this.#wanted(asked, { ...request, why }, state),
+      { by, why, isProposed: true, dryRun },
+    );
+    if (answer.changed) await this.#checkParent(asked.parent, ref);
+    return answer;
+  }
+
+  /** Deletes a child service. One that there is not is no error: who gets no answer asks again. */
+  async delete(
+    asked: Asked,
+    { why: reason }: { readonly why?: string },
+    { dryRun }: Options,
+  ): Promise<DeployAnswer> {
+    const why = reason && visibleLine(reason);
+    const by = nameOf(asked);
+    const check = (state: ServiceState) => this.#checkDeletion(asked, why, state);
+    try {
+      return await this.#deployer.delete(refOf(asked), {
+        by,
+        why,
+        isProposed: true,
+        dryRun,
+        check,
+      });
+    } catch (error) {
+      const code = error instanceof ProblemError ? error.problem.code : undefined;
+      if (code !== "AGENT_SERVICE_UNKNOWN") throw error;
+      await this.#proposer(asked);
+      return { generation: 0, changed: false, problems: [] };
+    }
+  }
+
+  /** Returns what is to be deployed; nothing where a program has asked for the same last. */
+  async #wanted(asked: Asked, request: ChildRequest, state: ServiceState) {
+    const { ref } = state;
+    const proposer = await this.#proposer(asked);
+    const isThere = state.asked !== undefined && !state.asked.spec.deleting;
+    const known = state.asked?.spec.asked.parent;
+    const namesake = state.asked && { parent: known?.service };
+    const parent: Parent = {
+      ...proposer.parent,
+      depth: namesake ? 0 : (await servicesAbove(this.#context, asked.parent)).length,
+      children: namesake ? 0 : (await childrenOf(this.#context, asked.parent)).length,
+    };
+    const refusal = refuseChild(asked.service, request, proposer, { parent, namesake });
+    if (refusal) throw new ProposalRefused(refusal);
+    const { packages } = this.#context.store;
+    const found = await findTemplate(packages, ref.namespace, request.template);
+    const { template, inputs } = request;
+    const wish: ChildWish = { template, digest: found.digest, inputs };
+    const last = isThere ? known!.wish : undefined;
+    const isSame = last !== undefined && isSameWish(last, wish);
+    if (isSame && state.graph?.spec.serviceGeneration === state.asked?.generation) return undefined;
+    const change = this.#change(proposer, known?.wish, wish);
+    // The same again is what was cut short before its graph was written.
+    if (!isSame) this.#checkAge(ref, change, { known, template, proposer });
+    const now = last && state.asked!.spec;
+    const isSameTemplate = last?.template === template && last.digest === wish.digest;
+    return {
+      request: {
+        ref,
+        template: { name: template },
+        inputs: now ? mergeInputs(now.inputs, last.inputs, inputs) : inputs,
+        ...(isSameTemplate && now?.scale && { scale: now.scale }),
+      },
+      // A person may have deployed another one since.
+      source: isSameTemplate ? now!.template : (await readTemplate(packages, found)).ref,
+      state,
+      parent: {
+        service: asked.parent.service,
+        by: last ? known!.by : proposer.by,
+        wish,
+        changes: isSame ? known!.changes : withChange(known, change),
+      },
+    };
+  }
+
+  async #checkDeletion(asked: Asked, why: string | undefined, state: ServiceState): Promise<void> {
+    const proposer = await this.#proposer(asked);
+    const known = state.asked?.spec.asked.parent;
+    const template = known?.wish.template ?? "";
+    const refusal = refuseDeletion(asked.service, { template, why }, proposer, {
+      parent: proposer.parent,
+      namesake: { parent: known?.service },
+    });
+    if (refusal) throw new ProposalRefused(refusal);
+    if (state.asked?.spec.deleting) return;
+    const change = this.#change(proposer, known?.wish, undefined);
+    this.#checkAge(state.ref, change, { known, template, proposer });
+  }
+
+  /** Returns who asks, by the newest that there is of its service. */
+  async #proposer({ parent: ref, instance, ...asked }: Asked): Promise<
+    Proposer & { readonly parent: Pick<Parent, "service" | "controls"> }
+  > {
+    const { host, membership, store } = this.#context;
+    const state = await readServiceState(store, ref, membership, "newest");
+    const template = templateOfProposer(state, instance, host);
+    const controls = readControls(state.graph!.spec.clout);
+    const parent = { service: ref.service, controls };
+    return { by: nameOf({ ...asked, parent: ref, instance }), template, parent };
+  }
+
+  #change(
+    { by }: Proposer,
+    from: ChildWish | undefined,
+    to: ChildWish | undefined,
+  ): InputChange {
+    return { ...askedNow(this.#context, by), ...fromTo(from, to), isProposed: true };
+  }
+
+  #checkAge(
+    ref: ServiceRef,
+    change: InputChange,
+    { known, template, proposer }: {
+      readonly known: ParentSpec | undefined;
+      readonly template: string;
+      readonly proposer: Proposer & { readonly parent: Pick<Parent, "controls"> };
+    },
+  ): void {
+    const before = this.#ages.of(ref, { wish: known?.changes ?? [] }).get("wish")!;
+    const rules = rulesFor(template, proposer.template, proposer.parent.controls);
+    const everyMs = Math.max(...rules.map((each) => each.everyMs));
+    const what = `child service "${ref.service}"`;
+    const early = tooSoon(what, { ...change, ageMs: 0 }, { before, everyMs });
+    if (early) throw new ProposalRefused(early);
+  }
+
+  /** Takes a child back whose parent has been deleted while it was made. */
+  async #checkParent(parent: ServiceRef, child: ServiceRef): Promise<void> {
+    const { membership, store } = this.#context;
+    const { asked } = await readServiceState(store, parent, membership, "newest");
+    if (asked && !asked.spec.deleting) return;
+    const why = whyWithParent(parent);
+    await this.#deployer.delete(child, { why, confirm: true });
+    throw new ProposalRefused({
+      problem: problem("MESH_CONFLICT", {
+        what: `Cannot deploy child service "${child.service}"`,
+        why,
+        fix: `Deploy "${formatServiceRef(parent)}" again`,
+      }),
+    });
+  }
+}
+
+function refOf({ parent, service }: Asked): ServiceRef {
+  return { namespace: parent.namespace, service };
+}
+
+/** Returns an instance as records name it. */
+function nameOf({ parent, instance }: Asked): string {
+  return `${formatServiceRef(parent)}/${instance}`;
+}

@@ -1,0 +1,73 @@
+import type { HostPlan } from "../../../plan/mod.ts";
+import { FileError, type Files } from "../../../ports/mod.ts";
+import { filesAt } from "../../runtime/context/files_at.ts";
+import type { DeployContext } from "./deploy_context.ts";
+
+/** A file that has more is written without what it says now being shown. */
+const fileBytesMax = 64 * 1024;
+/** How much one host tells of all the files of a plan. */
+const allBytesMax = 1024 * 1024;
+/** Every user of the host may read it. */
+const readableByAll = 0o004;
+
+/**
+ * Returns the present text of files that steps will replace, by path, so that users see which lines change.
+ *
+ * Who asks for a plan may be far from this host, and names the paths: so only files count that the service has made itself, and that
+ * every user of the host may read or that hold the variables of its template. Secrets are in no such file.
+ */
+export async function currentFiles(
+  { files, stateFiles, options: { state, paths } }: Pick<
+    DeployContext,
+    "files" | "stateFiles" | "options"
+  >,
+  steps: HostPlan["steps"],
+  owned: ReadonlyMap<string, readonly string[]>,
+): Promise<Readonly<Record<string, string>>> {
+  const at = (path: string) => filesAt(path, { files, stateFiles, state });
+  const own = new Set([...owned.values()].flat());
+  const found: Record<string, string> = {};
+  let leftBytes = allBytesMax;
+  for (const { do: effect } of steps) {
+    if (!("write" in effect) || effect.write.text === undefined) continue;
+    const { path } = effect.write;
+    if (!own.has(`file:${path}`) || Object.hasOwn(found, path)) continue;
+    const hasVariables = isIn(paths.units, path, ".env") || isIn(paths.data, path, ".service");
+    const bytesMax = Math.min(fileBytesMax, leftBytes);
+    const bytes = await readShown(at(path), path, { bytesMax, hasVariables });
+    const text = bytes && textIn(bytes);
+    if (text === undefined) continue;
+    found[path] = text;
+    leftBytes -= bytes!.length;
+  }
+  return found;
+}
+
+function isIn(directory: string, path: string, ending: string): boolean {
+  return path.slice(0, path.lastIndexOf("/")) === directory && path.endsWith(ending);
+}
+
+async function readShown(
+  files: Pick<Files, "stat" | "readPart">,
+  path: string,
+  { bytesMax, hasVariables }: { readonly bytesMax: number; readonly hasVariables: boolean },
+): Promise<Uint8Array | undefined> {
+  try {
+    const info = await files.stat(path);
+    const isShown = info?.kind === "file" && (hasVariables || (info.mode & readableByAll) !== 0) &&
+      info.sizeBytes <= bytesMax;
+    return isShown ? await files.readPart(path, 0, info.sizeBytes) : undefined;
+  } catch (error) {
+    // What cannot be read is no reason to refuse the plan: its step says so if it has to.
+    if (error instanceof FileError) return undefined;
+    throw error;
+  }
+}
+
+function textIn(bytes: Uint8Array): string | undefined {
+  try {
+    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}

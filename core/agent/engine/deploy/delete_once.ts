@@ -1,0 +1,109 @@
+import { type JsonObject, sameJson } from "../../../base/mod.ts";
+import { planService } from "../../../plan/mod.ts";
+import { heldData } from "../../features/data/directories/held_data.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import { announce } from "./announce.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import type { Drafter } from "./draft.ts";
+import { takeInventory } from "./inventory.ts";
+import { removals } from "./placing.ts";
+import { refuseStale, unchangedPlan, viewOf } from "./plan_view.ts";
+import type { DeleteOptions, DeployAnswer } from "./requests.ts";
+import { refuseUsedElsewhere } from "./users_elsewhere.ts";
+import { askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
+
+/** How a service is deleted, by whom and why. */
+export interface Deletion extends DeleteOptions, RequestOrigin {
+  /** The hosts of the service leave all that they have of it. */
+  readonly ejects?: boolean;
+  /** Throws where the service, as it is now, is not to be deleted. */
+  readonly check?: (state: ServiceState) => Promise<void>;
+}
+
+/** Writes the graph in which nothing of a service is wanted any more: its hosts make it so, and the last one removes the service. */
+export async function deleteOnce(
+  context: DeployContext,
+  drafter: Drafter,
+  state: ServiceState,
+  {
+    forget = [],
+    purge = false,
+    confirm = false,
+    dryRun = false,
+    plan: saved,
+    ejects = false,
+    check,
+    ...asking
+  }: Deletion,
+): Promise<DeployAnswer> {
+  const { store } = context;
+  const { ref } = state;
+  const generation = state.graph?.generation ?? 0;
+  await check?.(state);
+  if (state.graph === undefined || state.asked === undefined) {
+    if (saved) refuseStale(saved, unchangedPlan(state));
+    if (dryRun) return { generation, changed: false, plan: unchangedPlan(state), problems: [] };
+    await store.removeService(ref, state.graph);
+    return { generation, changed: true, problems: [] };
+  }
+  if (!confirm && !state.asked.spec.deleting) await refuseUsedElsewhere(state, store);
+  const planned = planService({
+    ref,
+    baseGeneration: generation,
+    before: { clout: state.graph.spec.clout, instances: state.instances },
+    hosts: await takeInventory(context),
+    realise: () => undefined,
+    held: heldData(state),
+    removed: removals(state),
+    forget,
+  });
+  // Another agent may complete what was begun, and does not turn it into a deletion.
+  const { ejects: wasEjected, ...before } = state.asked.spec;
+  const isEjected = ejects || before.deleting === true && wasEjected === true;
+  const marks = {
+    ...(purge && { purges: true as const }),
+    ...(isEjected && { ejected: true as const }),
+  };
+  const service = {
+    ...planned,
+    instances: planned.instances.map((each) => ({ ...each, ...marks })),
+  };
+  if (state.asked.spec.deleting && sameJson(service.instances, state.instances)) {
+    const plan = unchangedPlan(state);
+    if (saved) refuseStale(saved, plan);
+    return { generation, changed: false, ...(dryRun && { plan }), problems: [] };
+  }
+  const hosts = isEjected ? [] : await drafter.removalPlans(state, service.instances);
+  const problems = [...service.problems, ...hosts.flatMap((each) => each.problems)];
+  const { clout } = state.graph.spec;
+  const plan = viewOf({ ref }, { service, hosts, problems, clout });
+  if (saved) refuseStale(saved, plan);
+  if (dryRun) return { generation, changed: false, plan, problems };
+  const { by, why, isProposed } = asking;
+  const { parent, hadChildren } = state.asked.spec.asked;
+  const asked = await writeRequest(context, state, {
+    ...before,
+    deleting: true,
+    ...(isEjected && { ejects: true }),
+    asked: {
+      ...askedNow(context, by),
+      ...(why !== undefined && { why }),
+      ...(isProposed && { isProposed }),
+      ...(parent && { parent }),
+      ...(hadChildren && { hadChildren }),
+    },
+  });
+  const written = await store.graph(ref).write(
+    {
+      serviceGeneration: asked.generation,
+      clout,
+      instances: service.instances as unknown as JsonObject[],
+    },
+    generation,
+    { read: state.graph },
+  );
+  const { changes } = plan.service;
+  const cause = { action: "delete", ...(why !== undefined && { why }) } as const;
+  await announce(context, state, { generation: written.generation, cause, changes, by });
+  return { generation: written.generation, changed: true, plan, problems };
+}

@@ -1,0 +1,350 @@
+import {
+  fail,
+  formatServiceRef,
+  hasErrors,
+  type Problem,
+  ProblemError,
+  sameJson,
+  type ServiceRef,
+  toProblem,
+} from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { isRefusal, type RestoredData } from "../../../plan/mod.ts";
+import type { GenerationCause } from "../../runtime/context/happenings.ts";
+import type { Asking } from "../../runtime/context/progress.ts";
+import { isBeingDeleted } from "../../services/state/being_deleted.ts";
+import {
+  readServiceState,
+  requireService,
+  type ServiceState,
+} from "../../services/state/service_state.ts";
+import { announce } from "./announce.ts";
+import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
+import { toRestart, toStart, toStop } from "./change_programs.ts";
+import { deleteOnce, type Deletion } from "./delete_once.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import { besideIn, Drafter, type Drafting, type Redraft } from "./draft.ts";
+import { unlessConfirmed } from "./emptied_data.ts";
+import { refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
+import type {
+  Confirmation,
+  DeployAnswer,
+  DeployRequest,
+  PlannedChange,
+  PlanView,
+  SavedPlan,
+  StopOptions,
+} from "./requests.ts";
+import { isCarriedOut, isNothingNew, isSamePlacement } from "./same_request.ts";
+import { askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
+
+/** How often a decision is made again after a conflict with another write. */
+const attemptsMax = 5;
+
+/** How a generation is made from a change. */
+interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation {
+  /** Whether the new graph says nothing else than the one that is there. */
+  readonly isNothing?: (before: Clout, after: Clout) => boolean;
+}
+
+/** What is to change, with the parent if the wish of its programs changes too. */
+type Decided = Redraft & Pick<RequestOrigin, "parent" | "rollbackTo">;
+
+/** A child service to deploy. */
+interface ChildDeploy extends Drafting, Required<Pick<RequestOrigin, "parent">> {
+  readonly request: DeployRequest;
+}
+
+/** The codes of such conflicts; one is that the service was removed between two of our writes. */
+const redone: ReadonlySet<string | undefined> = new Set([
+  "STATE_CONFLICT",
+  "STATE_MISSING",
+  "AGENT_CLAIM_HELD",
+]);
+
+/**
+ * From a request to a new generation of the desired graph: compile, place, claim, plan, write.
+ *
+ * Nothing is written before all of it is worked out. Then come the package, `service.<gen>`, the claims and, last of all,
+ * `clout.<gen>`: only that one makes any host act. A deploy that is interrupted before that has changed no running instance,
+ * and the next deploy uses what it has written.
+ */
+export class Deployer {
+  readonly #context: DeployContext;
+  readonly #drafter: Drafter;
+  /** Services with a deploy under way here: their claims may be ahead of their graphs. */
+  readonly #underway = new Map<string, number>();
+
+  constructor(context: DeployContext) {
+    this.#context = context;
+    this.#drafter = new Drafter(context);
+  }
+
+  isUnderway(ref: ServiceRef): boolean {
+    return this.#underway.has(formatServiceRef(ref));
+  }
+
+  async plan(request: DeployRequest): Promise<PlanView> {
+    const draft = await this.#drafter.draft(request);
+    return { ...viewOf(request, draft), ...(isNothingNew(draft) && { isUpToDate: true }) };
+  }
+
+  /** Plans as if nothing of the service were on the host yet; what it has claimed stays its own. */
+  async planFresh(request: DeployRequest): Promise<PlanView> {
+    const drafter = new Drafter(this.#context, { isFresh: true });
+    return viewOf(request, await drafter.draft(request));
+  }
+
+  deploy(
+    request: DeployRequest & { readonly plan?: SavedPlan } & Confirmation & Asking,
+  ): Promise<DeployAnswer> {
+    const { plan: saved, by, confirm, ...asked } = request;
+    const { turns } = asked;
+    const wanted = saved ? { ...saved.request, ...(turns && { turns }) } : asked;
+    return this.#holding(
+      request.ref,
+      () => this.#redoing(() => this.#deployOnce(wanted, { saved, by, confirm })),
+    );
+  }
+
+  /**
+   * Restarts instances: each gets another revision, and its host restarts it. A stopped instance is started if it is named; if
+   * none is named, stopped instances stay stopped.
+   */
+  restart(
+    ref: ServiceRef,
+    instances: readonly string[],
+    asking: PlannedChange & Asking = {},
+  ): Promise<DeployAnswer> {
+    return this.change(ref, { action: "restart" }, (state) => toRestart(state, instances), asking);
+  }
+
+  /** Stops programs, all of the service's if none is named: they keep their places until a user starts them. */
+  stop(
+    ref: ServiceRef,
+    { instances = [], ...asking }: StopOptions & Asking,
+  ): Promise<DeployAnswer> {
+    return this.change(
+      ref,
+      { action: "stop" },
+      (state) => toStop(state, instances, askedNow(this.#context, asking.by)),
+      asking,
+    );
+  }
+
+  /** Starts programs that were stopped, all of the service's if none is named. */
+  start(
+    ref: ServiceRef,
+    { instances = [], ...asking }: StopOptions & Asking,
+  ): Promise<DeployAnswer> {
+    return this.change(ref, { action: "start" }, (state) => toStart(state, instances), asking);
+  }
+
+  /** Restores data that was set aside; see `DataUseCases.restore`. */
+  restoreData(
+    ref: ServiceRef,
+    choose: (state: ServiceState) => readonly RestoredData[],
+    asking: Asking = {},
+  ): Promise<DeployAnswer> {
+    const change = (state: ServiceState) => ({ restores: choose(state) });
+    return this.change(ref, { action: "restore-data" }, change, asking);
+  }
+
+  /**
+   * Places a service again: instances that fit on their host stay there, and so do those that fit on none. If the service is
+   * being deleted, it no longer waits for the hosts in `forget`.
+   */
+  async replan(ref: ServiceRef, forget: readonly string[] = []): Promise<DeployAnswer> {
+    const state = await this.#newest(ref);
+    if (state.asked?.spec.deleting) return await this.delete(ref, { forget });
+    return await this.change(ref, { action: "place-again" }, () => ({ forget }));
+  }
+
+  /** Moves instances away from hosts that are down or have left. Those that no other host takes wait where they were. */
+  async takeOver(ref: ServiceRef, hosts: readonly string[]): Promise<DeployAnswer> {
+    const { host: self, membership } = this.#context;
+    const { asked } = await this.#newest(ref);
+    if (asked?.spec.deleting) return await this.delete(ref, {});
+    const lost = hosts.map((host) => ({ host, hasLeft: membership.liveness(host) === "left" }));
+    return await this.change(ref, { action: "fail-over", by: self, lost }, (state) => {
+      // Another host may have done it since.
+      const isLost = state.instances.some((each) =>
+        each.want !== "absent" && state.away.has(each.host)
+      );
+      return isLost ? {} : undefined;
+    });
+  }
+
+  /** Returns why instances of a service find no place but the one that they have, as things are now; nothing is changed. */
+  async refusals(ref: ServiceRef): Promise<readonly Problem[]> {
+    const state = await readServiceState(this.#context.store, ref, this.#context.membership);
+    if (!state.graph || !state.asked || state.asked.spec.deleting) return [];
+    const { graph } = await this.#drafter.prepareAgain(state);
+    return graph ? (await this.#drafter.place(graph)).problems.filter(isRefusal) : [];
+  }
+
+  /** Deletes a service with its child services: theirs is written by now, or is by the hosts that see it (see `ParentWatch`). */
+  async delete(ref: ServiceRef, options: Deletion): Promise<DeployAnswer> {
+    let before: ServiceState | undefined;
+    const answer = await this.#holding(
+      ref,
+      () =>
+        this.#redoing(async () => {
+          before = await this.#newest(ref);
+          return await deleteOnce(this.#context, this.#drafter, before, options);
+        }),
+    );
+    if (!before) return answer;
+    if (options.dryRun) {
+      const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
+      return withProblems(answer, tellChildren(children));
+    }
+    try {
+      const children = await this.deleteChildren(before, options.forget);
+      return { ...answer, problems: [...answer.problems, ...tellChildren(children)] };
+    } catch (error) {
+      // The hosts of the service do it before they are done with it.
+      const { what, why } = toProblem(error, "delete a child service");
+      this.#context.logger.log("warning", what, { ...ref, why });
+      return answer;
+    }
+  }
+
+  /** See `deleteChildren()`. */
+  deleteChildren(
+    parent: Pick<ServiceState, "ref" | "asked" | "graph">,
+    forget: readonly string[] = [],
+  ): Promise<readonly ServiceRef[]> {
+    return deleteChildren(this.#context, parent, {
+      forget,
+      remove: (child, why) => this.delete(child, { why, forget, confirm: true }),
+    });
+  }
+
+  /** Deploys what `decide` makes of a service as it is now, which may not be there yet; nothing happens where it returns nothing. */
+  deployChild(
+    ref: ServiceRef,
+    decide: (state: ServiceState) => Promise<ChildDeploy | undefined>,
+    options: ChangeOptions,
+  ): Promise<DeployAnswer> {
+    const { membership, store } = this.#context;
+    return this.#holding(ref, () =>
+      this.#redoing(async () => {
+        const state = await readServiceState(store, ref, membership, "newest");
+        const wanted = await decide(state);
+        if (wanted) return await this.#deployOnce(wanted.request, { ...options, ...wanted, state });
+        return { generation: state.graph?.generation ?? 0, changed: false, problems: [] };
+      }));
+  }
+
+  async #deployOnce(
+    request: DeployRequest,
+    { saved, dryRun, confirm, state, source, ...asking }:
+      & { readonly saved?: SavedPlan; readonly dryRun?: boolean }
+      & Confirmation
+      & RequestOrigin
+      & Drafting,
+  ): Promise<DeployAnswer> {
+    const draft = await this.#drafter.draft(request, { state, source });
+    const plan = viewOf(request, draft);
+    const generation = draft.state.graph?.generation ?? 0;
+    const problems = unlessConfirmed(plan.problems, confirm || dryRun);
+    if (hasErrors(problems)) return { generation, changed: false, plan, problems };
+    if (saved) refuseStale(saved, plan);
+    if (isNothingNew(draft)) return { generation, changed: false, plan, problems: plan.problems };
+    if (dryRun) return { generation, changed: false, plan, problems: plan.problems };
+    // What is deployed again while it is deleted is another service: the children of the one before go all the same.
+    if (await isBeingDeleted(this.#context.store, draft.state)) {
+      await this.deleteChildren(draft.state);
+    }
+    const { changes } = plan.service;
+    const written = await writeDraft(this.#context, draft, { changes, ...asking });
+    const { by, why, isProposed } = asking;
+    const cause = { action: "deploy", ...(isProposed && { by, why }) } as const;
+    await announce(this.#context, draft.state, {
+      generation: written,
+      cause,
+      changes,
+      by: isProposed ? undefined : by,
+    });
+    return { generation: written, changed: true, plan, problems: plan.problems };
+  }
+
+  /** Writes a new generation of a service with the changes that `change` returns; none if it returns nothing. */
+  change(
+    ref: ServiceRef,
+    cause: GenerationCause,
+    change: (state: ServiceState) => Decided | undefined | Promise<Decided | undefined>,
+    { dryRun = false, plan: saved, confirm, isNothing, ...asking }: ChangeOptions = {},
+  ): Promise<DeployAnswer> {
+    const once = async (): Promise<DeployAnswer> => {
+      const state = await this.#newest(ref);
+      const generation = state.graph?.generation ?? 0;
+      if (state.graph === undefined || state.asked === undefined || state.asked.spec.deleting) {
+        fail("AGENT_SERVICE_UNKNOWN", {
+          what: `Cannot change service "${formatServiceRef(ref)}"`,
+          why: state.graph
+            ? "It is being deleted"
+            : "Its deploy was interrupted before anything started",
+          fix: "Deploy it again",
+        });
+      }
+      const wanted = await change(state);
+      if (wanted === undefined) {
+        const plan = unchangedPlan(state);
+        if (saved) refuseStale(saved, plan);
+        return { generation, changed: false, ...(dryRun && { plan }), problems: [] };
+      }
+      const draft = await this.#drafter.redraft(state, wanted);
+      const plan = viewOf({ ref }, draft);
+      // Only a new request needs confirmation. A failover must not be refused because of a request that is already stored.
+      const isConfirmed = confirm || dryRun || wanted.spec === undefined;
+      const problems = unlessConfirmed(plan.problems, isConfirmed);
+      if (hasErrors(problems)) return { generation, changed: false, plan, problems };
+      if (saved) refuseStale(saved, plan);
+      const isSame = isNothing
+        ? isNothing(state.graph.spec.clout, draft.clout!)
+        : isSamePlacement(draft.service.instances, state.instances) &&
+          sameJson(draft.beside, besideIn(state.asked.spec)) &&
+          (wanted.spec === undefined ||
+            isCarriedOut(state, { ...wanted.spec, inputs: draft.inputs }));
+      if (isSame || dryRun) return { generation, changed: false, plan, problems };
+      const { changes } = plan.service;
+      const origin = { parent: wanted.parent, rollbackTo: wanted.rollbackTo, ...asking };
+      const written = await writeDraft(this.#context, draft, { changes, ...origin });
+      const by = asking.isProposed ? undefined : asking.by; // the cause names the instance
+      await announce(this.#context, state, { generation: written, cause, changes, by });
+      return { generation: written, changed: true, plan, problems };
+    };
+    return this.#holding(ref, () => this.#redoing(once));
+  }
+
+  /** Returns a service as it is, for a change to be decided on. */
+  #newest(ref: ServiceRef): Promise<ServiceState> {
+    return requireService(this.#context.store, ref, this.#context.membership, "newest");
+  }
+
+  async #holding<T>(ref: ServiceRef, work: () => Promise<T>): Promise<T> {
+    const key = formatServiceRef(ref);
+    this.#underway.set(key, (this.#underway.get(key) ?? 0) + 1);
+    try {
+      return await work();
+    } finally {
+      const left = this.#underway.get(key)! - 1;
+      if (left === 0) this.#underway.delete(key);
+      else this.#underway.set(key, left);
+    }
+  }
+
+  /** Makes a decision again after a conflict with another write. */
+  async #redoing(decide: () => Promise<DeployAnswer>): Promise<DeployAnswer> {
+    for (let attempt = 1;; attempt++) {
+      try {
+        return await decide();
+      } catch (error) {
+        const code = error instanceof ProblemError ? error.problem.code : undefined;
+        if (!redone.has(code) || attempt >= attemptsMax) throw error;
+      }
+    }
+  }
+}

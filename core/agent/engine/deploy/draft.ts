@@ -1,0 +1,452 @@
+import {
+  fail,
+  formatServiceRef,
+  hasErrors,
+  isDnsLabel,
+  type JsonObject,
+  type Problem,
+  sameJson,
+  type ServiceRef,
+} from "../../../base/mod.ts";
+import { type Clout, cloutToJson } from "../../../clout/mod.ts";
+import {
+  clockChangeProblems,
+  type HostPlan,
+  hostZone,
+  type Instance,
+  planService,
+  type RestoredData,
+  type ServicePlan,
+  type ServicePlanInput,
+} from "../../../plan/mod.ts";
+import {
+  type GraphSpec,
+  packageDigest,
+  type PackageRef,
+  type ServiceSpec,
+} from "../../../store/mod.ts";
+import { earlierData } from "../../features/data/directories/earlier_data.ts";
+import type { ArtifactIndex } from "../../services/items/snapshots.ts";
+import { askPeer } from "../../runtime/members/ask_peer.ts";
+import type { HostPlanRequest } from "../../runtime/members/peers.ts";
+import type { Realisers } from "../../services/packages/realisers.ts";
+import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
+import { missingSecrets } from "../../services/state/secrets_read.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { changedSources } from "./changed_sources.ts";
+import { warnOfParent } from "./child_services.ts";
+import { type Compiled, compileRequest } from "./compile_request.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import { emptiedData } from "./emptied_data.ts";
+import { findTemplate, readTemplate, type TemplateSource } from "./find_template.ts";
+import { takeInventory } from "./inventory.ts";
+import { compileKeeping } from "./kept_inputs.ts";
+import { askPlacing, type PlacingRequest } from "./placing.ts";
+import { planHere } from "./plan_here.ts";
+import type { DeployRequest } from "./requests.ts";
+import { unstoredOf } from "./unstored_files.ts";
+
+/** A deploy that is worked out and not yet written. */
+export interface Draft {
+  readonly state: ServiceState;
+  readonly template: PackageRef & { readonly entry: string };
+  /** To be stored first, where the template came with the request. */
+  readonly upload?: PackageFiles;
+  readonly inputs: JsonObject;
+  /** What else is asked, beside template and inputs. */
+  readonly beside: Beside;
+  readonly realisers: Realisers;
+  readonly clout: Clout | undefined;
+  /** What is compared with the graph that is there (see `Compiled`). */
+  readonly comparable: Clout | undefined;
+  /** Which profiles of agents it was made with. */
+  readonly profiles?: GraphSpec["profiles"];
+  readonly service: ServicePlan;
+  readonly hosts: readonly HostPlan[];
+  readonly problems: readonly Problem[];
+}
+
+type DraftParts = Omit<Draft, "clout" | "service" | "hosts" | "problems">;
+
+/** A draft before any host is chosen or asked. */
+export interface Prepared {
+  readonly parts: DraftParts;
+  /** Absent where the template has errors. */
+  readonly graph?: PlacingRequest;
+  readonly problems: readonly Problem[];
+}
+
+/** The parts of what is asked that are neither template nor inputs. */
+export type Beside = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
+
+/** What is to be different about a service whose template and inputs stay. */
+export interface Redraft {
+  /** What is asked; as it is where absent. */
+  readonly spec?: ServiceSpec;
+  /** Inputs that instances have set stay so, whatever `spec` has. */
+  readonly keepsSet?: boolean;
+  /** Instances to restart. */
+  readonly restart?: ReadonlySet<string>;
+  /** Instances that are not restarted after all: the revisions in which they run. */
+  readonly revisions?: ReadonlyMap<string, number>;
+  /** Data that was set aside and is to be used again. */
+  readonly restores?: readonly RestoredData[];
+  /** See `ServicePlanInput`. */
+  readonly sentTo?: ServicePlanInput["sentTo"];
+  readonly moves?: ServicePlanInput["moves"];
+  readonly unbound?: ServicePlanInput["unbound"];
+  readonly stops?: ServicePlanInput["stops"];
+  /** Hosts that will not return. */
+  readonly forget?: readonly string[];
+  readonly suppose?: PlacingRequest["suppose"];
+}
+
+/** What is known already of a service that is to be deployed. */
+export interface Drafting {
+  /** The service as it is. */
+  readonly state?: ServiceState;
+  /** The template that is meant, by what it was once registered as. */
+  readonly source?: TemplateSource["ref"];
+}
+
+/**
+ * Works a deploy out, from the template to the steps of each host. Nothing is written.
+ *
+ * Problems of the template, of the placement and of the host are all in the draft; what cannot even be begun is thrown.
+ */
+export class Drafter {
+  readonly #context: DeployContext;
+  readonly #isFresh: boolean;
+
+  /** With `isFresh`, hosts are asked as if nothing of the service were there yet. */
+  constructor(context: DeployContext, options: { readonly isFresh?: boolean } = {}) {
+    this.#context = context;
+    this.#isFresh = options.isFresh ?? false;
+  }
+
+  async draft(request: DeployRequest, known: Drafting = {}): Promise<Draft> {
+    return await this.#finish(await this.prepare(request, known));
+  }
+
+  /** Does all that comes before the hosts: compiles the template that is asked for. */
+  async prepare(request: DeployRequest, known: Drafting = {}): Promise<Prepared> {
+    const { catalog } = this.#context;
+    checkRef(request.ref);
+    const { membership, store } = this.#context;
+    const state = known.state ??
+      await readServiceState(store, request.ref, membership, "newest");
+    if (request.update && state.graph === undefined) {
+      fail("AGENT_SERVICE_UNKNOWN", {
+        what: `Cannot update service "${formatServiceRef(request.ref)}"`,
+        why: "There is no such service",
+        fix: "Deploy it: khutulun service deploy",
+      });
+    }
+    const { namespace } = request.ref;
+    const [source, realisers] = await Promise.all([
+      known.source ? this.#stored(known.source) : this.#source(request, state),
+      catalog.current(namespace, state.asked?.spec.plugins),
+    ]);
+    const { files, ref: { entry } } = source;
+    const given = inputsOf(request, state);
+    const { inputs, ...compiled } = await compileKeeping(
+      state.asked?.spec,
+      { given },
+      (inputs) =>
+        compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec),
+    );
+    const { comparable, profiles } = compiled;
+    const beside = besideOf(request, state);
+    const parts = {
+      state,
+      template: source.ref,
+      upload: source.upload,
+      inputs,
+      beside,
+      realisers,
+      comparable,
+      profiles,
+    };
+    const { clout } = compiled;
+    const warnings = request.template && !known.source ? warnOfParent(state) : [];
+    const problems = [...compiled.problems, ...warnings];
+    if (clout === undefined) return { parts, problems };
+    const own = this.#context.snapshots.indexOf(source.ref, source.files);
+    const isAsBefore = asksForNothingElse(state, {
+      template: source.ref,
+      inputs,
+      plugins: realisers.pins,
+    });
+    return { parts, problems, graph: await this.#graph(parts, clout, own, { isAsBefore }) };
+  }
+
+  /** Plans a service anew without compiling its template: the graph is there, or is made of an earlier request. */
+  async redraft(state: ServiceState, change: Redraft = {}): Promise<Draft> {
+    return await this.#finish(await this.prepareAgain(state, change));
+  }
+
+  /** Does all that comes before the hosts. */
+  async prepareAgain(state: ServiceState, change: Redraft = {}): Promise<Prepared> {
+    const { catalog, snapshots } = this.#context;
+    const spec = change.spec ?? state.asked!.spec;
+    const { template, plugins } = spec;
+    const realisers = await catalog.pinned(state.ref.namespace, plugins);
+    const { clout, comparable, profiles, problems, inputs } = asksForNothingElse(state, spec)
+      ? { ...asItIs(state.graph!.spec), inputs: spec.inputs }
+      : await compileKeeping(
+        change.keepsSet ? state.asked!.spec : undefined,
+        { earlier: spec.inputs },
+        (inputs) => this.#compile(state, { template, inputs }),
+      );
+    const isAsBefore = asksForNothingElse(state, { template, inputs, plugins });
+    const beside = besideIn(spec);
+    const parts = { state, template, inputs, beside, realisers, comparable, profiles };
+    if (clout === undefined) return { parts, problems };
+    const own = await snapshots.artifactsOf(template);
+    const graph = await this.#graph(parts, clout, own, { ...change, isAsBefore });
+    const { suppose } = change;
+    return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
+  }
+
+  /** Compiles what was asked before. */
+  async #compile(
+    { ref, graph }: ServiceState,
+    { template, inputs }: Pick<ServiceSpec, "template" | "inputs">,
+  ): Promise<Compiled> {
+    const files = await this.#context.store.packages.files(withoutEntry(template));
+    const request = { files, entry: template.entry, inputs };
+    return await compileRequest(this.#context, ref.namespace, request, graph?.spec);
+  }
+
+  async #graph(
+    { state, realisers, comparable, beside: { scale } }: DraftParts,
+    clout: Clout,
+    own: ArtifactIndex,
+    change: Redraft & { readonly isAsBefore: boolean },
+  ): Promise<PlacingRequest> {
+    const { restart, revisions, restores, sentTo, moves, unbound, stops, forget, isAsBefore } =
+      change;
+    return {
+      state,
+      realisers,
+      comparable,
+      clout,
+      artifacts: await this.#context.snapshots.withSubstitutes(own, clout),
+      change: {
+        restart,
+        revisions,
+        restores,
+        sentTo,
+        moves,
+        unbound,
+        stops,
+        forget,
+        scale,
+        isAsBefore,
+      },
+    };
+  }
+
+  /** Places a graph, and asks the hosts for their steps. */
+  async #finish({ parts, problems: before, graph }: Prepared): Promise<Draft> {
+    if (graph === undefined) return nothingDrafted(parts, before);
+    const { state } = parts;
+    const { clout } = graph;
+    const service = await this.place(graph);
+    const missing = await missingSecrets(state.ref, clout, this.#context.store);
+    const earlier = state.graph === undefined
+      ? await earlierData(state.ref, this.#context.store)
+      : [];
+    const elsewhere = await this.#context.snapshots.elsewhere({ ref: state.ref, clout });
+    const sources = changedSources(state, clout, service.instances);
+    const problems = [
+      ...[...before, ...missing, ...elsewhere.problems],
+      ...[...earlier, ...sources, ...service.problems],
+      ...emptiedData(state, clout, service.instances),
+      ...clockChangeProblems(clout, this.#context.clock.nowMs(), hostZone()),
+    ];
+    const hosts = hasErrors(problems) ? [] : await this.askHosts(parts, graph, service.instances);
+    return {
+      ...parts,
+      clout,
+      service,
+      hosts,
+      problems: [...problems, ...withoutRepeats(hosts.flatMap((each) => each.problems))],
+    };
+  }
+
+  async #stored(ref: TemplateSource["ref"]): Promise<TemplateSource> {
+    return { ref, files: await this.#context.store.packages.files(withoutEntry(ref)) };
+  }
+
+  /** Asks hosts for their steps: those of the instances, where no others are given. */
+  async askHosts(
+    { template, upload }: DraftParts,
+    { state, realisers, clout, artifacts }: PlacingRequest,
+    instances: readonly Instance[],
+    hosts?: readonly string[],
+  ): Promise<HostPlan[]> {
+    const request = {
+      ref: state.ref,
+      instances,
+      plugins: realisers.pins,
+      template: withoutEntry(template),
+      artifacts: digestsOf(artifacts),
+      ...(upload && unstoredOf(clout, upload)),
+      isFresh: this.#isFresh,
+    };
+    return await this.#ask(clout, request, hosts);
+  }
+
+  /** Finds the template's files: uploaded, registered, or those of the last deploy. */
+  async #source(request: DeployRequest, state: ServiceState): Promise<TemplateSource> {
+    const { packages } = this.#context.store;
+    const { ref, template } = request;
+    if (template !== undefined && "upload" in template) {
+      const upload = await readUpload(template.upload, packages);
+      const where = { namespace: ref.namespace, kind: "template", name: ref.service } as const;
+      const entry = entryOf(upload, template.upload.entry);
+      return { ref: { ...where, digest: packageDigest(upload), entry }, files: upload, upload };
+    }
+    if (template === undefined) {
+      const last = state.asked?.spec.template;
+      if (last !== undefined) return { ref: last, files: await packages.files(withoutEntry(last)) };
+      fail("AGENT_TEMPLATE_MISSING", {
+        what: `Cannot deploy service "${formatServiceRef(ref)}" without a template`,
+        why: "It was not deployed before",
+        fix: "Name a registered template, a folder or a file",
+      });
+    }
+    return await readTemplate(
+      packages,
+      await findTemplate(packages, ref.namespace, template.name),
+    );
+  }
+
+  /** Plans which instances are where. No other host is asked for anything. */
+  async place(graph: PlacingRequest): Promise<ServicePlan> {
+    const { placing, inventory, problems } = await askPlacing(this.#context, graph);
+    const known = await takeInventory(this.#context, inventory);
+    const hosts = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
+    const plan = planService({ ...placing, hosts });
+    return { ...plan, problems: [...problems, ...plan.problems] };
+  }
+
+  /** Asks for the steps that take a service away, with the plugins that it was deployed with. */
+  async removalPlans(state: ServiceState, instances: readonly Instance[]): Promise<HostPlan[]> {
+    const { snapshots } = this.#context;
+    const { plugins, template } = state.asked!.spec;
+    const request = { ref: state.ref, instances, plugins, template: withoutEntry(template) };
+    return await this.#ask(state.graph!.spec.clout, {
+      ...request,
+      artifacts: digestsOf(await snapshots.artifactsOf(template)),
+    });
+  }
+
+  /** Asks each host for its steps. */
+  async #ask(
+    clout: Clout,
+    request: Omit<HostPlanRequest, "clout">,
+    hosts: readonly string[] = [...new Set(request.instances.map(({ host }) => host))],
+  ): Promise<HostPlan[]> {
+    const json = lazy(() => cloutToJson(clout));
+    // Who has stopped one makes no other step, and agents of an earlier version refuse what they do not know.
+    const instances = request.instances.map(({ stopped: _, ...each }) => each);
+    return await Promise.all(
+      hosts.map((each) =>
+        each === this.#context.host
+          ? planHere(this.#context, request, clout)
+          : askPeer(this.#context, each, { ...request, instances, clout: json() })
+      ),
+    );
+  }
+}
+
+/** Several hosts may say the same of a node. */
+function withoutRepeats(problems: readonly Problem[]): readonly Problem[] {
+  return [...new Map(problems.map((each) => [JSON.stringify(each), each])).values()];
+}
+
+/** Whether the same template is asked for with the same inputs and plugins as what is there: at most their number is another. */
+function asksForNothingElse(
+  { asked, graph }: ServiceState,
+  { template, inputs, plugins }: Pick<ServiceSpec, "template" | "inputs" | "plugins">,
+): boolean {
+  if (asked === undefined || graph?.spec.serviceGeneration !== asked.generation) return false;
+  const { spec } = asked;
+  return sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
+}
+
+function asItIs({ clout, profiles }: GraphSpec): Compiled {
+  return { clout, comparable: clout, profiles, problems: [] };
+}
+
+function digestsOf(artifacts: ArtifactIndex): Record<string, string> {
+  return Object.fromEntries([...artifacts].map(([file, { digest }]) => [file, digest]));
+}
+
+function lazy<T>(make: () => T): () => T {
+  let made: T | undefined;
+  return () => made ??= make();
+}
+
+function checkRef(ref: ServiceRef): void {
+  for (const [what, name] of [["namespace", ref.namespace], ["service", ref.service]]) {
+    if (isDnsLabel(name)) continue;
+    fail("AGENT_NAME_INVALID", {
+      what: `Invalid ${what} name "${name}"`,
+      why: "Its name becomes part of unit and file names",
+      fix:
+        `Use lower-case letters, digits and "-", at most 63, with a letter or digit at both ends`,
+    });
+  }
+}
+
+/** Inputs that are given replace all earlier ones; with "the same template again" or an update they are laid over them. */
+function inputsOf(request: DeployRequest, state: ServiceState): JsonObject {
+  const earlier = isLaidOver(request) ? state.asked?.spec.inputs : undefined;
+  return { ...earlier, ...request.inputs };
+}
+
+function isLaidOver({ template, update }: DeployRequest): boolean {
+  return template === undefined || update !== undefined;
+}
+
+/** Counts hold until another template is given; how instances change is asked each time. */
+function besideOf(request: DeployRequest, state: ServiceState): Beside {
+  const update = request.turns ?? request.update;
+  const kept = isLaidOver(request) ? state.asked?.spec.scale : undefined;
+  const scale = { ...kept, ...request.scale };
+  return {
+    ...(Object.keys(scale).length > 0 && { scale }),
+    ...(update && { update }),
+  };
+}
+
+function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef {
+  return { namespace, kind, name, digest };
+}
+
+/** Returns the parts of what is asked that are neither template nor inputs. */
+export function besideIn({ scale, update, rolledBack }: ServiceSpec): Beside {
+  return { ...(scale && { scale }), ...(update && { update }), ...(rolledBack && { rolledBack }) };
+}
+
+function nothingDrafted(
+  parts: DraftParts,
+  problems: readonly Problem[],
+): Draft {
+  return { ...parts, clout: undefined, service: emptyPlan(parts.state), hosts: [], problems };
+}
+
+/** A plan in which everything stays as it is. */
+export function emptyPlan(state: ServiceState): ServicePlan {
+  const baseGeneration = state.graph?.generation ?? 0;
+  return {
+    ref: state.ref,
+    baseGeneration,
+    instances: state.instances,
+    changes: [],
+    problems: [],
+  };
+}

@@ -1,0 +1,120 @@
+import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { isExclusive, readControls, resourceName, stoppedByPolicy } from "../../../plan/mod.ts";
+import { requireService, type ServiceState } from "../../services/state/service_state.ts";
+import type { Asking } from "../../runtime/context/progress.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import type { Deployer } from "./deployer.ts";
+import type { EjectAnswer, EjectOptions, LeftView } from "./requests.ts";
+
+/**
+ * Takes a service out of the state, and leaves on its hosts all that it has there. It is a deletion in which each host forgets what it
+ * has made before it says that this is gone.
+ */
+export async function ejectService(
+  context: DeployContext,
+  deployer: Pick<Deployer, "delete">,
+  ref: ServiceRef,
+  { dryRun = false, confirm, by }: EjectOptions & Asking,
+): Promise<EjectAnswer> {
+  const state = await requireService(context.store, ref, context.membership, "newest");
+  const left = await leftOf(context, state);
+  const answer = await deployer.delete(ref, {
+    ejects: true,
+    dryRun,
+    why: "it was ejected: its hosts keep what it has there",
+    ...(confirm !== undefined && { confirm }),
+    ...(by !== undefined && { by }),
+    check: (now) => refuse(context, now),
+  });
+  const { plan: _, ...rest } = answer;
+  return { ...rest, left };
+}
+
+/** Refuses what would not run on without Khutulun. */
+async function refuse(context: DeployContext, state: ServiceState): Promise<void> {
+  const { asked, graph, instances, ref } = state;
+  const name = formatServiceRef(ref);
+  const what = `Cannot eject service "${name}"`;
+  if (asked?.spec.deleting && !asked.spec.ejects) {
+    fail("AGENT_EJECT", { what, why: "It is being deleted", fix: "Deploy it again first" });
+  }
+  if (graph === undefined) return;
+  const { clout } = graph.spec;
+  const isOfServices = asked?.spec.asked.parent !== undefined ||
+    readControls(clout).some(({ services }) => services.length > 0);
+  if (isOfServices) {
+    fail("AGENT_EJECT", {
+      what,
+      why: "It is a child service, or has child services, which only Khutulun keeps together",
+      fix: "Remove the Control policy from the template, and deploy it",
+    });
+  }
+  const running = instances.filter(({ want }) => want !== "absent");
+  const fenced = running.find((each) =>
+    isExclusive(clout, each) || stoppedByPolicy(clout, each) !== undefined
+  );
+  if (fenced) {
+    fail("AGENT_EJECT", {
+      what,
+      where: { subject: fenced.id },
+      why:
+        `"${fenced.id}" is exclusive or has an Isolation policy: it stops with the agent, and does not start with its host`,
+      fix: "Change that in the template, and deploy it",
+    });
+  }
+  const hosts = new Set(running.map(({ host }) => host));
+  for (const host of await context.store.hosts()) {
+    const spec = await context.store.host(host).read();
+    if (spec === undefined) continue;
+    if (hosts.has(host) && spec.systemd === "none") {
+      fail("AGENT_EJECT", {
+        what,
+        where: { host: spec.name },
+        why: `Programs run under the agent on host "${spec.name}", and end with it`,
+        fix: "Move them to a host with systemd first",
+      });
+    }
+    if (spec.ejects) continue;
+    fail("AGENT_HOST_OLDER", {
+      what,
+      where: { host: spec.name },
+      why:
+        `The agent of host "${spec.name}" has version ${spec.version}, and may delete it instead`,
+      fix: "Upgrade it: run the new executable there, with: khutulun install",
+    });
+  }
+}
+
+/** Returns what each host has of a service, and its administrator sees to from then on. */
+async function leftOf(
+  { store }: Pick<DeployContext, "store">,
+  { away, graph, instances, observed, ref }: ServiceState,
+): Promise<readonly LeftView[]> {
+  const here = instances.filter(({ ejected, want }) => want !== "absent" || ejected);
+  const hosts = [...Map.groupBy(here, ({ host }) => host)].sort(([a], [b]) => a < b ? -1 : 1);
+  return await Promise.all(hosts.map(async ([host, each]) => {
+    const ids = new Set(each.map(({ id }) => id));
+    const items = (observed.get(host)?.items ?? []).filter(({ id }) => ids.has(id));
+    const textsOf = (name: string) =>
+      [
+        ...new Set(items.flatMap(({ attributes }) => {
+          const value = attributes[name];
+          return typeof value === "string" ? [value] : [];
+        })),
+      ].sort();
+    // Who may not connect to a port is refused by rules that a unit makes at each boot.
+    const guards = each.filter(({ vertex }) => {
+      const openTo = graph?.spec.clout.vertexes.get(vertex)?.properties.get("open_to");
+      return Array.isArray(openTo) && !openTo.includes("all");
+    }).map(({ id }) => `${resourceName(ref, id)}.service`);
+    const ports = each.flatMap(({ claims }) => claims)
+      .filter(({ kind }) => kind === "tcp" || kind === "udp");
+    return {
+      host: (await store.host(host).read())?.name ?? host,
+      isAway: away.has(host),
+      units: [...textsOf("unit"), ...guards],
+      paths: textsOf("path"),
+      ports: ports.map(({ kind, key }) => `${kind}/${key}`).sort(),
+    };
+  }));
+}

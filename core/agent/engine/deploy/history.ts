@@ -1,0 +1,197 @@
+import {
+  fail,
+  formatServiceRef,
+  type Json,
+  type JsonObject,
+  ProblemError,
+  sameJson,
+  type ServiceRef,
+} from "../../../base/mod.ts";
+import { isAskedByPerson, type ServiceSpec, type Store } from "../../../store/mod.ts";
+import { requireService, type ServiceState } from "../../services/state/service_state.ts";
+import { setByInstances } from "./kept_inputs.ts";
+import type { GenerationView } from "./requests.ts";
+
+/** What a generation was made of and may be gone: the template's files, a plugin. */
+const goneCodes: ReadonlySet<string> = new Set(["STATE_PACKAGE_MISSING", "AGENT_PACKAGE_UNKNOWN"]);
+
+/** How much of a digest is shown in a sentence. */
+const digestShown = 12;
+
+/** Returns what was asked for a service as far back as it is kept, oldest first. */
+export async function readHistory(store: Store, ref: ServiceRef): Promise<GenerationView[]> {
+  const state = await requireService(store, ref);
+  const current = currentGeneration(state);
+  const views: GenerationView[] = [];
+  let before: ServiceSpec | undefined;
+  for (const generation of await generationsOf(store, ref)) {
+    const spec = (await store.asked(ref).at(generation))?.spec;
+    if (spec === undefined) continue; // pruned since it was listed
+    const { at, by, why } = spec.asked;
+    views.push({
+      generation,
+      at,
+      by,
+      ...(why !== undefined && { why }),
+      template: { name: spec.template.name, digest: spec.template.digest },
+      inputs: spec.inputs,
+      changes: before === undefined ? [] : changesOf(before, spec),
+      isCurrent: generation === current,
+      ...(spec.deleting && { deleting: true }),
+    });
+    before = spec;
+  }
+  return views;
+}
+
+/** Whether a person has asked for anything after a generation. */
+export async function hasPersonAsked(
+  store: Store,
+  ref: ServiceRef,
+  generation: number,
+): Promise<boolean> {
+  const later = (await generationsOf(store, ref)).filter((each) => each > generation).reverse();
+  for (const each of later) {
+    const found = await store.asked(ref).at(each);
+    if (found && isAskedByPerson(found.spec)) return true;
+  }
+  return false;
+}
+
+/**
+ * Returns the request that a rollback restores, with the plugins that it had. Without `to`, that is the newest request that differs
+ * from the current one and was not itself rolled back. Inputs that instances have set do not count as a difference.
+ */
+export async function earlierSpec(
+  store: Store,
+  state: ServiceState,
+  to: number | undefined,
+): Promise<{ readonly generation: number; readonly spec: ServiceSpec }> {
+  const service = formatServiceRef(state.ref);
+  const generations = await generationsOf(store, state.ref);
+  const current = currentGeneration(state);
+  const now = (await store.asked(state.ref).at(current))?.spec ?? state.asked!.spec;
+  const set = setByInstances(now);
+  const candidates = to === undefined
+    ? generations.filter((each) => each < current).reverse()
+    : generations.filter((each) => each === to);
+  const undone = to === undefined ? await undoneRequests(store, state.ref, current) : new Set();
+  for (const generation of candidates) {
+    const found = (await store.asked(state.ref).at(generation))?.spec;
+    if (found === undefined || found.deleting || undone.has(generation)) continue;
+    const { rolledBack: _, ...spec } = found;
+    const isOther = changesOf(without(now, set), without(spec, set)).length > 0;
+    if (to !== undefined || isOther) return { generation, spec };
+  }
+  fail("AGENT_GENERATION_UNKNOWN", {
+    what: to === undefined
+      ? `Cannot roll service "${service}" back: there is no earlier request that differs`
+      : `Cannot roll service "${service}" back to request ${to}`,
+    why: to === undefined
+      ? whyNoOther(set, undone.size > 0)
+      : "There is no such request to deploy: it never existed, is a " +
+        "deletion, or was pruned (the newest 20, those younger than an hour and 10 older ones of users are kept)",
+    fix: `See: khutulun service history ${service}`,
+  });
+}
+
+/** Returns the requests up to `current` that a rollback has undone. */
+async function undoneRequests(
+  store: Store,
+  ref: ServiceRef,
+  current: number,
+): Promise<Set<number>> {
+  const generations = (await generationsOf(store, ref)).filter((each) => each <= current);
+  const undone = new Set<number>();
+  let before: ServiceSpec | undefined;
+  for (const generation of generations) {
+    const spec = (await store.asked(ref).at(generation))?.spec;
+    // Earlier versions did not record `rollbackTo`. Their automatic rollback undid at least the preceding request.
+    const isAutomatic = spec?.rolledBack && !spec.rolledBack.isRestart && !before?.rolledBack;
+    const restored = spec?.asked.rollbackTo ?? (isAutomatic ? generation - 2 : generation);
+    for (const each of generations) if (each > restored && each < generation) undone.add(each);
+    before = spec;
+  }
+  return undone;
+}
+
+function whyNoOther(set: readonly string[], hasUndone: boolean): string | undefined {
+  if (hasUndone) return "Requests that were rolled back are skipped, unless you name one with --to";
+  if (set.length === 0) return undefined;
+  return `Inputs that its instances have set stay: ${set.map((each) => `"${each}"`).join(", ")}`;
+}
+
+function without(spec: ServiceSpec, inputs: readonly string[]): ServiceSpec {
+  const others = Object.entries(spec.inputs).filter(([name]) => !inputs.includes(name));
+  return { ...spec, inputs: Object.fromEntries(others) };
+}
+
+/** Does the work of a rollback, and says so where what the generation was made of is gone. */
+export async function withPartsOf<T>(
+  ref: ServiceRef,
+  generation: number,
+  work: () => Promise<T>,
+): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!(error instanceof ProblemError) || !goneCodes.has(error.problem.code)) throw error;
+    const service = formatServiceRef(ref);
+    fail("AGENT_GENERATION_INCOMPLETE", {
+      what: `Cannot roll service "${service}" back to request ${generation}`,
+      why: "A package that it uses was removed meanwhile",
+      fix: `Register the package again as it was, or choose another request: ` +
+        `khutulun service history ${service}`,
+      cause: error.problem,
+    });
+  }
+}
+
+/** The generation of what was asked that the graph was made from. */
+function currentGeneration({ graph, asked }: ServiceState): number {
+  return graph?.spec.serviceGeneration ?? asked?.generation ?? 0;
+}
+
+async function generationsOf(store: Store, ref: ServiceRef): Promise<number[]> {
+  return [...await store.asked(ref).history()].sort((a, b) => a - b);
+}
+
+/** Returns in words what is different about a later request. */
+function changesOf(before: ServiceSpec, after: ServiceSpec): string[] {
+  const changes: string[] = [];
+  if (before.template.name !== after.template.name) {
+    changes.push(`template ${before.template.name} → ${after.template.name}`);
+  } else if (before.template.digest !== after.template.digest) {
+    changes.push(`template ${short(before.template.digest)} → ${short(after.template.digest)}`);
+  }
+  changes.push(...differences("input", before.inputs, after.inputs, (it) => JSON.stringify(it)));
+  changes.push(...differences("scale", before.scale ?? {}, after.scale ?? {}, String));
+  changes.push(...differences("plugin", before.plugins, after.plugins, (it) => short(String(it))));
+  if (!before.deleting && after.deleting) changes.push("deleted");
+  if (!before.rolledBack && after.rolledBack) changes.push("a failed update was rolled back");
+  if (!sameJson((before.update ?? null) as Json, (after.update ?? null) as Json)) {
+    changes.push("update settings");
+  }
+  return changes;
+}
+
+function differences(
+  kind: string,
+  before: JsonObject,
+  after: JsonObject,
+  show: (value: Json) => string,
+): string[] {
+  const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
+  return names.filter((name) => !sameJson(before[name] ?? null, after[name] ?? null)).map(
+    (name) => {
+      if (before[name] === undefined) return `${kind} ${name}: ${show(after[name])}`;
+      if (after[name] === undefined) return `${kind} ${name}: no longer`;
+      return `${kind} ${name}: ${show(before[name])} → ${show(after[name])}`;
+    },
+  );
+}
+
+function short(digest: string): string {
+  const at = digest.indexOf(":") + 1;
+  return digest.slice(at, at + digestShown);
+}

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { helloRef, helloRequest } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
+
+const directory = "org.khutulun:1.0::Directory";
+
+Deno.test("takeInventory() counts what other services ask for against what the host has", async () => {
+  const host = await SimulatedHost.seeded();
+  Object.assign(host.options.facts, { cpus: 2 });
+  const life = await host.start();
+  const { useCases } = life.agent;
+  const deploy = async (service: string, cpus: number) => {
+    const request = helloRequest({ properties: { cpus } });
+    const answer = await useCases.services.deploy({ ...request, ref: { ...helloRef, service } });
+    return answer.problems.map(({ why }) => why);
+  };
+  assert.deepEqual(await host.clock.run(deploy("one", 1.5)), []);
+  assert.deepEqual(await host.clock.run(deploy("two", 1)), [
+    "It has 0.5 of the 1 processors that it needs",
+  ]);
+  assert.deepEqual(await host.clock.run(deploy("three", 0.5)), []);
+  assert.deepEqual(await host.clock.run(deploy("one", 1.5)), []);
+  await life.stop();
+});
+
+Deno.test("plan() looks for who listens on ports only where a service wants one", async () => {
+  const host = await SimulatedHost.seeded();
+  const life = await host.start();
+  const { commandLines } = life.processes;
+  const isLooking = async (request: ReturnType<typeof helloRequest>) => {
+    const before = commandLines.length;
+    await host.clock.run(life.agent.useCases.services.plan(request));
+    return commandLines.slice(before).some((line) => line.startsWith("ss "));
+  };
+  const place = { id: "site", name: "site", index: 0, count: 1, types: [directory] };
+  const graph = JSON.stringify({ format: 1, policies: [], outputs: {}, vertexes: [place] });
+  const upload = uploadOf({ "service.yaml": graph });
+  assert.equal(await isLooking(helloRequest()), true);
+  assert.equal(await isLooking({ ref: helloRef, template: { upload } }), false);
+  await life.stop();
+});

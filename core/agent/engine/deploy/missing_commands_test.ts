@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import type { Command, CommandResult } from "../../../ports/mod.ts";
+import { findMissing } from "./missing_commands.ts";
+
+const files = [
+  ...["/usr/bin/python3", "/home/alice/.local/bin/python3"],
+  ...["/snap/bin/certbot", "/nix/bin/caddy"],
+];
+
+/** A host on which a shell's PATH names more than systemd searches. */
+const processes = {
+  which(name: string): Promise<string | undefined> {
+    const path = ["/home/alice/.local/bin", "/usr/bin", "/snap/bin", "/nix/bin"];
+    const candidates = name.includes("/") ? [name] : path.map((folder) => `${folder}/${name}`);
+    return Promise.resolve(candidates.find((each) => files.includes(each)));
+  },
+  run({ argv }: Command): Promise<CommandResult> {
+    assert.equal(argv[0], "systemd-path");
+    const stdout = "/nix/bin:/usr/bin\n";
+    return Promise.resolve({ exit: 0, stdout, stderr: "", truncated: false });
+  },
+};
+
+Deno.test("findMissing() tells what the agent finds and systemd does not, of what systemd is to start", async () => {
+  const commands = ["python3", "certbot", "caddy", "nothing"];
+  assert.deepEqual(await findMissing(processes, commands, new Set(commands)), {
+    missingCommands: ["nothing"],
+    strayCommands: new Map([["certbot", "/snap/bin/certbot"]]),
+  });
+  assert.equal((await findMissing(processes, commands)).strayCommands.size, 0);
+});

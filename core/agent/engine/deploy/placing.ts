@@ -1,0 +1,100 @@
+import type { Problem } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { type HostInventory, requestsOf, type ServicePlanInput } from "../../../plan/mod.ts";
+import { heldData } from "../../features/data/directories/held_data.ts";
+import { askNeeds } from "../host_plan/placement_needs.ts";
+import type { ArtifactIndex } from "../../services/items/snapshots.ts";
+import type { Realisers } from "../../services/packages/realisers.ts";
+import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import type { InventoryOptions } from "./inventory.ts";
+
+/** All that the places of a service follow from, except for the hosts. */
+export type Placing = Omit<ServicePlanInput, "hosts">;
+
+/** What a request asks of places, beside its graph. */
+export type PlacingChange = Pick<
+  ServicePlanInput,
+  | "restart"
+  | "revisions"
+  | "restores"
+  | "sentTo"
+  | "moves"
+  | "unbound"
+  | "stops"
+  | "forget"
+  | "scale"
+  | "isAsBefore"
+>;
+
+/** A graph that is to be placed. */
+export interface PlacingRequest {
+  readonly state: ServiceState;
+  readonly realisers: Realisers;
+  readonly comparable: Clout | undefined;
+  readonly clout: Clout;
+  readonly artifacts: ArtifactIndex;
+  readonly change: PlacingChange;
+  /** Returns hosts as they would be, where it is only asked what would become of the service then. */
+  readonly suppose?: (
+    hosts: readonly HostInventory[],
+    countsRequests: boolean,
+  ) => readonly HostInventory[];
+}
+
+/** Asks plugins what each instance claims. Returns what a plan is made from, and what has to be known of each host for it. */
+export async function askPlacing(
+  context: DeployContext,
+  { state, realisers, comparable, clout, artifacts, change }: PlacingRequest,
+): Promise<{
+  readonly placing: Placing;
+  readonly inventory: InventoryOptions;
+  readonly problems: readonly Problem[];
+}> {
+  const { ref, graph } = state;
+  const { needs, unitCommands, problems } = await askNeeds(
+    context,
+    ref,
+    clout,
+    realisers,
+    artifacts,
+  );
+  const placing: Placing = {
+    ref,
+    baseGeneration: graph?.generation ?? 0,
+    clout,
+    comparable,
+    ...(graph && { before: { clout: graph.spec.clout, instances: state.instances } }),
+    realise: (vertex, delegate) => {
+      const found = delegate === undefined
+        ? realisers.forNode(vertex.types)
+        : realisers.named(delegate);
+      return found && { plugin: found.manifest.name, digest: found.digest };
+    },
+    needs,
+    held: heldData(state),
+    removed: removals(state),
+    ...change,
+  };
+  const inventory: InventoryOptions = {
+    commands: [...needs.values()].flatMap((each) => each.commands),
+    unitCommands,
+    plugins: realisers.all,
+    listeners: [...needs.values()].some(({ claims }) => claims.length > 0),
+    ...(asksForResources(clout) && { requests: { except: ref } }),
+  };
+  return { placing, inventory, problems };
+}
+
+/** Returns the removals that hosts have acknowledged. */
+export function removals(state: ServiceState): { id: string; epoch: number; host: string }[] {
+  return state.instances.filter((each) => each.want === "absent" && isRemoved(state, each))
+    .map(({ id, epoch, host }) => ({ id, epoch, host }));
+}
+
+function asksForResources({ vertexes }: Clout): boolean {
+  return [...vertexes.values()].some((vertex) => {
+    const { cpus, memoryBytes } = requestsOf(vertex);
+    return cpus > 0 || memoryBytes > 0;
+  });
+}

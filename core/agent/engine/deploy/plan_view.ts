@@ -1,0 +1,101 @@
+import { fail, formatServiceRef, type Problem } from "../../../base/mod.ts";
+import {
+  changesToldBySteps,
+  type HostPlan,
+  type InstanceChange,
+  markAway,
+  planDigest,
+  readUpdateRules,
+  withCertificateChanges,
+} from "../../../plan/mod.ts";
+import { phaseOf, type ServiceState } from "../../services/state/service_state.ts";
+import { type Draft, emptyPlan } from "./draft.ts";
+import type {
+  DeployAnswer,
+  DeployRequest,
+  PlanView,
+  SavedPlan,
+  ShownHostPlan,
+} from "./requests.ts";
+
+type Shown =
+  & Pick<Draft, "service" | "hosts" | "problems" | "clout">
+  & Partial<Pick<Draft, "state" | "beside">>;
+
+/** Returns a draft as it is shown, with what it takes to carry out this very plan later. */
+export function viewOf(request: DeployRequest, draft: Shown): PlanView {
+  const { service, hosts, problems } = draft;
+  const { ref } = request;
+  const digest = planDigest({ service, hosts });
+  const saved = { ref, baseGeneration: service.baseGeneration, request, digest };
+  const shown = hosts.map(withFiles);
+  return { service: { ...service, changes: changesOf(draft) }, hosts: shown, problems, saved };
+}
+
+/** Puts what is in a file now beside the step that writes it. */
+function withFiles({ files = {}, ...host }: HostPlan): ShownHostPlan {
+  const steps = host.steps.map((step) => {
+    const path = "write" in step.do ? step.do.write.path : "";
+    return Object.hasOwn(files, path) ? { ...step, before: files[path] } : step;
+  });
+  return { ...host, steps };
+}
+
+function changesOf({ service, hosts, clout, state, beside }: Shown): readonly InstanceChange[] {
+  const changes = changesToldBySteps(service, hosts, clout);
+  if (clout === undefined || state === undefined) return changes;
+  const serving = state.instances.filter((each) =>
+    each.want === "running" && ["ready", "degraded"].includes(phaseOf(state, each))
+  );
+  return markAway({
+    clout,
+    rules: readUpdateRules(clout, beside?.update),
+    serving,
+    ...withCertificateChanges({ ...service, changes }, { before: state.graph?.spec.clout, clout }),
+    hosts,
+  });
+}
+
+/** Returns the plan of a change that has nothing to do. */
+export function unchangedPlan(state: ServiceState): PlanView {
+  return viewOf({ ref: state.ref }, {
+    service: emptyPlan(state),
+    hosts: [],
+    problems: [],
+    clout: undefined,
+  });
+}
+
+/** Adds problems to an answer and to its plan, and leaves out those that they make wrong. */
+export function withProblems(
+  answer: DeployAnswer,
+  found: readonly Problem[],
+  isWrong: (problem: Problem) => boolean = () => false,
+): DeployAnswer {
+  const { plan } = answer;
+  const right = (problems: readonly Problem[]) => problems.filter((each) => !isWrong(each));
+  const problems = [...right(answer.problems), ...found];
+  if (plan === undefined) return { ...answer, problems };
+  const service = { ...plan.service, problems: right(plan.service.problems) };
+  return {
+    ...answer,
+    problems,
+    plan: { ...plan, service, problems: [...right(plan.problems), ...found] },
+  };
+}
+
+/** Refuses a saved plan where the same request gives another one by now. */
+export function refuseStale(saved: SavedPlan, now: PlanView): void {
+  if (saved.digest !== now.saved.digest) failStale(saved, now.saved.baseGeneration);
+}
+
+/** Refuses a saved plan, given the generation that the service has now. */
+export function failStale(saved: SavedPlan, generation: number): never {
+  fail("AGENT_STALE_PLAN", {
+    what: `Cannot carry out the plan of service "${formatServiceRef(saved.ref)}"`,
+    why: saved.baseGeneration !== generation
+      ? `It was made from generation ${saved.baseGeneration}, and the service is at ${generation}`
+      : "The same request now gives other instances, claims or steps",
+    fix: "Make a new plan, check it, and carry out that one",
+  });
+}

@@ -1,0 +1,84 @@
+import { formatServiceRef, sameJson, type ServiceRef, visibleLine } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { decide, type Proposal } from "../../../mesh/mod.ts";
+import { readControls } from "../../../plan/mod.ts";
+import type { ServiceSpec } from "../../../store/mod.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import { valueToJson } from "../../services/state/values.ts";
+import { ChangeAges } from "./change_ages.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import type { Deployer } from "./deployer.ts";
+import { inputChangesOf } from "./input_changes.ts";
+import { ProposalRefused } from "./proposal_refused.ts";
+import { templateOfProposer } from "./proposer.ts";
+import type { DeployAnswer } from "./requests.ts";
+
+/** Carries out what instances propose for their own services. */
+export class Proposals {
+  readonly #context: DeployContext;
+  readonly #deployer: Deployer;
+  readonly #ages: ChangeAges;
+
+  constructor(context: DeployContext, deployer: Deployer) {
+    this.#context = context;
+    this.#deployer = deployer;
+    this.#ages = new ChangeAges(context.clock);
+  }
+
+  /**
+   * Changes inputs of a service, as one of its instances proposes. It is decided on the newest request, and again if another write
+   * comes in between. Throws `ProposalRefused`.
+   */
+  async propose(
+    ref: ServiceRef,
+    instance: string,
+    proposal: Proposal,
+    { dryRun }: { readonly dryRun?: boolean } = {},
+  ): Promise<DeployAnswer> {
+    const by = `${formatServiceRef(ref)}/${instance}`;
+    const why = visibleLine(proposal.why);
+    const names = Object.keys(proposal.inputs);
+    const cause = { action: "propose", by, inputs: names, why } as const;
+    return await this.#deployer.change(ref, cause, async (state) => {
+      const change = await this.#decide(state, instance, { ...proposal, why }, by);
+      if (Object.keys(change).length === 0) return undefined;
+      const { template, inputs, plugins, scale, asked } = state.asked!.spec;
+      const spec = { template, inputs: { ...inputs, ...change }, plugins, asked };
+      return { spec: { ...spec, ...(scale && { scale }) } };
+    }, {
+      dryRun,
+      by,
+      why,
+      isProposed: true,
+      // Texts may differ where values do not: "60 s" and "1 m".
+      isNothing: (before, after) =>
+        names.every((name) => sameJson(inputOf(before, name), inputOf(after, name))),
+    });
+  }
+
+  /** Returns the inputs to change. */
+  async #decide(
+    state: ServiceState,
+    instance: string,
+    proposal: Proposal,
+    by: string,
+  ): Promise<ServiceSpec["inputs"]> {
+    const { generation, spec: { clout } } = state.graph!;
+    const template = templateOfProposer(state, instance, this.#context.host);
+    const changes = await inputChangesOf(this.#context.store, state);
+    const decision = decide(proposal, { by, template }, {
+      generation,
+      inputs: Object.fromEntries(
+        [...clout.service.inputs.keys()].map((name) => [name, inputOf(clout, name)]),
+      ),
+      controls: readControls(clout),
+      changes: this.#ages.of(state.ref, changes),
+    });
+    if ("problem" in decision) throw new ProposalRefused(decision);
+    return decision.change;
+  }
+}
+
+function inputOf({ service }: Clout, name: string) {
+  return valueToJson(service.inputs.get(name) ?? null);
+}

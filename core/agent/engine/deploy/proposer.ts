@@ -1,0 +1,22 @@
+import { problem } from "../../../base/mod.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import { ProposalRefused } from "./proposal_refused.ts";
+
+/** Returns the node template of an instance that asks for a change. What is to stop has nothing more to say: a newer copy may run elsewhere. */
+export function templateOfProposer(
+  { graph, instances }: Pick<ServiceState, "graph" | "instances">,
+  instance: string,
+  here: string,
+): string {
+  const found = instances.find(({ id, want, host }) =>
+    id === instance && want === "running" && host === here
+  );
+  if (graph && found) return graph.spec.clout.vertexes.get(found.vertex)!.name;
+  throw new ProposalRefused({
+    problem: problem("MESH_NOT_ALLOWED", {
+      what: `Cannot take a proposal of ${instance}`,
+      why: "It is to stop on this host",
+      fix: "Leave the change to the copy that takes its place",
+    }),
+  });
+}

@@ -1,0 +1,90 @@
+/** Automatic and manual rollbacks. Each writes an earlier request of a service as a new generation. */
+import type { Problem, ServiceRef } from "../../../base/mod.ts";
+import type { ServiceSpec } from "../../../store/mod.ts";
+import type { Asking } from "../../runtime/context/progress.ts";
+import { notRestarted, rollingBackProblem } from "../../services/state/rolled_back.ts";
+import { requireService, type ServiceState } from "../../services/state/service_state.ts";
+import { parentRolledBack } from "./child_wish.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import type { Deployer } from "./deployer.ts";
+import { earlierSpec, hasPersonAsked, withPartsOf } from "./history.ts";
+import { failStale } from "./plan_view.ts";
+import type { DeployAnswer, RollbackOptions } from "./requests.ts";
+import { askedNow } from "./write_draft.ts";
+
+type RollbackContext = Pick<DeployContext, "clock" | "options" | "recorder" | "store">;
+
+/**
+ * Restores the request from before a failed update, or cancels the rest of a failed restart. Returns the problem that reports the
+ * rollback. Does nothing if `generation` is not the newest, or if there is no earlier request.
+ */
+export async function rollBackFailedUpdate(
+  context: RollbackContext,
+  deployer: Pick<Deployer, "change">,
+  ref: ServiceRef,
+  generation: number,
+  failed: { readonly item: string; readonly problem: Problem },
+): Promise<Problem | undefined> {
+  const { store } = context;
+  const why = failed.problem.why
+    ? `${failed.problem.what}: ${failed.problem.why}`
+    : failed.problem.what;
+  let rolledBack: NonNullable<ServiceSpec["rolledBack"]> = {
+    from: generation,
+    item: failed.item,
+    why,
+  };
+  const { changed } = await deployer.change(ref, { action: "roll-back" }, async (state) => {
+    const { asked, graph } = state;
+    if (graph?.generation !== generation || !asked || asked.spec.deleting) return undefined;
+    const { previous } = graph.spec;
+    if (previous !== undefined) {
+      const before = await store.asked(ref).at(previous);
+      // If only programs have changed inputs since then, one of their values caused the failure.
+      const keepsSet = await hasPersonAsked(store, ref, previous);
+      const parent = parentRolledBack(
+        asked.spec.asked.parent,
+        before?.spec.asked.parent,
+        askedNow(context),
+      );
+      const spec = before && { ...before.spec, rolledBack };
+      return spec && { spec, keepsSet, parent, rollbackTo: previous };
+    }
+    const revisions = notRestarted(state);
+    if (revisions.size === 0) return undefined;
+    rolledBack = { ...rolledBack, isRestart: true };
+    return { spec: { ...asked.spec, rolledBack }, revisions };
+  }, { isRolledBack: true, confirm: true });
+  if (!changed) return undefined;
+  const { problem: cause, item } = failed;
+  const found = rollingBackProblem(ref, rolledBack, cause);
+  const data = { generation, why: `${found.what}: ${cause.what}` };
+  await context.recorder.record({ ref, item, type: "rolled-back", data });
+  return found;
+}
+
+/** Restores the request of an earlier generation; see `ServiceUseCases.rollback`. */
+export async function rollBackTo(
+  context: RollbackContext,
+  deployer: Pick<Deployer, "change">,
+  ref: ServiceRef,
+  { to, ...asking }: RollbackOptions & Asking,
+): Promise<DeployAnswer> {
+  const { store } = context;
+  const current = await requireService(store, ref);
+  // A stale plan is the cause to report, even if no earlier request is left to roll back to.
+  const base = current.graph?.generation ?? 0;
+  if (asking.plan && asking.plan.baseGeneration < base) failStale(asking.plan, base);
+  const { generation } = await earlierSpec(store, current, to);
+  const change = async (state: ServiceState) => ({
+    spec: (await earlierSpec(store, state, generation)).spec,
+    keepsSet: true,
+    rollbackTo: generation,
+  });
+  const answer = await withPartsOf(
+    ref,
+    generation,
+    () => deployer.change(ref, { action: "roll-back", to: generation }, change, asking),
+  );
+  return { ...answer, request: generation };
+}

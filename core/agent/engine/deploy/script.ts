@@ -1,0 +1,127 @@
+import { awaitedNames, formatServiceRef, visibleLine } from "../../../base/mod.ts";
+import {
+  type Effect,
+  type HostPlan,
+  type SecretSource,
+  type Step,
+  stepText,
+  type WriteEffect,
+} from "../../../plan/mod.ts";
+import { temporaryOf } from "../execute/effects.ts";
+import { quote } from "../execute/shell_quote.ts";
+
+/**
+ * Returns host plans as one shell script (POSIX sh) that a person can read, and run by hand on each host.
+ *
+ * It says what the agent does, step by step and in the same order; waits for readiness are comments, because a script
+ * has nobody to ask.
+ */
+export function renderScript(plans: readonly HostPlan[]): string {
+  const lines = ["#!/bin/sh"];
+  for (const plan of plans) {
+    lines.push(`# Service "${formatServiceRef(plan.ref)}" on host "${plan.host}"`, "set -eu", "");
+    for (const step of plan.steps) lines.push(...renderStep(plan, step), "");
+    for (const { item, why } of plan.later) lines.push(comment(`After that: ${item}: ${why}`));
+  }
+  return `${lines.join("\n").trimEnd()}\n`;
+}
+
+function renderStep(plan: HostPlan, step: Step): string[] {
+  const waits = plan.waits.filter((wait) => wait.item === step.item && wait.gate === step.gate);
+  const awaited = awaitedNames(waits.flatMap((wait) => wait.for));
+  const lines = [comment(stepText(step))];
+  if (awaited.length > 0) {
+    lines.push(
+      comment(`(once ${step.gate === "start" ? "ready" : "stopped"}: ${awaited.join(", ")})`),
+    );
+  }
+  const commands = renderEffect(step.do);
+  // A script cannot know who else uses it: whoever runs it does.
+  const isOpen = step.sole === undefined;
+  return [...lines, ...isOpen ? commands : commands.join("\n").split("\n").map(comment)];
+}
+
+/** Names and reasons come from templates and plugins: a line break in one would end the comment, and be a command. */
+function comment(text: string): string {
+  return `# ${visibleLine(text)}`;
+}
+
+function renderEffect(effect: Effect): string[] {
+  if ("exec" in effect) {
+    const { argv, env, cwd, stdin, okExit } = effect.exec;
+    const assignments = Object.entries(env ?? {}).map(([name, value]) => `${name}=${value}`);
+    const words = assignments.length > 0 ? ["env", ...assignments, ...argv] : argv;
+    let command = words.map(quote).join(" ");
+    if (cwd !== undefined) command = `(cd ${quote(cwd)} && ${command})`;
+    const others = (okExit ?? []).filter((code) => code !== 0);
+    if (others.length === 1) command += ` || [ $? -eq ${others[0]} ]`;
+    if (others.length > 1) command += ` || case $? in ${others.join("|")}) ;; *) exit 1 ;; esac`;
+    return stdin === undefined ? [command] : withInput(command, stdin);
+  }
+  if ("write" in effect) return renderWrite(effect.write);
+  if ("remove" in effect) {
+    const { path, recursive, aside, brought = [] } = effect.remove;
+    if (aside !== undefined) {
+      return [
+        ...brought.length > 0 ? [["rm", "-f", ...brought].map(quote).join(" ")] : [],
+        `rmdir ${quote(path)} 2>/dev/null || mv -T ${quote(path)} ${quote(aside)}`,
+      ];
+    }
+    return [`rm ${recursive ? "-rf" : "-f"} ${quote(path)}`];
+  }
+  if ("spawn" in effect) {
+    const { argv, env, cwd, logPath, pidPath } = effect.spawn;
+    const assignments = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+    const command = ["setsid", "env", ...assignments, ...argv].map(quote).join(" ");
+    const line = `${command} </dev/null >>${quote(logPath)} 2>&1 & echo $! >${quote(pidPath)}`;
+    const directories = [logPath, pidPath].map((path) => path.slice(0, path.lastIndexOf("/")));
+    return [
+      ["mkdir", "-p", ...new Set(directories)].map(quote).join(" "),
+      cwd === undefined ? line : `(cd ${quote(cwd)} && ${line})`,
+    ];
+  }
+  const { pidPath } = effect.end;
+  return [`kill "$(cut -d' ' -f1 ${quote(pidPath)})" && rm -f ${quote(pidPath)}`];
+}
+
+function renderWrite(effect: WriteEffect): string[] {
+  const [user, group] = (effect.owner ?? "").split(":");
+  const options = [
+    "-D",
+    "-m",
+    effect.mode,
+    ...(user ? ["-o", user] : []),
+    ...(group ? ["-g", group] : []),
+  ];
+  if (effect.check !== undefined) return renderChecked(effect, effect.check);
+  const install = (source: string) =>
+    ["install", ...options, source, effect.path].map(quote).join(" ");
+  if (effect.artifact !== undefined) return [install(effect.artifact.path)];
+  if (effect.secret !== undefined) return renderSecret(effect.secret, install("/dev/stdin"));
+  return withInput(install("/dev/stdin"), effect.text ?? "");
+}
+
+/** The script ends where the check does not accept the new file. */
+function renderChecked({ check: _, ...effect }: WriteEffect, check: readonly string[]): string[] {
+  const path = temporaryOf(effect.path);
+  return [
+    ...renderWrite({ ...effect, path }),
+    check.map((word) => quote(word.replaceAll("%s", path))).join(" "),
+    ["mv", path, effect.path].map(quote).join(" "),
+  ];
+}
+
+/** The first line ends the script where there is no secret: what comes before a pipe does not. */
+function renderSecret({ namespace, name, through }: SecretSource, install: string): string[] {
+  const show = ["khutulun", "secret", "show", name, "--namespace", namespace, "--reveal"];
+  const commands = [show, ...through ? [through] : []].map((argv) => argv.map(quote).join(" "));
+  return [`${commands[0]} >/dev/null`, [...commands, install].join(" | ")];
+}
+
+/** Feeds a text to a command: as a here-document where it ends with a newline, which those always do. */
+function withInput(command: string, text: string): string[] {
+  if (!text.endsWith("\n")) return [`printf %s ${quote(text)} | ${command}`];
+  let mark = "END";
+  while (text.split("\n").includes(mark)) mark += "_";
+  return [`${command} <<'${mark}'`, text.slice(0, -1), mark];
+}

@@ -1,0 +1,174 @@
+import {
+  fail,
+  formatServiceRef,
+  type JsonObject,
+  sameJson,
+  type ServiceRef,
+} from "../../../base/mod.ts";
+import type { InstanceChange } from "../../../plan/mod.ts";
+import type { AskedSpec, ParentSpec, ServiceSpec, StateDocument } from "../../../store/mod.ts";
+import { freeTakenClaims } from "../../services/claims/free_claims.ts";
+import { takeClaims } from "../../services/claims/take_claims.ts";
+import { timeText } from "../../runtime/context/agent_context.ts";
+import { type Asking, knownAsker } from "../../runtime/context/progress.ts";
+import { heldData } from "../../features/data/directories/held_data.ts";
+import { recordRelocation } from "../../features/data/directories/relocation_guard.ts";
+import { isBeingDeleted } from "../../services/state/being_deleted.ts";
+import { previousOf } from "../../services/state/rolled_back.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { mayHaveChildren } from "./child_services.ts";
+import type { DeployContext } from "./deploy_context.ts";
+import type { Draft } from "./draft.ts";
+import { inputChangesOf, withNewChanges } from "./input_changes.ts";
+import { isSameRequest } from "./same_request.ts";
+
+/**
+ * Writes a draft, and returns its generation: the package, the request, the claims, and last of all the graph. Claims that were taken
+ * for it are freed again where the graph cannot be written.
+ */
+export async function writeDraft(
+  context: DeployContext,
+  draft: Draft,
+  { changes, ...asking }: { readonly changes: readonly InstanceChange[] } & RequestOrigin,
+): Promise<number> {
+  const { store } = context;
+  const { state, service } = draft;
+  if (draft.upload) {
+    const { namespace, kind, name, entry } = draft.template;
+    await store.packages.put({ namespace, kind, name }, draft.upload, { entry });
+  }
+  const spec: ServiceSpec = {
+    template: draft.template,
+    inputs: draft.inputs,
+    plugins: draft.realisers.pins,
+    ...draft.beside,
+    asked: await askedFor(context, draft, asking),
+  };
+  const asked = isSameRequest(state.asked?.spec, spec)
+    ? state.asked!
+    : await writeRequest(context, state, spec);
+  const taken = await takeClaims(context, state.ref, {
+    instances: service.instances,
+    before: state.instances,
+  });
+  try {
+    await recordRelocation(store, state, service.instances);
+    if (state.graph) await checkData(context, state);
+    const written = await store.graph(state.ref).write(
+      {
+        serviceGeneration: asked.generation,
+        clout: draft.clout!,
+        instances: service.instances as unknown as JsonObject[],
+        ...(draft.profiles && { profiles: draft.profiles }),
+        ...(!draft.beside.rolledBack &&
+          previousOf(state, asked.generation, { changes, isProposed: asking.isProposed })),
+      },
+      service.baseGeneration,
+      { isPart: true, read: state.graph },
+    );
+    if (service.baseGeneration === 0) await checkStillAsked(context, state.ref, asked);
+    return written.generation;
+  } catch (error) {
+    await freeTakenClaims(context, state.ref, taken);
+    throw error;
+  }
+}
+
+/** Writes the next request of a service. Fails with `STATE_CONFLICT` if another request was written since `state` was read. */
+export function writeRequest(
+  { store }: Pick<DeployContext, "store">,
+  { ref, asked, interruptedDeletion }: ServiceState,
+  spec: ServiceSpec,
+): Promise<StateDocument<ServiceSpec>> {
+  const newest = interruptedDeletion ?? asked;
+  return store.asked(ref).write(spec, newest?.generation ?? 0, { read: newest });
+}
+
+/**
+ * Fails if a first graph does not belong to the current request. A service without a graph may be deleted and deployed again
+ * in between, and then this graph is of the deleted one.
+ */
+async function checkStillAsked(
+  { store }: DeployContext,
+  ref: ServiceRef,
+  asked: StateDocument<ServiceSpec>,
+): Promise<void> {
+  const now = await store.asked(ref).at(asked.generation);
+  if (sameJson(now?.writer, asked.writer) && sameJson(now?.spec, asked.spec)) return;
+  fail("STATE_CONFLICT", {
+    what: `Cannot deploy service "${formatServiceRef(ref)}": it was deleted meanwhile`,
+    fix: "Deploy it again",
+  });
+}
+
+/**
+ * Fails where a host has told of data since the state was read, as one does before it starts a program: the instance is to stay
+ * with that.
+ */
+async function checkData(
+  { membership, store }: DeployContext,
+  before: ServiceState,
+): Promise<void> {
+  const { ref } = before;
+  const after = await readServiceState(store, ref, membership, "newest");
+  if (after.graph === undefined) return; // what is written next finds that out
+  const placesOf = (state: ServiceState) =>
+    heldData(state).map(({ directory, host }) => `${directory.id} ${host}`);
+  const known = new Set(placesOf(before));
+  if (placesOf(after).every((each) => known.has(each))) return;
+  fail("STATE_CONFLICT", {
+    what: `Cannot deploy service "${formatServiceRef(ref)}": it has begun to write data meanwhile`,
+    fix: "Deploy it again",
+  });
+}
+
+/** Who asks for a new generation, and for what reason. */
+export interface RequestOrigin extends Asking {
+  readonly why?: string;
+  /** An instance of a service asks. */
+  readonly isProposed?: boolean;
+  /** The service that it is a child of, where the wish of its programs changes. */
+  readonly parent?: ParentSpec;
+  /** What was asked before an update that has failed is taken up again. */
+  readonly isRolledBack?: boolean;
+  /** See `AskedSpec`. */
+  readonly rollbackTo?: number;
+}
+
+/** Returns what a request says of who asked for it, with how inputs came to their values. */
+async function askedFor(
+  context: DeployContext,
+  { state, clout }: Draft,
+  { by, why, isProposed, isRolledBack, rollbackTo, parent: given }: RequestOrigin,
+): Promise<AskedSpec> {
+  const now = askedNow(context, by);
+  // A service that is deployed again while it is deleted is another one.
+  const isOther = await isBeingDeleted(context.store, state);
+  const parent = given ?? (isOther ? undefined : state.asked?.spec.asked.parent);
+  const before = state.graph?.spec.clout;
+  const inputs = before && clout && withNewChanges(
+    {
+      known: await inputChangesOf(context.store, state),
+      asked: state.asked?.spec.asked.inputs ?? {},
+    },
+    { before, after: clout },
+    { ...now, ...(isProposed && { isProposed }), ...(isRolledBack && { isRolledBack }) },
+  );
+  return {
+    ...now,
+    ...(why !== undefined && { why }),
+    ...(isProposed && { isProposed }),
+    ...(parent && { parent }),
+    ...(rollbackTo !== undefined && { rollbackTo }),
+    ...(!isOther && mayHaveChildren(state) && { hadChildren: true }),
+    ...(inputs && Object.keys(inputs).length > 0 && { inputs }),
+  };
+}
+
+/** Returns when something is asked, and by whom: by this host unless told. */
+export function askedNow(
+  { clock, options }: Pick<DeployContext, "clock" | "options">,
+  by?: string,
+): Pick<AskedSpec, "at" | "by"> {
+  return { at: timeText(clock.nowMs()), by: knownAsker(by) ?? options.hostName };
+}

@@ -1,0 +1,417 @@
+import { createHash } from "node:crypto";
+import { assert, fail, formatDurationMs, ProblemError } from "../../../base/mod.ts";
+import type {
+  ArtifactSource,
+  EndEffect,
+  ExecEffect,
+  RemoveEffect,
+  SecretSource,
+  SpawnEffect,
+  Step,
+  WriteEffect,
+} from "../../../plan/mod.ts";
+import {
+  type Command,
+  type CommandResult,
+  FileError,
+  type Files,
+  type Processes,
+} from "../../../ports/mod.ts";
+import { readPieces } from "../../../store/mod.ts";
+
+/** A removal that keeps what is in the directory. */
+export type AsideEffect = RemoveEffect & { readonly aside: string };
+
+/** What effects need of the host. */
+export interface EffectPorts {
+  /** The host's own files. */
+  readonly files: Files;
+  /** Returns the files that a path is reached by, where it may be on the share. */
+  readonly filesAt?: (path: string) => Files;
+  readonly processes: Processes;
+  /** The files of the shared state, where packages are. */
+  readonly artifacts: Pick<Files, "readPart">;
+  /** Opens a secret; needed for steps that write one. */
+  readonly openSecret?: (source: SecretSource) => Promise<Uint8Array>;
+  readonly host: string;
+  /** Sets a directory aside; needed for steps that do. */
+  readonly setAside?: (step: Step, effect: AsideEffect) => Promise<void>;
+  /** Strikes what a step owns out of the ledger: its command has failed, and made nothing. */
+  readonly disown?: (step: Step) => Promise<void>;
+  /** Runs a command that may take long; it is run like any other where absent. */
+  readonly runLasting?: (
+    step: Step,
+    command: Command,
+    signal: AbortSignal,
+  ) => Promise<CommandResult>;
+}
+
+/** How many directories deep a recursive removal goes before it refuses. */
+const removeDepthMax = 64;
+
+/** How many last lines of a failed command's standard error are shown. */
+const stderrLinesShown = 5;
+
+/**
+ * Carries out one step: exactly what it says. Carrying it out twice has the effect of once, so that a step that was cut
+ * short by a crash is simply planned and run again.
+ *
+ * Every failure is a `ProblemError` that names the host and the item; what the step had done by then stays.
+ */
+export async function runStep(step: Step, ports: EffectPorts, signal?: AbortSignal): Promise<void> {
+  const effect = step.do;
+  try {
+    if ("exec" in effect) await exec(step, effect.exec, ports, signal);
+    else if ("write" in effect) await write(step, effect.write, at(effect.write.path, ports));
+    else if ("remove" in effect) await remove(step, effect.remove, at(effect.remove.path, ports));
+    else if ("spawn" in effect) await spawn(step, effect.spawn, ports);
+    else await end(effect.end, ports);
+  } catch (error) {
+    const where = { host: ports.host, subject: step.item };
+    if (error instanceof FileError) {
+      fail("AGENT_STEP_FAILED", {
+        what: `Cannot ${step.why}`,
+        where,
+        why: error.message,
+        fix: fileErrorFix(error),
+      });
+    }
+    if (!(error instanceof ProblemError) || error.problem.where !== undefined) throw error;
+    const { what: why, fix } = error.problem;
+    fail("AGENT_STEP_FAILED", {
+      what: `Cannot ${step.why}`,
+      where,
+      why,
+      fix,
+      cause: error.problem,
+    });
+  }
+}
+
+function at(path: string, ports: EffectPorts): EffectPorts {
+  return { ...ports, files: ports.filesAt?.(path) ?? ports.files };
+}
+
+async function exec(
+  step: Step,
+  effect: ExecEffect,
+  ports: EffectPorts,
+  signal?: AbortSignal,
+): Promise<void> {
+  const command: Command = { ...effect, timeoutMs: step.timeoutMs };
+  const result = effect.lasting && ports.runLasting && signal
+    ? await ports.runLasting(step, command, signal)
+    : await ports.processes.run(command, signal);
+  if (result.exit !== undefined && (effect.okExit ?? [0]).includes(result.exit)) return;
+  // How far one came that was ended is not known.
+  const hasFailed = result.exit !== undefined || /^not-/.test(result.failure ?? "");
+  if (effect.whole && hasFailed) await ports.disown?.(step);
+  refuseMissing(step, effect.argv, result, ports);
+  fail("AGENT_STEP_FAILED", {
+    what: `Cannot ${step.why}`,
+    where: { host: ports.host, subject: step.item },
+    why: describeFailure(effect.argv, result, step.timeoutMs),
+    fix: fixBySaid(result) ?? (result.exit === undefined ? undefined : step.fix) ??
+      `Run the command on host "${ports.host}" to see it fail; the agent tries again automatically`,
+  });
+}
+
+/** Throws where a command could not be started because the host has no such program. */
+function refuseMissing(
+  step: Step,
+  [program]: readonly string[],
+  { failure }: CommandResult,
+  { host }: EffectPorts,
+): void {
+  if (failure !== "not-found" && failure !== "not-executable") return;
+  fail("AGENT_COMMAND_MISSING", {
+    what: `Cannot ${step.why}`,
+    where: { host, subject: step.item },
+    why: `The command "${program}" ${
+      failure === "not-found" ? "is not on the host" : "may not be executed"
+    }`,
+    fix: `Install it on host "${host}", then the agent tries again automatically`,
+  });
+}
+
+/** Returns one sentence on how a command failed, with the end of what it said. */
+export function describeFailure(
+  argv: readonly string[],
+  result: CommandResult,
+  timeoutMs: number,
+): string {
+  const how = result.failure === "timeout"
+    ? `did not end within ${formatDurationMs(timeoutMs)}`
+    : result.failure === "aborted"
+    ? "was stopped because it is no longer needed"
+    : result.failure !== undefined
+    ? `could not be started (${result.failure})`
+    : `ended with exit code ${result.exit}`;
+  const lines = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-stderrLinesShown);
+  // What comes before the error is how far it had come.
+  const error = lines.findIndex((line) => /^error: /i.test(line));
+  const said = lines.slice(Math.max(error, 0)).join("\n").trim();
+  return `"${argv.join(" ")}" ${how}${said ? `: ${said}` : ""}`;
+}
+
+/** Returns what to do about a failure whose cause a command has named, whatever it was to do. */
+function fixBySaid({ stderr }: CommandResult): string | undefined {
+  return fixesBySaid.find(([said]) => said.test(stderr))?.[1];
+}
+
+async function write(step: Step, effect: WriteEffect, ports: EffectPorts): Promise<void> {
+  const { files } = ports;
+  const { artifact, secret } = effect;
+  const content = effect.text ?? (secret && await secretBytes(step, secret, ports));
+  assert(content !== undefined || artifact !== undefined, "a write says what it writes");
+  const mode = parseInt(effect.mode, 8);
+  const directory = directoryOf(effect.path);
+  const temporary = temporaryOf(effect.path);
+  await files.makeDirectory(directory, { parents: true, ...(secret && { mode: 0o700 }) });
+  await removeQuietly(files, temporary);
+  if (content !== undefined) await files.writeNew(temporary, content, { mode });
+  else await copyArtifact(step, artifact!, temporary, ports);
+  await files.setMode(temporary, mode);
+  if (effect.owner !== undefined) {
+    const { uid, gid } = await resolveOwner(step, effect.owner, ports);
+    await files.setOwner(temporary, uid, gid);
+  }
+  if (effect.check !== undefined) await checkFile(step, effect.check, temporary, ports);
+  await files.rename(temporary, effect.path);
+  await files.syncDirectory(directory);
+}
+
+/** Refuses a new file that its check does not accept. It stays where it is, for whoever wants to look at it. */
+async function checkFile(
+  step: Step,
+  check: readonly string[],
+  path: string,
+  ports: EffectPorts,
+): Promise<void> {
+  const argv = check.map((word) => word.replaceAll("%s", path));
+  const { timeoutMs } = step;
+  const result = await ports.processes.run({ argv, timeoutMs });
+  if (result.exit === 0) return;
+  refuseMissing(step, argv, result, ports);
+  fail("AGENT_STEP_FAILED", {
+    what: `Cannot ${step.why}`,
+    where: { host: ports.host, subject: step.item },
+    why: describeFailure(argv, result, timeoutMs),
+    fix: step.fix ?? "Correct the file in the template, then deploy the service again",
+  });
+}
+
+async function secretBytes(
+  step: Step,
+  source: SecretSource,
+  { openSecret, processes, host }: EffectPorts,
+): Promise<string | Uint8Array> {
+  assert(openSecret !== undefined, "who carries out plans of services can open secrets");
+  const value = await openSecret(source);
+  if (source.through === undefined) return value;
+  const { timeoutMs } = step;
+  const result = await processes.run({ argv: source.through, stdin: value, timeoutMs });
+  if (result.exit === 0 && result.stdout !== "") return result.stdout;
+  fail("AGENT_STEP_FAILED", {
+    what: `Cannot ${step.why}`,
+    where: { host, subject: step.item },
+    why: describeFailure(source.through, result, timeoutMs),
+    fix:
+      `Run "systemd-creds setup" on host "${host}" to see it fail; the agent tries again automatically`,
+  });
+}
+
+/** Copies a file of the state, all of it or nothing. */
+async function copyArtifact(
+  step: Step,
+  artifact: ArtifactSource,
+  target: string,
+  { artifacts, files, host }: EffectPorts,
+): Promise<void> {
+  const digest = await copyPieces(artifacts, artifact.path, files, target).catch(async (error) => {
+    await removeQuietly(files, target).catch(() => {}); // on a full disk it would keep it full
+    throw error;
+  });
+  if (digest === artifact.digest) return;
+  await removeQuietly(files, target);
+  fail("AGENT_ARTIFACT_CHANGED", {
+    what: `Cannot ${step.why}`,
+    where: { host, subject: step.item },
+    why: `"${artifact.path}" has the digest "${digest}", the plan says "${artifact.digest}"`,
+    fix: "Deploy the service again from its template: the state was edited by hand or is damaged",
+  });
+}
+
+/** Copies a file piece by piece, as it may be larger than the memory. Returns the digest of what was read. */
+async function copyPieces(
+  source: Pick<Files, "readPart">,
+  path: string,
+  files: Files,
+  target: string,
+): Promise<string> {
+  const hash = createHash("sha256");
+  let pieces = 0;
+  for await (const piece of readPieces(source, path)) {
+    hash.update(piece);
+    if (pieces++ === 0) await files.writeNew(target, piece);
+    else await files.append(target, piece);
+  }
+  if (pieces !== 1) await files.append(target, "", { sync: true });
+  return `sha256:${hash.digest("hex")}`;
+}
+
+/** Asks the host's name service, as chown(1) would: the user may come from LDAP. */
+async function resolveOwner(
+  step: Step,
+  owner: string,
+  ports: EffectPorts,
+): Promise<{ uid: number; gid: number }> {
+  const [user, group] = owner.split(":");
+  const number = async (argv: string[], field: number) => {
+    const result = await ports.processes.run({ argv, timeoutMs: step.timeoutMs });
+    const value = result.exit === 0 ? Number(result.stdout.split(":")[field]) : NaN;
+    if (Number.isInteger(value)) return value;
+    fail("AGENT_STEP_FAILED", {
+      what: `Cannot ${step.why}`,
+      where: { host: ports.host, subject: step.item },
+      why: `The owner "${owner}" is unknown on the host`,
+      fix: `Make the user or group on host "${ports.host}", or name another`,
+    });
+  };
+  const uid = await number(["getent", "passwd", user], 2);
+  const gid = group === undefined
+    ? await number(["getent", "passwd", user], 3)
+    : await number(["getent", "group", group], 2);
+  return { uid, gid };
+}
+
+async function remove(step: Step, effect: RemoveEffect, ports: EffectPorts): Promise<void> {
+  const { files, setAside } = ports;
+  if (isAside(effect)) {
+    assert(setAside !== undefined, "who carries out plans of services can set directories aside");
+    for (const path of effect.brought ?? []) {
+      await removeQuietly(files, temporaryOf(path));
+      await removeQuietly(files, path);
+    }
+    return await setAside(step, effect);
+  }
+  await removeQuietly(files, temporaryOf(effect.path));
+  const info = await files.stat(effect.path);
+  if (info === undefined) return;
+  if (info.kind !== "directory") await files.remove(effect.path);
+  else if (effect.recursive) await removeTree(files, effect.path, 0);
+  else await files.removeDirectory(effect.path);
+  await files.syncDirectory(directoryOf(effect.path));
+}
+
+function isAside(effect: RemoveEffect): effect is AsideEffect {
+  return effect.aside !== undefined;
+}
+
+async function removeTree(files: Files, path: string, depth: number): Promise<void> {
+  if (depth > removeDepthMax) {
+    throw new FileError("ELOOP", "remove", path, `more than ${removeDepthMax} directories deep`);
+  }
+  for (const name of await files.list(path)) {
+    const each = `${path}/${name}`;
+    const info = await files.stat(each);
+    if (info?.kind === "directory") await removeTree(files, each, depth + 1);
+    else await removeQuietly(files, each);
+  }
+  await files.removeDirectory(path);
+}
+
+/** How long what an ended process has left running may take to end. */
+const leftoversMsMax = 10_000;
+
+/**
+ * Starts the process unless that very revision runs already.
+ *
+ * The process writes its pid file itself (`DetachedCommand.record`), so that a crash right after the start does not start
+ * a second one. What an ended process has left running is ended before, as a service manager does.
+ */
+async function spawn(step: Step, effect: SpawnEffect, ports: EffectPorts): Promise<void> {
+  const running = await readPidFile(ports.files, effect.pidPath);
+  if (running !== undefined) {
+    const isThere = await ports.processes.isRunning(running);
+    if (isThere && running.note === effect.revision) return;
+    await ports.processes.end(running, isThere ? step.timeoutMs : leftoversMsMax);
+  }
+  await ports.files.makeDirectory(directoryOf(effect.pidPath), { parents: true });
+  await ports.files.makeDirectory(directoryOf(effect.logPath), { parents: true });
+  await removeQuietly(ports.files, effect.pidPath);
+  const { argv, env, cwd, logPath, pidPath, revision } = effect;
+  const record = { path: pidPath, note: revision };
+  await ports.processes.spawnDetached({ argv, env, cwd, logPath, record });
+}
+
+async function end(effect: EndEffect, ports: EffectPorts): Promise<void> {
+  const identity = await readPidFile(ports.files, effect.pidPath);
+  if (identity !== undefined) await ports.processes.end(identity, effect.graceMs);
+  await removeQuietly(ports.files, effect.pidPath);
+}
+
+/** Reads `PID STARTTICKS NOTE`, whatever comes below it; nothing where there is no such file or it says something else. */
+export async function readPidFile(
+  files: Files,
+  path: string,
+): Promise<{ pid: number; startTicks: number; note: string } | undefined> {
+  let text: string;
+  try {
+    text = await files.readText(path);
+  } catch (error) {
+    if (error instanceof FileError && error.code === "ENOENT") return undefined;
+    throw error;
+  }
+  const match = /^(\d+) (\d+)(?: (.*))?$/m.exec(text.trim());
+  return match
+    ? { pid: Number(match[1]), startTicks: Number(match[2]), note: match[3] ?? "" }
+    : undefined;
+}
+
+async function removeQuietly(files: Files, path: string): Promise<void> {
+  try {
+    await files.remove(path);
+  } catch (error) {
+    if (!(error instanceof FileError && error.code === "ENOENT")) throw error;
+  }
+}
+
+/**
+ * The name under which a file is written before it takes its place. It is always the same, so that what a crash left
+ * is written over, or removed with the file.
+ */
+export function temporaryOf(path: string): string {
+  const slash = path.lastIndexOf("/");
+  return `${path.slice(0, slash)}/.${path.slice(slash + 1)}.khutulun`;
+}
+
+function directoryOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/")) || "/";
+}
+
+const fullFix = "Free space on that file system; the agent tries again automatically";
+
+const fixesBySaid: readonly (readonly [said: RegExp, fix: string])[] = [
+  [/no space left on device|disk quota exceeded/i, fullFix],
+  // Podman unpacks an image with files of several users, for a user who has no ids for them.
+  [
+    /\/etc\/subuid/,
+    "Give the agent's user subuids and subgids: khutulun doctor has the commands. Then the agent tries again automatically",
+  ],
+];
+
+function fileErrorFix(error: FileError): string {
+  switch (error.code) {
+    case "ENOSPC":
+    case "EDQUOT":
+      return fullFix;
+    case "EACCES":
+    case "EPERM":
+      return "Let the agent's user write there, or run the cluster in system mode";
+    case "EROFS":
+      return "Mount the file system writable; the agent tries again automatically";
+    default:
+      return "Fix the path on the host; the agent tries again automatically";
+  }
+}

@@ -1,0 +1,108 @@
+import type { ServiceRef } from "../../../base/mod.ts";
+import { type HostPlan, joinSteps, type Step } from "../../../plan/mod.ts";
+import type { Item } from "../../../plugin/mod.ts";
+import { filesAt } from "../../runtime/context/files_at.ts";
+import { type EffectPorts, runStep } from "./effects.ts";
+import { execute, type ExecutionResult, type Executor } from "./execute.ts";
+import type { ExecuteContext } from "./execute_context.ts";
+import type { LastingAsker } from "./lasting_commands.ts";
+
+/** What goes with the steps of a plan. */
+export interface StepHooks extends Pick<Executor, "gate" | "report"> {
+  /** The items of the service on this host. A plan that starts workloads needs them, to grant access to their files. */
+  readonly items?: readonly Item[];
+  readonly before?: (step: Step) => Promise<void>;
+  readonly after?: (step: Step) => void;
+  /** Says for whom a command is run that may take long: for a removal where absent. */
+  readonly asker?: (step: Step) => Omit<LastingAsker, "ref">;
+  /** Whether this host has the newest data of an item. It is taken not to where absent. */
+  readonly isNewest?: (item: string) => boolean;
+  /** Returns the error to throw in place of this one: it may say more of why a step failed. Nothing where it is none. */
+  readonly explain?: (step: Step, error: unknown) => Promise<unknown>;
+}
+
+/** Carries out a plan for a service on this host. What a step will own is in the ledger before it is begun. */
+export async function executePlan(
+  context: ExecuteContext,
+  ref: ServiceRef,
+  plan: HostPlan,
+  hooks: StepHooks,
+  signal: AbortSignal,
+): Promise<ExecutionResult> {
+  const {
+    clock,
+    copies,
+    dataAccess,
+    files,
+    host,
+    lasting,
+    logger,
+    options,
+    own,
+    processes,
+    recent,
+    recorder,
+    secrets,
+    staleFolders,
+    stateFiles,
+  } = context;
+  const asides: { readonly item: string; readonly aside: string }[] = [];
+  const ports: EffectPorts = {
+    files,
+    filesAt: (path) => filesAt(path, { files, stateFiles, state: options.state }),
+    processes,
+    host: options.hostName,
+    artifacts: stateFiles,
+    runLasting: (step, command, stop) => {
+      const asker = hooks.asker?.(step) ?? { isRemoval: true };
+      return lasting.run(step, command, { ...asker, ref }, stop);
+    },
+    disown: ({ item, owns }) => own.ledger.strike(ref, [{ item, resources: owns }]),
+    openSecret: (source) => secrets.open(source),
+    setAside: async ({ item }, effect) => {
+      const wasNewest = hooks.isNewest?.(item);
+      if (await copies.setAside(ref, item, effect, { wasNewest })) {
+        asides.push({ item, aside: effect.aside });
+      }
+    },
+  };
+  const { after, explain, gate, items = [], report } = hooks;
+  const before = async (step: Step): Promise<void> => {
+    if (step.gate === "start") await dataAccess.grant(step.item, items);
+    await hooks.before?.(step);
+  };
+  recent.forget(ref);
+  logger.log("info", `Carries out ${plan.steps.length} steps`, { ...ref, host });
+  const result = await execute(plan, {
+    gate,
+    report,
+    own: (steps) => own.ledger.add(ref, steps.map(({ item, owns }) => ({ item, resources: owns }))),
+    run: async (step, stop) => {
+      await before(step);
+      await staleFolders.beforeStep(ref, step);
+      const carryOut = () =>
+        runStep(step, ports, stop).catch(async (error) => {
+          const explained = explain ? await explain(step, error) : error;
+          if (explained !== undefined) throw explained;
+        });
+      const { besides = [], item, sole } = step;
+      if (sole === undefined) await carryOut();
+      else await own.ledger.giveUp(ref, { items: [item, ...besides], resource: sole }, carryOut);
+      if ("write" in step.do) await dataAccess.grant(item, items);
+      after?.(step);
+    },
+    together: {
+      clock,
+      run: async (steps, stop) => {
+        for (const each of steps) await before(each);
+        await runStep(joinSteps(steps), ports, stop);
+        for (const each of steps) after?.(each);
+      },
+    },
+  }, signal);
+  if (asides.length > 0) await copies.tell();
+  for (const { item, aside } of asides) {
+    await recorder.record({ ref, item, type: "set-aside", data: { path: aside } });
+  }
+  return result;
+}

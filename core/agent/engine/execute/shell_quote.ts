@@ -1,0 +1,2 @@
+/** Words as a script has them. */
+export { shellQuote as quote } from "../../../base/mod.ts";

@@ -1,0 +1,456 @@
+import {
+  type JsonObject,
+  type Problem,
+  problem,
+  sameJson,
+  toProblem,
+  type WaitReason,
+} from "../../../base/mod.ts";
+import {
+  arrangeHostPlan,
+  type HostPlan,
+  type Instance,
+  keepData,
+  type Step,
+  type Wait,
+} from "../../../plan/mod.ts";
+import type { HostFacts, Item, ItemResponse, Verb } from "../../../plugin/mod.ts";
+import type { StartFiles } from "../../features/hosts/boot/start_files.ts";
+import {
+  type DirectoryEnds,
+  type PlannedRemovals,
+  removalsOfKept,
+} from "../../features/data/directories/directory_ends.ts";
+import type { StaleScriptFolders } from "../../features/data/directories/stale_script_folders.ts";
+import { farEnds } from "../../services/items/far_ends.ts";
+import { buildItems, type BuiltItem, type ServiceSnapshot } from "../../services/items/items.ts";
+import type { Invoker } from "../../services/packages/invoker.ts";
+import type { PinnedPlugin, Realisers } from "../../services/packages/realisers.ts";
+import { awaitingPlugin } from "./awaiting_plugin.ts";
+import { enterInstances } from "./enter_instances.ts";
+import type { RecentAnswers } from "./recent_answers.ts";
+import {
+  inUse,
+  notReplaceable,
+  releasedOf,
+  replacedOf,
+  runsProgram,
+  withoutNode,
+} from "./released.ts";
+import { type RenderedFiles, withTexts } from "./rendered_files.ts";
+import { tellUsers } from "./tell_users.ts";
+
+/** How many times attributes are passed on from one item to the next before that is taken for a circle. */
+const foreseeRoundsMax = 16;
+
+/** Up to how many items of a failed call are asked again one by one, so that one bad item does not hold back the rest. */
+const singlesMax = 256;
+
+/** Adds to items what is known on this host alone. */
+interface ItemsDescriber {
+  describe(items: readonly BuiltItem[]): readonly BuiltItem[];
+}
+
+/** What plugins answered for a set of items. */
+export interface Answers {
+  readonly responses: ReadonlyMap<string, ItemResponse>;
+  readonly steps: readonly Step[];
+  /** By item: the plugin could not answer for it. */
+  readonly problems: ReadonlyMap<string, Problem>;
+}
+
+/**
+ * Asks plugins what they would do on one host, and makes a host plan of it. It changes nothing: the same questions are
+ * asked to print a plan and to carry it out.
+ */
+export class HostPlanner {
+  readonly #invoker: Invoker;
+  readonly #host: HostFacts;
+  readonly #recent: RecentAnswers | undefined;
+  readonly #ends: DirectoryEnds | undefined;
+  readonly #staleFolders: Pick<StaleScriptFolders, "cleanUp"> | undefined;
+  readonly #startFiles: StartFiles | undefined;
+  readonly #renderedFiles: RenderedFiles | undefined;
+  readonly #trustedFiles: ItemsDescriber | undefined;
+  /** What was made of each snapshot, kept as long as the snapshot is in use: a pass asks for it again and again. */
+  readonly #built = new WeakMap<ServiceSnapshot, readonly BuiltItem[]>();
+
+  /** Without `ends` there is nothing on the host that could be kept. */
+  constructor(
+    invoker: Invoker,
+    host: HostFacts,
+    { recent, ends, staleFolders, startFiles, renderedFiles, trustedFiles }: {
+      readonly recent?: RecentAnswers;
+      readonly ends?: DirectoryEnds;
+      readonly staleFolders?: Pick<StaleScriptFolders, "cleanUp">;
+      readonly startFiles?: StartFiles;
+      readonly renderedFiles?: RenderedFiles;
+      readonly trustedFiles?: ItemsDescriber;
+    } = {},
+  ) {
+    this.#invoker = invoker;
+    this.#host = host;
+    this.#recent = recent;
+    this.#ends = ends;
+    this.#staleFolders = staleFolders;
+    this.#startFiles = startFiles;
+    this.#renderedFiles = renderedFiles;
+    this.#trustedFiles = trustedFiles;
+  }
+
+  get host(): HostFacts {
+    return this.#host;
+  }
+
+  /** Returns the items of a snapshot on this host. */
+  items(snapshot: ServiceSnapshot): readonly BuiltItem[] {
+    const built = this.#built.get(snapshot) ?? buildItems(snapshot, this.#host);
+    this.#built.set(snapshot, built);
+    const items = this.#trustedFiles?.describe(built) ?? built;
+    return this.#startFiles?.describe(items, snapshot.clout) ?? items;
+  }
+
+  /**
+   * Returns the snapshot with the attributes that follow from placements and claims alone (verb `place`), each passed on to
+   * the items that wait for it until nothing new is learnt. What was observed is kept where it says the same thing.
+   */
+  async foresee(before: ServiceSnapshot): Promise<{ snapshot: ServiceSnapshot; answers: Answers }> {
+    let snapshot = await this.#foreseeFarEnds(before);
+    const asked = new Map<string, Item>();
+    const responses = new Map<string, ItemResponse>();
+    const problems = new Map<string, Problem>();
+    for (let round = 0; round < foreseeRoundsMax; round++) {
+      const items = this.items(snapshot).filter(({ item }) => item.want !== "absent");
+      const news = items.filter(({ item }) => {
+        const isNews = !sameJson(asked.get(item.id), item);
+        if (isNews) asked.set(item.id, item);
+        return isNews;
+      });
+      if (news.length === 0) break;
+      const answers = await this.#askAnew("place", snapshot, news, { keeps: true, takes: true });
+      for (const [id, response] of answers.responses) responses.set(id, response);
+      for (const [id, each] of answers.problems) problems.set(id, each);
+      const attributes = withNews(snapshot.attributes, answers.responses);
+      if (attributes === undefined) break;
+      snapshot = { ...snapshot, attributes };
+    }
+    return { snapshot, answers: { responses, steps: [], problems } };
+  }
+
+  /** Adds the same of what items here lead to on other hosts. */
+  async #foreseeFarEnds(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
+    const attributes = new Map(snapshot.attributes);
+    for (const { host, items } of farEnds(snapshot, this.#host)) {
+      const answers = await this.#askAnew("place", snapshot, items, {
+        keeps: true,
+        takes: true,
+        host,
+      });
+      for (const [id, response] of answers.responses) attributes.set(id, response.attributes ?? {});
+    }
+    return { ...snapshot, attributes };
+  }
+
+  /**
+   * Returns the steps that make the host as the snapshot wants it. Items in `held` are left as they are. A draft keeps what it
+   * hears; what carries it out takes that for its answer, where it asks the same a moment later.
+   */
+  async plan(
+    snapshot: ServiceSnapshot,
+    held: ReadonlyMap<string, WaitReason> = new Map(),
+    use: {
+      readonly keeps?: boolean;
+      readonly takes?: boolean;
+      /** Whether an item is known not to run now. */
+      readonly isDown?: (item: string) => boolean;
+      /** Whether an item is known not to have been started yet. */
+      readonly isUnstarted?: (item: string) => boolean;
+    } = {},
+  ): Promise<{
+    plan: HostPlan;
+    items: readonly BuiltItem[];
+    answers: Answers;
+  }> {
+    const built = this.items(snapshot);
+    const { items: rendered, texts } = await this.#renderedFiles?.render(built, snapshot) ??
+      { items: built, texts: new Map() };
+    const items = await this.#startFiles?.withMountChecks(rendered, snapshot) ?? rendered;
+    const later: HostPlan["later"][number][] = items.flatMap(({ item, waitsFor }) =>
+      waitsFor === undefined ? [] : [{ item: item.id, code: "WAIT_VALUE", why: waitsFor }]
+    );
+    for (const { item } of items) {
+      const reason = held.get(item.id);
+      if (reason) later.push({ item: item.id, code: reason.code, why: reason.why });
+    }
+    for (const { item, leaving = [] } of items) {
+      const hosts = leaving.map((host) => `"${host}"`).join(", ");
+      const why = `it is closed to programs on ${hosts} once they have changed`;
+      if (hosts !== "") later.push({ item: item.id, code: "WAIT_USED", why });
+    }
+    const askable = items.filter((each) =>
+      each.waitsFor === undefined && each.problem === undefined && !held.has(each.item.id)
+    );
+    const going = askable.filter(({ item }) => item.want === "absent");
+    const staying = askable.filter(({ item }) => item.want !== "absent");
+    const moved = movedAway(going.map(({ item }) => item.id), snapshot.instances);
+    const here = snapshot.instances.filter(({ host }) => host === this.#host.id);
+    const resting = new Set(here.filter(({ rests }) => rests).map(({ id }) => id));
+    const released = releasedOf(items, new Set([...moved, ...resting]));
+    const all = joinAnswers(
+      ...await Promise.all([
+        this.#askAnew("remove", snapshot, going, use),
+        this.#askAnew("reconcile", snapshot, staying, use),
+      ]),
+    );
+    const planned = new Set(
+      askable.map(({ item }) => item.id).filter((id) =>
+        !all.problems.has(id) && all.responses.get(id)?.again !== true
+      ),
+    );
+    const used = inUse(released, (id) => planned.has(id) || use.isDown?.(id) === true);
+    const replaced = replacedOf(items, use.isUnstarted);
+    const kept = replaced.programs.size > 0 ? notReplaceable(items, all.problems, held) : undefined;
+    const waiting = new Map([
+      ...[...used ? released.items : []].map((id) => [id, used!] as const),
+      ...[...kept ? replaced.going : []].map((id) => [id, kept!] as const),
+    ]);
+    const answers = waiting.size > 0 ? withoutItems(all, waiting) : all;
+    for (const [item, why] of waiting) if (!held.has(item)) later.push({ item, ...why });
+    for (const [id, response] of answers.responses) {
+      if (response.again !== undefined) {
+        const why = response.why ?? "its plugin looks again after these steps";
+        later.push({ item: id, code: "WAIT_PLUGIN", why });
+      }
+    }
+    const { steps, stays } = await this.keepData({
+      ref: snapshot.ref,
+      steps: await tellUsers(withTexts(answers.steps, texts), snapshot, this.#host),
+      items: items.map(({ item }) => item),
+      moved,
+      purged: new Set(here.filter(({ purges }) => purges).map(({ id }) => id)),
+      resting,
+    });
+    const asked = askable.filter(({ item }) => !answers.problems.has(item.id));
+    const enter = enterInstances(this, snapshot.realisers);
+    const start = { asked, items, clout: snapshot.clout, enter };
+    const plan = arrangeHostPlan(
+      {
+        host: this.#host.id,
+        ref: snapshot.ref,
+        steps: await this.#startFiles?.around(steps, start) ?? steps,
+        ...(stays.length > 0 && { stays }),
+        waits: waitsOf(items),
+        later,
+        problems: [
+          ...items.flatMap((each) => obstacleProblem(each, this.#host.id)),
+          ...new Set(answers.problems.values()),
+        ],
+      },
+      released,
+      replaced,
+    );
+    return { plan, items, answers: { ...answers, responses: asGone(answers.responses, resting) } };
+  }
+
+  /** Returns steps that keep what services have written, whatever their plugins would remove. */
+  async keepData(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>> {
+    if (this.#ends === undefined) return { steps: planned.steps, stays: [] };
+    const steps = [...planned.steps, ...removalsOfKept(planned)];
+    return keepData(steps, await this.#ends.of({ ...planned, steps }));
+  }
+
+  /** Asks what was not answered a moment ago. */
+  async #askAnew(
+    verb: Verb,
+    { ref, realisers: { pins } }: Pick<ServiceSnapshot, "ref" | "realisers">,
+    items: readonly BuiltItem[],
+    { keeps, takes, host = this.#host }: {
+      readonly keeps?: boolean;
+      readonly takes?: boolean;
+      readonly host?: HostFacts;
+    },
+  ): Promise<Answers> {
+    const recent = this.#recent;
+    const ask = () => this.#askAll({ verb, pins, host }, items);
+    if (recent === undefined || items.length === 0) return await ask();
+    const asked = items.map(({ item, plugin }) => [plugin.manifest.name, plugin.digest, item]);
+    const question = [verb, pins, host.id, asked];
+    const known = takes ? recent.find(ref, question) : undefined;
+    if (known) return known;
+    const answers = await ask();
+    const isWhole = answers.problems.size === 0;
+    if (keeps && isWhole) recent.keep(ref, question, answers, { isOnce: verb !== "place" });
+    return answers;
+  }
+
+  /** Asks each plugin once about all its items, in the order of the items. */
+  ask(
+    verb: Verb,
+    { pins }: Pick<Realisers, "pins">,
+    items: readonly BuiltItem[],
+    options?: JsonObject,
+  ): Promise<Answers> {
+    return this.#askAll({ verb, pins, options, host: this.#host }, items);
+  }
+
+  async #askAll(
+    question: Omit<Question, "seen">,
+    items: readonly BuiltItem[],
+  ): Promise<Answers> {
+    // A disk can return at any moment, and no plugin may read the stale records on it.
+    if (items.length > 0) await this.#staleFolders?.cleanUp();
+    const groups = new Map<PinnedPlugin, Item[]>();
+    for (const { plugin, item } of items) {
+      groups.set(plugin, [...groups.get(plugin) ?? [], item]);
+    }
+    const seen = items[0]?.seen;
+    const all = await Promise.all(
+      [...groups].map(([plugin, group]) => this.#askOne(plugin, { ...question, seen }, group)),
+    );
+    return joinAnswers(...all);
+  }
+
+  async #askOne(
+    plugin: PinnedPlugin,
+    question: Question,
+    items: readonly Item[],
+  ): Promise<Answers> {
+    const { verb, pins, options, seen, host } = question;
+    try {
+      const { response, steps } = await this.#invoker.call(
+        { name: plugin.manifest.name, digest: plugin.digest },
+        { verb, host, items, options, round: 0 },
+        { pinned: pins, ...(seen && { seen }) },
+      );
+      const responses = new Map(response.items.map((each) => [each.id, each]));
+      return { responses, steps, problems: new Map() };
+    } catch (error) {
+      const waiting = verb === "interact" || verb === "logs" || verb === "place"
+        ? undefined
+        : awaitingPlugin(plugin.manifest.name, items, error);
+      if (waiting) return { responses: waiting, steps: [], problems: new Map() };
+      if (items.length > 1 && items.length <= singlesMax) {
+        const all: Answers[] = [];
+        for (const item of items) all.push(await this.#askOne(plugin, question, [item]));
+        return joinAnswers(...all);
+      }
+      const found = toProblem(error, `ask plugin "${plugin.manifest.name}" to ${verb}`);
+      const where = found.where ?? { host: host.id, subject: items[0]?.id };
+      return {
+        responses: new Map(),
+        steps: [],
+        problems: new Map(items.map(({ id }) => [id, { ...found, where }])),
+      };
+    }
+  }
+}
+
+/** Returns attributes with those of answers; nothing where these say what is known already. */
+function withNews(
+  known: ServiceSnapshot["attributes"],
+  responses: Answers["responses"],
+): ServiceSnapshot["attributes"] | undefined {
+  const news = [...responses].flatMap(([id, response]) => {
+    const before = known.get(id);
+    const after = { ...before, ...response.attributes };
+    return before && sameJson(before, after) ? [] : [[id, after] as const];
+  });
+  return news.length > 0 ? new Map([...known, ...news]) : undefined;
+}
+
+interface Question {
+  readonly verb: Verb;
+  readonly pins: Readonly<Record<string, string>>;
+  /** The host that the items are on. */
+  readonly host: HostFacts;
+  readonly options?: JsonObject;
+  readonly seen?: BuiltItem["seen"];
+}
+
+/** Returns those of some items that go which are wanted elsewhere. */
+export function movedAway(
+  going: readonly string[],
+  instances: readonly Instance[],
+): ReadonlySet<string> {
+  const wanted = new Set(instances.filter(({ want }) => want !== "absent").map(({ id }) => id));
+  return new Set(going.filter((id) => wanted.has(id)));
+}
+
+/** Returns which items wait for which: starts for what an item needs, stops for what needs it and goes too, here or elsewhere. */
+export function waitsOf(items: readonly BuiltItem[]): Wait[] {
+  const waits: Wait[] = [];
+  const stopping = new Set(
+    items.filter(({ item }) => item.want !== "running").map(({ item }) => item.id),
+  );
+  const dependents = new Map<string, string[]>();
+  for (const { item, needs } of items) {
+    if (needs.length > 0 && !stopping.has(item.id)) {
+      waits.push({ item: item.id, gate: "start", for: needs });
+    }
+    for (const need of needs) {
+      if (stopping.has(item.id)) dependents.set(need, [...dependents.get(need) ?? [], item.id]);
+    }
+  }
+  const runners = withoutNode(items).filter(runsProgram).map(({ item }) => item.id);
+  for (const each of withoutNode(items).filter((each) => !runsProgram(each))) {
+    const { id } = each.item;
+    const needed = allNeeds(each, items);
+    const users = runners.filter((runner) => !needed.has(runner));
+    dependents.set(id, [...new Set([...dependents.get(id) ?? [], ...users])]);
+  }
+  for (const { item, remoteUsers } of items) {
+    const before = [...dependents.get(item.id) ?? [], ...remoteUsers];
+    if (stopping.has(item.id) && before.length > 0) {
+      waits.push({ item: item.id, gate: "stop", for: before });
+    }
+  }
+  return waits;
+}
+
+/** Returns what an item needs, and what that needs in turn. */
+function allNeeds({ needs }: BuiltItem, items: readonly BuiltItem[]): ReadonlySet<string> {
+  const found = new Set(needs);
+  for (const id of found) {
+    for (const need of items.find(({ item }) => item.id === id)?.needs ?? []) found.add(need);
+  }
+  return found;
+}
+
+function obstacleProblem(built: BuiltItem, host: string): Problem[] {
+  if (built.problem === undefined) return [];
+  return [problem("AGENT_VALUE_WRONG", {
+    severity: built.mayPass ? "warning" : "error",
+    what: `Cannot make instance "${built.item.id}" from its template`,
+    where: { host, subject: built.item.id },
+    why: built.problem,
+    fix: "Correct the template, then deploy again",
+  })];
+}
+
+/** What stays in its place is done with, whatever its plugin waits for. */
+function asGone(
+  responses: Answers["responses"],
+  resting: ReadonlySet<string>,
+): Answers["responses"] {
+  if (resting.size === 0) return responses;
+  return new Map([...responses].map(([id, response]) => [
+    id,
+    resting.has(id) ? { id, phase: "absent", owned: [] } : response,
+  ]));
+}
+
+function withoutItems(answers: Answers, items: ReadonlyMap<string, unknown>): Answers {
+  return {
+    ...answers,
+    responses: new Map([...answers.responses].filter(([id]) => !items.has(id))),
+    steps: answers.steps.filter(({ item }) => !items.has(item)),
+  };
+}
+
+function joinAnswers(...all: readonly Answers[]): Answers {
+  return {
+    responses: new Map(all.flatMap((each) => [...each.responses])),
+    steps: all.flatMap((each) => [...each.steps]),
+    problems: new Map(all.flatMap((each) => [...each.problems])),
+  };
+}

@@ -1,0 +1,75 @@
+import type { Problem, ServiceRef } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { type Instance, instanceId, type PlacementNeeds } from "../../../plan/mod.ts";
+import { buildItems } from "../../services/items/items.ts";
+import type { ArtifactIndex } from "../../services/items/snapshots.ts";
+import type { Realisers } from "../../services/packages/realisers.ts";
+import type { PlanContext } from "./plan_context.ts";
+
+/**
+ * Asks plugins what each node claims and which commands it needs, wherever it will be: before there are instances, with
+ * one stand-in for each vertex on this host.
+ */
+export async function askNeeds(
+  context: PlanContext,
+  ref: ServiceRef,
+  clout: Clout,
+  realisers: Realisers,
+  artifacts: ArtifactIndex,
+): Promise<{
+  readonly needs: ReadonlyMap<string, PlacementNeeds>;
+  /** The commands among them that the host's service manager is to start. */
+  readonly unitCommands: ReadonlySet<string>;
+  readonly problems: readonly Problem[];
+}> {
+  const { snapshots, planner, host } = context;
+  const standIns = standInsOf(clout, realisers, host);
+  const snapshot = await snapshots.make({
+    ref,
+    clout,
+    instances: standIns,
+    attributes: new Map(),
+    owned: new Map(),
+    realisers,
+    artifacts,
+  });
+  const items = buildItems(snapshot, planner.host).filter(({ item }) => item.kind === "instance");
+  const { responses, problems } = await planner.ask("place", realisers, items);
+  const needs = new Map<string, PlacementNeeds>();
+  const unitCommands = new Set<string>();
+  for (const { id, vertex, plugin } of standIns) {
+    const response = responses.get(id);
+    if (response === undefined) continue;
+    needs.set(vertex, { claims: response.claims ?? [], commands: response.needsCommands ?? [] });
+    if (planner.host.systemd === "none" || !isOfUnits(plugin, realisers)) continue;
+    for (const command of response.needsCommands ?? []) unitCommands.add(command);
+  }
+  // What cannot be told before a value is known is told by the host's own plan, when it is.
+  const isWhole = new Map(items.map(({ item, waitsFor }) => [item.id, waitsFor === undefined]));
+  const found = [...problems].filter(([id]) => isWhole.get(id)).map(([, each]) => each);
+  return { needs, unitCommands, problems: [...new Set(found)] };
+}
+
+/** Whether a plugin hands its programs to the plugin that makes units of them. */
+function isOfUnits(plugin: string, realisers: Realisers): boolean {
+  return realisers.named(plugin)?.manifest.calls.includes("systemd") ?? false;
+}
+
+function standInsOf(clout: Clout, realisers: Realisers, host: string): Instance[] {
+  return [...clout.vertexes.values()].flatMap((vertex) => {
+    const plugin = realisers.forNode(vertex.types);
+    if (plugin === undefined || vertex.substitution) return [];
+    return [{
+      id: instanceId(vertex.name, vertex.index),
+      vertex: vertex.id,
+      index: vertex.index,
+      host,
+      epoch: 1,
+      want: "running",
+      revision: 1,
+      plugin: plugin.manifest.name,
+      pluginDigest: plugin.digest,
+      claims: [],
+    }];
+  });
+}

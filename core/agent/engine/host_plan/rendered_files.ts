@@ -1,0 +1,234 @@
+import {
+  assert,
+  formatPosition,
+  type JsonObject,
+  ProblemError,
+  RecentlyUsed,
+  stableJson,
+} from "../../../base/mod.ts";
+import { type KnownService, type View, viewFrom } from "../../../mesh/mod.ts";
+import type { Instance, Step } from "../../../plan/mod.ts";
+import type { HostFacts, ItemArtifact } from "../../../plugin/mod.ts";
+import type { Files, Renderer } from "../../../ports/mod.ts";
+import { sha256 } from "../../../store/mod.ts";
+import { isRendered } from "../../services/items/artifact_names.ts";
+import { hasFilesRead } from "../../services/items/copy_users.ts";
+import type { ShownPaths } from "../../services/state/trusted_ends.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
+import { knownService } from "../../services/items/known_service.ts";
+
+/** What rendered files say, by where they are on the host. */
+export type RenderedTexts = ReadonlyMap<string, RenderedText>;
+
+interface RenderedText {
+  readonly digest: string;
+  readonly text: string;
+  readonly mode: string;
+  readonly check?: readonly string[];
+}
+
+/** The weights are characters. */
+const madeBounds = { entriesMax: 1_000, weightMax: 4 * 1_024 * 1_024 };
+
+/** Properties of the type. */
+interface RenderedProperties {
+  readonly mode?: string;
+  readonly check?: readonly string[];
+}
+
+interface RenderPorts {
+  readonly renderer: Pick<Renderer, "render">;
+  /** The files of the shared state, where packages are. */
+  readonly stateFiles: Pick<Files, "readText">;
+}
+
+/**
+ * Makes files of the Jinja files of a template, each from what its instance may know. Plugins are told the digest of the text as if
+ * it were the artifact's own: so they bring the file, and restart its program, as with any other. `withTexts` has the text written.
+ */
+export class RenderedFiles {
+  readonly #ports: RenderPorts;
+  readonly #host: HostFacts;
+  /** What files gave last: a service is looked at again and again, and mostly nothing is different. */
+  readonly #made = new RecentlyUsed<string>(madeBounds);
+
+  constructor(ports: RenderPorts, host: HostFacts) {
+    this.#ports = ports;
+    this.#host = host;
+  }
+
+  async render(
+    items: readonly BuiltItem[],
+    snapshot: ServiceSnapshot,
+  ): Promise<{ readonly items: readonly BuiltItem[]; readonly texts: RenderedTexts }> {
+    const texts = new Map<string, RenderedText>();
+    let service: KnownService | undefined;
+    const rendered: BuiltItem[] = [];
+    for (const built of items) {
+      const hasAny = built.item.want !== "absent" &&
+        Object.values(built.item.artifacts).some(isRendered);
+      if (!hasAny || built.waitsFor !== undefined || built.problem !== undefined) {
+        rendered.push(built);
+        continue;
+      }
+      service ??= this.#know(snapshot);
+      rendered.push(await this.#renderFor(built, { ...snapshot, service }, texts));
+    }
+    return { items: rendered, texts };
+  }
+
+  #know(snapshot: ServiceSnapshot): KnownService {
+    const { state, steadiness } = snapshot;
+    assert(state !== undefined, "whoever plans has read the state");
+    // No file sees when the state was read.
+    return { ...knownService(snapshot, state, { asOf: "", host: this.#host }), steadiness };
+  }
+
+  /** An item whose file cannot be rendered is left as it is, with the file that it has. */
+  async #renderFor(
+    built: BuiltItem,
+    { service, unstored, ...snapshot }: ServiceSnapshot & { readonly service: KnownService },
+    texts: Map<string, RenderedText>,
+  ): Promise<BuiltItem> {
+    const { item } = built;
+    const instance = service.instances.find(({ id, epoch }) =>
+      id === item.id && epoch === item.epoch
+    )!;
+    const unknown = unreadableTarget(snapshot, instance);
+    if (unknown !== undefined) return { ...built, ...heldBack(`its files wait for "${unknown}"`) };
+    const values = valuesOf(viewFrom(service, instance), built.trusted?.shown);
+    const artifacts: Record<string, ItemArtifact> = { ...item.artifacts };
+    for (const [name, artifact] of Object.entries(item.artifacts)) {
+      if (!isRendered(artifact)) continue;
+      const { mode = "0644", check } = artifact.properties as RenderedProperties;
+      if (check?.every((word) => !word.includes("%s"))) {
+        return {
+          ...built,
+          problem: `"check" of "${artifact.fileName}" does not name the file by %s`,
+        };
+      }
+      try {
+        const text = await this.#textOf(artifact.path, values, unstored);
+        const digest = sha256(text);
+        texts.set(artifact.hostPath, { digest, text, mode, ...(check && { check }) });
+        artifacts[name] = { ...artifact, digest };
+      } catch (error) {
+        if (!(error instanceof ProblemError)) throw error;
+        // Of a template that was there before, others than its author may be at fault.
+        const mayPass = !unstored?.has(artifact.path);
+        return { ...built, ...obstacleOf(artifact, error), mayPass };
+      }
+    }
+    return { ...built, item: { ...item, artifacts } };
+  }
+
+  async #textOf(
+    path: string,
+    values: JsonObject,
+    unstored: ServiceSnapshot["unstored"],
+  ): Promise<string> {
+    // The path has the digest of the package.
+    const key = `${path} ${sha256(stableJson(values))}`;
+    const known = this.#made.get(key);
+    if (known !== undefined) return known;
+    const name = path.slice(path.lastIndexOf("/") + 1);
+    const text = unstored?.get(path) ?? await this.#ports.stateFiles.readText(path);
+    const made = await this.#ports.renderer.render({ name, text }, values);
+    this.#made.set(key, made, made.length);
+    return made;
+  }
+}
+
+/** Returns a target of an instance whose service cannot be read. Rendering it as an empty list would cut off its running replicas. */
+function unreadableTarget(
+  { clout, remote }: Pick<ServiceSnapshot, "clout" | "remote">,
+  { vertex }: Instance,
+): string | undefined {
+  const edges = clout.vertexes.get(vertex)?.edges ?? [];
+  return edges.find(({ target }) => remote?.unreadable.has(target))?.target;
+}
+
+/**
+ * Returns what a file may say. With a time, a generation, or what follows from the start of its own program, it would change each
+ * time that it is read.
+ */
+function valuesOf(
+  { asOf: _, generation: __, self, ...rest }: View,
+  trusted: ShownPaths | undefined,
+): JsonObject {
+  const { attributes: ___, ...own } = self;
+  return {
+    ...rest,
+    self: { ...own, ...(trusted?.own && { trusted: trusted.own }) },
+    ...(trusted && { trusted: trusted.to }),
+  } as unknown as JsonObject;
+}
+
+function heldBack(waitsFor: string): Pick<BuiltItem, "waitsFor" | "isFileHeldBack"> {
+  return { waitsFor, isFileHeldBack: true };
+}
+
+function obstacleOf(
+  { fileName }: ItemArtifact,
+  { problem: { code, what, where, why } }: ProblemError,
+): Pick<BuiltItem, "problem" | "waitsFor" | "isFileHeldBack"> {
+  if (code !== "PLATFORM_TEMPLATE") return heldBack(`file "${fileName}": ${why ?? what}`);
+  const place = where?.position ? formatPosition(where.position) : `file "${fileName}"`;
+  return { problem: `${place}: ${why}` };
+}
+
+/** Returns the items for which a rendered file is written. */
+export function itemsRendered(
+  steps: readonly Step[],
+  items: readonly BuiltItem[],
+): ReadonlySet<string> {
+  const paths = new Set(
+    items.flatMap(({ item }) =>
+      Object.values(item.artifacts).filter(isRendered).map(({ hostPath }) => hostPath)
+    ),
+  );
+  const writing = steps.filter(({ do: effect }) =>
+    "write" in effect && paths.has(effect.write.path)
+  );
+  return new Set(writing.map(({ item }) => item));
+}
+
+/** Whether a step writes a file that was rendered. */
+export function writesRendered(
+  { item: id, do: effect }: Step,
+  items: readonly BuiltItem[],
+): boolean {
+  if (!("write" in effect)) return false;
+  const artifacts = items.find(({ item }) => item.id === id)?.item.artifacts ?? {};
+  return Object.values(artifacts).some((each) =>
+    isRendered(each) && each.hostPath === effect.write.path
+  );
+}
+
+/** Returns the items that these steps change otherwise than by having their programs read rendered files again. */
+export function itemsChanged(
+  steps: readonly Step[],
+  items: readonly BuiltItem[],
+): ReadonlySet<string> {
+  const others = steps.filter((step) =>
+    !(step.gate === undefined && hasFilesRead(step)) && !writesRendered(step, items)
+  );
+  return new Set(others.map(({ item }) => item));
+}
+
+/** Returns steps that write what files say, in place of those that copy what they are made of. */
+export function withTexts(steps: readonly Step[], texts: RenderedTexts): readonly Step[] {
+  if (texts.size === 0) return steps;
+  return steps.map((step) => {
+    if (!("write" in step.do) || step.do.write.artifact === undefined) return step;
+    const { artifact, ...write } = step.do.write;
+    const { digest, ...rendered } = texts.get(write.path) ?? {};
+    if (digest !== artifact.digest) return step;
+    const name = write.path.slice(write.path.lastIndexOf("/") + 1);
+    return {
+      ...step,
+      why: `render "${name}" of ${step.item}`,
+      do: { write: { ...write, ...rendered } },
+    };
+  });
+}

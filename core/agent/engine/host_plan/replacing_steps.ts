@@ -1,0 +1,46 @@
+import { isBringing, type Step } from "../../../plan/mod.ts";
+
+/** Returns those of the steps for these items that take long, with what comes before them, and commands that only need these. */
+export function bringingSteps(steps: readonly Step[], items: readonly string[]): Step[] {
+  const byKey = new Map(steps.map((step) => [step.key, step]));
+  const chosen = new Set(steps.filter((step) => items.includes(step.item) && isBringing(step)));
+  for (const { needs } of chosen) for (const key of needs) chosen.add(byKey.get(key)!);
+  for (const step of steps) {
+    const isNext = "exec" in step.do && step.gate === undefined && step.needs.length > 0;
+    if (isNext && step.needs.every((key) => chosen.has(byKey.get(key)!))) chosen.add(step);
+  }
+  return steps.filter((step) => chosen.has(step));
+}
+
+/**
+ * Returns the steps for items that run as their nodes' former types in the order in which they are carried out: what takes long to
+ * bring, the removal of what runs, and the rest. That starts what its plugin would have restarted, as it still sees it run.
+ */
+export function replacingSteps(
+  steps: readonly Step[],
+  removal: readonly Step[],
+  items: readonly string[],
+): Step[] {
+  const first = bringingSteps(steps, items);
+  const rest = steps.filter((step) => !first.includes(step));
+  const isRestart = ({ item, do: effect }: Step) =>
+    items.includes(item) && "exec" in effect && effect.exec.argv[0] === "systemctl" &&
+    effect.exec.argv.includes("restart");
+  const restarts = new Set(rest.filter(isRestart).map(({ key }) => key));
+  const renamed = (key: string) => restarts.has(key) ? started(key) : key;
+  return [
+    ...first,
+    ...removal,
+    ...rest.map((step) => {
+      const needs = step.needs.map(renamed);
+      if (!restarts.has(step.key) || !("exec" in step.do)) return { ...step, needs };
+      const argv = step.do.exec.argv.map((word) => word === "restart" ? "start" : word);
+      const exec = { ...step.do.exec, argv };
+      return { ...step, key: started(step.key), why: started(step.why), needs, do: { exec } };
+    }),
+  ];
+}
+
+function started(text: string): string {
+  return text.replace(/^restart /, "start ");
+}

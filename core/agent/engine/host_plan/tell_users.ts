@@ -1,0 +1,40 @@
+import { awaitedNames } from "../../../base/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import type { HostFacts } from "../../../plugin/mod.ts";
+import {
+  endsProgram,
+  hasCopyUsers,
+  placedCopiesOf,
+  qualifiedName,
+  usersOfCopy,
+} from "../../services/items/copy_users.ts";
+import type { ServiceSnapshot } from "../../services/items/items.ts";
+
+/** Adds to each step that stops or restarts a replica which clients the step waits for. */
+export async function tellUsers(
+  steps: readonly Step[],
+  snapshot: Pick<ServiceSnapshot, "ref" | "clout" | "instances" | "consumers">,
+  host: HostFacts,
+): Promise<readonly Step[]> {
+  if (!steps.some(endsProgram)) return steps;
+  const consumers = [
+    ...hasCopyUsers(snapshot.clout) ? [snapshot] : [],
+    ...(await snapshot.consumers?.() ?? []).map(placedCopiesOf),
+  ];
+  if (consumers.length === 0) return steps;
+  return steps.map((step) => {
+    if (!endsProgram(step)) return step;
+    const copy = snapshot.instances.find((each) => each.id === step.item && each.host === host.id);
+    if (copy === undefined) return step;
+    const users = consumers.flatMap((consumer) =>
+      usersOfCopy(copy, snapshot, consumer, host)
+        .map(({ id }) => qualifiedName(id, consumer.ref, snapshot.ref))
+    );
+    if (users.length === 0) return step;
+    const use = users.length === 1 ? "uses" : "use";
+    return {
+      ...step,
+      why: `${step.why} once ${awaitedNames(users).join(", ")} no longer ${use} it`,
+    };
+  });
+}

@@ -1,0 +1,18 @@
+import { formatServiceRef } from "../../../base/mod.ts";
+import type { IncomingMoves } from "../../features/data/moves/incoming_moves.ts";
+import type { ReconcileContext } from "./reconcile_context.ts";
+
+/**
+ * Returns the services that this host need not go over after it was away, with the generations of their graphs: nothing of them is
+ * wanted here, or is still to go, and nothing of them is here. Where anything of that is in doubt, a service is left out.
+ */
+export async function servicesElsewhere(
+  { host, own, summaries }: Pick<ReconcileContext, "host" | "own" | "summaries">,
+  incoming: Pick<IncomingMoves, "copied">,
+): Promise<ReadonlyMap<string, number>> {
+  const elsewhere = await summaries.elsewhere(host);
+  // Asked last: what this host makes of a service is written there first.
+  const here = await Promise.all([own.ledger.services(), own.marked(), incoming.copied()]);
+  for (const ref of here.flat()) elsewhere.delete(formatServiceRef(ref));
+  return elsewhere;
+}

@@ -1,0 +1,111 @@
+/** Counts what a host looks at after a restart of its agent, in virtual time. */
+import assert from "node:assert/strict";
+import type { Files } from "../../../ports/mod.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
+import { helloRequest } from "../../../../tests/support/simulated_service.ts";
+import { servicesElsewhere } from "./elsewhere.ts";
+import type { ReconcileContext } from "./reconcile_context.ts";
+
+const services = ["s0", "s1", "s2", "s3", "s4", "s5"];
+
+/** Three hosts with two services each that are as they should be, and that each host has summed up. */
+async function settled(): Promise<SimulatedCluster> {
+  const cluster = await SimulatedCluster.started(3);
+  for (const [index, service] of services.entries()) {
+    // Two of one port are not on one host.
+    await deploy(cluster, service, 10_000 + Math.floor(index / 3));
+  }
+  await cluster.clock.advance(80_000);
+  for (const { name } of cluster.hosts) {
+    await cluster.clock.run(cluster.agent(name).useCases.services.list());
+  }
+  return cluster;
+}
+
+async function deploy(
+  cluster: SimulatedCluster,
+  service: string,
+  port: number,
+  greeting = "hello",
+): Promise<void> {
+  const request = helloRequest({ isAlone: true, port: { port }, greeting });
+  const ref = { namespace: "default", service };
+  const { problems } = await cluster.clock.run(
+    cluster.agent("alpha").useCases.services.deploy({ ...request, ref }),
+  );
+  assert.deepEqual(problems, []);
+  await cluster.clock.advance(5_000);
+}
+
+async function servicesOn(cluster: SimulatedCluster, name: string): Promise<string[]> {
+  const views = await cluster.clock.run(cluster.agent("alpha").useCases.services.instances({}));
+  return [...new Set(views.filter(({ host }) => host === name).map(({ ref }) => ref.service))]
+    .sort();
+}
+
+/** Starts the agent of a host again. Returns the services of which it read the graph within a while. */
+async function restarted(
+  cluster: SimulatedCluster,
+  name: string,
+  meanwhile: () => Promise<void> = () => Promise.resolve(),
+): Promise<string[]> {
+  const { host } = cluster.of(name);
+  const { stateFiles } = host.surroundings;
+  const seen = new Set<string>();
+  const noting = (files: Files) =>
+    new Proxy(files, {
+      get(target, key) {
+        const member = Reflect.get(target, key, target);
+        if (typeof member !== "function") return member;
+        return (...args: unknown[]) => {
+          const [, service] = /\/service\/(\w+)\/clout\.\d+$/.exec(String(args[0])) ?? [];
+          if (service) seen.add(service);
+          return member.apply(target, args);
+        };
+      },
+    });
+  host.surroundings = { ...host.surroundings, stateFiles: (files) => noting(stateFiles!(files)) };
+  await cluster.killAgent(name);
+  await meanwhile();
+  await cluster.boot(name);
+  await cluster.clock.advance(20_000);
+  host.surroundings = { ...host.surroundings, stateFiles };
+  return [...seen].sort();
+}
+
+Deno.test("an agent that starts again goes over those services alone that have anything on its host", async () => {
+  const cluster = await settled();
+  for (const { name } of cluster.hosts) {
+    const here = await servicesOn(cluster, name);
+    assert.equal(here.length, 2);
+    assert.deepEqual(await restarted(cluster, name), here);
+  }
+  await cluster.close();
+});
+
+Deno.test("an agent that starts again goes over what has changed meanwhile, wherever that is", async () => {
+  const cluster = await settled();
+  const here = await servicesOn(cluster, "bravo");
+  const [changed] = await servicesOn(cluster, "charlie");
+  const port = 10_000 + Math.floor(services.indexOf(changed) / 3);
+  const seen = await restarted(
+    cluster,
+    "bravo",
+    () => deploy(cluster, changed, port, "good evening"),
+  );
+  assert.deepEqual(seen, [...here, changed].sort());
+  await cluster.close();
+});
+
+Deno.test("servicesElsewhere() leaves out whatever this host's own disk names", async () => {
+  const refs = (...names: string[]) =>
+    Promise.resolve(names.map((service) => ({ namespace: "default", service })));
+  const known = ["away", "copied", "made", "marked"].map((name) => [name, 1] as const);
+  const context = {
+    host: "a",
+    own: { ledger: { services: () => refs("made") }, marked: () => refs("marked") },
+    summaries: { elsewhere: () => Promise.resolve(new Map(known)) },
+  } as unknown as ReconcileContext;
+  const found = await servicesElsewhere(context, { copied: () => refs("copied") });
+  assert.deepEqual(found, new Map([["away", 1]]));
+});

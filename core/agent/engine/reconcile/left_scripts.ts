@@ -1,0 +1,39 @@
+import type { Item } from "../../../plugin/mod.ts";
+import { madeIn } from "../host_plan/former_items.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
+import { isOfScripts, isWantedAnywhere } from "../../services/state/edge_scripts.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import { wire } from "../../services/state/wiring.ts";
+import type { ReconcileContext } from "./reconcile_context.ts";
+
+/**
+ * Returns the scripts of relationships that have run on this host, and that no relationship of the graph has any more. What they have done is
+ * undone once the source has stopped, if it is to.
+ */
+export async function leftScripts(
+  { catalog, own, planner }: Pick<ReconcileContext, "catalog" | "own" | "planner">,
+  { ref, graph, instances }: ServiceState,
+  snapshot: ServiceSnapshot,
+): Promise<readonly BuiltItem[]> {
+  const owning = [...snapshot.owned].filter(([id, owned]) => owned.length > 0 && isOfScripts(id));
+  if (owning.length === 0) return [];
+  const wiring = wire(snapshot.clout, instances);
+  const known = new Set(planner.items(snapshot).map(({ item }) => item.id));
+  const ids = new Set(
+    owning.map(([id]) => id).filter((id) => !known.has(id) && !isWantedAnywhere(id, wiring)),
+  );
+  const made = ids.size > 0 ? await own.placements(ref).read() : undefined;
+  // An older listing than the one that was acted on tells nothing.
+  if (made === undefined || graph === undefined || graph.generation < made.generation) return [];
+  const all = madeIn(made).filter(({ item }) => ids.has(item.id));
+  return await Promise.all(all.map(async ({ item, plugin }): Promise<BuiltItem> => {
+    const sources = instances.filter(({ id }) => item.id.startsWith(`${id}.`));
+    const isStopping = sources.length > 0 && sources.every(({ want }) => want !== "running");
+    return {
+      item: { ...item, want: "absent", owned: snapshot.owned.get(item.id) as Item["owned"] },
+      plugin: await catalog.find(ref.namespace, plugin.name, plugin.digest),
+      needs: [],
+      remoteUsers: isStopping ? [sources[0].id] : [],
+    };
+  }));
+}

@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import { models } from "../../../../tests/support/model_plugins.ts";
+import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
+import { deployHello } from "../../../../tests/support/simulated_service.ts";
+
+const minuteMs = 60_000;
+
+for (
+  const lack of [
+    { phase: "failed", why: "another program holds it" },
+    { phase: "degraded", why: "another program is in its way" },
+    { phase: "degraded", why: "its plugin asks to wait", again: { afterMs: 60 * minuteMs } },
+  ] as const
+) {
+  Deno.test(`run() finds within about a minute that a port is ready again which was ${lack.phase} as ${lack.why}`, async () => {
+    let [isLacking, looks] = [false, 0];
+    const host = await SimulatedHost.seeded({}, {
+      tcp: async (request, ...rest) => {
+        const { items } = await models.tcp(request, ...rest);
+        if (request.verb === "observe") looks++;
+        return {
+          items: items.map((each) =>
+            each.phase === "ready" && isLacking ? { ...each, ...lack } : each
+          ),
+        };
+      },
+    });
+    const life = await host.start();
+    await deployHello(host, life, { isAlone: true });
+    const phaseNow = async () => {
+      const { services } = life.agent.useCases;
+      const instances = await host.clock.run(services.instances({ namespace: "default" }));
+      return instances.find(({ id }) => id === "http-0")!.phase;
+    };
+    isLacking = true;
+    await host.clock.advance(15 * minuteMs);
+    assert.equal(await phaseNow(), lack.phase);
+    looks = 0;
+    await host.clock.advance(10 * minuteMs);
+    assert(looks > 0 && looks <= 15, `about one look a minute: ${looks} in 10 minutes`);
+    isLacking = false;
+    await host.clock.advance(1.25 * minuteMs);
+    assert.equal(await phaseNow(), "ready");
+    await life.stop();
+  });
+}

@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import { models } from "../../../../tests/support/model_plugins.ts";
+import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
+import { deployHello } from "../../../../tests/support/simulated_service.ts";
+
+/** Well before the first pass that has no cause. */
+const soonMs = 20_000;
+
+/** Lets the program end right after its plugin was asked about it for the nth time in an agent's first pass. */
+async function endsAfterCall(calls: number) {
+  let left = Infinity;
+  const host = await SimulatedHost.seeded({}, {
+    process: async (request, ...rest) => {
+      const answer = await models.process(request, ...rest);
+      if (--left === 0) host.machine.exit(host.machine.running()[0]);
+      return answer;
+    },
+  });
+  const before = await host.start();
+  await deployHello(host, before, { isAlone: true });
+  await before.stop();
+  left = calls;
+  const life = await host.start();
+  await host.clock.advance(soonMs);
+  const running = host.machine.running().length;
+  await life.stop();
+  return { hasEnded: left <= 0, running };
+}
+
+Deno.test("run() starts a program again that ends at any moment of the agent's first pass", async () => {
+  let calls = 1;
+  for (; calls < 20; calls++) {
+    const { hasEnded, running } = await endsAfterCall(calls);
+    if (!hasEnded) break;
+    assert.equal(running, 1, `it ended after call ${calls} of its plugin`);
+  }
+  assert(calls > 2, "a pass observes and plans");
+});

@@ -1,0 +1,80 @@
+import assert from "node:assert/strict";
+import type { ObservedSpec } from "../../../store/mod.ts";
+import type { BuiltItem } from "../../services/items/items.ts";
+import { observe } from "./observations.ts";
+
+/** Writes down one process that is ready, with this pid, as it was seen after `before`. */
+function seen(before: ObservedSpec | undefined, pid: number, at: string) {
+  const items = [{
+    item: { id: "web-0", want: "running", epoch: 1, revision: 1 },
+  }] as unknown as BuiltItem[];
+  const findings = new Map([["web-0", { phase: "ready" as const, attributes: { pid } }]]);
+  return observe(before, { acted: 2, items, findings, removed: [], at });
+}
+
+Deno.test("observe() keeps since when a process is ready, and has nothing to tell", () => {
+  const first = seen(undefined, 10, "noon");
+  const { spec, phases } = seen(first.spec, 10, "one");
+  assert.deepEqual([spec.items[0].since, phases], ["noon", []]);
+});
+
+Deno.test("observe() tells of a process that was begun anew, though it is ready as it was before", () => {
+  const first = seen(undefined, 10, "noon");
+  const { spec, phases } = seen(first.spec, 11, "one");
+  assert.equal(spec.items[0].since, "one");
+  assert.deepEqual(phases.map(({ item, from, to }) => [item, from, to]), [
+    ["web-0", "ready", "ready"],
+  ]);
+});
+
+Deno.test("observe() has news for other hosts where more has changed than a sentence", () => {
+  const items = [{
+    item: { id: "web-0", want: "running", epoch: 1, revision: 1 },
+  }] as unknown as BuiltItem[];
+  const waiting = (why: string, before?: ObservedSpec, busy?: string) => {
+    const finding = { phase: "pending" as const, why, attributes: {}, ...(busy && { busy }) };
+    const findings = new Map([["web-0", finding]]);
+    return observe(before, { acted: 2, items, findings, removed: [], at: "noon" });
+  };
+  const first = waiting("for 10 s", undefined, "for 10 s");
+  const second = waiting("for 20 s", first.spec, "for 20 s");
+  const third = waiting("for 20 s", second.spec);
+  assert.deepEqual([first, second, third].map(({ changed, isNews }) => [changed, isNews]), [
+    [true, true],
+    [true, false],
+    [true, true],
+  ]);
+});
+
+Deno.test("observe() says that something has failed for as long as it is only tried again", () => {
+  const end = { how: "It ended with exit code 3", exitCode: 3 };
+  const failed = { phase: "failed", why: "exit code 3", end, attributes: { pid: 10 } } as const;
+  const starting = { phase: "starting", why: "not yet", attributes: { pid: 11 } } as const;
+  const ready = { phase: "ready", attributes: { pid: 11 } } as const;
+  const look = (
+    before: ObservedSpec | undefined,
+    found: typeof failed | typeof starting | typeof ready,
+    at: string,
+    { acted = 2, revision = 1 } = {},
+  ) => {
+    const item = { id: "web-0", want: "running", epoch: 1, revision };
+    return observe(before, {
+      acted,
+      items: [{ item }] as unknown as BuiltItem[],
+      findings: new Map([["web-0", found]]),
+      removed: [],
+      at,
+    }).spec;
+  };
+  const since = ({ items: [it] }: ObservedSpec) => [it.phase, it.failedSince ?? it.since];
+  const first = look(undefined, failed, "noon");
+  const second = look(first, starting, "one");
+  assert.deepEqual(since(second), ["failed", "noon"]);
+  assert.deepEqual([second.items[0].why, second.items[0].end], ["exit code 3", end]);
+  const third = look(second, failed, "two");
+  assert.deepEqual(since(third), ["failed", "noon"]);
+  assert.deepEqual(since(look(third, ready, "three")), ["ready", "three"]);
+  assert.deepEqual(since(look(third, starting, "three", { acted: 3 })), ["starting", "three"]);
+  const restarted = look(third, starting, "three", { acted: 3, revision: 2 });
+  assert.deepEqual(since(restarted), ["starting", "three"]);
+});

@@ -1,0 +1,350 @@
+import { problem, ProblemError, sameJson, type WaitReason } from "../../../base/mod.ts";
+import { type HostPlan, type Instance, stepText } from "../../../plan/mod.ts";
+import { DataMarks } from "../../features/data/directories/data_marks.ts";
+import type { Answers } from "../host_plan/host_planner.ts";
+import { itemsRendered } from "../host_plan/rendered_files.ts";
+import type { BuiltItem } from "../../services/items/items.ts";
+import { needingStopped } from "../../services/items/needing_stopped.ts";
+import { relocateData } from "../../features/data/restore/relocate_data.ts";
+import { restoreData } from "../../features/data/restore/restore_data.ts";
+import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
+import { reasonOf } from "./item_records.ts";
+import { neverGone } from "./never_gone.ts";
+import { provideFiles, removeFiles } from "./pass_files.ts";
+import { PassNotes } from "./pass_notes.ts";
+import { PassPlanner } from "./pass_planner.ts";
+import { PassReport } from "./pass_report.ts";
+import { PassState } from "./pass_state.ts";
+import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
+import { PlanRun } from "./plan_run.ts";
+import type { ReconcileContext } from "./reconcile_context.ts";
+import { Restarts } from "./restarts.ts";
+import { withoutVainStarts } from "./starts_in_vain.ts";
+import { StartNotes } from "./start_notes.ts";
+
+/** When a pass is repeated because the service changed while it ran. */
+const changedAgainMs = 1_000;
+
+/** How soon it is looked again whether a port can be closed to a host: that host tells when, and only that may get lost. */
+const leavingAgainMs = 15_000;
+
+/** How often a pass plans again: earlier steps make values known that later ones need. */
+const roundsMax = 8;
+
+/** One pass over one service: looks, plans, executes, waits, reports. It acts on what is placed on this host alone. */
+export class Pass {
+  readonly #state: PassState;
+  readonly #starts: StartNotes;
+  readonly #notes: PassNotes;
+  readonly #restarts: Restarts;
+  readonly #planner: PassPlanner;
+  readonly #run: PlanRun;
+  #marks!: DataMarks;
+  #plan: HostPlan | undefined;
+
+  constructor(
+    context: ReconcileContext,
+    memory: PassMemory,
+    subject: PassSubject,
+    signal: AbortSignal,
+  ) {
+    const state = new PassState(context, memory, subject, signal);
+    this.#state = state;
+    this.#starts = new StartNotes(context, memory, subject);
+    this.#notes = new PassNotes(context, subject, state, () => this.#marks.holds);
+    this.#restarts = new Restarts(state, this.#starts);
+    this.#planner = new PassPlanner(state, this.#restarts);
+    this.#run = new PlanRun(state, this.#restarts, this.#starts, this.#notes);
+    state.watch.onWaiting = (id, reason, waitedMs) =>
+      this.#noteWaiting(id, { ...reason, waitedMs });
+  }
+
+  /** What this host has to do with, as the last look made it. */
+  get items(): readonly BuiltItem[] {
+    return this.#state.items;
+  }
+
+  async run(): Promise<PassResult> {
+    this.#marks = await DataMarks.of(this.#state.context, this.#state.subject.state);
+    this.#starts.resume();
+    await this.#restoreData();
+    await this.#lookAtWhatIsThere();
+    await this.#settleJobs();
+    this.#run.leave(this.#state.subject.waiting ?? new Map());
+    await this.#bindData(this.#state.items.filter(({ item }) => this.#hasRun(item.id)));
+    await provideFiles(this.#state);
+    this.#restarts.findUnwell();
+    let isDone = false;
+    for (let round = 0; round < roundsMax && !isDone; round++) isDone = await this.#round();
+    const isNoted = await this.#notes.settle();
+    if (this.#state.signal.aborted) return { generation: this.#state.generation, problems: [] };
+    if (!isDone) this.#neverDone();
+    else this.#tellNeverGone();
+    await this.#lookAtTheRest();
+    await removeFiles(this.#state, this.#plan);
+    const { own } = this.#state.context;
+    await this.#marks.settle(await own.ledger.of(this.#state.subject.state.ref));
+    const written = await new PassReport(this.#state, {
+      plan: this.#plan,
+      isNoted,
+      holds: this.#marks.holds,
+    }).write();
+    if (written.againMs !== undefined) this.#state.again(written.againMs);
+    const busy = this.#state.records.all("busy");
+    if (this.#state.isInTurn) {
+      const hasActed = this.#state.watch.touched().some((id) => !busy.has(id));
+      const { memory } = this.#state;
+      memory.vainLooks = hasActed ? 0 : memory.vainLooks + 1;
+      this.#state.again(this.#state.turns.againMs({ hasActed, isBusy: busy.size > 0 }));
+    }
+    if (this.#state.items.some(({ leaving }) => leaving)) this.#state.again(leavingAgainMs);
+    if (this.#state.items.some(({ item }) => hasPodmanHealth(item.id, this.#state.attributes))) {
+      this.#state.again(podmanHealthPollMs);
+    }
+    const jobsMs = this.#state.memory.jobs.againMs;
+    if (jobsMs !== undefined) this.#state.again(jobsMs);
+    const { againMs, generation } = this.#state;
+    return { ...written, generation, againMs, isBusy: busy.size > 0 };
+  }
+
+  /**
+   * Stops these instances, which may not run here any more, and does nothing else: what a host begins with that was away. The
+   * next pass acknowledges it. What serves on until its successor is ready stays.
+   */
+  async stopBarred(barred: readonly Instance[]): Promise<void> {
+    const snapshot = await this.#state.snapshot();
+    this.#state.update(snapshot);
+    for (const { item } of this.#state.items) {
+      const isBarred = item.want !== "running" &&
+        barred.some(({ id }) => item.id === id || item.id.startsWith(`${id}.`));
+      if (!isBarred) {
+        this.#state.records.of(item.id).held = {
+          code: "WAIT_OTHERS",
+          why: "what may not run here is stopped first",
+        };
+      }
+    }
+    const { plan, items, answers } = await this.#planner.planInTurn(snapshot);
+    this.#state.update(snapshot, items);
+    for (const [id, response] of answers.responses) this.#state.records.of(id).answer = response;
+    if (plan.steps.length === 0 || this.#state.signal.aborted) return;
+    await this.#run.strikeRemoved(plan, await this.#run.execute(plan));
+  }
+
+  /** Looks at the items that the host had before, and holds back those that ended by themselves. */
+  async #lookAtWhatIsThere(): Promise<void> {
+    this.#state.update(await this.#state.snapshot());
+    const seen = new Set(this.#state.subject.before?.items.map((each) => each.id));
+    const there = this.#state.items.filter(({ item }) =>
+      item.want === "running" && (item.owned.length > 0 || seen.has(item.id))
+    );
+    await this.#state.lookAt(there.map(({ item }) => item.id));
+    const idle = needingStopped(this.#state.items, this.#state.subject.snapshot.instances);
+    await Promise.all(there.map(async ({ item }) => {
+      const observation = this.#state.records.of(item.id).observation;
+      // A relationship that has nothing on this host cannot have ended: what its plugin says of it is all.
+      if (item.kind === "edge" && item.owned.length === 0) return;
+      // Whether a job is tried again is no matter of restarts.
+      if (item.properties.job !== undefined) return;
+      if (!this.#state.isKnown(item.id) || observation === undefined || idle.has(item.id)) return;
+      const isHeld = observation.phase === "failed" && this.#restarts.holdBack(item.id);
+      const isLooping = this.#state.memory.runs.isLooping(
+        item.id,
+        this.#state.context.clock.monotonicMs(),
+      );
+      if (isHeld || isLooping) {
+        this.#restarts.fail(item.id, await this.#state.watch.failed(item.id, observation));
+      }
+    }));
+  }
+
+  /** Decides which jobs are to run, by how they were found. */
+  async #settleJobs(): Promise<void> {
+    const { jobs } = this.#state.memory;
+    const hasJobs = this.#state.items.some(({ item }) => item.properties.job !== undefined);
+    if (!hasJobs && jobs.orders.size === 0) return;
+    const snapshot = await this.#state.snapshot();
+    this.#state.update(snapshot);
+    const seen = this.#state.items.map(({ item }) => item.id).filter((id) =>
+      this.#state.records.has(id, "observation")
+    );
+    const before = new Map(seen.map((id) => [id, jobs.tell(id)]));
+    const againMs = await jobs.settle(snapshot, this.#state.items);
+    if (againMs !== undefined) this.#state.again(againMs);
+    await this.#state.lookAt(seen.filter((id) => !sameJson(before.get(id), jobs.tell(id))));
+    for (const id of seen) {
+      const { observation } = this.#state.records.of(id);
+      if (observation === undefined || jobs.tell(id)?.phase !== "failed") continue;
+      this.#state.records.of(id).problem = await this.#state.watch.failed(id, observation);
+    }
+  }
+
+  async #restoreData(): Promise<void> {
+    const { instances } = this.#state.subject.snapshot;
+    if (!this.#marks.hasAny && !instances.some(({ restores }) => restores !== undefined)) return;
+    const found = await restoreData(
+      this.#state.context,
+      await this.#state.snapshot(),
+      this.#marks,
+      this.#state.signal,
+    );
+    const lost = await relocateData(
+      this.#state.context,
+      await this.#state.snapshot(),
+      this.#marks,
+      this.#state.signal,
+    );
+    for (const [id, each] of [...found, ...lost]) {
+      this.#state.records.of(id).problem = each;
+      if (each.code === "AGENT_DATA_MISSING") this.#state.records.of(id).held = reasonOf(each);
+    }
+  }
+
+  /** Has what these items write stay with them, from now on. */
+  #bindData(items: readonly BuiltItem[]): Promise<void> {
+    return this.#marks.bind(new Set(items.map(({ item }) => item.id)), this.#pathOf);
+  }
+
+  readonly #pathOf = (directory: string): string | undefined => {
+    const path = this.#state.attributes.get(directory)?.path;
+    return typeof path === "string" ? path : undefined;
+  };
+
+  /** Checks the disks again just before a start: a disk can be unmounted while the start waits for earlier steps. */
+  async #checkDisks(item: string): Promise<void> {
+    const found = await this.#marks.unmounted(item, this.#pathOf);
+    if (found !== undefined) throw new ProblemError(found);
+  }
+
+  #hasRun(id: string): boolean {
+    const phase = this.#state.records.of(id).observation?.phase;
+    return phase !== undefined && phase !== "pending" && phase !== "absent";
+  }
+
+  /** Plans, and executes what is planned. Returns whether nothing is left to do. */
+  async #round(): Promise<boolean> {
+    const snapshot = await this.#state.snapshot();
+    const found = await this.#planner.planWithData(snapshot, this.#marks, this.#pathOf);
+    const { items, answers } = found;
+    const plan = withoutVainStarts(found.plan, items, (id) => this.#state.serves(id));
+    this.#state.update(snapshot, items);
+    this.#plan = plan;
+    this.#note(plan, answers);
+    if (plan.steps.length === 0 || this.#state.signal.aborted) return true;
+    if (await this.#holdUnrecorded(plan, items)) return false;
+    const starting = new Set(
+      plan.steps.filter(({ gate }) => gate === "start").map(({ item }) => item),
+    );
+    await this.#bindData(items.filter(({ item }) => starting.has(item.id)));
+    if (await this.#marks.isOutdated(starting)) {
+      this.#state.again(changedAgainMs);
+      return true;
+    }
+    if (this.#state.endings.isNews()) await this.#notes.tellEndings();
+    await this.#tellRepairs(plan);
+    const result = await this.#run.execute(plan, (item) => this.#checkDisks(item));
+    await this.#run.settle(plan, result);
+    return ![...result.outcomes.values()].some((each) => each.kind === "done");
+  }
+
+  /**
+   * Holds back new items that cannot be recorded, for example on a full disk: nothing could remove them later. Returns true if the
+   * plan has steps for them, and so has to be made again.
+   */
+  async #holdUnrecorded(plan: HostPlan, items: readonly BuiltItem[]): Promise<boolean> {
+    const { records, subject } = this.#state;
+    const unrecorded = await subject.recordNew?.(items);
+    let isOutdated = false;
+    for (const { item: { id, want } } of items) {
+      const found = unrecorded?.get(id);
+      if (found === undefined || want === "absent" || records.has(id, "held")) continue;
+      Object.assign(records.of(id), { problem: found, held: reasonOf(found) });
+      isOutdated ||= plan.steps.some(({ item }) => item === id);
+    }
+    return isOutdated;
+  }
+
+  /**
+   * Records a "repaired" event for items that were up to date and no longer are: something outside of Khutulun changed their files.
+   * An item whose program ended is left out, as its plugin may write a longer pause before the next start; one whose files are rendered
+   * anew, as these say how others are; and a port that is open to other hosts now.
+   */
+  async #tellRepairs(plan: HostPlan): Promise<void> {
+    const { before } = this.#state.subject;
+    if (before?.acted !== this.#state.generation) return;
+    // What served on as an older generation wanted it is changed because its turn has come.
+    const rendered = itemsRendered(plan.steps, this.#state.items);
+    const outdated = new Set(before.items.filter((each) => each.outdated).map(({ id }) => id));
+    const opened = this.#state.portsToOpen();
+    for (const { item, do: effect } of plan.steps) {
+      const isNew = "write" in effect && !this.#state.context.startFiles.has(effect.write.path) &&
+        !this.#state.records.has(item, "isRepaired") && !outdated.has(item) &&
+        !rendered.has(item) && !opened.has(item) &&
+        this.#state.memory.runs.ends(item) === 0;
+      if (!isNew || this.#state.records.of(item).observation?.phase !== "ready") continue;
+      this.#state.records.of(item).isRepaired = true;
+      const steps = plan.steps.filter((each) => each.item === item).map(stepText);
+      await this.#state.record({ item, type: "repaired", data: { why: steps.join(", ") } });
+    }
+  }
+
+  #note(plan: HostPlan, answers: Answers): void {
+    for (const [id, each] of answers.problems) this.#state.records.of(id).problem = each;
+    this.#state.records.clear("waiting");
+    for (const { item, why, code = "WAIT_PLUGIN" } of plan.later) {
+      if (!this.#state.records.has(item, "held")) {
+        this.#state.records.of(item).waiting = { code, why };
+      }
+    }
+    for (const [id, response] of answers.responses) {
+      this.#state.records.of(id).answer = response;
+      const { again } = response;
+      if (typeof again === "object") this.#state.again(again.afterMs);
+    }
+    for (const { item, problem: why } of this.#state.items) {
+      if (why === undefined) continue;
+      const found = plan.problems.find((each) => each.where?.subject === item.id);
+      if (found) this.#state.records.of(item.id).problem = found;
+    }
+  }
+
+  async #lookAtTheRest(): Promise<void> {
+    const rest = this.#state.items.filter(({ item }) =>
+      item.want !== "absent" && !this.#state.records.has(item.id, "observation")
+    );
+    await this.#state.lookAt(rest.map(({ item }) => item.id));
+  }
+
+  #neverDone(): void {
+    const items = new Set(this.#plan?.steps.map((step) => step.item));
+    for (const id of items) {
+      this.#state.records.of(id).problem = problem("AGENT_NEVER_DONE", {
+        what: `Instance "${id}" is not up to date after ${roundsMax} rounds of steps`,
+        where: { host: this.#state.context.options.hostName, subject: id },
+        why: "Its plugin keeps asking for more steps",
+        fix: "Report it to the author of the plugin",
+      });
+    }
+  }
+
+  /** Names plugins that neither remove what is to go nor say that it is gone. */
+  #tellNeverGone(): void {
+    if (this.#plan === undefined || this.#plan.steps.length > 0) return;
+    const { context, items, records } = this.#state;
+    for (const built of items) {
+      const record = records.of(built.item.id);
+      record.problem ??= neverGone(built, record, context.options.hostName);
+    }
+  }
+
+  #noteWaiting(id: string, note: WaitReason & { readonly waitedMs: number }): void {
+    const found = this.#state.items.find(({ item }) => item.id === id)?.item;
+    if (found?.kind !== "instance" || found.want !== "running") return;
+    const { request } = this.#state.turns;
+    const isOnTrial = this.#state.memory.trials.isOn(id, request);
+    this.#notes.note(found, this.#state.attributes.get(id) ?? {}, {
+      ...note,
+      ...(isOnTrial && { trial: request }),
+    });
+  }
+}

@@ -1,0 +1,150 @@
+import type { JsonObject, WaitReason } from "../../../base/mod.ts";
+import type { Item } from "../../../plugin/mod.ts";
+import type { HoldSpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
+import { timeText } from "../../runtime/context/agent_context.ts";
+import type { Endings } from "./endings.ts";
+import type { ItemWatch } from "./item_watch.ts";
+import { notifyStatus } from "./notify_status.ts";
+import { isFailing } from "./observations.ts";
+import type { PassSubject } from "./pass_types.ts";
+import type { ReconcileContext } from "./reconcile_context.ts";
+
+/** What changes sooner than that is not worth a write. */
+const writeEveryMs = 5_000;
+
+/** A pass that ends so soon says itself what was reached. */
+const passEndsMs = 50;
+
+/**
+ * Writes down how things are while a pass goes on: what it waits for, for whoever asks `why` meanwhile, and what is ready or has
+ * stopped by now, for instances of other hosts that wait for that. It says nothing of what is done: the pass itself does, at its
+ * end.
+ */
+export class PassNotes {
+  readonly #context: ReconcileContext;
+  readonly #subject: PassSubject;
+  readonly #watch: ItemWatch;
+  readonly #holds: () => readonly HoldSpec[];
+  readonly #endings: Pick<Endings, "entries">;
+  readonly #notes = new Map<string, ObservedItem>();
+  readonly #over = new AbortController();
+  readonly #followed: Promise<void>[] = [];
+  #writing: Promise<void> = Promise.resolve();
+  #writtenMs = -Infinity;
+  #isWritten = false;
+
+  constructor(
+    context: ReconcileContext,
+    subject: PassSubject,
+    { endings, watch }: { readonly endings: Pick<Endings, "entries">; readonly watch: ItemWatch },
+    holds: () => readonly HoldSpec[],
+  ) {
+    this.#context = context;
+    this.#subject = subject;
+    this.#endings = endings;
+    this.#watch = watch;
+    this.#holds = holds;
+  }
+
+  /** Notes why an item is not ready yet, and for how long it has been waited for. */
+  note(
+    item: Item,
+    attributes: JsonObject,
+    { why, code, waitedMs, trial }: WaitReason & {
+      readonly waitedMs: number;
+      /** See `ObservedItem`: the agent's next life has to know. */
+      readonly trial?: number;
+    },
+  ) {
+    const { clock } = this.#context;
+    const before = this.#notes.get(item.id);
+    if (before?.why === why || this.#isTriedAgain(item)) return;
+    const since = before?.since ?? timeText(clock.nowMs() - waitedMs);
+    const { id, epoch, revision } = item;
+    const known = { id, phase: "starting", why, since, attributes, epoch, revision };
+    this.#notes.set(id, { ...known, ...(code && { code }), ...(trial !== undefined && { trial }) });
+    if (before !== undefined && clock.monotonicMs() - this.#writtenMs < writeEveryMs) return;
+    this.#write();
+  }
+
+  /** Whether an item has failed and is only tried again: then it has failed until it is ready. */
+  #isTriedAgain(item: Item): boolean {
+    const { before, state } = this.#subject;
+    const known = before?.items.find(({ id }) => id === item.id);
+    return known !== undefined && before?.acted === state.graph?.generation &&
+      isFailing(known, item);
+  }
+
+  /** Waits until an item that was begun or ended just now is ready or has stopped, and tells others of it. */
+  follow(item: Item, gate: "start" | "stop", attributesOf: (id: string) => JsonObject): void {
+    // What fails is found, and told, by the pass itself.
+    this.#followed.push(this.#follow(item, gate, attributesOf).catch(() => {}));
+  }
+
+  /** Tells others at once what is about to end here: they have to act before that. */
+  async tellEndings(): Promise<void> {
+    await this.#write();
+    this.#hint();
+  }
+
+  /** Ends it, and waits for what is being written. Returns whether anything was. */
+  async settle(): Promise<boolean> {
+    this.#over.abort();
+    await Promise.all(this.#followed);
+    await this.#writing;
+    return this.#isWritten;
+  }
+
+  async #follow(
+    { id, epoch, revision }: Item,
+    gate: "start" | "stop",
+    attributesOf: (id: string) => JsonObject,
+  ): Promise<void> {
+    const { clock } = this.#context;
+    const { signal } = this.#over;
+    const problem = await this.#watch.wait(gate, [id], signal);
+    if (problem !== undefined || signal.aborted) return;
+    await clock.sleep(passEndsMs, signal);
+    const observation = (await this.#watch.look([id])).get(id);
+    const phase = gate === "start" ? "ready" : "stopped";
+    const attributes = { ...attributesOf(id), ...observation?.attributes };
+    this.#notes.set(id, {
+      id,
+      phase,
+      since: timeText(clock.nowMs()),
+      attributes,
+      epoch,
+      revision,
+    });
+    await this.#write();
+    this.#hint();
+  }
+
+  #hint(): void {
+    const { ref, graph } = this.#subject.state;
+    notifyStatus(this.#context, ref, graph!.generation);
+  }
+
+  #write(): Promise<void> {
+    this.#writtenMs = this.#context.clock.monotonicMs();
+    // That it cannot be written is said by the pass itself.
+    return this.#writing = this.#writing.then(() => this.#writeNotes()).catch(() => {});
+  }
+
+  async #writeNotes(): Promise<void> {
+    const { store, host } = this.#context;
+    const { state, before } = this.#subject;
+    const { entries } = this.#endings;
+    const others = before?.items.filter((each) => !this.#notes.has(each.id)) ?? [];
+    const spec: ObservedSpec = {
+      acted: before?.acted ?? 0,
+      items: [...others, ...this.#notes.values()],
+      removed: before?.removed ?? [],
+      holds: this.#holds(),
+      ...(before?.letGo && { letGo: before.letGo }),
+      ...(entries.length > 0 && { ending: entries }),
+    };
+    this.#isWritten = true;
+    await store.observed(state.ref, host).write(spec);
+  }
+}

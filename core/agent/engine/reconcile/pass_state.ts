@@ -1,0 +1,207 @@
+import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts";
+import { Steadiness } from "../../../mesh/mod.ts";
+import type { Happening } from "../../runtime/context/happenings.ts";
+import { readHealthChecks } from "../../services/items/health.ts";
+import { hasRendered } from "../../services/items/artifact_names.ts";
+import { remoteReplicas } from "../../services/items/find_elsewhere.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
+import {
+  isEnding,
+  isOut,
+  phaseOf,
+  runningPhases,
+  type ServiceState,
+} from "../../services/state/service_state.ts";
+import { Endings } from "./endings.ts";
+import { FencedInstances } from "./fenced_instances.ts";
+import { Foreseen } from "./foreseen.ts";
+import { ItemRecords } from "./item_records.ts";
+import { ItemWatch } from "./item_watch.ts";
+import type { PassMemory, PassSubject } from "./pass_types.ts";
+import type { ReconcileContext } from "./reconcile_context.ts";
+import { Turns } from "./turns.ts";
+
+/** What the parts of one pass over a service share. */
+export class PassState {
+  readonly context: ReconcileContext;
+  readonly memory: PassMemory;
+  readonly subject: PassSubject;
+  readonly signal: AbortSignal;
+  readonly generation: number;
+  readonly records = new ItemRecords();
+  /** Observed or foreseen attributes, by item, also of other hosts. */
+  readonly attributes: Map<string, JsonObject>;
+  readonly watch: ItemWatch;
+  readonly turns: Turns;
+  readonly endings: Endings;
+  readonly fenced: FencedInstances;
+  readonly foreseen: Foreseen;
+  #failed: ReadonlySet<string> | undefined;
+  #steadiness: Steadiness | undefined;
+  #elsewhere: ServiceSnapshot["elsewhere"];
+  /** What this host has to do with, as the last look made it. */
+  items: readonly BuiltItem[] = [];
+  /** Whether anything here waits for its turn, or for the copy that takes its place. */
+  isInTurn = false;
+  /** When to go over the service again in any case. */
+  againMs: number | undefined;
+
+  constructor(
+    context: ReconcileContext,
+    memory: PassMemory,
+    subject: PassSubject,
+    signal: AbortSignal,
+  ) {
+    this.context = context;
+    this.memory = memory;
+    this.subject = subject;
+    this.signal = signal;
+    const graph = subject.state.graph!;
+    this.generation = graph.generation;
+    this.foreseen = new Foreseen(context.planner);
+    this.attributes = new Map(subject.snapshot.attributes);
+    const checks = readHealthChecks(graph.spec.clout);
+    this.fenced = new FencedInstances(context, subject.state);
+    this.turns = new Turns(context, subject.state, memory);
+    this.endings = new Endings(context, subject.state, memory, subject.snapshot);
+    this.#elsewhere = subject.snapshot.elsewhere;
+    this.#dampReplicas();
+    this.watch = new ItemWatch(context, subject.state, subject.snapshot.realisers, checks, memory);
+  }
+
+  /** Flap damping, if the service renders files: a replica's readiness counts only after it has lasted for a moment. */
+  #dampReplicas(): void {
+    const { snapshot } = this.subject;
+    const { steadiness } = this.memory;
+    if (!hasRendered(snapshot.clout)) return steadiness.clear();
+    const remote = snapshot.remote?.services ?? [];
+    const names = [snapshot.ref, ...remote.map(({ state }) => state.ref)].map((ref) => ref.service);
+    for (const name of steadiness.keys()) if (!names.includes(name)) steadiness.delete(name);
+    this.#steadiness = this.#damp(this.endings.seen);
+    this.#elsewhere = remoteReplicas(remote, (state) => this.#damp(state));
+  }
+
+  #damp(state: ServiceState): Steadiness {
+    const damping = this.memory.steadiness.get(state.ref.service) ?? new Steadiness();
+    this.memory.steadiness.set(state.ref.service, damping);
+    // A replica that was drained has not failed, so it gets work as soon as it is ready again.
+    const afterMs = damping.note(
+      state.instances.filter((each) => !isEnding(state, each)),
+      (each) => phaseOf(state, each) === "ready",
+      this.context.clock.monotonicMs(),
+    );
+    if (afterMs !== undefined) this.again(afterMs);
+    return damping;
+  }
+
+  async snapshot(): Promise<ServiceSnapshot> {
+    const owned = await this.context.own.ledger.of(this.subject.state.ref);
+    const unwell = new Set(this.records.all("unwell").keys());
+    const damped = { steadiness: this.#steadiness, elsewhere: this.#elsewhere };
+    const seen = { state: this.endings.seen, failed: this.#findFailed, ...damped };
+    const { orders: jobs } = this.memory.jobs;
+    const found = { attributes: this.attributes, owned, unwell, jobs, ...seen };
+    return await this.foreseen.of({ ...this.subject.snapshot, ...found });
+  }
+
+  readonly #findFailed = (): ReadonlySet<string> => {
+    const { state } = this.subject;
+    return this.#failed ??= new Set(
+      state.instances.filter((each) => isOut(state, each)).map(({ id }) => id),
+    );
+  };
+
+  update(snapshot: ServiceSnapshot, items = this.context.planner.items(snapshot)): void {
+    this.items = items;
+    for (const [id, attributes] of snapshot.attributes) this.attributes.set(id, attributes);
+    this.watch.update(this.items);
+    // Before they are looked at: a program may end between that look and the end of the pass.
+    this.memory.names = this.memory.names.union(this.names());
+  }
+
+  /** Returns the names of the items' units. */
+  names(): Set<string> {
+    return new Set(this.items.flatMap(({ item: { id, name } }) => {
+      // A unit that the host had before has another name.
+      const { unit } = this.attributes.get(id) ?? {};
+      const isService = typeof unit === "string" && unit.endsWith(".service");
+      return isService ? [name, unit.slice(0, -".service".length)] : [name];
+    }));
+  }
+
+  async lookAt(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+    const observations = await this.watch.look(ids);
+    for (const id of ids) {
+      const observation = observations.get(id);
+      if (observation === undefined) continue;
+      this.records.of(id).observation = observation;
+      if (observation.busy !== undefined) this.records.of(id).busy = observation.busy;
+      this.attributes.set(id, { ...this.attributes.get(id), ...observation.attributes });
+    }
+  }
+
+  /** Leaves instances as they are, with their relationships. */
+  hold(instances: ReadonlyMap<string, WaitReason>, items: readonly BuiltItem[]): void {
+    for (const [id, reason] of instances) {
+      for (const { item } of items) {
+        if (item.id === id || item.id.startsWith(`${id}.`)) this.records.of(item.id).held = reason;
+      }
+    }
+  }
+
+  /** Whether an earlier pass has made an item as this generation wants it: what ends after that has ended by itself. */
+  isKnown(id: string): boolean {
+    const { before } = this.subject;
+    return before?.acted === this.generation &&
+      before.items.find((each) => each.id === id)?.busy === undefined;
+  }
+
+  /** Whether an instance does its work now, and did when it was last written down. */
+  serves(id: string): boolean {
+    const before = this.subject.before?.items.find((each) => each.id === id)?.phase;
+    return (before === "ready" || before === "degraded") && !this.records.has(id, "unwell") &&
+      this.records.of(id).observation?.phase === "ready";
+  }
+
+  /**
+   * Whether an instance runs and passed its last health check. Only such an instance is protected by the rolling update and by
+   * connection draining: replacing an unhealthy replica costs no availability, and may be the repair.
+   */
+  isReady(id: string): boolean {
+    const reported = this.subject.before?.items.find((each) => each.id === id)?.phase;
+    return reported === "ready" && this.serves(id);
+  }
+
+  /** Whether an item was found not to run when it was looked at last. What cannot be restarted may run on all the same. */
+  isDown(id: string): boolean {
+    const { observation } = this.records.of(id);
+    return observation !== undefined && !runningPhases.has(observation.phase) &&
+      observation.attributes.pid === undefined;
+  }
+
+  /** Whether an item is started because it did not do its work, and not because that is asked. */
+  isAgain(id: string): boolean {
+    return this.records.has(id, "isRestarting") || this.records.has(id, "unwell");
+  }
+
+  /** Returns the ports here that are to be open to other hosts than when that was written down last. */
+  portsToOpen(): ReadonlySet<string> {
+    const before = this.subject.before?.items ?? [];
+    const known = new Map(before.map(({ id, attributes }) => [id, attributes.callers]));
+    const opened = this.items.map(({ item }) => item).filter(({ id, properties: { callers } }) =>
+      callers !== undefined && !sameJson(callers, known.get(id))
+    );
+    return new Set(opened.map(({ id }) => id));
+  }
+
+  again(afterMs: number): void {
+    this.againMs = Math.min(this.againMs ?? Infinity, afterMs);
+  }
+
+  /** Records what happened to an item of this service. */
+  record(happening: Happening): Promise<void> {
+    const { ref } = this.subject.state;
+    return this.context.recorder.record({ ...happening, ref, request: this.turns.request });
+  }
+}

@@ -1,0 +1,315 @@
+import type { ServiceRef } from "../../../base/mod.ts";
+import { followsOf, type Instance, otherNodesIn } from "../../../plan/mod.ts";
+import { bootChecks } from "../../features/hosts/boot/boot_gate.ts";
+import { dataAtRest, DataMarks } from "../../features/data/directories/data_marks.ts";
+import type { Deployer } from "../deploy/deployer.ts";
+import { rollBackFailedUpdate } from "../deploy/rollbacks.ts";
+import { currentSnapshot } from "../../services/items/current_snapshot.ts";
+import { isOpenToOthers } from "../../services/items/find_callers.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
+import type { IncomingMoves } from "../../features/data/moves/incoming_moves.ts";
+import { secretsNamedIn } from "../../services/state/secrets_read.ts";
+import { isTrustedByOthers } from "../../services/state/trusted_ends.ts";
+import { JobKeeper } from "../../features/tasks/jobs/job_keeper.ts";
+import {
+  isAsWanted,
+  readServiceState,
+  type ServiceState,
+} from "../../services/state/service_state.ts";
+import { bringFirst } from "./bring_first.ts";
+import { CheckHistory } from "./check_history.ts";
+import { ItemLogs } from "./item_logs.ts";
+import { leftScripts } from "./left_scripts.ts";
+import { isEjectedHere, letGo } from "./let_go.ts";
+import { MadeRecord } from "./made_record.ts";
+import { OrphanCleanup } from "./orphan_cleanup.ts";
+import { Pass } from "./pass.ts";
+import type { PassMemory, PassResult } from "./pass_types.ts";
+import { ParentWatch } from "./parent_watch.ts";
+import { soonest } from "./pass_report.ts";
+import type { ReconcileContext } from "./reconcile_context.ts";
+import { RestartBackoff } from "./restart_backoff.ts";
+import { Runs } from "./runs.ts";
+import { isWantedOn } from "./tombstones.ts";
+import { Trials } from "./trials.ts";
+
+/** What passes ask of the part of the agent that writes new generations. */
+export type WorkersDeployer = Pick<
+  Deployer,
+  "isUnderway" | "change" | "delete" | "deleteChildren"
+>;
+
+/**
+ * Keeps one service on this host as its graph wants it, pass by pass. Passes never overlap; what has to be remembered
+ * between them is here, and all of it can be lost: after a restart of the agent the state and the ledger say enough.
+ */
+export class ServiceWorker {
+  readonly #context: ReconcileContext;
+  readonly #ref: ServiceRef;
+  readonly #incoming: Pick<IncomingMoves, "see">;
+  readonly #memory: PassMemory;
+  readonly #made: MadeRecord;
+  readonly #orphans: OrphanCleanup;
+  /** The services of its namespace that its graph names. */
+  #others: ReadonlySet<string> = new Set();
+  #isOpen = false;
+  #runsHere = false;
+  readonly #parent: ParentWatch;
+
+  constructor(
+    context: ReconcileContext,
+    ref: ServiceRef,
+    deployer: WorkersDeployer,
+    incoming: Pick<IncomingMoves, "see">,
+  ) {
+    this.#context = context;
+    this.#ref = ref;
+    this.#incoming = incoming;
+    this.#made = new MadeRecord(() => context.own.placements(ref));
+    this.#orphans = new OrphanCleanup(context, ref, this.#made);
+    this.#parent = new ParentWatch(context, deployer);
+    const runs = new Runs();
+    this.#memory = {
+      rollBack: (generation, failed) =>
+        rollBackFailedUpdate(context, deployer, ref, generation, failed),
+      isDeploying: () => deployer.isUnderway(ref),
+      deleteChildren: (state) => deployer.deleteChildren(state),
+      forgetMade: async () => await this.#made.forgetGone(await context.own.ledger.of(ref)),
+      claims: [],
+      backoff: new RestartBackoff(),
+      checked: new CheckHistory(),
+      runs,
+      jobs: new JobKeeper(context, ref),
+      steadiness: new Map(),
+      logs: new ItemLogs(context),
+      trials: new Trials(runs),
+      doneSince: new Map(),
+      vainLooks: 0,
+      ending: new Map(),
+      letGo: [],
+      unread: new Set(),
+      ailingSince: new Map(),
+      names: new Set(),
+      changed: new Set(),
+      neighbours: new Set(),
+      checks: [],
+    };
+  }
+
+  /** Whether a unit is one of this service's, as far as its passes know. */
+  isWatching(unit: string): boolean {
+    return this.#memory.names.has(unit);
+  }
+
+  /** Notes that a unit has changed. Returns whether it is one of this service's, as far as its passes know. */
+  noteChange(unit: string): boolean {
+    const isOwn = this.#memory.names.has(unit);
+    if (isOwn) this.#memory.jobs.noteChange(unit);
+    if (isOwn) this.#memory.changed.add(unit);
+    return isOwn;
+  }
+
+  /** Whether a unit has changed after the last pass looked at it. Units that the pass has started itself do not count. */
+  get hasMissedChange(): boolean {
+    return this.#memory.changed.size > 0;
+  }
+
+  /** Notes that something has changed, here or elsewhere: whoever waits for a turn may have it soon. */
+  noteNews(): void {
+    this.#memory.vainLooks = 0;
+  }
+
+  /** Whether what another host observes of the service may change what is done here. */
+  concerns(host: string): boolean {
+    return this.#memory.neighbours.has(host);
+  }
+
+  /** Whether it connects to nodes of another service. */
+  uses({ namespace, service }: ServiceRef): boolean {
+    return namespace === this.#ref.namespace && this.#others.has(service);
+  }
+
+  /** Whether an instance on this host may have to react if a replica of another service changes its status. */
+  followsStatusOf(ref: ServiceRef): boolean {
+    return this.#runsHere && this.uses(ref);
+  }
+
+  /** Whether the rendered files on this host may list a replica on `host`. */
+  listsReplicasOn(host: string): boolean {
+    return this.listedHostCount > 0 && this.concerns(host);
+  }
+
+  /** The number of other hosts whose replicas the rendered files on this host may list. */
+  get listedHostCount(): number {
+    return this.#memory.steadiness.size > 0 ? this.#memory.neighbours.size : 0;
+  }
+
+  /** Whether it is a child of a service, and goes with that. */
+  isChildOf(ref: ServiceRef): boolean {
+    return this.#parent.isOf(ref);
+  }
+
+  /** Whether programs of another service may be let in at its ports, because they connect to its nodes. */
+  isOpenTo({ namespace }: ServiceRef): boolean {
+    return namespace === this.#ref.namespace && this.#isOpen;
+  }
+
+  /** Goes over the service once. Nothing new is begun after the signal. */
+  async pass(signal: AbortSignal): Promise<PassResult> {
+    const { clock, host, lasting, membership, restore, store } = this.#context;
+    const begunMs = clock.monotonicMs();
+    this.#memory.changed.clear();
+    const state = await readServiceState(store, this.#ref, membership);
+    await restore.verify(state);
+    const parentMs = await this.#parent.look(state);
+    // Before anything is planned: what a command has left when it was ended is there then.
+    const isGoing = (item: string): boolean => !isWantedOn(host, item, state.instances);
+    await lasting.end(this.#ref, isGoing, state.graph?.generation);
+    if (state.graph === undefined) {
+      if (state.asked !== undefined) return { generation: 0, problems: [], againMs: parentMs };
+      const left = await this.#orphans.remove(state, () => [], signal);
+      // A later service of this name would wait for what this one had.
+      const marks = await DataMarks.of(this.#context, state);
+      await marks.settle(await this.#context.own.ledger.of(this.#ref));
+      return {
+        generation: 0,
+        ...left,
+        isGone: left.againMs === undefined && left.problems.length === 0,
+      };
+    }
+    this.#others = new Set(
+      [...otherNodesIn(state.graph.spec.clout).values()].map((each) => each.service),
+    );
+    this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
+    this.#isOpen = isOpenToOthers(state.graph.spec.clout) ||
+      isTrustedByOthers(state.graph.spec.clout);
+    this.#incoming.see(state);
+    await letGo(this.#context, state);
+    const stopped = this.#context.outgoing.stopped(this.#ref);
+    const current = await currentSnapshot(this.#context, state);
+    const instances = current.instances.filter(({ ejected }) => !ejected);
+    const wanted = without(
+      { ...current, instances },
+      state.instances.filter(({ id, host }) => host === this.#context.host && stopped.ids.has(id)),
+    );
+    const left = await leftScripts(this.#context, state, wanted);
+    const snapshot = left.length > 0 ? { ...wanted, left } : wanted;
+    const { problems } = await this.#orphans.remove(
+      state,
+      () => this.#context.planner.items(snapshot),
+      signal,
+    );
+    const { generation } = state.graph;
+    const replaced = await this.#orphans.removeReplaced(generation, {
+      here: () => this.#context.planner.items(snapshot),
+      bring: (ids) => bringFirst(this.#context, { generation, snapshot }, ids, signal),
+    }, signal);
+    if (replaced.isDone) {
+      const isWell = replaced.problems.length === 0 && !signal.aborted;
+      return isWell ? await this.pass(signal) : { generation, problems: replaced.problems };
+    }
+    const before = state.observed.get(this.#context.host);
+    const { waiting } = replaced;
+    const acted = waiting.size === 0 ? generation : undefined;
+    const making = { pins: snapshot.realisers.pins, leaving: this.#orphans.leaving };
+    const recordNew = (built: readonly BuiltItem[]) => this.#made.add(acted, { ...making, built });
+    const subject = { state, before, snapshot, waiting, recordNew };
+    const pass = new Pass(this.#context, this.#memory, subject, signal);
+    const result = await pass.run();
+    if (!signal.aborted) {
+      stopped.seen();
+      lasting.forget(this.#ref, begunMs);
+    }
+    // What still runs as its former type is known by what was written down before.
+    if (!result.isGone && !signal.aborted && waiting.size === 0) {
+      const resting = await dataAtRest(this.#context, state);
+      await this.#made.replace(result.generation, { ...making, built: pass.items }, resting);
+    }
+    return {
+      ...result,
+      problems: [...result.problems, ...problems],
+      againMs: soonest(result.againMs, parentMs),
+    };
+  }
+
+  /**
+   * Sees to what comes before all starts after the host was away, and starts nothing: what it may not run any more is stopped,
+   * and the secrets of the others are there as they were set last. In the same boot as before, what this host has stopped already
+   * is left to the next pass.
+   */
+  async beforeStarts(signal: AbortSignal, isSameBoot: boolean): Promise<void> {
+    const { host, membership, own, planner, secrets, store } = this.#context;
+    const ledger = await own.ledger.of(this.#ref);
+    if (![...ledger.values()].some((owned) => owned.length > 0)) return;
+    const state = await readServiceState(store, this.#ref, membership);
+    await this.#context.restore.verify(state);
+    if (state.graph === undefined) return;
+    // What was ejected while the host was away starts as it did.
+    if (state.instances.some((each) => isEjectedHere(this.#context, each))) return;
+    const barred = [
+      ...(await Promise.all(bootChecks.map((check) => check(state, host)))).flat(),
+      ...await this.#withoutData(state),
+    ].filter((each) => !isSameBoot || each.want !== "stopped" || !isAsWanted(state, each));
+    const hasSecrets = secretsNamedIn(state.graph.spec.clout).size > 0;
+    const hasLeftovers = this.#orphans.strangersIn(ledger, state).length > 0;
+    if (barred.length === 0 && !hasSecrets && !hasLeftovers) return;
+    const snapshot = await currentSnapshot(this.#context, state);
+    if (hasLeftovers) {
+      await this.#context.lasting.end(this.#ref, (id) => !isWantedOn(host, id, state.instances));
+      await this.#orphans.remove(state, () => planner.items(snapshot), signal);
+    }
+    if (barred.length > 0) {
+      const subject = {
+        state,
+        before: state.observed.get(host),
+        snapshot: without(snapshot, barred),
+      };
+      await new Pass(this.#context, this.#memory, subject, signal).stopBarred(barred);
+    }
+    if (hasSecrets) {
+      const items = planner.items(snapshot).map(({ item }) => item);
+      await secrets.provide(
+        items.filter(({ kind, id }) =>
+          kind === "instance" && !barred.some((each) => each.id === id)
+        ),
+      );
+    }
+  }
+
+  /** Returns what would begin anew here, as its data is not there: its disk may not be mounted. */
+  async #withoutData(state: ServiceState): Promise<Instance[]> {
+    const { host } = this.#context;
+    const { vertexes } = state.graph!.spec.clout;
+    const here = state.instances.filter((each) =>
+      each.host === host && each.want === "running" &&
+      followsOf(vertexes.get(each.vertex)!) === undefined
+    );
+    const marks = await DataMarks.of(this.#context, state);
+    const missing = await marks.missing(new Set(here.map(({ id }) => id)));
+    return here.filter(({ id }) => missing.has(id));
+  }
+
+  /** Runs the health checks of what was ready. Returns whether any of them says something new, or has an instance restarted. */
+  async checkHealth(signal: AbortSignal): Promise<boolean> {
+    const { clock } = this.#context;
+    const { checked, checks } = this.#memory;
+    const news = await Promise.all(
+      checks.map(async ({ item, generation, wasOk, check, run }) => {
+        if (!checked.isDue(item, check.intervalMs, clock.monotonicMs())) return false;
+        const { ok } = await run(signal);
+        if (signal.aborted) return false;
+        const failures = checked.note(item, generation, ok, clock.monotonicMs());
+        return ok !== wasOk || failures === check.restartAfter;
+      }),
+    );
+    return news.includes(true);
+  }
+}
+
+/** Returns a snapshot in which these instances are not to run. */
+function without(snapshot: ServiceSnapshot, barred: readonly Instance[]): ServiceSnapshot {
+  const instances = snapshot.instances.map((each): Instance =>
+    each.want === "running" && barred.includes(each) ? { ...each, want: "stopped" } : each
+  );
+  return { ...snapshot, instances };
+}

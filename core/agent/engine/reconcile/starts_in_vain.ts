@@ -1,0 +1,46 @@
+import type { HostPlan } from "../../../plan/mod.ts";
+import type { BuiltItem } from "../../services/items/items.ts";
+
+/**
+ * Returns a plan without what would only wait: instances that need one which cannot start before a value is known, and is not there
+ * yet. The steps of others make that value known, so the next round plans both. Without this a round would wait for something that it
+ * does not start itself.
+ */
+export function withoutVainStarts(
+  plan: HostPlan,
+  items: readonly Pick<BuiltItem, "item" | "needs">[],
+  serves: (id: string) => boolean,
+): HostPlan {
+  const unknown = plan.later.filter(({ code, item }) => code === "WAIT_VALUE" && !serves(item));
+  if (unknown.length === 0) return plan;
+  const late = new Map(unknown.map(({ item }) => [item, item]));
+  const users = Map.groupBy(
+    items.filter(({ item }) => item.want === "running").flatMap(({ item, needs }) =>
+      needs.map((need) => ({ need, id: item.id }))
+    ),
+    ({ need }) => need,
+  );
+  for (const [need] of late) {
+    for (const { id } of users.get(need) ?? []) if (!late.has(id)) late.set(id, need);
+  }
+  const isLeftOut = (step: HostPlan["steps"][number]) => late.has(step.item);
+  const keys = new Set(plan.steps.filter(isLeftOut).map(({ key }) => key));
+  if (keys.size === 0) return plan;
+  // What comes after a step that is left out cannot come either.
+  for (const key of keys) {
+    for (const step of plan.steps) if (step.needs.includes(key)) keys.add(step.key);
+  }
+  const left = new Set(plan.steps.filter(({ key }) => keys.has(key)).map(({ item }) => item));
+  return {
+    ...plan,
+    steps: plan.steps.filter(({ key }) => !keys.has(key)),
+    later: [
+      ...plan.later,
+      ...[...left].map((item) => ({
+        item,
+        code: "WAIT_READY" as const,
+        why: `it waits for ${late.get(item) ?? "what is planned next"}`,
+      })),
+    ],
+  };
+}

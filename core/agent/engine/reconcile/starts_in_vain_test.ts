@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import type { HostPlan, Step } from "../../../plan/mod.ts";
+import type { BuiltItem } from "../../services/items/items.ts";
+import { withoutVainStarts } from "./starts_in_vain.ts";
+
+function step(key: string, item: string, needs: readonly string[] = []): Step {
+  const rest = { why: "", owns: [], timeoutMs: 1, do: { exec: { argv: ["true"] } } };
+  return { ...rest, key, item, needs };
+}
+
+function item(id: string, needs: readonly string[] = []): Pick<BuiltItem, "item" | "needs"> {
+  return { item: { id, want: "running" } as BuiltItem["item"], needs };
+}
+
+const items = [item("db"), item("tables", ["db"]), item("web", ["tables"]), item("front", ["web"])];
+const plan = {
+  steps: [step("a", "db"), step("b", "web"), step("c", "front"), step("d", "other", ["c"])],
+  later: [{ item: "tables", code: "WAIT_VALUE", why: "an input waits" }],
+} as unknown as HostPlan;
+
+Deno.test("what needs an instance that waits for a value is planned with it, in a later round", () => {
+  const { steps, later } = withoutVainStarts(plan, items, () => false);
+  assert.deepEqual(steps.map(({ key }) => key), ["a"]);
+  assert.deepEqual(later.slice(1).map(({ item, why }) => `${item}: ${why}`), [
+    "web: it waits for tables",
+    "front: it waits for web",
+    "other: it waits for what is planned next",
+  ]);
+});
+
+Deno.test("what serves while it waits for a value keeps nothing waiting", () => {
+  assert.equal(withoutVainStarts(plan, items, (id) => id === "tables"), plan);
+});

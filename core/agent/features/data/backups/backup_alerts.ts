@@ -1,0 +1,77 @@
+/** Records failed backups and repository warnings: in the series' record, and as causes, which become alerts. */
+import { formatServiceRef, type ProblemParts, toProblem } from "../../../../base/mod.ts";
+import { noteFailure } from "../../status/overview/failures.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { withoutLogin } from "./repository.ts";
+import { changeSeries, readRecord, type Series, wholeKeyOf } from "./series.ts";
+
+type Fault = Pick<ProblemParts, "what" | "why" | "fix">;
+
+export async function recordFailure(
+  context: AgentContext,
+  group: readonly Series[],
+  error: unknown,
+): Promise<void> {
+  const { host, recorder } = context;
+  const fault = toProblem(error, "make a backup");
+  const why = reasonOf(fault);
+  await changeSeries(context, group, (before) => ({ ...before, why }));
+  for (const series of group) {
+    const { ref, rule: { policy }, directory: { id } } = series;
+    await recorder.record({ ref, item: id, type: "backup-failed", data: { policy, why } });
+    const title = `The backup of ${id} of ${formatServiceRef(ref)} has failed on ${host}`;
+    await noteFailure(context, wholeKeyOf(series), causeOf(series, title, fault));
+  }
+}
+
+/**
+ * Records the warning of a backup that succeeded, or clears the previous warning. Returns the warning's text. Damage is a cause at once.
+ * A failed deletion is a cause only if it repeats, because the next backup retries the deletion.
+ */
+export async function recordWarning(
+  context: AgentContext,
+  group: readonly Series[],
+  { damage, failedDeletion }: { readonly damage?: Fault; readonly failedDeletion?: Fault },
+): Promise<string | undefined> {
+  const [first] = group;
+  const fault = damage ?? failedDeletion;
+  const isRepeated = (await readRecord(context.store, first))?.warning !== undefined;
+  const warning = fault && `${reasonOf(fault)}${fault.fix ? `. ${fault.fix}` : ""}`;
+  if (fault || isRepeated) await changeSeries(context, group, (before) => ({ ...before, warning }));
+  const title = `The backup repository "${withoutLogin(first.rule.to)}" needs attention`;
+  const cause = fault && (damage || isRepeated) ? causeOf(first, title, fault) : undefined;
+  for (const series of group) {
+    await noteFailure(context, warningKeyOf(series), series === first ? cause : undefined);
+  }
+  return warning;
+}
+
+/** Clears the causes that a deleted service with the same name has left. */
+export async function clearCauses(context: AgentContext, series: Series): Promise<void> {
+  await noteFailure(context, wholeKeyOf(series), undefined);
+  await noteFailure(context, warningKeyOf(series), undefined);
+}
+
+function warningKeyOf(series: Series): string {
+  return `${wholeKeyOf(series)} repository`;
+}
+
+function reasonOf({ what, why }: Fault): string {
+  return why ? `${what}: ${why}` : what;
+}
+
+function causeOf(
+  { ref, rule, directory }: Series,
+  title: string,
+  fault: Fault,
+): Parameters<typeof noteFailure>[2] {
+  const retry = `khutulun data backup ${formatServiceRef(ref)}`;
+  const { fix } = fault;
+  return {
+    kind: "backup",
+    of: { ref, name: rule.policy, instance: directory.id },
+    title,
+    why: reasonOf(fault),
+    fix: `${fix ? `${fix}. To try again` : "Try again"}: ${retry}`,
+  };
+}

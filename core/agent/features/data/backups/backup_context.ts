@@ -1,0 +1,79 @@
+import { fail } from "../../../../base/mod.ts";
+import type { Value } from "../../../../clout/mod.ts";
+import { type Instance, partsOfInstanceId, scheduleOf } from "../../../../plan/mod.ts";
+import type { SecretRef } from "../../../../store/mod.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import type { AttachCommand } from "../../../runtime/members/attach.ts";
+import type { DataExports } from "../moves/data_exports.ts";
+import { usersOfData } from "../restore/restore_data.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { BackupQueue } from "./backup_queue.ts";
+import { openRepository } from "./open_repository.ts";
+import type { Repository } from "./repository.ts";
+import { type Series, storedName } from "./series.ts";
+
+/** An agent's parts, with those that backups need. */
+export interface BackupContext extends DeployContext {
+  readonly exports: Pick<DataExports, "whileStopped">;
+  readonly queue: BackupQueue;
+  readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;
+  /** Returns the command that runs another one inside an instance of this host. */
+  readonly inside: (
+    state: ServiceState,
+    instance: string,
+    argv: readonly string[],
+  ) => Promise<AttachCommand>;
+}
+
+export function repositoryOf(
+  { processes, options, openSecret }: BackupContext,
+  { ref: { namespace }, rule }: Series,
+  signal: AbortSignal,
+): Promise<Repository> {
+  return openRepository(rule, {
+    processes,
+    caches: `${options.own}/backup-caches`,
+    openSecret: (name) => openSecret({ namespace, name }),
+    signal,
+  });
+}
+
+export function storedNameOf({ cluster }: BackupContext, series: Series): string {
+  return storedName(cluster.name, series);
+}
+
+/** Returns the instance in which the commands of a policy run; nothing where no program uses the directories. */
+export function userOf(
+  { graph, instances }: ServiceState,
+  group: readonly Series[],
+): Instance | undefined {
+  const { clout } = graph!.spec;
+  const { node } = group[0].rule;
+  const users = group.flatMap(({ directory }) => usersOfData(clout, instances, directory))
+    .filter(({ id }) => node === undefined || partsOfInstanceId(id).node === node);
+  return users.find(({ vertex }) => scheduleOf(clout.vertexes.get(vertex)) === undefined) ??
+    users[0];
+}
+
+/** Returns the words of a policy's command, as they are for an instance. */
+export async function wordsOf(
+  context: BackupContext,
+  state: ServiceState,
+  command: Value,
+  user: Instance | undefined,
+): Promise<readonly string[]> {
+  const isTexts = (value: unknown): value is string[] =>
+    Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === "string");
+  if (isTexts(command)) return command;
+  const items = context.planner.items(await currentSnapshot(context, state));
+  const known = items.find(({ item }) => item.id === user?.id)
+    ?.evaluate?.(new Map([["command", command]]));
+  if (isTexts(known?.json.command)) return known.json.command;
+  fail("AGENT_BACKUP_FAILED", {
+    what: "Cannot run a command of the policy",
+    why: known?.problems.get("command") ?? known?.waits.get("command") ??
+      "It is empty, or has words that only the host of its program knows",
+    fix: "Correct the policy, or run it on that host",
+  });
+}

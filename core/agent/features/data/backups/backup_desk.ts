@@ -1,0 +1,152 @@
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  hasErrors,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { changeDocument } from "../../../../store/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { emptyKey, restoreKey } from "../directories/restore_keys.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import { findHost } from "../../../runtime/members/find_host.ts";
+import {
+  askUpkeep,
+  type BackupResult,
+  type BackupTask,
+} from "../../../runtime/members/upkeep_requests.ts";
+import { restored } from "../moves/restored_data.ts";
+import { requireService } from "../../../services/state/service_state.ts";
+import type { BackupKeeper } from "./backup_keeper.ts";
+import { describeWait, readClaims } from "./backup_queue.ts";
+import type { BackupOptions, BackupOutcome } from "./backup_use_cases.ts";
+import { type Series, seriesOf } from "./series.ts";
+
+const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
+
+/** A series, and the host that is to do something with it. */
+interface Placed extends Series {
+  readonly host: string;
+}
+
+/** Has hosts make, try and restore backups, as users ask. */
+export class BackupDesk {
+  readonly #context: DeployContext;
+  readonly #deployer: Pick<Deployer, "change">;
+  readonly #keeper: Pick<BackupKeeper, "answer">;
+
+  constructor(
+    context: DeployContext,
+    deployer: Pick<Deployer, "change">,
+    keeper: Pick<BackupKeeper, "answer">,
+  ) {
+    this.#context = context;
+    this.#deployer = deployer;
+    this.#keeper = keeper;
+  }
+
+  async make(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
+    const all = await this.#choose(ref, { ...options, to: undefined });
+    return await this.#ask("make", all, options);
+  }
+
+  async trial(ref: ServiceRef, options: BackupOptions): Promise<BackupOutcome> {
+    return await this.#ask("trial", firstOfEach(await this.#choose(ref, options)), options);
+  }
+
+  async restore(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
+    const all = firstOfEach(await this.#choose(ref, options));
+    const change = (keyOf: (directory: string) => string, dryRun: boolean) =>
+      this.#deployer.change(ref, { action: "restore-data", from: all[0].rule.policy }, (state) => ({
+        restores: all.map(({ directory: { id }, host }) =>
+          restored(state, { item: id, host }, keyOf(id))
+        ),
+      }), { dryRun, by: options.by });
+    // A trial plan tells whether the hosts take it, before anything is read.
+    const planned = await change(() => emptyKey("trial"), true);
+    if (hasErrors(planned.problems)) return { results: [], change: planned };
+    const fetched = await this.#ask("fetch", all, options);
+    if (fetched.underway) return fetched;
+    const { results } = fetched;
+    const copyOf = (id: string) => results.find(({ directory }) => directory === id)!.copy!;
+    const { plan: _, ...changed } = await change((id) => restoreKey(copyOf(id)), false);
+    if (changed.changed) await this.#noteRestored(ref, results);
+    return { results, change: changed };
+  }
+
+  async #noteRestored(ref: ServiceRef, results: readonly BackupResult[]): Promise<void> {
+    const { clock, store } = this.#context;
+    const at = timeText(clock.nowMs());
+    const news = results.map(({ directory, backup }) => [directory, { backup, at }]);
+    await changeDocument(store.upkeep.backups(ref), (before) => ({
+      series: before?.series ?? {},
+      restored: { ...before?.restored, ...Object.fromEntries(news) },
+    }));
+  }
+
+  /** The outcome is `underway` until all hosts have finished. */
+  async #ask(
+    verb: BackupTask["do"],
+    all: readonly Placed[],
+    { id, backup, by, newRepository }: BackupOptions & Asking,
+  ): Promise<BackupOutcome> {
+    const groups = [...Map.groupBy(all, ({ host, rule }) => `${host} ${rule.policy}`).values()];
+    const answers = await Promise.all(groups.map(async (group) => {
+      const [{ host, ref, rule: { policy } }] = group;
+      const directories = group.map(({ directory }) => directory.id);
+      const task = {
+        id: `${id} ${policy}`,
+        do: verb,
+        ref,
+        policy,
+        directories,
+        backup,
+        by,
+        newRepository,
+      };
+      if (host === this.#context.host) return await this.#keeper.answer(task);
+      const doing = verb === "make" ? "make a backup" : "read a backup";
+      return (await askUpkeep(this.#context, host, { ask: "backup", task }, doing)).backups;
+    }));
+    if (answers.every((each) => each !== undefined)) return { results: answers.flat() };
+    const claims = await readClaims(this.#context.store);
+    const waits = groups.filter((_, index) => answers[index] === undefined)
+      .flatMap(([{ host, ref, rule: { policy } }]) => {
+        const waitsFor = describeWait(claims, { host, ref, policy, purpose: purposes[verb] }, true);
+        return waitsFor === undefined ? [] : [{ host, waitsFor }];
+      });
+    return { underway: true, results: [], ...(waits.length > 0 && { waits }) };
+  }
+
+  async #choose(ref: ServiceRef, { directory, policy, to }: BackupOptions): Promise<Placed[]> {
+    const { membership, store } = this.#context;
+    const all = seriesOf(await requireService(store, ref, membership, "newest"));
+    const ofPolicy = all.filter(({ rule }) => (policy ?? rule.policy) === rule.policy);
+    const chosen = ofPolicy.filter(({ directory: { id } }) => (directory ?? id) === id);
+    const service = `Service "${formatServiceRef(ref)}"`;
+    if (all.length === 0) {
+      fail("AGENT_BACKUP_UNKNOWN", {
+        what: `${service} has no policy for backups`,
+        fix: "Add one to its template: khutulun type show Backup",
+      });
+    }
+    if (chosen.length === 0) {
+      const [kind, wanted, names] = ofPolicy.length === 0
+        ? ["policy", policy!, all.map(({ rule }) => rule.policy)]
+        : ["backups of", directory!, ofPolicy.map((each) => each.directory.id)];
+      fail("AGENT_BACKUP_UNKNOWN", {
+        what: `${service} has no ${kind} "${wanted}"`,
+        fix: didYouMean(wanted, names) ?? `It has: ${[...new Set(names)].join(", ")}`,
+      });
+    }
+    const host = to === undefined ? undefined : await findHost(store, to);
+    return chosen.map((each) => ({ ...each, host: host ?? each.directory.host }));
+  }
+}
+
+/** Of several policies for one directory the first is read from. */
+function firstOfEach(all: readonly Placed[]): Placed[] {
+  return all.filter((each) => all.find((one) => one.directory.id === each.directory.id) === each);
+}

@@ -1,0 +1,232 @@
+import { formatServiceRef, type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import { hasBackups } from "../../../../plan/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import { LongTasks } from "../../../runtime/context/long_tasks.ts";
+import { Nudge } from "../../../runtime/context/nudge.ts";
+import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import type { BackupResult, BackupTask } from "../../../runtime/members/upkeep_requests.ts";
+import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
+import { clearCauses } from "./backup_alerts.ts";
+import type { BackupContext } from "./backup_context.ts";
+import { claimOf, isChanging, makeQueuedBackup } from "./queued_backup.ts";
+import { BackupRun } from "./make_backup.ts";
+import { readBackup } from "./read_backup.ts";
+import {
+  changeSeries,
+  dueMs,
+  findSeries,
+  groupsOf,
+  keyOf,
+  readRecord,
+  type Series,
+  seriesOf,
+  wholeKeyOf,
+} from "./series.ts";
+
+const minuteMs = 60_000;
+
+/** A clock that was set is noticed after so long. */
+const lookEveryMs = 15 * minuteMs;
+
+/** After a failure a backup is tried again after these times, and then when it is due next: each attempt may stop programs. */
+const retriesMs = [5 * minuteMs, 30 * minuteMs];
+
+/** How soon it is looked again at a service that changes, or whose state does not answer. */
+const busyMs = 15_000;
+
+/** A service that never comes to rest is backed up all the same. */
+const patienceMs = 10 * minuteMs;
+
+/** Makes the backups of directories on this host when they are due, one at a time, and does what other hosts ask for. */
+export class BackupKeeper {
+  readonly #context: BackupContext;
+  readonly #isolation: Pick<Isolation, "problem">;
+  readonly #tasks: LongTasks<readonly BackupResult[]>;
+  readonly #nudge = new Nudge();
+  readonly #ended = new AbortController();
+  /** Services with such directories: the generation that was seen, and when (monotonic) to look at them. */
+  readonly #services = new Map<string, { ref: ServiceRef; generation: number; nextMs: number }>();
+  /** By series: how many attempts have failed, and when (monotonic) the next one is. */
+  readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number }>();
+  /** By service: the run of `after` for the backups that the previous agent process left unfinished. */
+  readonly #recoveries = new Map<string, Promise<void>>();
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(context: BackupContext, isolation: Pick<Isolation, "problem">) {
+    this.#context = context;
+    this.#isolation = isolation;
+    this.#tasks = new LongTasks(context.clock);
+  }
+
+  see(state: ServiceState): void {
+    const { ref, graph } = state;
+    const name = formatServiceRef(ref);
+    if (graph === undefined || !hasBackups(graph.spec.clout)) return;
+    if (this.#services.get(name)?.generation === graph.generation) return;
+    this.#services.set(name, { ref, generation: graph.generation, nextMs: 0 });
+    void this.#recover(state);
+    this.#nudge.now();
+  }
+
+  /** Returns the services that may have a directory to back up on this host. */
+  services(): ServiceRef[] {
+    return [...this.#services.values()].map(({ ref }) => ref);
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, queue } = this.#context;
+    const syncing = queue.run(signal);
+    signal.addEventListener("abort", () => this.#ended.abort(), { once: true });
+    while (!signal.aborted) {
+      for (const [name, service] of [...this.#services]) {
+        if (signal.aborted || service.nextMs > clock.monotonicMs()) continue;
+        const waitMs = await this.#inTurn(() => this.#look(service.ref));
+        service.nextMs = clock.monotonicMs() + (waitMs ?? 0);
+        if (waitMs === undefined && this.#services.get(name) === service) {
+          this.#services.delete(name);
+        }
+      }
+      const nextMs = Math.min(...[...this.#services.values()].map((each) => each.nextMs));
+      const leftMs = Math.max(0, nextMs - clock.monotonicMs());
+      await (nextMs === Infinity
+        ? this.#nudge.only(signal)
+        : this.#nudge.unless((woken) => clock.sleep(leftMs, woken), signal));
+    }
+    await Promise.all([this.#last, syncing]);
+  }
+
+  /** Returns nothing while the task is running. A backup is finished even if the command that asked for it has ended. */
+  answer(task: BackupTask): Promise<readonly BackupResult[] | undefined> {
+    return this.#tasks.ask(task.id, {
+      run: (over) =>
+        task.do === "make" ? this.#inTurn(() => this.#make(task)) : this.#read(task, over),
+      drop: (results) =>
+        this.#context.copies.purge(results.flatMap(({ copy }) => copy?.copy ?? [])),
+    });
+  }
+
+  async #make(task: BackupTask): Promise<BackupResult[]> {
+    const { state, series } = await findSeries(this.#context, task);
+    const { by, newRepository } = task;
+    const options = { by, newRepository, signal: this.#ended.signal };
+    const results: BackupResult[] = [];
+    for (const group of groupsOf(state, series)) {
+      await this.#cleanUp(state, group);
+      results.push(...await makeQueuedBackup(this.#context, state, group, options));
+      this.#failed.delete(wholeKeyOf(group[0]));
+    }
+    return results;
+  }
+
+  async #read(task: BackupTask, over: AbortSignal): Promise<BackupResult[]> {
+    const { state, series } = await findSeries(this.#context, task);
+    const reading = {
+      backup: task.backup ?? "latest",
+      isTrial: task.do === "trial",
+      signal: AbortSignal.any([over, this.#ended.signal]),
+    };
+    const results: BackupResult[] = [];
+    try {
+      for (const each of series) {
+        results.push(await readBackup(this.#context, state, each, reading));
+      }
+      return results;
+    } catch (error) {
+      await this.#context.copies.purge(results.flatMap(({ copy }) => copy?.copy ?? []));
+      throw error;
+    }
+  }
+
+  /** Makes what is due of a service. Returns after how long to look again; nothing where this host has nothing of it to back up. */
+  async #look(ref: ServiceRef): Promise<number | undefined> {
+    const { host, logger, membership, store } = this.#context;
+    if (this.#isolation.problem) return busyMs;
+    try {
+      const state = await readServiceState(store, ref, membership, "newest");
+      const here = seriesOf(state).filter(({ directory }) => directory.host === host);
+      if (here.length === 0) {
+        this.#recoveries.delete(formatServiceRef(ref));
+        return undefined;
+      }
+      const waits = [lookEveryMs];
+      for (const group of groupsOf(state, here)) waits.push(await this.#lookAt(state, group));
+      return Math.min(...waits);
+    } catch (error) {
+      const { what, why } = toProblem(error, "see to backups");
+      if (!this.#ended.signal.aborted) logger.log("warning", what, { ...ref, why });
+      return busyMs;
+    }
+  }
+
+  async #lookAt(state: ServiceState, group: readonly Series[]): Promise<number> {
+    const { clock } = this.#context;
+    const since = await this.#cleanUp(state, group);
+    const key = wholeKeyOf(group[0]);
+    const leftMs = (dueMs(group[0].rule, since, clock.nowMs()) ?? Infinity) - clock.nowMs();
+    if (leftMs > 0) return leftMs;
+    const { count = 0, nextMs = 0 } = this.#failed.get(key) ?? {};
+    if (nextMs > clock.monotonicMs()) return nextMs - clock.monotonicMs();
+    if (isChanging(state, this.#context.host) && -leftMs < patienceMs) return busyMs;
+    this.#failed.delete(key);
+    try {
+      await makeQueuedBackup(this.#context, state, group, { signal: this.#ended.signal });
+    } catch {
+      this.#ended.signal.throwIfAborted();
+      const retryMs = retriesMs.at(count);
+      const now = timeText(clock.nowMs());
+      if (retryMs) {
+        this.#failed.set(key, { count: count + 1, nextMs: clock.monotonicMs() + retryMs });
+      } else await changeSeries(this.#context, group, (before) => ({ ...before, since: now }));
+    }
+    return 0;
+  }
+
+  /** Begins records that are missing, and ends a backup that was cut short. Returns since when backups are owed. */
+  async #cleanUp(state: ServiceState, group: readonly Series[]): Promise<string> {
+    const { clock, store } = this.#context;
+    await this.#recover(state);
+    const { series = {} } = (await store.upkeep.backups(state.ref).newest())?.spec ?? {};
+    const now = timeText(clock.nowMs());
+    const fresh = group.filter((each) => !(series[keyOf(each)]?.since <= now));
+    if (fresh.length > 0) {
+      await changeSeries(this.#context, fresh, (was) => ({ ...was, since: now }));
+    }
+    for (const each of fresh.filter((one) => !(keyOf(one) in series))) {
+      await clearCauses(this.#context, each);
+    }
+    const records = group.flatMap((each) => series[keyOf(each)] ?? []);
+    const underway = records.find((each) => each.underway)?.underway;
+    if (underway) {
+      const { signal } = this.#ended;
+      const run = new BackupRun(this.#context, state, group, signal);
+      if (underway.needsAfter) await run.runAfter(underway.backup);
+      await this.#context.queue.hold(claimOf(group), signal, () => run.discard(underway.backup));
+    }
+    return [now, ...records.map(({ since }) => since)].sort()[0];
+  }
+
+  /**
+   * Runs `after` for interrupted backups without waiting for other backups, because `before` may have locked a database. Runs once for
+   * each service, before this agent's first backup of the service. If that fails, `#cleanUp` retries.
+   */
+  #recover(state: ServiceState): Promise<void> {
+    const run = async () => {
+      const here = seriesOf(state).filter(({ directory }) => directory.host === this.#context.host);
+      for (const group of groupsOf(state, here)) {
+        const { underway } = await readRecord(this.#context.store, group[0]) ?? {};
+        if (!underway?.needsAfter) continue;
+        await new BackupRun(this.#context, state, group, this.#ended.signal)
+          .runAfter(underway.backup);
+      }
+    };
+    const name = formatServiceRef(state.ref);
+    if (!this.#recoveries.has(name)) this.#recoveries.set(name, run().catch(() => {}));
+    return this.#recoveries.get(name)!;
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#last.then(work);
+    this.#last = done.catch(() => {});
+    return done;
+  }
+}

@@ -1,0 +1,163 @@
+/** Backups of a simulated cluster to one shared borg repository. */
+import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
+import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { deployAndFollow, helloRef } from "../../../../../tests/support/simulated_service.ts";
+import type { JsonObject } from "../../../../base/mod.ts";
+import { FakeBorg } from "../../../../sim/mod.ts";
+import type { BackupOptions, BackupOutcome } from "./backup_use_cases.ts";
+
+const policyOf = (type: string, target: string, properties: JsonObject = {}): JsonObject => ({
+  name: type.toLowerCase(),
+  types: [`org.khutulun:1.0::${type}`],
+  targets: [target],
+  properties,
+});
+
+/** Deploys one replica with data on each host. */
+async function deployReplicas(count: number, properties: JsonObject = {}) {
+  const cluster = new SimulatedCluster();
+  const { clock } = cluster;
+  const borg = new FakeBorg(clock, 8_000);
+  // A replica serves 5 s after it was first seen running.
+  const seenMs = new Map<object, number>();
+  const isServing = (name: string): boolean => {
+    const web = cluster.of(name).host.machine.running().find(({ argv }) => argv[0] === "web");
+    if (web && !seenMs.has(web)) seenMs.set(web, clock.monotonicMs());
+    return web !== undefined && clock.monotonicMs() - seenMs.get(web)! >= 5_000;
+  };
+  cluster.surroundingsOf = (name) => {
+    const probe = () => Promise.resolve({ ok: isServing(name), detail: "" });
+    return { commands: { borg: borg.command }, probes: { tcp: probe, http: probe } };
+  };
+  while (cluster.hosts.length < count) await cluster.add();
+  await clock.advance(5_000);
+  const policies = [
+    policyOf("Redundancy", "web", { min: count, max: count }),
+    policyOf("Scattering", "web"),
+    policyOf("HealthCheck", "web", { port: "http" }),
+    policyOf("Backup", "site", {
+      to: "ssh://nas/borg",
+      schedule: "by-hand",
+      keep: 1,
+      ...properties,
+    }),
+  ];
+  await clock.run(
+    deployAndFollow(cluster.agent("alpha"), { content: "data", isAlone: true, policies }),
+  );
+  for (const { host: { machine } } of cluster.hosts) {
+    const { SITE } = machine.running().find(({ argv }) => argv[0] === "web")!.env;
+    machine.disk.append(`${SITE}/page`, new Uint8Array(1), 0o644, true);
+  }
+  const { useCases } = cluster.agent("alpha");
+  const waits = new Set<string>();
+  let requests = 0;
+  const backUp = async (options: Partial<BackupOptions> = {}): Promise<BackupOutcome> => {
+    const request = { id: String(requests++), ...options };
+    for (;;) {
+      const outcome = await useCases.backups.make(helloRef, request);
+      for (const { waitsFor } of outcome.waits ?? []) waits.add(waitsFor);
+      if (!outcome.underway) return outcome;
+    }
+  };
+  const causes = async () => (await clock.run(useCases.board())).causes;
+  const close = () => cluster.close();
+  return {
+    cluster,
+    clock,
+    borg,
+    useCases,
+    backUp,
+    waits,
+    causes,
+    isServing,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+Deno.test("hosts back up one at a time, and a replica stops only while the other replica is ready", async () => {
+  await using setup = await deployReplicas(2);
+  const { cluster, clock, borg, backUp, waits, isServing } = setup;
+  let isDone = false;
+  const outcome = backUp().finally(() => isDone = true);
+  const serving = new Set<number>();
+  while (!isDone) {
+    await clock.advance(250);
+    serving.add(cluster.hosts.filter(({ name }) => isServing(name)).length);
+  }
+  equal((await outcome).results.length, 2);
+  equal(Math.min(...serving), 1);
+  equal(borg.collisions, 0);
+  match([...waits][0], /^the backup of hello on host "\w+", because hosts use "ssh:/);
+});
+
+Deno.test("a scheduled backup goes ahead after the host with the claim has lost power", async () => {
+  await using setup = await deployReplicas(2, { schedule: "minutely", stop: false });
+  const { cluster, clock, borg, useCases } = setup;
+  let waiter: string | undefined;
+  while (waiter === undefined) {
+    await clock.advance(2_000);
+    waiter = (await clock.run(useCases.backups.list({}))).find((each) => each.waitsFor)?.host;
+  }
+  await cluster.powerOff(waiter === "alpha" ? "bravo" : "alpha");
+  await clock.advance(60_000);
+  const views = await clock.run(cluster.agent(waiter).useCases.backups.list({}));
+  ok(views.find(({ host }) => host === waiter)!.last);
+  ok(borg.archives.size > 0);
+});
+
+Deno.test("faults of the repository stop no program, and are reported", async (test) => {
+  await using setup = await deployReplicas(1, { schedule: "yearly" });
+  const { cluster, clock, borg, useCases, backUp, causes } = setup;
+  const pid = () =>
+    cluster.of("alpha").host.machine.running().find(({ argv }) => argv[0] === "web")!.pid;
+  const refuses = async (why: RegExp) => {
+    const before = pid();
+    await rejects(clock.run(backUp()));
+    match((await causes())[0].reason!, why);
+    equal(pid(), before);
+  };
+  const ageSeconds = async () =>
+    (await clock.run(useCases.metrics({})))
+      .find(({ name }) => name === "khutulun_backup_age_max_seconds")!.samples[0].value;
+
+  await test.step("borg 1.1", async () => {
+    borg.version = "1.1.16";
+    await refuses(/borg 1\.1\.16, and backups need borg 1\.2/);
+    borg.version = "1.4.0";
+    await clock.run(backUp());
+  });
+
+  await test.step("a lock that is never released, while the backup age grows", async () => {
+    borg.isLocked = true;
+    await refuses(/locked by another borg process/);
+    match((await causes())[0].fix!, /borg break-lock ssh:\/\/nas\/borg/);
+    ok(await ageSeconds() > 600);
+    borg.isLocked = false;
+    await clock.run(backUp());
+    ok(await ageSeconds() < 60);
+  });
+
+  await test.step("a repository that has disappeared", async () => {
+    borg.exists = false;
+    await refuses(/earlier backups of site-0 of hello are missing/);
+    equal(borg.exists, false);
+    await clock.run(backUp({ newRepository: true }));
+  });
+
+  await test.step("a deletion that fails twice; the backups of others are never deleted", async () => {
+    const [series] = /^.*\./.exec([...borg.archives.keys()][0])!;
+    borg.archives.set(`${series}20200101T000000Z`, "cluster=other");
+    borg.archives.set(`${series}20200102T000000Z`, "");
+    borg.refusesDeletes = true;
+    match((await clock.run(backUp())).results[0].warning!, /Cannot delete old backups/);
+    deepEqual(await causes(), []);
+    await clock.run(backUp());
+    match((await causes())[0].reason!, /Cannot delete old backups.*Permission denied/);
+    borg.refusesDeletes = false;
+    await clock.run(backUp());
+    deepEqual(await causes(), []);
+    equal(borg.archives.size, 3);
+    equal((await clock.run(useCases.backups.list({})))[0].kept.length, 1);
+  });
+});

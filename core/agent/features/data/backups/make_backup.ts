@@ -1,0 +1,275 @@
+import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
+import { noteFailure } from "../../status/overview/failures.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import { findShared, sharedId } from "../directories/moved_data.ts";
+import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { recordFailure, recordWarning } from "./backup_alerts.ts";
+import {
+  type BackupContext,
+  repositoryOf,
+  storedNameOf,
+  userOf,
+  wordsOf,
+} from "./backup_context.ts";
+import {
+  type PreparedRepository,
+  type PrepareOptions,
+  prepareRepository,
+} from "./prepare_repository.ts";
+import { type Repository, type StoredBackup, whyFailed, withoutLogin } from "./repository.ts";
+import { ownBackups, surplusOf } from "./retention.ts";
+import {
+  backupNamed,
+  changeSeries,
+  keyOf,
+  madeAt,
+  readRecord,
+  type Series,
+  wholeKeyOf,
+} from "./series.ts";
+
+export interface MakeOptions extends Omit<PrepareOptions, "signal"> {
+  readonly by?: string;
+}
+
+const commandMsMax = 6 * 60 * 60 * 1_000;
+
+/** One backup of directories of this host that belong together: all of them get it, or none. The caller holds the claim. */
+export class BackupRun {
+  readonly #context: BackupContext;
+  readonly #state: ServiceState;
+  readonly #group: readonly Series[];
+  readonly #signal: AbortSignal;
+
+  /** The signal is given when the agent ends: the next one cleans up. */
+  constructor(
+    context: BackupContext,
+    state: ServiceState,
+    group: readonly Series[],
+    signal: AbortSignal,
+  ) {
+    this.#context = context;
+    this.#state = state;
+    this.#group = group;
+    this.#signal = signal;
+  }
+
+  /** Makes the backup, and records how that went. A directory that nothing has written to yet gets none. */
+  async make(options: MakeOptions): Promise<BackupResult[]> {
+    try {
+      const results = await this.#make(options);
+      for (const each of this.#group) await noteFailure(this.#context, wholeKeyOf(each), undefined);
+      return results;
+    } catch (error) {
+      if (!this.#signal.aborted) await recordFailure(this.#context, this.#group, error);
+      throw error;
+    }
+  }
+
+  /** Runs `after` for a backup that failed or was interrupted. This needs no claim. */
+  async runAfter(backup: string): Promise<void> {
+    await this.#after(backup).catch((error) => this.#warn(error));
+  }
+
+  /** Removes the parts of an incomplete backup. */
+  async discard(backup: string): Promise<void> {
+    try {
+      const repository = await repositoryOf(this.#context, this.#group[0], this.#signal);
+      const parts = this.#group.map((each) => this.#storedOf(each, backup));
+      // An agent of an earlier release may have started the backup, without a cluster id.
+      const untagged = parts.map((each) => ({ ...each, cluster: undefined }));
+      if (await repository.open()) await repository.remove([...parts, ...untagged]);
+    } catch (error) {
+      this.#signal.throwIfAborted();
+      this.#warn(error);
+    }
+    await changeSeries(this.#context, this.#group, ({ underway: _, ...rest }) => rest);
+  }
+
+  async #make({ by, ...options }: MakeOptions): Promise<BackupResult[]> {
+    const { clock, host, recorder } = this.#context;
+    const [beganMs, since] = [clock.monotonicMs(), timeText(clock.nowMs())];
+    const { after, to: address } = this.#group[0].rule;
+    // All that can be found wrong beforehand stops no program.
+    const paths = await this.#paths();
+    const signal = this.#signal;
+    const prepared = await prepareRepository(this.#context, this.#group, { ...options, signal });
+    const { repository } = prepared;
+    const damage = await repository.findDamage?.();
+    const backup = await this.#newName(prepared);
+    const underway = { backup, ...(after !== undefined && { needsAfter: true as const }) };
+    await changeSeries(this.#context, this.#group, (before) => ({ ...before, underway }));
+    const saved = await this.#read(repository, backup, { paths, by }).catch(async (error) => {
+      if (!signal.aborted) await this.discard(backup);
+      throw error;
+    });
+    const tookMs = Math.round(clock.monotonicMs() - beganMs);
+    const to = withoutLogin(address);
+    const results = new Map<Series, BackupResult>();
+    for (const each of saved) {
+      const where = await this.#isOnSameDisk(paths.get(each)!) && { isOnSameDisk: true as const };
+      const made = madeAt(backup);
+      results.set(each, { directory: each.directory.id, host, made, backup, to, tookMs, ...where });
+    }
+    // Record the backup before deleting older backups: after a crash, the next agent must not discard it as incomplete.
+    await changeSeries(this.#context, this.#group, ({ underway: _, why: __, ...rest }, each) => {
+      const result = results.get(each);
+      if (result === undefined) return { ...rest, since, ageFrom: since };
+      const last = { backup, tool: repository.tool, to, tookMs, isOnSameDisk: result.isOnSameDisk };
+      return { ...rest, since, ageFrom: undefined, last, kept: [...rest.kept, backup] };
+    });
+    for (const { ref, directory: { id } } of saved) {
+      await recorder.record({ ref, item: id, type: "backed-up", by, data: { backup, to, tookMs } });
+    }
+    const failedDeletion = await this.#prune(prepared, saved, backup);
+    const warning = await recordWarning(this.#context, this.#group, {
+      damage: damage && { what: `The repository "${to}" is damaged`, ...damage },
+      failedDeletion,
+    });
+    return [...results.values()].map((each) => ({ ...each, ...(warning && { warning }) }));
+  }
+
+  /** Returns the series that were saved, which are those with files. */
+  async #read(
+    repository: Repository,
+    backup: string,
+    { paths, by }: { readonly paths: ReadonlyMap<Series, string>; readonly by?: string },
+  ): Promise<Series[]> {
+    const { stops } = this.#group[0].rule;
+    const saved: Series[] = [];
+    const read = async () => {
+      for (const [each, path] of paths) {
+        if ((await this.#context.files.list(path)).length === 0) continue;
+        await repository.add(this.#storedOf(each, backup), path, !stops);
+        saved.push(each);
+      }
+    };
+    try {
+      await this.#runCommand("before", this.#signal);
+      const directories = this.#group.map(({ directory }) => directory);
+      const options = { by, signal: this.#signal };
+      if (stops) await this.#context.exports.whileStopped(this.#state, directories, read, options);
+      else await read();
+    } catch (error) {
+      await this.runAfter(backup);
+      throw error;
+    }
+    await this.#after(backup);
+    return saved;
+  }
+
+  async #after(backup: string): Promise<void> {
+    if (this.#group[0].rule.after === undefined) return;
+    try {
+      await this.#runCommand("after");
+    } finally {
+      await changeSeries(this.#context, this.#group, (was) => ({ ...was, underway: { backup } }));
+    }
+  }
+
+  /** A program that is stopped writes nothing, and needs no command. */
+  async #runCommand(name: "before" | "after", signal?: AbortSignal): Promise<void> {
+    const { rule } = this.#group[0];
+    const user = userOf(this.#state, this.#group);
+    const isStopped = user?.want === "stopped" && user.stopped?.hold === undefined;
+    if (rule[name] === undefined || user === undefined || isStopped) return;
+    const words = await wordsOf(this.#context, this.#state, rule[name], user);
+    const { argv, env, cwd } = await this.#context.inside(this.#state, user.id, words);
+    const command = { argv, env, cwd, timeoutMs: commandMsMax };
+    const result = await this.#context.processes.run(command, signal);
+    if (result.exit === 0) return;
+    const service = formatServiceRef(this.#state.ref);
+    fail("AGENT_BACKUP_FAILED", {
+      what: `The command "${name}" of policy "${rule.policy}" failed`,
+      why: whyFailed(words[0], result),
+      fix: `Try it: khutulun service exec ${service} ${user.id} -- ${words[0]} …`,
+    });
+  }
+
+  /** Deletes this cluster's surplus backups of all saved series in one operation. Returns the problem if the deletion failed. */
+  async #prune(
+    { repository, listed }: PreparedRepository,
+    saved: readonly Series[],
+    backup: string,
+  ): Promise<Problem | undefined> {
+    const { cluster, store } = this.#context;
+    const plans = new Map<string, { all: string[]; surplus: StoredBackup[] }>();
+    for (const each of this.#group) {
+      const recorded = (await readRecord(store, each))?.kept ?? [];
+      const own = ownBackups(listed.get(each)!, cluster.id, recorded);
+      const isSaved = saved.includes(each);
+      const all = [...own.map((stored) => stored.backup), ...isSaved ? [backup] : []].sort();
+      const names = isSaved ? surplusOf(all, backup, each.rule) : [];
+      plans.set(keyOf(each), { all, surplus: own.filter((one) => names.includes(one.backup)) });
+    }
+    let failure: Problem | undefined;
+    try {
+      await repository.remove([...plans.values()].flatMap(({ surplus }) => surplus));
+    } catch (error) {
+      this.#signal.throwIfAborted();
+      const what = `Cannot delete old backups from "${withoutLogin(this.#group[0].rule.to)}"`;
+      failure = { ...toProblem(error, "delete old backups"), what };
+    }
+    await changeSeries(this.#context, this.#group, (before, each) => {
+      const { all, surplus } = plans.get(keyOf(each))!;
+      const deleted = failure ? [] : surplus.map((stored) => stored.backup);
+      return { ...before, kept: all.filter((name) => !deleted.includes(name)) };
+    });
+    return failure;
+  }
+
+  async #paths(): Promise<ReadonlyMap<Series, string>> {
+    const { files, own } = this.#context;
+    const { marks = [] } = await own.marks(this.#state.ref).read() ?? {};
+    const paths = new Map<Series, string>();
+    for (const each of this.#group) {
+      const { ref, directory: { id }, rule: { to } } = each;
+      const refuse = (why: string, fix: string): never =>
+        fail("AGENT_BACKUP_FAILED", { what: `Cannot back up ${id}`, why, fix });
+      const { path } = await findShared(this.#context, sharedId(ref, id)) ??
+        refuse(
+          "Its host has no data for it: no program has used it yet, or it is on a share",
+          "Start the service; back up a share on its server",
+        );
+      if (`${to}/`.startsWith(`${path}/`)) refuse(`"${to}" is inside it`, "Choose another place");
+      const hadFiles = marks.some((mark) => mark.directory.id === id && mark.hadFiles);
+      // Backups of nothing would push out the good ones.
+      if (hadFiles && (await files.list(path).catch(() => [])).length === 0) {
+        refuse(
+          `"${path}" had files, and has none now`,
+          `See: khutulun why ${formatServiceRef(ref)}`,
+        );
+      }
+      paths.set(each, path);
+    }
+    return paths;
+  }
+
+  /** Names are seconds. */
+  async #newName({ listed }: PreparedRepository): Promise<string> {
+    const { clock } = this.#context;
+    const taken = new Set([...listed.values()].flat().map(({ backup }) => backup));
+    while (taken.has(backupNamed(clock.nowMs()))) await clock.sleep(1_000, this.#signal);
+    return backupNamed(clock.nowMs());
+  }
+
+  async #isOnSameDisk(path: string): Promise<boolean> {
+    const { to } = this.#group[0].rule;
+    if (!to.startsWith("/")) return false;
+    const argv = ["stat", "--dereference", "--format=%d", path, to];
+    const { exit, stdout } = await this.#context.processes.run({ argv, timeoutMs: 60_000 });
+    const [data, backups] = stdout.split("\n");
+    return exit === 0 && data === backups;
+  }
+
+  #storedOf(series: Series, backup: string): StoredBackup {
+    const context = this.#context;
+    return { series: storedNameOf(context, series), backup, cluster: context.cluster.id };
+  }
+
+  #warn(error: unknown): void {
+    const { what, why } = toProblem(error, "clean up after a backup");
+    this.#context.logger.log("warning", what, { ...this.#state.ref, why });
+  }
+}

@@ -1,0 +1,103 @@
+import { shellLine } from "../../../../base/mod.ts";
+import type { BackupRule, BackupTool } from "../../../../plan/mod.ts";
+import type { Processes } from "../../../../ports/mod.ts";
+import { BorgRepository } from "./borg_repository.ts";
+import { type Repository, RepositoryCommands } from "./repository.ts";
+import { ResticRepository } from "./restic_repository.ts";
+import { TarRepository } from "./tar_repository.ts";
+
+export interface RepositoryParts {
+  readonly processes: Pick<Processes, "run" | "which">;
+  /** A directory of this host for what the tools remember. */
+  readonly caches: string;
+  readonly openSecret: (name: string) => Promise<Uint8Array>;
+  readonly signal: AbortSignal;
+}
+
+const repositories = {
+  restic: ResticRepository,
+  borg: BorgRepository,
+  tar: TarRepository,
+} as const;
+
+/** Returns where a policy has its backups. Nothing is created. */
+export async function openRepository(
+  rule: BackupRule,
+  parts: RepositoryParts,
+): Promise<Repository> {
+  const commands: RepositoryCommands = new RepositoryCommands(rule.to, {
+    ...parts,
+    env: await environmentOf(rule, parts),
+  });
+  const tool = await toolOf(rule, commands, parts);
+  if (tool === "restic" && rule.password === undefined) {
+    commands.refuse("It is a repository of restic", 'Name the secret that opens it in "password"');
+  }
+  return new repositories[tool](commands);
+}
+
+async function toolOf(
+  { to, tool, password }: BackupRule,
+  commands: RepositoryCommands,
+  { processes }: RepositoryParts,
+): Promise<BackupTool> {
+  if (!to.startsWith("/")) return tool!;
+  const { exit, stdout } = await commands.attempt(["ls", "-A", "--", `${to}/`]);
+  // After `ls`, which triggers an automount.
+  await checkMounted(commands);
+  // To make it would fill the host's own disk where a mount is missing.
+  if (exit !== 0) {
+    commands.refuse("This host has no such folder", "Mount or create it on each host");
+  }
+  if (tool !== undefined) return tool;
+  const names = stdout.split("\n");
+  if (names.includes("config") && names.includes("snapshots")) return "restic";
+  if (names.includes("config") && names.includes("README")) return "borg";
+  if (password === undefined) return "tar";
+  if (await processes.which("restic")) return "restic";
+  if (await processes.which("borg")) return "borg";
+  commands.refuse(
+    "The policy has a password, and this host has neither restic nor borg",
+    'Install one of them on each host; or leave out "password", for tar files',
+  );
+}
+
+/** Refuses a folder on a file system that fstab lists and that is not mounted. */
+export async function checkMounted(commands: RepositoryCommands): Promise<void> {
+  const fstab = await commands.attempt(["findmnt", "--fstab", "--json", "--output=TARGET"]);
+  if (fstab.exit !== 0) return; // The host has no entries, or no findmnt.
+  const entries: readonly { readonly target: string | null }[] =
+    JSON.parse(fstab.stdout).filesystems;
+  const real = await commands.attempt(["realpath", "--canonicalize-missing", "--", commands.to]);
+  const paths = [commands.to, real.stdout.trimEnd()];
+  for (const { target } of entries) {
+    const point = target?.replace(/\/+$/, "");
+    if (!point || !paths.some((path) => `${path}/`.startsWith(`${point}/`))) continue;
+    if ((await commands.attempt(["mountpoint", "-q", "--", point])).exit === 0) continue;
+    commands.refuse(
+      `fstab lists "${point}", and nothing is mounted there`,
+      `Mount the file system: ${shellLine(["mount", point])}`,
+    );
+  }
+}
+
+async function environmentOf(
+  { to, password, environment, secretValues }: BackupRule,
+  { caches, openSecret }: RepositoryParts,
+): Promise<Record<string, string>> {
+  // As the tools read a password from a file: without the end of its line.
+  const valueOf = async (name: string) =>
+    new TextDecoder().decode(await openSecret(name)).replace(/\r?\n$/, "");
+  const env: Record<string, string> = {
+    RESTIC_REPOSITORY: to,
+    RESTIC_CACHE_DIR: `${caches}/restic`,
+    BORG_REPO: to,
+    BORG_BASE_DIR: `${caches}/borg`,
+    BORG_RELOCATED_REPO_ACCESS_IS_OK: "yes",
+    BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: password === undefined ? "yes" : "no",
+    ...environment,
+  };
+  if (password !== undefined) env.RESTIC_PASSWORD = env.BORG_PASSPHRASE = await valueOf(password);
+  for (const [variable, name] of Object.entries(secretValues)) env[variable] = await valueOf(name);
+  return env;
+}

@@ -1,0 +1,90 @@
+/** The checks that precede a backup. They run before any program is stopped. */
+import { fail, formatServiceRef } from "../../../../base/mod.ts";
+import { readServiceStates } from "../../../services/state/service_state.ts";
+import { type BackupContext, repositoryOf, storedNameOf } from "./backup_context.ts";
+import type { ReportWait } from "./backup_queue.ts";
+import { describeLock, type Repository, type StoredBackup, withoutLogin } from "./repository.ts";
+import { readRecord, type Series, seriesOf } from "./series.ts";
+
+const lockPollIntervalMs = 5_000;
+const lockTimeoutMs = 10 * 60_000;
+
+export interface PrepareOptions {
+  readonly signal: AbortSignal;
+  readonly reportWait: ReportWait;
+  /** The user has confirmed that the recorded backups are gone. */
+  readonly newRepository?: boolean;
+}
+
+export interface PreparedRepository {
+  readonly repository: Repository;
+  /** The backups that each series has in the repository. */
+  readonly listed: ReadonlyMap<Series, readonly StoredBackup[]>;
+}
+
+/** Opens or creates the repository. The caller holds its claim, so no other host creates the repository concurrently. */
+export async function prepareRepository(
+  context: BackupContext,
+  group: readonly Series[],
+  options: PrepareOptions,
+): Promise<PreparedRepository> {
+  const repository = await repositoryOf(context, group[0], options.signal);
+  const exists = await repository.open();
+  if (exists) await waitForLock(context, repository, group[0].rule.to, options);
+  const listed = new Map<Series, readonly StoredBackup[]>();
+  for (const series of group) {
+    listed.set(series, exists ? await repository.list(storedNameOf(context, series)) : []);
+  }
+  if (!options.newRepository) {
+    const empty = group.filter((series) => listed.get(series)!.length === 0);
+    const others = exists ? [] : await localSeriesAt(context, group[0].rule.to);
+    for (const series of [...empty, ...others]) await refuseIfRecorded(context, series, group[0]);
+  }
+  if (!exists) await repository.create();
+  return { repository, listed };
+}
+
+/** Waits for a lock that the queue does not cover: the lock of an administrator's command, another cluster or a dead host. */
+async function waitForLock(
+  { clock }: BackupContext,
+  repository: Repository,
+  to: string,
+  { signal, reportWait }: PrepareOptions,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + lockTimeoutMs;
+  for (let lock = await repository.findLock(); lock; lock = await repository.findLock()) {
+    const { why, fix } = describeLock(lock);
+    if (clock.monotonicMs() >= deadlineMs) {
+      fail("AGENT_BACKUP_FAILED", { what: `Cannot use "${withoutLogin(to)}"`, why, fix });
+    }
+    await reportWait(`the lock of ${lock.holder} on "${withoutLogin(to)}". ${fix}`);
+    await clock.sleep(lockPollIntervalMs, signal);
+  }
+  await reportWait(undefined);
+}
+
+/** Only this host's series count, because each host can have its own disk at the same path. */
+async function localSeriesAt({ host, own, store }: BackupContext, to: string): Promise<Series[]> {
+  const states = await readServiceStates(store, await own.marked());
+  return states.flatMap(seriesOf)
+    .filter(({ rule, directory }) => rule.to === to && directory.host === host);
+}
+
+/** An unmounted disk leaves an empty folder. A backup into that folder would succeed, on the wrong disk. */
+async function refuseIfRecorded(
+  { store }: BackupContext,
+  missing: Series,
+  { ref, rule }: Series,
+): Promise<void> {
+  const { kept = [], last } = await readRecord(store, missing) ?? {};
+  const to = withoutLogin(rule.to);
+  if (kept.length === 0 || (last?.to ?? to) !== to) return;
+  fail("AGENT_BACKUP_FAILED", {
+    what: `Cannot use "${to}"`,
+    why: `The earlier backups of ${missing.directory.id} of ${formatServiceRef(missing.ref)} ` +
+      `are missing there; the last was ${kept.at(-1)}`,
+    fix: `${to.startsWith("/") ? "Mount the disk" : "Check the server"} that has the backups. ` +
+      "If they are lost, start over: " +
+      `khutulun data backup ${formatServiceRef(ref)} --policy ${rule.policy} --new-repository`,
+  });
+}

@@ -1,0 +1,102 @@
+/** Runs a backup under its claim in the backup queue. */
+import type { ServiceRef } from "../../../../base/mod.ts";
+import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
+import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
+import { usersOfData } from "../restore/restore_data.ts";
+import {
+  isOut,
+  phaseOf,
+  readServiceState,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import type { BackupContext } from "./backup_context.ts";
+import type { ClaimRequest, ReportWait } from "./backup_queue.ts";
+import { BackupRun, type MakeOptions } from "./make_backup.ts";
+import { withoutLogin } from "./repository.ts";
+import { findSeries, refuseChanged, type Series } from "./series.ts";
+
+const pollIntervalMs = 500;
+/** Bounds a wait for the service, so that one broken service cannot block the backups of all hosts. */
+const serviceTimeoutMs = 5 * 60_000;
+
+export function claimOf([{ ref, rule }]: readonly Series[]): ClaimRequest {
+  return {
+    ...{ ref, policy: rule.policy, purpose: "backup", repository: withoutLogin(rule.to) },
+    ...(rule.stops && { stops: true }),
+  };
+}
+
+export function makeQueuedBackup(
+  context: BackupContext,
+  queued: ServiceState,
+  group: readonly Series[],
+  { signal, ...options }: Omit<MakeOptions, "reportWait"> & { readonly signal: AbortSignal },
+): Promise<BackupResult[]> {
+  const [{ ref, rule }] = group;
+  return context.queue.hold(claimOf(group), signal, async (reportWait) => {
+    const waiting = { ref, signal, reportWait };
+    // The service can change during the wait in the queue.
+    await waitForService(context, waiting, (state) => {
+      const isNew = state.graph !== undefined && state.graph.generation > queued.graph!.generation;
+      return isNew && isChanging(state, context.host) ? "a change of the service" : undefined;
+    });
+    const directories = group.map(({ directory }) => directory.id);
+    const task = { do: "make", ref, policy: rule.policy, directories } as const;
+    const { state, series } = await findSeries(context, task);
+    if (series[0].rule.to !== rule.to || series[0].rule.stops !== rule.stops) refuseChanged(ref);
+    const replicas = rule.stops ? servingReplicas(state, series) : [];
+    try {
+      return await new BackupRun(context, state, series, signal).make({ ...options, reportWait });
+    } finally {
+      // Keep the claim until the replicas serve again, because the next host stops its own replicas.
+      await waitForService(context, waiting, (now) => {
+        const starting = now.instances.filter((each) =>
+          replicas.includes(each.id) && each.want === "running" &&
+          phaseOf(now, each) !== "ready" && !isOut(now, each)
+        ).map(({ id }) => id);
+        return starting.length > 0 ? `${starting.join(", ")} to become ready` : undefined;
+      }).catch(() => {}); // The backup's own result matters more than a failure of this wait.
+    }
+  });
+}
+
+/** Whether the host has yet to apply the newest generation, which may put other data in place. */
+export function isChanging({ graph, observed, instances }: ServiceState, host: string): boolean {
+  return (observed.get(host)?.acted ?? 0) < graph!.generation ||
+    instances.some((each) =>
+      each.host === host && (each.moves ?? each.stopped?.hold) !== undefined
+    );
+}
+
+/** Returns the ids of the ready instances that use the directories and whose node has other replicas. */
+function servingReplicas(state: ServiceState, group: readonly Series[]): string[] {
+  const { graph, instances } = state;
+  const nodeOf = ({ id }: Instance) => partsOfInstanceId(id).node;
+  return group.flatMap(({ directory }) => usersOfData(graph!.spec.clout, instances, directory))
+    .filter((user) =>
+      phaseOf(state, user) === "ready" &&
+      instances.some((each) =>
+        each.id !== user.id && each.want === "running" && nodeOf(each) === nodeOf(user)
+      )
+    ).map(({ id }) => id);
+}
+
+/** Polls the service until `causeOf` returns no cause to wait, or until the timeout. */
+async function waitForService(
+  { clock, membership, store }: BackupContext,
+  { ref, signal, reportWait }: {
+    readonly ref: ServiceRef;
+    readonly signal: AbortSignal;
+    readonly reportWait: ReportWait;
+  },
+  causeOf: (state: ServiceState) => string | undefined,
+): Promise<void> {
+  const deadlineMs = clock.monotonicMs() + serviceTimeoutMs;
+  for (;;) {
+    const state = await readServiceState(store, ref, membership, "newest");
+    const cause = clock.monotonicMs() < deadlineMs ? causeOf(state) : undefined;
+    await reportWait(cause);
+    if (cause === undefined) return;
+    await clock.sleep(pollIntervalMs, signal);
+  }
+}

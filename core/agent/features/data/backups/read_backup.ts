@@ -1,0 +1,179 @@
+import {
+  fail,
+  formatBytes,
+  formatServiceRef,
+  parentOf,
+  visibleLine,
+} from "../../../../base/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import { pathOf } from "../directories/copy_of.ts";
+import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import {
+  type BackupContext,
+  repositoryOf,
+  storedNameOf,
+  userOf,
+  wordsOf,
+} from "./backup_context.ts";
+import { type Repository, type StoredBackup, whyFailed, withoutLogin } from "./repository.ts";
+import { latestOf, ownBackups } from "./retention.ts";
+import { backupNamed, changeSeries, madeAt, readRecord, type Series } from "./series.ts";
+
+const checkMsMax = 6 * 60 * 60 * 1_000;
+
+/** A trial leaves the running service a tenth of its data to grow by. */
+const roomFactor = 1.1;
+
+/** How many backups are named where one is not found. */
+const namedMax = 10;
+
+export interface Reading {
+  /** A name, or `latest`. */
+  readonly backup: string;
+  /** It is checked, and deleted. */
+  readonly isTrial: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Restores a backup on this host, beside the place of its directory. Nothing that a service uses is touched. */
+export async function readBackup(
+  context: BackupContext,
+  state: ServiceState,
+  series: Series,
+  reading: Reading,
+): Promise<BackupResult> {
+  const { ref, rule } = series;
+  const { isTrial, signal } = reading;
+  const repository = await repositoryOf(context, series, signal);
+  const request = {
+    ...{ ref, policy: rule.policy, repository: withoutLogin(rule.to) },
+    purpose: isTrial ? "trial" as const : "restore" as const,
+    // Only borg cannot be read while another host writes.
+    ...(!isTrial && repository.tool !== "borg" && { skipsQueue: true as const }),
+  };
+  return await context.queue.hold(
+    request,
+    signal,
+    () => readClaimed(context, state, series, { ...reading, repository }),
+  );
+}
+
+async function readClaimed(
+  context: BackupContext,
+  state: ServiceState,
+  series: Series,
+  { backup: wanted, isTrial, signal, repository }: Reading & { readonly repository: Repository },
+): Promise<BackupResult> {
+  const { clock, copies, copying, host, options, recorder } = context;
+  const { ref, rule, directory: { id } } = series;
+  const beganMs = clock.monotonicMs();
+  const exists = await repository.open({ isRestore: !isTrial });
+  const all = exists ? await repository.list(storedNameOf(context, series)) : [];
+  const stored = await choose(context, series, all, wanted);
+  const { backup } = stored;
+  const service = { ref, clout: state.graph!.spec.clout, instances: state.instances };
+  const path = pathOf(service, id, options.paths.data);
+  await (isTrial ? checkRoom(context, path, signal) : checkNoMount(context, path));
+  const to = withoutLogin(rule.to);
+  const place = { path, from: `${to}, backup ${backup}`, isTrial };
+  let found: Pick<BackupResult, "sizeBytes" | "checked"> = {};
+  const copy = await copies.bring(ref, id, place, async (aside) => {
+    await repository.extract(stored, aside);
+    const trees = copying.openTrees(signal);
+    if (!isTrial) return await trees.flush(aside);
+    found = {
+      sizeBytes: await trees.sizeOf(aside),
+      ...await check(context, state, series, { aside, backup, signal }),
+    };
+  });
+  const tookMs = Math.round(clock.monotonicMs() - beganMs);
+  const result = { directory: id, host, backup, made: madeAt(backup), to, tookMs };
+  if (!isTrial) return { ...result, copy };
+  const tried = { backup, at: timeText(clock.nowMs()), tookMs };
+  await changeSeries(context, [series], (before) => ({ ...before, tried }));
+  await recorder.record({ ref, item: id, type: "backup-tried", data: { backup, tookMs } });
+  return { ...result, ...found };
+}
+
+async function choose(
+  { clock, cluster, store }: BackupContext,
+  series: Series,
+  all: readonly StoredBackup[],
+  wanted: string,
+): Promise<StoredBackup> {
+  const { ref, rule, directory } = series;
+  const own = ownBackups(all, cluster.id, (await readRecord(store, series))?.kept ?? []);
+  // Clocks of hosts differ a little: only a backup from tomorrow was made by a wrong clock.
+  const tomorrow = backupNamed(clock.nowMs() + 24 * 60 * 60 * 1_000);
+  const found = wanted === "latest"
+    ? latestOf(all, own, tomorrow)
+    : [...own, ...all].find(({ backup }) => backup === wanted);
+  if (found) return found;
+  const place = `of ${directory.id} in "${withoutLogin(rule.to)}"`;
+  if (wanted === "latest" && all.length > 0) {
+    const choices = Map.groupBy(all, (each) => each.cluster ?? "without id").entries()
+      .map(([id, backups]) => `--backup ${backups.at(-1)!.backup} (cluster ${id})`);
+    fail("AGENT_BACKUP_UNKNOWN", {
+      what: `Cannot choose the latest backup ${place}`,
+      why: `Several other clusters named "${cluster.name}" made backups during the same period`,
+      fix: `Name the backup: ${[...choices].join(", or ")}`,
+    });
+  }
+  const names = all.slice(-namedMax).reverse().map(({ backup }) => backup);
+  fail("AGENT_BACKUP_UNKNOWN", {
+    what: `There is no backup ${wanted === "latest" ? "" : `${wanted} `}${place}`,
+    fix: all.length > 0
+      ? `Use latest, or one of: ${names.join(", ")}`
+      : `Check that it is mounted; or make one: khutulun data backup ${formatServiceRef(ref)}`,
+  });
+}
+
+async function checkNoMount({ copying }: BackupContext, path: string): Promise<void> {
+  if (!(await copying.mountsAt(path)).isMount) return;
+  fail("AGENT_BACKUP_FAILED", {
+    what: `Cannot restore a backup to "${path}"`,
+    why: "A file system is mounted there: it cannot be replaced",
+    fix: "Stop the service, restore the files there with the tool of the backup, and start it",
+  });
+}
+
+async function checkRoom(
+  { copying, files }: BackupContext,
+  path: string,
+  signal: AbortSignal,
+): Promise<void> {
+  if (await files.stat(path) === undefined) return;
+  const trees = copying.openTrees(signal);
+  const [needed, { bytes }] = [await trees.sizeOf(path), await trees.roomAt(parentOf(path) || "/")];
+  if (bytes > needed * roomFactor) return;
+  fail("AGENT_BACKUP_FAILED", {
+    what: `Cannot try a restore beside "${path}"`,
+    why: `Its data has ${formatBytes(needed)}, and ${formatBytes(bytes)} are free there`,
+    fix: "Try it on another host: --to HOST",
+  });
+}
+
+async function check(
+  context: BackupContext,
+  state: ServiceState,
+  series: Series,
+  { aside, backup, signal }: {
+    readonly aside: string;
+    readonly backup: string;
+    readonly signal: AbortSignal;
+  },
+): Promise<Pick<BackupResult, "checked">> {
+  const { rule, directory } = series;
+  if (rule.check === undefined) return {};
+  const words = await wordsOf(context, state, rule.check, userOf(state, [series]));
+  const argv = words.map((word) => word.replaceAll("%s", () => aside));
+  const result = await context.processes.run({ argv, cwd: aside, timeoutMs: checkMsMax }, signal);
+  if (result.exit === 0) return { checked: visibleLine(result.stdout.trim().split("\n").at(-1)!) };
+  fail("AGENT_BACKUP_FAILED", {
+    what: `The check of policy "${rule.policy}" refuses backup ${backup} of ${directory.id}`,
+    why: whyFailed(words[0], result),
+    fix:
+      'Try an earlier backup. If programs write while it is made, give the policy "before" or "stop"',
+  });
+}

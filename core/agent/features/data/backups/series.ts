@@ -1,0 +1,129 @@
+import { fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  type BackupRule,
+  hostZone,
+  type Instance,
+  nextTimeWithoutGaps,
+  parseCalendar,
+  partsOfInstanceId,
+  readBackups,
+} from "../../../../plan/mod.ts";
+import { changeDocument, type SeriesSpec, type Store } from "../../../../store/mod.ts";
+import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import type { BackupTask } from "../../../runtime/members/upkeep_requests.ts";
+import { usersOfData } from "../restore/restore_data.ts";
+import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+
+/** The backups of one directory by one policy. */
+export interface Series {
+  readonly ref: ServiceRef;
+  readonly rule: BackupRule;
+  readonly directory: Instance;
+}
+
+/** Returns all that the policies of a service back up, in the order of the policies. */
+export function seriesOf({ ref, graph, instances }: ServiceState): Series[] {
+  return (graph ? readBackups(graph.spec.clout) : []).flatMap((rule) =>
+    instances.filter(({ id, want }) =>
+      want !== "absent" && rule.templates.includes(partsOfInstanceId(id).node)
+    ).map((directory) => ({ ref, rule, directory }))
+  );
+}
+
+/** Reads the service, and returns the series of a task. Fails if the service no longer has all of them. */
+export async function findSeries(
+  { host, membership, store }: AgentContext,
+  { ref, policy, directories, do: verb }: Omit<BackupTask, "id">,
+): Promise<{ readonly state: ServiceState; readonly series: readonly Series[] }> {
+  const state = await requireService(store, ref, membership, "newest");
+  const series = seriesOf(state).filter(({ rule, directory }) =>
+    rule.policy === policy && directories.includes(directory.id) &&
+    (verb !== "make" || directory.host === host)
+  );
+  if (series.length === directories.length) return { state, series };
+  refuseChanged(ref);
+}
+
+export function refuseChanged(ref: ServiceRef): never {
+  fail("STATE_CONFLICT", {
+    what: `Service "${formatServiceRef(ref)}" has changed meanwhile`,
+    fix: "Try again",
+  });
+}
+
+/** Returns series that are backed up at one moment: those of one policy and host whose directories have a user in common. */
+export function groupsOf({ graph, instances }: ServiceState, all: readonly Series[]): Series[][] {
+  let groups: { readonly series: Series[]; readonly users: readonly string[] }[] = [];
+  for (const each of all) {
+    const { rule: { policy }, directory } = each;
+    const users = usersOfData(graph!.spec.clout, instances, directory)
+      .map(({ id }) => `${policy} ${directory.host} ${id}`);
+    const joined = groups.filter((group) => group.users.some((user) => users.includes(user)));
+    groups = [...groups.filter((group) => !joined.includes(group)), {
+      series: [...joined.flatMap(({ series }) => series), each],
+      users: [...joined.flatMap((group) => group.users), ...users],
+    }];
+  }
+  return groups.map(({ series }) => series);
+}
+
+/** Names a series among those of its service. */
+export function keyOf({ rule, directory }: Series): string {
+  return `${rule.policy}/${directory.id}`;
+}
+
+/** Names a series among all. */
+export function wholeKeyOf(series: Series): string {
+  return `backup ${formatServiceRef(series.ref)} ${keyOf(series)}`;
+}
+
+/** Names a series where its backups are. A new cluster of the same name finds them there. */
+export function storedName(cluster: string, { ref, directory }: Series): string {
+  return [cluster, ref.namespace, ref.service, directory.id].join(".").replaceAll(/[^\w.-]/g, "_");
+}
+
+/** Returns the name of a backup that is made at a time. */
+export function backupNamed(nowMs: number): string {
+  return timeText(nowMs).replaceAll(/[-:]|\.\d+/g, "");
+}
+
+const backupName = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
+
+export function isBackupName(text: string): boolean {
+  return backupName.test(text);
+}
+
+/** Returns when a backup was made, RFC 3339. */
+export function madeAt(backup: string): string {
+  return backup.replace(backupName, "$1-$2-$3T$4:$5:$6Z");
+}
+
+/** Returns when the next backup is due, which may have passed. What is in the future by a clock that was wrong counts as now. */
+export function dueMs(
+  { schedule }: Pick<BackupRule, "schedule">,
+  since: string,
+  nowMs: number,
+): number | undefined {
+  const calendar = parseCalendar(schedule);
+  return calendar && nextTimeWithoutGaps(calendar, Math.min(Date.parse(since), nowMs), hostZone());
+}
+
+export async function readRecord(store: Store, series: Series): Promise<SeriesSpec | undefined> {
+  return (await store.upkeep.backups(series.ref).newest())?.spec.series[keyOf(series)];
+}
+
+/** Changes what the state has of some series of one service. */
+export async function changeSeries(
+  { store, clock }: Pick<AgentContext, "store" | "clock">,
+  all: readonly Series[],
+  change: (before: SeriesSpec, series: Series) => SeriesSpec,
+): Promise<void> {
+  const now = timeText(clock.nowMs());
+  const fresh = { since: now, ageFrom: now, kept: [] };
+  await changeDocument(store.upkeep.backups(all[0].ref), (before) => {
+    const changed = all.map((each) =>
+      [keyOf(each), change(before?.series[keyOf(each)] ?? fresh, each)] as const
+    );
+    return { ...before, series: { ...before?.series, ...Object.fromEntries(changed) } };
+  });
+}

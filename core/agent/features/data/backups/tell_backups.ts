@@ -1,0 +1,149 @@
+import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import { listOf } from "../../status/overview/cause_text.ts";
+import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import type { BackupAge } from "../../status/metrics/backup_metrics.ts";
+import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
+import { describeWait, readClaims } from "./backup_queue.ts";
+import type { BackupView } from "./backup_use_cases.ts";
+import { withoutLogin } from "./repository.ts";
+import { dueMs, keyOf, madeAt, seriesOf } from "./series.ts";
+
+/** How many directories `why` tells of. */
+const linesMax = 5;
+
+export async function viewBackups(
+  { store, clock }: AgentContext,
+  state: ServiceState,
+): Promise<BackupView[]> {
+  const all = seriesOf(state);
+  if (all.length === 0) return [];
+  const known = (await store.upkeep.backups(state.ref).newest())?.spec.series ?? {};
+  const claims = (await readClaims(store)).filter(({ host }) => !state.away.has(host));
+  const nowMs = clock.nowMs();
+  return all.map((series) => {
+    const { ref, rule, directory } = series;
+    const { since = timeText(nowMs), kept = [], last, tried, why, warning } =
+      known[keyOf(series)] ?? {};
+    const waiter = { host: directory.host, ref, policy: rule.policy, purpose: "backup" } as const;
+    const waitsFor = describeWait(claims, waiter);
+    const nextMs = dueMs(rule, since, nowMs);
+    return {
+      ...{ ref, directory: directory.id, policy: rule.policy, host: directory.host },
+      ...{ to: withoutLogin(rule.to), schedule: rule.schedule, kept },
+      ...(last && { last: madeAt(last.backup), tool: last.tool, tookMs: last.tookMs }),
+      ...(nextMs !== undefined && { next: timeText(nextMs) }),
+      ...(tried && { tried: tried.at }),
+      ...(why !== undefined && { why }),
+      ...(warning !== undefined && { warning }),
+      ...(waitsFor !== undefined && { waitsFor }),
+      ...(last?.isOnSameDisk && { isOnSameDisk: true }),
+    };
+  });
+}
+
+/** Returns the backup age of each directory that the services have on this host. */
+export async function backupAges(
+  { clock, host, store }: AgentContext,
+  refs: readonly ServiceRef[],
+): Promise<BackupAge[]> {
+  const ages: BackupAge[] = [];
+  for (const state of await readServiceStates(store, refs)) {
+    const records = (await store.upkeep.backups(state.ref).newest())?.spec.series ?? {};
+    for (const series of seriesOf(state)) {
+      const { ref, rule: { policy, schedule }, directory } = series;
+      const record = records[keyOf(series)];
+      if (directory.host !== host || record === undefined) continue;
+      const times = [record.ageFrom ?? [], record.last ? madeAt(record.last.backup) : []].flat();
+      const fromMs = Math.max(...(times.length > 0 ? times : [record.since]).map(Date.parse));
+      const ageMs = Math.max(0, clock.nowMs() - fromMs);
+      ages.push({
+        ref,
+        directory: directory.id,
+        policy,
+        isScheduled: schedule !== "by-hand",
+        ageMs,
+      });
+    }
+  }
+  return ages;
+}
+
+/** Returns what `why` says of the backups of a service: how old the last ones are, and those that were restored. */
+export async function backupNotes(
+  context: AgentContext,
+  state: ServiceState,
+): Promise<{ readonly lines: readonly string[]; readonly fix?: string }> {
+  const views = await viewBackups(context, state);
+  if (views.length === 0) return { lines: [] };
+  const { restored = {} } = (await context.store.upkeep.backups(state.ref).newest())?.spec ?? {};
+  const between = (from: string, untilMs: number) =>
+    formatDurationMs(Math.max(1, Math.round((untilMs - Date.parse(from)) / 1_000)) * 1_000);
+  const restores = Object.entries(restored).map(([directory, { backup, at }]) =>
+    `${directory} was restored at ${at} from backup ${backup}, which was ` +
+    `${between(madeAt(backup), Date.parse(at))} old: what was written in between is not in it`
+  );
+  const lasts = views.map(({ directory, policy, last, why }) =>
+    (last
+      ? `The last backup of ${directory} by "${policy}" is ${
+        between(last, context.clock.nowMs())
+      } old`
+      : `${directory} has no backup by "${policy}" yet`) +
+    (why ? `. The last attempt failed: ${why}` : "")
+  );
+  const notices = new Set(views.flatMap(({ host, policy, waitsFor, warning }) => [
+    ...waitsFor ? [`The backup by "${policy}" on host "${host}" waits for ${waitsFor}`] : [],
+    ...warning ? [warning] : [],
+  ]));
+  const lost = views.find(({ host, last }) => last && state.away.has(host));
+  const fix = lost && `Start host "${lost.host}". If it does not return: khutulun data restore ` +
+      `${formatServiceRef(state.ref)} ${lost.directory} --backup latest --to HOST --confirm`;
+  return {
+    lines: [
+      ...restores.slice(-linesMax),
+      ...lasts.slice(0, linesMax),
+      ...[...notices].slice(0, linesMax),
+    ],
+    ...(fix && { fix }),
+  };
+}
+
+/** Returns what `doctor` says of the data on this host; nothing where there is none. */
+export async function examineBackups(context: AgentContext) {
+  const { host, own, store } = context;
+  const found = {
+    none: [] as string[],
+    failed: [] as string[],
+    warned: [] as string[],
+    near: [] as string[],
+  };
+  let count = 0;
+  for (const state of await readServiceStates(store, await own.marked())) {
+    const views = await viewBackups(context, state);
+    for (const { directory: { id } } of state.observed.get(host)?.holds ?? []) {
+      count++;
+      const name = `${id} of ${formatServiceRef(state.ref)}`;
+      const its = views.filter(({ directory }) => directory === id);
+      if (its.some(({ why }) => why)) found.failed.push(name);
+      else if (its.some(({ warning }) => warning)) found.warned.push(name);
+      else if (!its.some(({ last, next }) => last ?? next)) found.none.push(name);
+      else if (its.every(({ isOnSameDisk }) => isOnSameDisk)) found.near.push(name);
+    }
+  }
+  const warnings = ([
+    [found.failed, "The last backup has failed for", "See why: khutulun data backups"],
+    [found.warned, "The repository needs attention for", "See why: khutulun data backups"],
+    [found.none, "No backup is made of", "Add a policy: khutulun type show Backup"],
+    [found.near, "Backups are lost with the disk of", 'Let "to" be another disk, or mount it'],
+  ] as const).filter(([names]) => names.length > 0).map(([names, words, fix]) => ({
+    check: "backups",
+    status: "warning" as const,
+    message: `${words} ${listOf(names)}`,
+    fix,
+  }));
+  if (warnings.length > 0 || count === 0) return warnings;
+  return [{
+    check: "backups",
+    status: "ok" as const,
+    message: "All data on this host is backed up",
+  }];
+}

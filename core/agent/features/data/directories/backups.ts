@@ -1,0 +1,147 @@
+import { fail, ProblemError, toProblem } from "../../../../base/mod.ts";
+import { WithEnd } from "../../../../copy/mod.ts";
+import { LongTasks } from "../../../runtime/context/long_tasks.ts";
+import type { BackupAnswer, BackupRequest } from "../../../runtime/members/peers.ts";
+import { requireService } from "../../../services/state/service_state.ts";
+import type { Brought } from "./copies.ts";
+import { pathOf } from "./copy_of.ts";
+import type { DataContext } from "./data_context.ts";
+
+/**
+ * Makes directories out of backups on this host. Each is among what the host has set aside, from where it is restored as any other;
+ * until it is whole it counts as one that is to be deleted.
+ */
+export class Backups {
+  readonly #context: DataContext;
+  readonly #tasks: LongTasks<Brought>;
+
+  constructor(context: DataContext) {
+    this.#context = context;
+    this.#tasks = new LongTasks(context.clock);
+  }
+
+  /** Begins to take a backup, or tells how far it is: it is asked again and again, with the same `id`. */
+  async take(request: BackupRequest): Promise<BackupAnswer> {
+    return await this.#tasks.ask(request.id, {
+      run: (signal) => this.#bring(request, signal),
+      drop: ({ copy }) => this.#context.copies.purge([copy]),
+    }) ?? {};
+  }
+
+  async #bring(
+    { ref, directory, from }: BackupRequest,
+    signal: AbortSignal,
+  ): Promise<Brought> {
+    const { copies, copying, files, membership, options, store } = this.#context;
+    const refuse = (why: string, fix: string): never =>
+      refuseBackup({ directory, from, host: options.hostName }, why, fix);
+    const info = await files.stat(from).catch(() => undefined);
+    if (info === undefined) {
+      refuse(
+        `There is no such file or folder on host "${options.hostName}"`,
+        `Copy it to that host, as with: scp -r ${from} ${options.hostName}:${from}; or name the host ` +
+          "that has it: --to HOST",
+      );
+    }
+    const state = await requireService(store, ref, membership);
+    const service = { ref, clout: state.graph!.spec.clout, instances: state.instances };
+    const path = pathOf(service, directory, options.paths.data);
+    const { isMount } = await copying.mountsAt(path);
+    if (isMount) {
+      refuse(
+        `A file system is mounted at "${path}": it cannot be replaced`,
+        `Stop the service, put the files there by hand, and start it: khutulun service stop ${ref.service}`,
+      );
+    }
+    const real = await files.realPath(from);
+    if (real === path || path.startsWith(`${real}/`)) {
+      refuse(`The data of ${directory} is in it`, "Name a folder or a tar file beside it");
+    }
+    const brought = await copies.bring(ref, directory, { path, from }, async (aside) => {
+      await this.#fill(aside, real, info!.kind === "directory", { refuse, signal });
+      const names = (await files.list(aside)).filter((name) => name !== "lost+found");
+      if (names.length === 0) refuse("There is nothing in it", "Name another backup");
+      await this.#checkNames(path, aside, names, refuse);
+    });
+    return brought;
+  }
+
+  async #fill(
+    aside: string,
+    from: string,
+    isFolder: boolean,
+    { refuse, signal }: { readonly refuse: Refuse; readonly signal: AbortSignal },
+  ): Promise<void> {
+    const trees = this.#context.copying.openTrees(signal);
+    await trees.check();
+    const archive = new WithEnd<readonly string[]>(
+      isFolder ? trees.archive(from) : trees.readArchive(from),
+    );
+    const fix = isFolder ? "Check the folder" : `Check the file: tar --list --file ${from}`;
+    const complaints = await trees.unpack(aside, archive).catch((error) => {
+      signal.throwIfAborted();
+      const { what, why } = toProblem(error, "unpack the backup");
+      return refuse(why === undefined ? what : `${what}: ${why}`, fix);
+    });
+    const [first] = [...archive.end ?? [], ...complaints];
+    if (first !== undefined) refuse(first, fix);
+    await trees.flush(aside);
+  }
+
+  /** Refuses a folder in a backup in the place of what is in it: a program would find nothing, and begin anew. */
+  async #checkNames(
+    path: string,
+    aside: string,
+    names: readonly string[],
+    refuse: Refuse,
+  ): Promise<void> {
+    const { files } = this.#context;
+    const [name] = names;
+    const isFolder = names.length === 1 &&
+      (await files.stat(`${aside}/${name}`))?.kind === "directory";
+    if (!isFolder) return;
+    const now = await files.list(path).catch((): string[] => []);
+    if (now.length === 0 || now.includes(name)) return;
+    refuse(
+      `It contains only the folder "${name}", but the data now has ${now.slice(0, 3).join(", ")}`,
+      "Unpack it, and name the folder that contains the files",
+    );
+  }
+}
+
+type Refuse = (why: string, fix: string) => never;
+
+function refuseBackup(
+  { directory, from, host }: {
+    readonly directory: string;
+    readonly from: string;
+    readonly host: string;
+  },
+  why: string,
+  fix: string,
+): never {
+  fail("AGENT_DATA_BACKUP", {
+    what: `Cannot restore ${directory} from "${from}"`,
+    where: { host, subject: directory },
+    why,
+    fix,
+  });
+}
+
+/** Takes a backup on another host, or here, and waits for the end. */
+export async function takeBackup(
+  ask: (request: BackupRequest) => Promise<BackupAnswer>,
+  request: BackupRequest,
+): Promise<BackupAnswer> {
+  try {
+    return await ask(request);
+  } catch (error) {
+    const isOlder = error instanceof ProblemError && error.problem.code === "API_NOT_FOUND";
+    if (!isOlder) throw error;
+    fail("AGENT_HOST_OLDER", {
+      what: `Cannot restore ${request.directory} from a backup on that host`,
+      why: "Its agent is of an older version",
+      fix: "Upgrade it first: run khutulun install on that host. Services keep running",
+    });
+  }
+}

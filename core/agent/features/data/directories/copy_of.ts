@@ -1,0 +1,64 @@
+import type { ServiceRef } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import { IncomingCopy } from "../../../../copy/mod.ts";
+import { type Instance, resourceName } from "../../../../plan/mod.ts";
+import { type PeerUseCases, unreachablePeers } from "../../../runtime/members/peers.ts";
+import type { DataContext } from "./data_context.ts";
+import { sharedId } from "./moved_data.ts";
+
+/** A service as its graph has it. */
+export interface CopiedService {
+  readonly ref: ServiceRef;
+  readonly clout: Clout;
+  readonly instances: readonly Instance[];
+}
+
+/** Returns the copy of a directory that a move makes on this host: as far as it is, whoever asks. */
+export function copyOf(
+  { copying, host, options }: Pick<DataContext, "copying" | "host" | "options">,
+  service: CopiedService,
+  { move, directory, peer = unreachablePeers.of({ id: host, api: { host: "", port: 0 } }) }: {
+    readonly move: string;
+    readonly directory: string;
+    /** The host that has the directory; needed for all that asks it. */
+    readonly peer?: PeerUseCases;
+  },
+): IncomingCopy {
+  const id = sharedId(service.ref, directory);
+  return new IncomingCopy({ ...copying, ask: (request) => peer.copyData(id, request) }, {
+    id: move,
+    path: pathOf(service, directory, options.paths.data),
+    notes: `${options.own}/copies/${move}.${id}`,
+    ...ownersIn(service),
+  });
+}
+
+/** Where a directory is on this host: as its node says, else where the plugin makes it. */
+export function pathOf(
+  { ref, clout, instances }: CopiedService,
+  directory: string,
+  data: string,
+): string {
+  const vertex = instances.find(({ id }) => id === directory)?.vertex ?? "";
+  const path = clout.vertexes.get(vertex)?.properties.get("path");
+  return typeof path === "string" ? path : `${data}/${resourceName(ref, directory)}`;
+}
+
+/** Returns the names that the template gives to owners: they may have other numbers here. */
+function ownersIn(
+  { clout }: CopiedService,
+): { readonly users: string[]; readonly groups: string[] } {
+  const users = new Set<string>();
+  const groups = new Set<string>();
+  for (const { properties } of clout.vertexes.values()) {
+    const [owner, ownerGroup] = String(properties.get("owner") ?? "").split(":");
+    const [user, group] = [properties.get("user"), properties.get("group")];
+    for (const each of [owner, user]) if (isName(each)) users.add(each);
+    for (const each of [ownerGroup, group]) if (isName(each)) groups.add(each);
+  }
+  return { users: [...users], groups: [...groups] };
+}
+
+function isName(value: unknown): value is string {
+  return typeof value === "string" && /^[a-z_][a-z0-9_.-]*\$?$/i.test(value);
+}

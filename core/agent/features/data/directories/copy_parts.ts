@@ -1,0 +1,31 @@
+import { type CopyParts, GnuTrees } from "../../../../copy/mod.ts";
+import { isInMemory, mountOf } from "../../../../store/mod.ts";
+import type { AgentPorts } from "../../../runtime/context/agent_ports.ts";
+import { readMounts } from "./read_mounts.ts";
+
+/** Returns what copies between hosts are made with, on either side. `runtime` is a directory for files of a moment. */
+export function copyParts(
+  { clock, files, openTrees, processes, random }: Pick<
+    AgentPorts,
+    "clock" | "files" | "openTrees" | "processes" | "random"
+  >,
+  runtime: string,
+): CopyParts {
+  const gnu = { random, files, processes, temporary: `${runtime}/copying` };
+  return {
+    clock,
+    files,
+    openTrees: openTrees ?? ((signal) => new GnuTrees(gnu, signal)),
+    async mountsAt(path) {
+      const mounts = await readMounts(files);
+      const place = await files.stat(path) ? await files.realPath(path) : path;
+      const own = mountOf(mounts, place);
+      return {
+        ...(own && { at: own.at }),
+        isMount: own?.at === place,
+        isInMemory: own !== undefined && isInMemory(own),
+        below: mounts.map(({ at }) => at).filter((at) => at.startsWith(`${place}/`)),
+      };
+    },
+  };
+}

@@ -1,0 +1,130 @@
+import { isMemoryFileSystem, isSharedFileSystem, toProblem } from "../../../../base/mod.ts";
+import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
+import { type DiskSpec, mountOf, type OwnStore, skipDamaged } from "../../../../store/mod.ts";
+import { realPathOf } from "./local_directories.ts";
+import { readMounts } from "./read_mounts.ts";
+
+/** A file system other than the root file system. */
+export interface DataDisk {
+  /** The mount point. */
+  readonly at: string;
+  readonly isMounted: boolean;
+  /** Whether other hosts may have the same files. */
+  readonly isShared: boolean;
+}
+
+export interface DataDisksParts {
+  readonly files: Files;
+  readonly logger: Logger;
+  readonly own: Pick<OwnStore, "disks">;
+}
+
+/**
+ * Finds the disk that a path belongs on, even if that disk is not mounted.
+ *
+ * The mount point of an unmounted disk is an ordinary directory, so the mount table is not enough. A disk is also expected if
+ * `/etc/fstab` lists it, or if the agent has used it for data before.
+ */
+export class DataDisks {
+  readonly #parts: DataDisksParts;
+  #known: readonly DiskSpec[] | undefined;
+  #lastUpdate: Promise<void> = Promise.resolve();
+
+  constructor(parts: DataDisksParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the disk of a path, or `undefined` if the path belongs on the root file system or in memory. */
+  async of(path: string): Promise<DataDisk | undefined> {
+    const { files } = this.#parts;
+    const real = await realPathOf(files, path);
+    const expected = [...await this.#knownDisks(), ...await this.#configuredDisks(path, real)];
+    const mounted = mountOf(await readMounts(files), real);
+    // Without a mount table, no disk can be reported as missing.
+    if (mounted === undefined) return undefined;
+    const [missing] = expected
+      .filter(({ at }) => isWithin(real, at) && at.length > mounted.at.length)
+      .sort((a, b) => b.at.length - a.at.length);
+    const { at, type } = missing ?? mounted;
+    if (at === "/" || isMemoryFileSystem(type)) return undefined;
+    return { at, isMounted: missing === undefined, isShared: isSharedFileSystem(type) };
+  }
+
+  /** Returns the disk of a path if that disk is not mounted. */
+  async missing(path: string): Promise<DataDisk | undefined> {
+    const disk = await this.of(path);
+    return disk?.isMounted === false ? disk : undefined;
+  }
+
+  /** Records the disk that a path is on now. A failure is only logged: a full disk must not prevent a start. */
+  async remember(path: string): Promise<void> {
+    const { files, logger } = this.#parts;
+    try {
+      const mount = mountOf(await readMounts(files), await realPathOf(files, path));
+      if (mount === undefined || mount.at === "/" || isMemoryFileSystem(mount.type)) return;
+      const { at, type } = mount;
+      await this.#update((known) =>
+        known.some((each) => each.at === at && each.type === type)
+          ? known
+          : [...known.filter((each) => each.at !== at), { at, type }]
+      );
+    } catch (error) {
+      const { what, why } = toProblem(error, `record the disk of "${path}"`);
+      logger.log("warning", what, { why });
+    }
+  }
+
+  /** Stops expecting a disk, unless `/etc/fstab` lists it. */
+  forget(at: string): Promise<void> {
+    return this.#update((known) =>
+      known.some((each) => each.at === at) ? known.filter((each) => each.at !== at) : known
+    );
+  }
+
+  /** Applies changes one at a time, because services are reconciled concurrently. */
+  #update(change: (known: readonly DiskSpec[]) => readonly DiskSpec[]): Promise<void> {
+    const done = this.#lastUpdate.then(async () => {
+      const known = await this.#knownDisks();
+      const disks = change(known);
+      if (disks === known) return;
+      await this.#parts.own.disks.write({ disks });
+      this.#known = disks;
+    });
+    this.#lastUpdate = done.catch(() => {});
+    return done;
+  }
+
+  async #knownDisks(): Promise<readonly DiskSpec[]> {
+    if (this.#known !== undefined) return this.#known;
+    const stored = await this.#parts.own.disks.read().catch(skipDamaged);
+    return this.#known ??= stored?.disks ?? [];
+  }
+
+  /** Returns the entries of `/etc/fstab` that contain a path. Other entries are not resolved, because a dead share would block. */
+  async #configuredDisks(path: string, real: string): Promise<DiskSpec[]> {
+    const { files } = this.#parts;
+    const text = await files.readText("/etc/fstab").catch((error) => {
+      if (error instanceof FileError && ["ENOENT", "EACCES"].includes(error.code)) return "";
+      throw error;
+    });
+    const entries = parseFstab(text).filter(({ at }) => isWithin(path, at) || isWithin(real, at));
+    return await Promise.all(
+      entries.map(async ({ at, type }) => ({ at: await realPathOf(files, at), type })),
+    );
+  }
+}
+
+/** Returns the mount points in an fstab(5) text, without the root file system and swap space. */
+export function parseFstab(text: string): DiskSpec[] {
+  return text.split("\n").flatMap((line) => {
+    const [source, target = "", type = "auto"] = line.trim().split(/\s+/);
+    const at = target.replace(/\/+$/, "")
+      .replaceAll(/\\([0-7]{3})/g, (_all, octal) => String.fromCharCode(parseInt(octal, 8)));
+    return source.startsWith("#") || !at.startsWith("/") || type === "swap" ? [] : [{ at, type }];
+  });
+}
+
+/** Whether a path is a directory or lies below it. */
+function isWithin(path: string, directory: string): boolean {
+  return `${path}/`.startsWith(`${directory}/`);
+}

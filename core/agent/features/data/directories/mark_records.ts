@@ -1,0 +1,79 @@
+import { sameJson } from "../../../../base/mod.ts";
+import type { HoldSpec, MarkSpec } from "../../../../store/mod.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { DataContext } from "./data_context.ts";
+import type { LocalDirectories } from "./local_directories.ts";
+
+type Parts = Pick<DataContext, "host" | "own" | "store">;
+
+/** The marks of one service on this host: kept on its own disk, and told to the other hosts in the state. */
+export class MarkRecords {
+  readonly #parts: Parts;
+  readonly #state: ServiceState;
+  readonly #directories: LocalDirectories;
+  #marks: readonly MarkSpec[];
+  #told: readonly HoldSpec[] | undefined;
+
+  constructor(
+    parts: Parts,
+    state: ServiceState,
+    directories: LocalDirectories,
+    marks: readonly MarkSpec[],
+  ) {
+    this.#parts = parts;
+    this.#state = state;
+    this.#directories = directories;
+    this.#marks = marks;
+    this.#told = state.observed.get(parts.host)?.holds;
+  }
+
+  get all(): readonly MarkSpec[] {
+    return this.#marks;
+  }
+
+  of(directory: string): MarkSpec | undefined {
+    return this.#marks.find((each) => each.directory.id === directory);
+  }
+
+  /** Whether this data has replaced the content of a directory already. */
+  hasRestored(directory: string, restored: string): boolean {
+    return [...this.#marks, ...this.#told ?? []].some((each) =>
+      each.directory.id === directory && each.restored === restored
+    );
+  }
+
+  /** What the state is told. */
+  get holds(): readonly HoldSpec[] {
+    const marks = this.#marks.filter(({ leaves }) => !leaves);
+    return marks.map(({ directory, users, path, restored, mount }) => ({
+      directory,
+      users,
+      path,
+      ...(restored !== undefined && { restored }),
+      ...(this.#directories.wasAway(path) && { unmounted: mount }),
+    }));
+  }
+
+  async write(marks: readonly MarkSpec[]): Promise<void> {
+    if (sameJson(marks, this.#marks)) return;
+    const document = this.#parts.own.marks(this.#state.ref);
+    await (marks.length > 0 ? document.write({ marks }) : document.remove());
+    this.#marks = marks;
+  }
+
+  /** Tells the other hosts at once. The rest of what is observed is told at the end of the pass. */
+  async tell(): Promise<void> {
+    const { host, store } = this.#parts;
+    const { observed, ref } = this.#state;
+    if (sameJson(this.holds, this.#told ?? [])) return;
+    const before = observed.get(host) ?? { acted: 0, items: [], removed: [] };
+    await store.observed(ref, host).write({ ...before, holds: this.holds });
+    this.#told = this.holds;
+  }
+}
+
+/** Returns marks with another one, in place of the earlier mark of its directory. */
+export function withMark(marks: readonly MarkSpec[], mark: MarkSpec): readonly MarkSpec[] {
+  const at = marks.findIndex(({ directory }) => directory.id === mark.directory.id);
+  return at < 0 ? [...marks, mark] : marks.with(at, mark);
+}

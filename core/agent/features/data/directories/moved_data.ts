@@ -1,0 +1,102 @@
+import { fail, isDnsLabel, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  type HeldData,
+  insideEdges,
+  type Instance,
+  type RestoredData,
+} from "../../../../plan/mod.ts";
+import { sha256 } from "../../../../store/mod.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { DataContext } from "./data_context.ts";
+import { wire } from "../../../services/state/wiring.ts";
+import { heldData } from "./held_data.ts";
+import { readMounts } from "./read_mounts.ts";
+
+/** Instances that go together, and the directories that they take along. */
+export interface MovedData {
+  readonly instances: readonly Instance[];
+  readonly directories: readonly HeldData[];
+}
+
+/** Returns what goes with an instance: its directories, all that use one of them too, and what runs inside it or around it. */
+export function movedWith(state: ServiceState, instance: Instance): MovedData {
+  const held = heldData(state).filter(({ host }) => host === instance.host);
+  const users = new Set([instance.id]);
+  const directories = new Set<HeldData>();
+  const nested = nestedIn(state);
+  for (const user of users) {
+    for (const pair of nested.filter((one) => one.includes(user))) {
+      for (const other of pair) users.add(other);
+    }
+    for (const each of held.filter((one) => one.users.includes(user))) {
+      directories.add(each);
+      for (const other of each.users) users.add(other);
+    }
+  }
+  const instances = state.instances.filter(({ id, host, want }) =>
+    users.has(id) && host === instance.host && want !== "absent"
+  );
+  return { instances, directories: [...directories] };
+}
+
+/** Returns pairs of instances of which one runs inside the other. */
+function nestedIn({ graph, instances }: ServiceState): (readonly string[])[] {
+  const clout = graph?.spec.clout;
+  const isNested = [...clout?.vertexes.values() ?? []].some((each) => insideEdges(each).length > 0);
+  if (clout === undefined || !isNested) return [];
+  return [...wire(clout, instances).byId.values()].filter(({ edge, source }) =>
+    insideEdges(clout.vertexes.get(source.vertex)!).includes(edge)
+  ).map(({ source, target }) => [source.id, target.id]);
+}
+
+/** Returns what makes a plan place them on another host, where their data is by then. */
+export function restoredBy(
+  { instances, directories }: MovedData,
+  { id, to }: { readonly id: string; readonly to: string },
+): RestoredData[] {
+  return directories.map(({ directory }) => ({
+    item: directory.id,
+    host: to,
+    copy: movedKey(id),
+    users: instances.map((each) => each.id),
+  }));
+}
+
+const prefix = "moved ";
+
+/** Names data that a move has brought, in a graph. */
+export function movedKey(move: string): string {
+  return prefix + move;
+}
+
+/** Returns the move that has brought data; nothing where it comes from elsewhere. */
+export function moveOf(key: string): string | undefined {
+  return key.startsWith(prefix) ? key.slice(prefix.length) : undefined;
+}
+
+const digestCharacters = 12;
+
+/** Names a directory that a service uses on a host, for another host that copies it. */
+export function sharedId({ namespace, service }: ServiceRef, directory: string): string {
+  const digest = sha256(directory).slice("sha256:".length, "sha256:".length + digestCharacters);
+  return `${namespace}.${service}.${digest}`;
+}
+
+/** Returns where a directory is that is called so. Fails while its disk is not mounted: an empty one may be in its place. */
+export async function findShared(
+  { files, own }: Pick<DataContext, "files" | "own">,
+  id: string,
+): Promise<{ readonly path: string } | undefined> {
+  const [namespace, service] = id.split(".");
+  if (!isDnsLabel(namespace ?? "") || !isDnsLabel(service ?? "")) return undefined;
+  const ref = { namespace, service };
+  const { marks = [] } = await own.marks(ref).read() ?? {};
+  const found = marks.find(({ directory }) => sharedId(ref, directory.id) === id);
+  if (found?.mount === undefined) return found;
+  if ((await readMounts(files)).some(({ at }) => at === found.mount)) return found;
+  fail("COPY_UNMOUNTED", {
+    what: `Cannot copy the data of ${found.directory.id}: its disk is missing`,
+    why: `"${found.path}" is on the file system of "${found.mount}", which is not mounted`,
+    fix: "Mount it, then try again",
+  });
+}

@@ -1,0 +1,76 @@
+import { ProblemError } from "../../../../base/mod.ts";
+import type { AsideSpec, SetAside } from "../../../../store/mod.ts";
+
+/** The records of what this host has set aside, kept in mind: nobody else writes them. */
+export class Records {
+  readonly #disk: SetAside;
+  #known: Promise<Map<string, AsideSpec>> | undefined;
+  #hours: number | undefined;
+  #changing: Promise<unknown> = Promise.resolve();
+
+  constructor(disk: SetAside) {
+    this.#disk = disk;
+  }
+
+  async all(): Promise<AsideSpec[]> {
+    return [...(await this.#load()).values()];
+  }
+
+  add(record: AsideSpec): Promise<void> {
+    return this.#inTurn(async (known) => {
+      await this.#disk.write(record);
+      known.set(record.copy, record);
+    });
+  }
+
+  /**
+   * Changes a record that is there: what was read a while ago may have changed since. That it is to be deleted holds on a full
+   * disk too, until the agent ends: how else would there be room.
+   */
+  change(copy: string, change: Partial<AsideSpec>): Promise<void> {
+    return this.#inTurn(async (known) => {
+      const now = known.get(copy);
+      if (now === undefined) return;
+      await this.#disk.write({ ...now, ...change }).catch((error) => {
+        if (!change.purging || !isFull(error)) throw error;
+      });
+      known.set(copy, { ...now, ...change });
+    });
+  }
+
+  remove(copy: string): Promise<void> {
+    return this.#inTurn(async (known) => {
+      await this.#disk.remove(copy);
+      known.delete(copy);
+    });
+  }
+
+  /** For how many hours the agent has run while there was anything set aside. */
+  async hours(): Promise<number> {
+    return this.#hours ??= (await this.#disk.hours.read())?.hours ?? 0;
+  }
+
+  async countHour(): Promise<number> {
+    const hours = await this.hours() + 1;
+    await this.#disk.hours.write({ hours });
+    return this.#hours = hours;
+  }
+
+  #load(): Promise<Map<string, AsideSpec>> {
+    const known = this.#known ??= this.#disk.list().then((all) =>
+      new Map(all.map((each) => [each.copy, each]))
+    );
+    known.catch(() => this.#known = undefined);
+    return known;
+  }
+
+  #inTurn(work: (known: Map<string, AsideSpec>) => Promise<void>): Promise<void> {
+    const done = this.#changing.catch(() => {}).then(async () => work(await this.#load()));
+    this.#changing = done;
+    return done;
+  }
+}
+
+export function isFull(error: unknown): error is ProblemError {
+  return error instanceof ProblemError && error.problem.code === "STATE_FULL";
+}

@@ -1,0 +1,187 @@
+/**
+ * Invalidates the completion records of scripts on a disk that was not mounted when their node was removed.
+ *
+ * A node's script folder has a record, `<operation>.done`, for each operation that has succeeded. A removal cannot delete the folder
+ * while its disk is not mounted. If the records counted again later, a new deployment of the node would skip `create`.
+ *
+ * 1. Before a removal script runs, or the ledger releases the node, the agent lists the folder as stale on its own disk.
+ * 2. Before each plugin call and each script, the agent cleans up the listed folders whose disks are mounted again.
+ *
+ * The agent does this instead of the `script` plugin, because a service keeps the plugin version that it was deployed with.
+ */
+import { type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import type { Step } from "../../../../plan/mod.ts";
+import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
+import { type OwnStore, skipDamaged, type StaleFolderSpec } from "../../../../store/mod.ts";
+import { asidePath, copyName } from "./aside_path.ts";
+import type { Copies } from "./copies.ts";
+import type { DataDisks } from "./data_disks.ts";
+import { isDiskMissing, readMounts } from "./read_mounts.ts";
+
+export interface StaleScriptFoldersParts {
+  /** The host's id. */
+  readonly host: string;
+  readonly files: Files;
+  readonly logger: Logger;
+  readonly own: Pick<OwnStore, "ledger" | "staleFolders">;
+  readonly disks: DataDisks;
+  readonly copies: Pick<Copies, "setAside" | "tell">;
+  readonly newId: () => string;
+}
+
+const recordSuffix = ".done";
+
+/** The operations that undo the setup of a node or a relationship. */
+const removalOperations = ["delete", "remove_source", "remove_target"];
+
+export class StaleScriptFolders {
+  readonly #parts: StaleScriptFoldersParts;
+  #folders: readonly StaleFolderSpec[] | undefined;
+  #lastTask: Promise<void> = Promise.resolve();
+
+  constructor(parts: StaleScriptFoldersParts) {
+    this.#parts = parts;
+  }
+
+  /** Call before a step runs. Does nothing unless the step runs a script. */
+  async beforeStep(ref: ServiceRef, { item, owns, do: effect }: Step): Promise<void> {
+    if (!("exec" in effect)) return;
+    for (const path of scriptFoldersIn(owns)) {
+      await this.cleanUp();
+      await this.#parts.disks.remember(path);
+      const disk = await this.#parts.disks.missing(path);
+      if (disk === undefined || disk.isShared) continue;
+      if (removalOperations.some((name) => owns.includes(`file:${path}/${name}${recordSuffix}`))) {
+        await this.#add({ ...ref, item, path, mount: disk.at });
+      }
+      await this.#tagReplacement(ref, item, path);
+    }
+  }
+
+  /** Call before the ledger releases items that were removed. */
+  async beforeRelease(ref: ServiceRef, items: readonly string[]): Promise<void> {
+    if (items.length === 0) return;
+    const { disks, files, own } = this.#parts;
+    const ledger = await own.ledger.of(ref);
+    for (const item of items) {
+      const owned = ledger.get(item) ?? [];
+      for (const path of scriptFoldersIn(owned)) {
+        const disk = await disks.of(path);
+        // On a share, the folder may be in use by the host that the node has moved to.
+        if (disk === undefined || disk.isShared) continue;
+        const folder = { ...ref, item, path, mount: disk.at };
+        if (!disk.isMounted) await this.#add({ ...folder, ownedFiles: namesIn(owned, path) });
+        // The disk was mounted after the plugin had found no folder to remove.
+        else if (await files.stat(path)) await this.#add(folder);
+      }
+    }
+  }
+
+  /** Cleans up the stale folders whose disks are mounted. A failure is logged, and the next call retries. */
+  async cleanUp(): Promise<void> {
+    if (this.#folders?.length === 0) return;
+    const { files, logger } = this.#parts;
+    await this.#serialize(async (folders) => {
+      for (const folder of folders) {
+        try {
+          if (await isDiskMissing(files, await readMounts(files), folder)) continue;
+          await this.#cleanUpFolder(folder);
+          // If the disk was unmounted meanwhile, the wrong folder may have been checked.
+          if (await isDiskMissing(files, await readMounts(files), folder)) continue;
+          await this.#write(this.#folders!.filter((each) => each !== folder));
+        } catch (error) {
+          const { what, why } = toProblem(error, `remove the stale records in "${folder.path}"`);
+          logger.log("warning", what, { why });
+        }
+      }
+    });
+  }
+
+  async #cleanUpFolder(folder: StaleFolderSpec): Promise<void> {
+    const { copies, files, host } = this.#parts;
+    const { namespace, service, item, path, ownedFiles } = folder;
+    const info = await files.stat(path);
+    if (info?.kind !== "directory") return;
+    const names = await files.list(path);
+    if (names.includes(tagName(folder))) return;
+    for (const name of names) {
+      if (name.endsWith(recordSuffix) || ownedFiles?.includes(name)) {
+        await files.remove(`${path}/${name}`);
+      }
+    }
+    await files.syncDirectory(path);
+    // The removal is not complete, so the plugin still needs the scripts.
+    if (ownedFiles === undefined) return;
+    // Any remaining file was written by a script, and is data.
+    const aside = asidePath(path, copyName(host, path, info.inode));
+    if (await copies.setAside({ namespace, service }, item, { path, aside })) await copies.tell();
+  }
+
+  /**
+   * Tags the folder that replaces a stale folder below the mount point. If an administrator copies the replacement to the disk, its
+   * records remain valid.
+   */
+  async #tagReplacement(ref: ServiceRef, item: string, path: string): Promise<void> {
+    const { files, own } = this.#parts;
+    const stale = this.#folders?.find((each) => each.path === path);
+    if (stale === undefined) return;
+    const tag = `${path}/${tagName(stale)}`;
+    await own.ledger.add(ref, [{ item, resources: [`file:${tag}`] }]);
+    try {
+      // The disk may have been mounted meanwhile, and the stale folder must not get the tag.
+      if (!await this.#parts.disks.missing(path)) return;
+      await files.writeNew(tag, "");
+      if (!await this.#parts.disks.missing(path)) await files.remove(tag);
+    } catch (error) {
+      if (!(error instanceof FileError && ["EEXIST", "ENOENT"].includes(error.code))) throw error;
+    }
+  }
+
+  /** Lists a folder as stale. A complete removal gets a new id, which also invalidates any earlier replacement of the folder. */
+  #add(folder: Omit<StaleFolderSpec, "id">): Promise<void> {
+    return this.#serialize(async (folders) => {
+      const earlier = folders.find(({ path }) => path === folder.path);
+      // A removal script can be retried many times.
+      if (earlier !== undefined && folder.ownedFiles === undefined) return;
+      const ownedFiles = [...new Set([...earlier?.ownedFiles ?? [], ...folder.ownedFiles ?? []])];
+      await this.#write([
+        ...folders.filter((each) => each !== earlier),
+        { ...folder, id: this.#parts.newId(), ...(ownedFiles.length > 0 && { ownedFiles }) },
+      ]);
+    });
+  }
+
+  async #write(folders: readonly StaleFolderSpec[]): Promise<void> {
+    const document = this.#parts.own.staleFolders;
+    await (folders.length > 0 ? document.write({ folders }) : document.remove());
+    this.#folders = folders;
+  }
+
+  #serialize(task: (folders: readonly StaleFolderSpec[]) => Promise<void>): Promise<void> {
+    const done = this.#lastTask.then(async () => {
+      this.#folders ??= (await this.#parts.own.staleFolders.read().catch(skipDamaged))?.folders ??
+        [];
+      await task(this.#folders);
+    });
+    this.#lastTask = done.catch(() => {});
+    return done;
+  }
+}
+
+function tagName({ id }: StaleFolderSpec): string {
+  return `.replaces-${id}`;
+}
+
+/** Returns the directories among an item's resources that hold completion records. */
+function scriptFoldersIn(resources: readonly string[]): string[] {
+  return resources.filter((each) => each.startsWith("directory:"))
+    .map((each) => each.slice("directory:".length))
+    .filter((path) => namesIn(resources, path).some((name) => name.endsWith(recordSuffix)));
+}
+
+/** Returns the names of the files among an item's resources that are in a directory. */
+function namesIn(resources: readonly string[], directory: string): string[] {
+  const prefix = `file:${directory}/`;
+  return resources.filter((each) => each.startsWith(prefix))
+    .map((each) => each.slice(prefix.length));
+}

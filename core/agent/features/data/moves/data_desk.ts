@@ -1,0 +1,227 @@
+import {
+  fail,
+  formatServiceRef,
+  hasErrors,
+  parseEndpoint,
+  type Problem,
+  problem,
+  ProblemError,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { takeBackup } from "../directories/backups.ts";
+import { copiesOf, type Copy } from "../directories/earlier_data.ts";
+import { hourMs } from "../directories/kept_hours.ts";
+import { hostsReportingMissing } from "../directories/missing_data.ts";
+import { emptyKey, restoreKey } from "../directories/restore_keys.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
+import { findHost } from "../../../runtime/members/find_host.ts";
+import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import {
+  isDirectory,
+  readServiceState,
+  requireService,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import { viewCopy, viewData } from "./data_views.ts";
+import type { DataView, PurgeDataAnswer, PurgeDataFilter, RestoreDataOptions } from "./requests.ts";
+import {
+  choose,
+  refuseDown,
+  refuseNoDirectory,
+  refuseUnused,
+  restored,
+  tellChosen,
+} from "./restored_data.ts";
+
+/** Lists, restores and deletes the data of services, as users ask. */
+export class DataDesk {
+  readonly #context: DeployContext;
+  readonly #deployer: Deployer;
+  readonly #here: () => PeerUseCases;
+
+  /** `here` answers for this host as `peers` do for theirs. */
+  constructor(context: DeployContext, deployer: Deployer, here: () => PeerUseCases) {
+    this.#here = here;
+    this.#context = context;
+    this.#deployer = deployer;
+  }
+
+  /** Returns the directories of some services, and the data that all hosts have set aside of services with these names. */
+  async list(
+    states: readonly ServiceState[],
+    filter: { readonly namespace?: string; readonly service?: string },
+  ): Promise<DataView[]> {
+    return viewData(states, await copiesOf(this.#context.store, filter));
+  }
+
+  async restore(ref: ServiceRef, options: RestoreDataOptions & Asking): Promise<DeployAnswer> {
+    const { directory, copy, empty, to, by } = options;
+    if (options.from) return await this.#fromBackup(ref, options);
+    if (empty) return await this.#empty(ref, options);
+    if (to !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: `Cannot restore data on host "${to}"`,
+        why: "Data that was set aside is restored on the host that has it",
+        fix: "Leave out --to; or start with an empty directory there: --empty --to HOST",
+      });
+    }
+    const { membership, store } = this.#context;
+    const { instances } = await readServiceState(store, ref, membership);
+    const isThere = ({ item }: Copy) =>
+      instances.some(({ id, want }) => id === item && want !== "absent");
+    const all = (await copiesOf(store, ref)).filter(({ purging }) => !purging);
+    // For a whole service, only data whose directory still exists is restored.
+    const usable = directory === undefined && copy === undefined && all.some(isThere)
+      ? all.filter(isThere)
+      : all;
+    const chosen = choose(ref, usable, { directory, copy });
+    refuseUnused(ref, chosen.filter((each) => !isThere(each)));
+    for (const each of chosen) this.#checkReach(each);
+    const answer = await this.#deployer.restoreData(
+      ref,
+      (state) => chosen.map((each) => restored(state, each, restoreKey(each))),
+      { by },
+    );
+    if (copy !== undefined || !answer.changed) return answer;
+    return { ...answer, problems: [...answer.problems, ...tellChosen(ref, chosen, usable)] };
+  }
+
+  /** Lets a directory start empty, on the host that it has or on the one in `to`. */
+  async #empty(
+    ref: ServiceRef,
+    { directory, to, copy, by }: RestoreDataOptions & Asking,
+  ): Promise<DeployAnswer> {
+    if (directory === undefined || copy !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: "Cannot tell which directory should start empty",
+        fix: `Name it: khutulun data restore ${formatServiceRef(ref)} DIRECTORY --empty`,
+      });
+    }
+    const { clock, membership, store } = this.#context;
+    // The user can only give up a disk that was already reported as missing. So read the reports first, and only once: the change
+    // may be slow or be retried, and a disk can go missing meanwhile.
+    const reporting = await hostsReportingMissing(store, ref, directory);
+    const chosen = to === undefined ? undefined : await findHost(store, to);
+    const at = timeText(clock.nowMs());
+    return await this.#deployer.restoreData(ref, (state) => {
+      const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
+      if (now === undefined) refuseUnused(ref, [{ item: directory }]);
+      const host = chosen ?? now!.host;
+      const liveness = membership.liveness(host);
+      if (liveness === "dead" || liveness === "left") refuseDown(host, directory);
+      const key = emptyKey(at, { needsDisk: !reporting.includes(host) });
+      return [restored(state, { item: directory, host }, key)];
+    }, { by });
+  }
+
+  /**
+   * Restores a directory from a backup, on the host that has the backup. It is unpacked beside the directory first, so that a
+   * broken backup changes nothing.
+   */
+  async #fromBackup(
+    ref: ServiceRef,
+    { directory, from, to, copy, empty, by }: RestoreDataOptions & Asking,
+  ): Promise<DeployAnswer> {
+    const service = formatServiceRef(ref);
+    if (directory === undefined || copy !== undefined || empty) {
+      fail("AGENT_DATA_RESTORE", {
+        what: "Cannot tell which directory is to be restored from the backup",
+        fix:
+          `Name it, without --copy and --empty: khutulun data restore ${service} DIRECTORY --from BACKUP`,
+      });
+    }
+    const { copies, host: self, membership, peers, store } = this.#context;
+    const state = await requireService(store, ref, membership);
+    const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
+    if (now === undefined || !isDirectory(state, now)) refuseNoDirectory(state, directory);
+    const host = to === undefined ? now!.host : await findHost(store, to);
+    const liveness = membership.liveness(host);
+    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
+    const isHere = host === self;
+    if (!isHere && (liveness === "dead" || liveness === "left" || api === undefined)) {
+      refuseDown(host, directory);
+    }
+    const restore = (key: string, dryRun: boolean) =>
+      this.#deployer.change(ref, { action: "restore-data", from: from!.path }, (state) => ({
+        restores: [restored(state, { item: directory, host }, key)],
+      }), { dryRun, by });
+    // A trial plan tells whether the host takes it, before anything is unpacked.
+    const trial = await restore(emptyKey("trial"), true);
+    if (hasErrors(trial.problems)) return trial;
+    const peer = isHere ? this.#here() : peers.of({ id: host, api: api! });
+    const request = { id: from!.id, ref, directory, from: from!.path };
+    const brought = await takeBackup((each) => peer.takeBackup(each), request);
+    if (brought.copy === undefined || brought.at === undefined) {
+      return { generation: trial.generation, changed: false, underway: true, problems: [] };
+    }
+    const drop = async () => {
+      if (isHere) await copies.purge([brought.copy!]);
+      else await peer.purgeData([brought.copy!]);
+    };
+    try {
+      const answer = await restore(restoreKey({ copy: brought.copy, at: brought.at }), false);
+      if (hasErrors(answer.problems)) await drop();
+      return answer;
+    } catch (error) {
+      await drop().catch(() => {});
+      throw error;
+    }
+  }
+
+  async purge(filter: PurgeDataFilter): Promise<PurgeDataAnswer> {
+    const { copies: own, host } = this.#context;
+    const { directory, copy, olderThanMs = 0 } = filter;
+    const chosen = (await copiesOf(this.#context.store, filter)).filter((each) =>
+      !each.purging && (directory === undefined || each.item === directory) &&
+      (copy === undefined || each.copy === copy) &&
+      (each.ageHours ?? 0) * hourMs >= olderThanMs
+    );
+    const purged: DataView[] = [];
+    const problems: Problem[] = [];
+    for (const [where, copies] of Map.groupBy(chosen, (each) => each.host)) {
+      const names = copies.map((each) => each.copy);
+      try {
+        const gone = where === host ? await own.purge(names) : await this.#purgeOn(where, names);
+        purged.push(...copies.filter((each) => gone.includes(each.copy)).map(viewCopy));
+      } catch (error) {
+        if (!(error instanceof ProblemError)) throw error;
+        problems.push(error.problem);
+      }
+    }
+    return { purged, problems };
+  }
+
+  /** Fails if the host of a copy is down or its disk is not mounted. No other host has this copy. */
+  #checkReach({ host, item, unmounted }: Copy): void {
+    if (unmounted !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: `Cannot restore the data of ${item}`,
+        where: { host, subject: item },
+        why: `It is on the disk of "${unmounted}", which is not mounted on host "${host}"`,
+        fix: "Mount it, then try again",
+      });
+    }
+    const liveness = this.#context.membership.liveness(host);
+    if (host === this.#context.host || liveness === "alive" || liveness === "suspect") return;
+    refuseDown(host, item);
+  }
+
+  async #purgeOn(host: string, copies: readonly string[]): Promise<readonly string[]> {
+    const { membership, peers, store } = this.#context;
+    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
+    const liveness = membership.liveness(host);
+    if (api !== undefined && liveness !== "dead" && liveness !== "left") {
+      return await peers.of({ id: host, api }).purgeData(copies);
+    }
+    throw new ProblemError(problem("AGENT_PEER_UNREACHABLE", {
+      what: `Cannot delete the data that is set aside on host "${host}"`,
+      where: { host },
+      why: "The host is down",
+      fix: `Start host "${host}", then try again`,
+    }));
+  }
+}

@@ -1,0 +1,341 @@
+import {
+  didYouMean,
+  fail,
+  formatBytes,
+  formatServiceRef,
+  parseEndpoint,
+  type ServiceRef,
+  toProblem,
+} from "../../../../base/mod.ts";
+import { type CopyRequest, receiveAnswer } from "../../../../copy/mod.ts";
+import type { Instance } from "../../../../plan/mod.ts";
+import type { Random } from "../../../../ports/mod.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { sharedId } from "../directories/moved_data.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import { usersOfData } from "../restore/restore_data.ts";
+import {
+  phaseOf,
+  readServiceState,
+  requireService,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import type { ExportOptions } from "./requests.ts";
+
+const idBytes = 6;
+const lookEveryMs = 250;
+/** What is stopped for an export starts again where nobody has read for so long. */
+const silenceMs = 15_000;
+const watchEveryMs = 5_000;
+
+/** Programs that are stopped while their data is read. */
+interface Hold {
+  readonly id: string;
+  readonly ref: ServiceRef;
+  readonly instances: readonly Instance[];
+}
+
+/**
+ * Reads the data of services for people, as one archive. The graph says what is stopped meanwhile, and for which export. Who has
+ * stopped it starts it again; the host that has the data does so where that one is gone, and whatever happened before the agent
+ * was started.
+ */
+export class DataExports {
+  readonly #context: DeployContext;
+  readonly #deployer: Pick<Deployer, "change">;
+  readonly #random: Random;
+  readonly #here: () => PeerUseCases;
+  /** How many archives of a directory are being read here, by its id. */
+  readonly #reads = new Map<string, number>();
+  /** Exports whose holds are watched here. */
+  readonly #watched = new Set<string>();
+  readonly #over = new AbortController();
+
+  /** `here` answers for this host what others are asked for theirs. */
+  constructor(
+    context: DeployContext,
+    { deployer, random, here }: {
+      readonly deployer: Pick<Deployer, "change">;
+      readonly random: Random;
+      readonly here: () => PeerUseCases;
+    },
+  ) {
+    this.#context = context;
+    this.#deployer = deployer;
+    this.#random = random;
+    this.#here = here;
+  }
+
+  /** Yields a tar archive of a directory; fails in the end where it is not whole. What uses it runs again by then. */
+  async *read(
+    ref: ServiceRef,
+    { directory, isRunning, tell, by }: ExportOptions & Asking,
+    signal: AbortSignal,
+  ): AsyncGenerator<Uint8Array> {
+    const { clock, membership, store } = this.#context;
+    const state = await requireService(store, ref, membership);
+    const found = findDirectory(state, directory);
+    const peer = await this.#peerOf(found);
+    const id = sharedId(ref, directory);
+    const ask = async (request: CopyRequest) =>
+      receiveAnswer(clock, await peer.copyData(id, request));
+    const sizeBytes = await endOf<number>(await ask({ ask: "size" }));
+    const hold = isRunning ? undefined : await this.#stop(state, [found], by);
+    try {
+      if (hold) {
+        const names = hold.instances.map((each) => each.id).join(", ");
+        tell(`Stopping ${names} while the data is copied (${formatBytes(sizeBytes)})`);
+        await this.#untilStopped(hold, signal);
+      }
+      const archive = await ask({ ask: "archive" });
+      let next = await unlessAborted(archive, signal);
+      for (; !next.done; next = await unlessAborted(archive, signal)) yield next.value;
+      const complaints = next.value as unknown as readonly string[];
+      if (complaints.length > 0 && !isRunning) refuseIncomplete(found, complaints.join("; "));
+      for (const each of complaints) tell(`Changed while it was read: ${each}`);
+      if (hold) await this.#checkStopped(hold, found);
+    } finally {
+      if (hold) await this.#start(hold.ref, hold.id);
+    }
+  }
+
+  /** Reads directories of this host while what uses them is stopped; fails where it has run meanwhile. */
+  async whileStopped(
+    state: ServiceState,
+    directories: readonly Instance[],
+    read: () => Promise<void>,
+    { by, signal }: Asking & { readonly signal: AbortSignal },
+  ): Promise<void> {
+    const hold = await this.#stop(state, directories, by);
+    if (hold === undefined) return await read();
+    const end = this.#noteRead(sharedId(state.ref, directories[0].id));
+    try {
+      await this.#untilStopped(hold, signal);
+      await read();
+      await this.#checkStopped(hold, directories[0]);
+    } finally {
+      end();
+      await this.#start(hold.ref, hold.id);
+    }
+  }
+
+  /** Returns how to say that the reading is over. */
+  #noteRead(id: string): () => void {
+    this.#reads.set(id, (this.#reads.get(id) ?? 0) + 1);
+    let isOpen = true;
+    return () => {
+      if (isOpen) this.#reads.set(id, this.#reads.get(id)! - 1);
+      if (this.#reads.get(id) === 0) this.#reads.delete(id);
+      isOpen = false;
+    };
+  }
+
+  /** Notes that an archive is read here for as long as the stream is open. */
+  watching(id: string, archive: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
+    const end = this.#noteRead(id);
+    const reader = archive.getReader();
+    // Also where it is given up because nobody takes it.
+    reader.closed.then(end, end);
+    return new ReadableStream<Uint8Array>({
+      async pull(controller) {
+        const next = await reader.read();
+        if (next.done) controller.close();
+        else controller.enqueue(next.value);
+      },
+      cancel: (reason) => reader.cancel(reason),
+    }, { highWaterMark: 0 });
+  }
+
+  /** Sees to it that what is stopped here for an export is started, whatever becomes of whoever has asked for it. */
+  see(state: ServiceState): void {
+    for (const hold of holdsIn(state, this.#context.host)) {
+      if (this.#watched.has(hold)) continue;
+      this.#watched.add(hold);
+      void this.#watch(state.ref, hold).finally(() => this.#watched.delete(hold));
+    }
+  }
+
+  /** Ends the watching: the agent's next life takes it up. */
+  stop(): void {
+    this.#over.abort();
+  }
+
+  async #watch(ref: ServiceRef, hold: string): Promise<void> {
+    const { clock, host, logger, membership, store } = this.#context;
+    const { signal } = this.#over;
+    const prefix = sharedId(ref, "").replace(/[^.]*$/, "");
+    for (let readMs = clock.monotonicMs(); !signal.aborted;) {
+      await clock.sleep(watchEveryMs, signal).catch(() => {});
+      if (signal.aborted) return;
+      try {
+        const state = await readServiceState(store, ref, membership);
+        if (!holdsIn(state, host).includes(hold)) return;
+        const isStopping = state.instances.some((each) =>
+          each.host === host && each.stopped?.hold === hold && phaseOf(state, each) !== "stopped"
+        );
+        const isRead = [...this.#reads.keys()].some((each) => each.startsWith(prefix));
+        if (isStopping || isRead) readMs = clock.monotonicMs();
+        else if (clock.monotonicMs() - readMs >= silenceMs) return await this.#start(ref, hold);
+      } catch (error) {
+        const { what, why } = toProblem(
+          error,
+          "start the instances that were stopped for an export",
+        );
+        logger.log("warning", what, { ...ref, why });
+      }
+    }
+  }
+
+  async #stop(
+    state: ServiceState,
+    directories: readonly Instance[],
+    by: string | undefined,
+  ): Promise<Hold | undefined> {
+    const { ref } = state;
+    const id = this.#random.bytes(idBytes).toHex();
+    const stopped = { ...askedNow(this.#context, by), hold: id };
+    const { plan } = await this.#deployer.change(ref, { action: "stop-for-export" }, (now) => {
+      const users = directories
+        .flatMap((each) => usersOfData(now.graph!.spec.clout, now.instances, each))
+        // What somebody has stopped stays so; another export that holds it loses it to this one.
+        .filter((each) => each.want === "running" || each.stopped?.hold !== undefined);
+      return users.length === 0
+        ? undefined
+        : { stops: new Map(users.map((each) => [each.id, stopped])) };
+    }, { by });
+    const instances = plan?.service.instances.filter((each) => each.stopped?.hold === id) ?? [];
+    return instances.length === 0 ? undefined : { id, ref, instances };
+  }
+
+  async #untilStopped({ id, ref, instances }: Hold, signal: AbortSignal): Promise<void> {
+    const { clock, membership, store } = this.#context;
+    for (;;) {
+      signal.throwIfAborted();
+      const state = await readServiceState(store, ref, membership);
+      const held = state.instances.filter((each) => each.stopped?.hold === id);
+      if (held.length < instances.length) refuseStarted(instances);
+      const generation = state.graph!.generation;
+      const isDone = held.every((each) =>
+        phaseOf(state, each) === "stopped" &&
+        (state.observed.get(each.host)?.acted ?? 0) >= generation
+      );
+      if (isDone) return;
+      const lost = held.find((each) => state.away.has(each.host));
+      if (lost) refuseDown(lost);
+      await clock.sleep(lookEveryMs, signal);
+    }
+  }
+
+  /** Fails where something has run meanwhile: what it wrote may be there in part. */
+  async #checkStopped({ ref, instances }: Hold, directory: Instance): Promise<void> {
+    const { membership, store } = this.#context;
+    const now = await requireService(store, ref, membership, "newest");
+    const hasRun = instances.filter(({ id, revision, epoch }) =>
+      !now.instances.some((each) =>
+        each.id === id && each.want === "stopped" && each.revision === revision &&
+        each.epoch === epoch
+      )
+    );
+    if (hasRun.length > 0) refuseIncomplete(directory, whyStarted(hasRun));
+  }
+
+  async #start(ref: ServiceRef, hold: string): Promise<void> {
+    await this.#deployer.change(ref, { action: "start-after-export" }, ({ instances }) => {
+      const held = instances.filter((each) => each.stopped?.hold === hold);
+      return held.length === 0
+        ? undefined
+        : { stops: new Map(held.map((each) => [each.id, undefined])) };
+    });
+  }
+
+  async #peerOf(directory: Instance): Promise<PeerUseCases> {
+    const { host: self, membership, peers, store } = this.#context;
+    const { host } = directory;
+    if (host === self) return this.#here();
+    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
+    const liveness = membership.liveness(host);
+    if (api === undefined || liveness === "dead" || liveness === "left") refuseDown(directory);
+    return peers.of({ id: host, api });
+  }
+}
+
+/** Returns the exports that something is stopped for on a host. */
+function holdsIn({ instances }: ServiceState, host: string): string[] {
+  const holds = instances.flatMap((each) =>
+    each.host === host && each.want === "stopped" ? each.stopped?.hold ?? [] : []
+  );
+  return [...new Set(holds)];
+}
+
+function findDirectory(state: ServiceState, wanted: string): Instance {
+  const holds = [...state.observed.values()].flatMap(({ holds = [] }) => holds);
+  const ids = [...new Set(holds.map(({ directory }) => directory.id))];
+  const found = state.instances.find(({ id, want }) => id === wanted && want !== "absent");
+  if (found && ids.includes(wanted)) return found;
+  const service = formatServiceRef(state.ref);
+  fail("AGENT_DATA_UNKNOWN", {
+    what: `Service "${service}" has no data in "${wanted}"`,
+    ...(found && { why: "It has no data that belongs to the service" }),
+    fix: didYouMean(wanted, ids) ??
+      (ids.length > 0 ? `It has: ${ids.join(", ")}` : "See: khutulun data list"),
+  });
+}
+
+/** Returns what comes next; whoever wants no more does not wait for it. */
+async function unlessAborted(
+  archive: AsyncGenerator<Uint8Array, unknown>,
+  signal: AbortSignal,
+): Promise<IteratorResult<Uint8Array, unknown>> {
+  const aborted = Promise.withResolvers<never>();
+  const end = () => {
+    archive.return(undefined).catch(() => {});
+    aborted.reject(signal.reason);
+  };
+  signal.addEventListener("abort", end, { once: true });
+  if (signal.aborted) end();
+  try {
+    return await Promise.race([archive.next(), aborted.promise]);
+  } finally {
+    signal.removeEventListener("abort", end);
+  }
+}
+
+async function endOf<End>(answer: AsyncGenerator<Uint8Array, unknown>): Promise<End> {
+  for (;;) {
+    const next = await answer.next();
+    if (next.done) return next.value as End;
+  }
+}
+
+function refuseDown({ id, host }: Instance): never {
+  fail("AGENT_DATA_EXPORT", {
+    what: `Cannot export the data of ${id}`,
+    where: { host, subject: id },
+    why: `Host "${host}", which has it, is down`,
+    fix: `Start host "${host}", then try again`,
+  });
+}
+
+function refuseStarted(instances: readonly Instance[]): never {
+  fail("AGENT_DATA_EXPORT", {
+    what: "Cannot export the data",
+    why: whyStarted(instances),
+    fix: "Try again",
+  });
+}
+
+function whyStarted(instances: readonly Instance[]): string {
+  return `${instances.map(({ id }) => id).join(", ")} was started meanwhile`;
+}
+
+function refuseIncomplete({ id }: Instance, why: string): never {
+  fail("AGENT_DATA_EXPORT", {
+    what: `The export of ${id} is not complete`,
+    where: { subject: id },
+    why,
+    fix: "Try again",
+  });
+}

@@ -1,0 +1,101 @@
+import { compareStrings, formatServiceRef } from "../../../../base/mod.ts";
+import type { HoldSpec } from "../../../../store/mod.ts";
+import type { Copy } from "../directories/earlier_data.ts";
+import { usersOfData } from "../restore/restore_data.ts";
+import {
+  isDirectory,
+  isRemoved,
+  observedItem,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import type { DataView } from "./requests.ts";
+
+const order = { used: 0, rest: 1, left: 2, aside: 3, purging: 4 } as const;
+
+/** Returns the directories of services and copies that were set aside, in the order in which lists show them. */
+export function viewData(states: readonly ServiceState[], copies: readonly Copy[]): DataView[] {
+  return [...states.flatMap(directoriesOf), ...copies.map(viewCopy)].sort((a, b) =>
+    compareStrings(formatServiceRef(a.ref), formatServiceRef(b.ref)) ||
+    compareStrings(a.directory, b.directory) || order[a.state] - order[b.state] ||
+    compareStrings(a.host, b.host)
+  );
+}
+
+/** Returns data that was set aside as lists show it. */
+export function viewCopy(copy: Copy): DataView {
+  const { namespace, service, item, host, path, aside, at, ageHours, until, sizeBytes, unmounted } =
+    copy;
+  return {
+    ref: { namespace, service },
+    directory: item,
+    host,
+    // Data without a day of deletion is still in its place.
+    path: until === undefined ? path : aside,
+    state: copy.purging ? "purging" : until === undefined ? "left" : "aside",
+    usedBy: [],
+    copy: copy.copy,
+    at,
+    ...(ageHours !== undefined && { ageHours }),
+    ...(until !== undefined && { until }),
+    ...(sizeBytes !== undefined && { sizeBytes }),
+    ...(unmounted !== undefined && { unmounted }),
+  };
+}
+
+/** Returns the directories that a service uses, and those that it has left on hosts that are down. */
+function directoriesOf(state: ServiceState): DataView[] {
+  const { ref, graph, instances, away } = state;
+  if (graph === undefined) return [];
+  const { clout } = graph.spec;
+  const used = instances.flatMap((each): DataView[] => {
+    const isLeft = each.want === "absent" && away.has(each.host) && !isRemoved(state, each);
+    if (!isDirectory(state, each) || (each.want === "absent" && !isLeft)) return [];
+    const seen = state.observed.get(each.host)?.items.find(({ id }) => id === each.id) ??
+      (isLeft ? undefined : observedItem(state, each.id));
+    // A host that went down after the service changed has only told which data it has.
+    const kept = state.observed.get(each.host)?.holds?.find(({ directory }) =>
+      directory.id === each.id
+    );
+    const path = seen?.attributes.path ?? kept?.path;
+    return [{
+      ref,
+      directory: each.id,
+      host: each.host,
+      ...(typeof path === "string" && { path }),
+      state: isLeft ? "left" : "used",
+      usedBy: isLeft ? [] : usersOfData(clout, instances, each).map(({ id }) => id),
+      ...unmountedOf(state, each.host, kept),
+    }];
+  });
+  return [...used, ...atRest(state, used)];
+}
+
+/** Returns where the disk of a directory is normally mounted, if it is missing. This is unknown while the host is down. */
+function unmountedOf(
+  { away }: ServiceState,
+  host: string,
+  kept: HoldSpec | undefined,
+): Pick<DataView, "unmounted"> {
+  return kept?.unmounted === undefined || away.has(host) ? {} : { unmounted: kept.unmounted };
+}
+
+/** Returns the other directories that hosts have kept in place: no instance uses them now. */
+function atRest(state: ServiceState, used: readonly DataView[]): DataView[] {
+  const { ref, observed, away } = state;
+  const holds = [...observed].flatMap(([host, { holds = [] }]) =>
+    holds.map((each) => ({ ...each, host }))
+  );
+  return holds.flatMap((kept): DataView[] => {
+    const { directory: { id, epoch }, users, path, host } = kept;
+    if (used.some((each) => each.directory === id && each.host === host)) return [];
+    const isOlder = holds.some((other) =>
+      other.directory.id === id && other.directory.epoch > epoch
+    );
+    // An older one on a host that is up is being set aside.
+    if (isOlder && !away.has(host)) return [];
+    const use = isOlder
+      ? { state: "left" as const, usedBy: [] }
+      : { state: "rest" as const, usedBy: users };
+    return [{ ref, directory: id, host, path, ...use, ...unmountedOf(state, host, kept) }];
+  });
+}

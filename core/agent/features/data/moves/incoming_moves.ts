@@ -1,0 +1,365 @@
+import {
+  fail,
+  formatServiceRef,
+  parseEndpoint,
+  ProblemError,
+  type ServiceRef,
+  toProblem,
+} from "../../../../base/mod.ts";
+import type { CopyProgress } from "../../../../copy/mod.ts";
+import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
+import { FileError } from "../../../../ports/mod.ts";
+import type { MarkSpec } from "../../../../store/mod.ts";
+import type { MoveStage } from "../../../runtime/context/happenings.ts";
+import { type CopiedService, copyOf, pathOf } from "../directories/copy_of.ts";
+import { movedKey, movedWith, sharedId } from "../directories/moved_data.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import type { MoveDesk } from "./move_desk.ts";
+
+/** So many moves copy to a host at the same time; others wait for their turn. */
+const movesMax = 2;
+/** The program is stopped once a round takes no longer than that, or after so many. */
+const shortRoundMs = 5_000;
+const roundsMax = 3;
+/** How often it is compared again what another round had to mend. */
+const comparisonsMax = 3;
+const holdEveryMs = 10_000;
+const stopEveryMs = 200;
+const tellEveryMs = 30_000;
+const againMinMs = 5_000;
+const againMaxMs = 5 * 60_000;
+
+/** Nothing comes of trying again: somebody has to do something, and to ask for the move again. */
+const finalCodes: ReadonlySet<string> = new Set([
+  "COPY_DISK_FULL",
+  "COPY_IN_THE_WAY",
+  "COPY_MOUNT_BELOW",
+  "COPY_NO_ROOM",
+  "COPY_OWNER_MISSING",
+  "COPY_TOOLS",
+  "PLAN_REFUSED",
+]);
+
+interface Task {
+  readonly key: string;
+  readonly over: AbortController;
+  readonly ended: Promise<void>;
+}
+
+/**
+ * Brings data here that instances are to go on with on this host: the graph says so (`Instance.moves`). Copies are made while the
+ * program runs on; then its host stops it, the last difference comes over, and that host writes the graph in which the instance is
+ * here. Until then its own data counts.
+ *
+ * All of it may be cut short anywhere: the next look at the service takes it up again.
+ */
+export class IncomingMoves {
+  readonly #context: DeployContext;
+  readonly #desk: Pick<MoveDesk, "giveUp">;
+  /** By move. */
+  readonly #tasks = new Map<string, Task>();
+  /** Copies that are being removed, by their names. */
+  readonly #clearing = new Map<string, Promise<void>>();
+  #underway = 0;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(context: DeployContext, desk: Pick<MoveDesk, "giveUp">) {
+    this.#context = context;
+    this.#desk = desk;
+  }
+
+  /** Takes up what a service's graph wants moved here, and leaves off what it no longer wants. */
+  see(state: ServiceState): void {
+    const { host } = this.#context;
+    const key = formatServiceRef(state.ref);
+    const wanted = state.instances.filter((each) =>
+      each.want !== "absent" && each.moves?.to === host && each.host !== host
+    );
+    for (const [id, task] of this.#tasks) {
+      const isWanted = wanted.some(({ moves }) => moves!.id === id);
+      if (task.key === key && !isWanted) task.over.abort();
+    }
+    void this.#clear(state).catch((error) => {
+      const { what, why } = toProblem(error, "remove the copy of a cancelled move");
+      this.#context.logger.log("warning", what, { why });
+    });
+    for (const instance of wanted) {
+      const { id } = instance.moves!;
+      if (this.#tasks.has(id)) continue;
+      const over = new AbortController();
+      const ended = this.#run(state, instance, over.signal).finally(() => this.#tasks.delete(id));
+      this.#tasks.set(id, { key, over, ended });
+    }
+  }
+
+  /** Returns the services of which anything was copied here that is no data of theirs yet, or no more. */
+  async copied(): Promise<ServiceRef[]> {
+    return (await this.#copies()).map((name) => {
+      const [, namespace, service] = name.split(".");
+      return { namespace, service };
+    });
+  }
+
+  /** Ends all that is under way, for now. */
+  stop(): void {
+    for (const { over } of this.#tasks.values()) over.abort();
+  }
+
+  async #run(state: ServiceState, instance: Instance, signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#context;
+    let said = "";
+    for (let waitMs = againMinMs; !signal.aborted; waitMs = Math.min(waitMs * 2, againMaxMs)) {
+      try {
+        // What an earlier move has left may be in the same place, or on a disk that is not mounted.
+        await this.#clear(state);
+        await this.#inTurn(() => this.#move(state, instance, signal));
+        return;
+      } catch (error) {
+        if (signal.aborted) break;
+        const found = toProblem(error, `move ${instance.id} here`);
+        if (finalCodes.has(found.code)) {
+          await this.#discard(state, instance).catch(() => {});
+          const why = [found.what, found.why, found.fix].filter(Boolean).join(". ");
+          await this.#desk.giveUp(state, instance, why).catch((failure) => {
+            logger.log("warning", toProblem(failure, "cancel a move").what, { ...state.ref });
+          });
+          return;
+        }
+        const why = found.why ?? found.what;
+        if (why !== said) {
+          await this.#tell(state, instance, { stage: "waiting", why: `${found.what}; ${why}` });
+        }
+        said = why;
+        await clock.sleep(waitMs, signal).catch(() => {});
+      }
+    }
+  }
+
+  async #move(state: ServiceState, instance: Instance, signal: AbortSignal): Promise<void> {
+    const { ref } = state;
+    const now = await requireService(this.#context.store, ref, this.#context.membership, "newest");
+    const there = now.instances.find(({ id, moves }) => id === instance.id && moves);
+    const { id: move, bytesPerSecond, isThorough } = instance.moves!;
+    if (there?.moves?.id !== move) return;
+    const peer = await this.#peerOf(there);
+    const { directories } = movedWith(now, there);
+    for (const { directory } of directories) await this.#checkDisk(now, directory);
+    const copies = directories.map(({ directory }) =>
+      copyOf(this.#context, serviceOf(now), { move, directory: directory.id, peer })
+    );
+    const onProgress = this.#teller(now, there, "copied");
+    const onCompared = this.#teller(now, there, "compared");
+    const limits = {
+      ...(bytesPerSecond !== undefined && { bytesPerSecondMax: bytesPerSecond }),
+      onProgress,
+    };
+    for (const copy of copies) await copy.takeBack();
+    for (const copy of copies) await copy.check(signal);
+    await this.#tell(now, there, { stage: "copying" });
+    for (const copy of copies) {
+      for (let round = 1; round <= roundsMax; round++) {
+        if ((await copy.round(signal, limits)).durationMs < shortRoundMs) break;
+      }
+    }
+    const step = { ref, instance: there.id, move };
+    const over = new AbortController();
+    const both = AbortSignal.any([signal, over.signal]);
+    try {
+      const hold = await this.#stop(peer, step, both);
+      void this.#keepStopped(peer, step, both);
+      await this.#tell(now, there, { stage: "stopped" });
+      for (const copy of copies) {
+        await copy.round(signal, { ...limits, isLast: true });
+        for (let comparison = 1;; comparison++) {
+          try {
+            await copy.compare(signal, { onProgress: onCompared, isThorough: isThorough === true });
+            break;
+          } catch (error) {
+            const isOther = error instanceof ProblemError && error.problem.code === "COPY_DIFFERS";
+            if (!isOther || comparison === comparisonsMax) throw error;
+            await copy.round(signal, { ...limits, isLast: true });
+          }
+        }
+        await copy.place();
+      }
+      const { generation } = await peer.moveStep({ ...step, step: "finish", hold });
+      const { options: { hostName: to }, recorder } = this.#context;
+      const data = { move, to, generation: generation ?? 0 };
+      await recorder.record({ ref, item: there.id, type: "handed-over", data });
+    } catch (error) {
+      await peer.moveStep({ ...step, step: "release" }).catch(() => {});
+      throw error;
+    } finally {
+      over.abort();
+    }
+  }
+
+  /** Fails if the disk of a directory is not mounted: a copy below the mount point would be hidden when the disk returns. */
+  async #checkDisk(
+    state: ServiceState,
+    { id, vertex }: Pick<Instance, "id" | "vertex">,
+  ): Promise<void> {
+    const { disks, options } = this.#context;
+    const service = serviceOf(state);
+    const path = pathOf(service, id, options.paths.data);
+    if (isMountedByService(service.clout, vertex, path)) return;
+    const disk = await disks.missing(path);
+    if (disk === undefined) return;
+    fail("COPY_UNMOUNTED", {
+      what: `Cannot copy to "${path}"`,
+      why: `It is on the file system of "${disk.at}", which is not mounted`,
+      fix: "Mount it: the copy then starts automatically",
+    });
+  }
+
+  /** Has the other host stop what writes to the data. Returns what names the time since when it is. */
+  async #stop(
+    peer: PeerUseCases,
+    step: { ref: ServiceState["ref"]; instance: string; move: string },
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    for (;;) {
+      const { isStopped, hold } = await peer.moveStep({ ...step, step: "stop" });
+      if (isStopped) return hold;
+      signal.throwIfAborted();
+      await this.#context.clock.sleep(stopEveryMs, signal);
+    }
+  }
+
+  async #keepStopped(
+    peer: PeerUseCases,
+    step: { ref: ServiceState["ref"]; instance: string; move: string },
+    signal: AbortSignal,
+  ): Promise<void> {
+    while (!signal.aborted) {
+      await this.#context.clock.sleep(holdEveryMs, signal).catch(() => {});
+      if (!signal.aborted) await peer.moveStep({ ...step, step: "stop" }).catch(() => {});
+    }
+  }
+
+  /** Removes what was copied for moves that somebody has given up, also while this agent did not run. */
+  async #clear(state: ServiceState): Promise<void> {
+    for (const name of await this.#copies()) {
+      const move = name.slice(0, name.indexOf("."));
+      const directory = state.instances.find(({ id }) =>
+        name === `${move}.${sharedId(state.ref, id)}`
+      );
+      if (directory === undefined || wants(state, move)) continue;
+      const clearing = this.#clearing.get(name) ??
+        this.#clearOne(state, { move, directory }).finally(() => this.#clearing.delete(name));
+      this.#clearing.set(name, clearing);
+      await clearing;
+    }
+  }
+
+  /** Names of copies: the move, then `sharedId` of the directory. */
+  #copies(): Promise<readonly string[]> {
+    const { files, options } = this.#context;
+    return files.list(`${options.own}/copies`).catch(nothingThere);
+  }
+
+  async #clearOne(
+    state: ServiceState,
+    { move, directory }: { readonly move: string; readonly directory: Instance },
+  ): Promise<void> {
+    await this.#tasks.get(move)?.ended;
+    const { membership, store } = this.#context;
+    if (wants(await requireService(store, state.ref, membership, "newest"), move)) return;
+    const copy = copyOf(this.#context, serviceOf(state), { move, directory: directory.id });
+    // What a program here has been started on is no copy any more, whatever became of the move.
+    const used = await this.#usedHere(state, directory);
+    if (used) {
+      const unmounted = await copy.unmounted();
+      const isUsed = used.restored === movedKey(move) || used.inode === unmounted?.inode;
+      // It would be taken for the data once its disk is back.
+      if (unmounted && !isUsed) {
+        await this.#context.copies.awaitDisk(state.ref, directory.id, unmounted);
+      }
+      return await copy.forget();
+    }
+    await copy.takeBack();
+    await copy.discard();
+  }
+
+  /** Returns what is noted of a directory that programs here write to. */
+  async #usedHere({ ref }: ServiceState, { id }: Instance): Promise<MarkSpec | undefined> {
+    const { marks = [] } = await this.#context.own.marks(ref).read() ?? {};
+    return marks.find(({ directory, leaves }) => directory.id === id && !leaves);
+  }
+
+  /** Removes what was copied for a move that comes to nothing. */
+  async #discard(state: ServiceState, instance: Instance): Promise<void> {
+    const { id: move } = instance.moves!;
+    for (const { directory } of movedWith(state, instance).directories) {
+      const copy = copyOf(this.#context, serviceOf(state), { move, directory: directory.id });
+      await copy.takeBack();
+      await copy.discard();
+    }
+  }
+
+  async #peerOf({ id, host }: Instance): Promise<PeerUseCases> {
+    const { membership, peers, store } = this.#context;
+    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
+    const liveness = membership.liveness(host);
+    if (api !== undefined && liveness !== "dead" && liveness !== "left") {
+      return peers.of({ id: host, api });
+    }
+    return fail("AGENT_PEER_UNREACHABLE", {
+      what: `Cannot copy the data of ${id}`,
+      where: { host, subject: id },
+      why: `Host "${host}", which has it, is down`,
+      fix: "Nothing to do: the move continues when the host returns",
+    });
+  }
+
+  async #tell({ ref }: ServiceState, { id, moves }: Instance, at: MoveStage): Promise<void> {
+    const { options: { hostName: to }, recorder } = this.#context;
+    const data = { move: moves!.id, to, ...at };
+    await recorder.record({ ref, item: id, type: "moving", data });
+  }
+
+  /** Returns what tells of a long copy now and then. */
+  #teller(
+    state: ServiceState,
+    instance: Instance,
+    stage: "copied" | "compared",
+  ): (progress: CopyProgress) => void {
+    const { clock } = this.#context;
+    let toldMs = clock.monotonicMs();
+    return ({ bytes, bytesDone, bytesPerSecond }) => {
+      if (clock.monotonicMs() - toldMs < tellEveryMs) return;
+      toldMs = clock.monotonicMs();
+      void this.#tell(state, instance, { stage, bytes, bytesDone, bytesPerSecond });
+    };
+  }
+
+  /** Waits until fewer others are under way. */
+  async #inTurn(work: () => Promise<void>): Promise<void> {
+    while (this.#underway >= movesMax) {
+      await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    }
+    this.#underway++;
+    try {
+      await work();
+    } finally {
+      this.#underway--;
+      this.#waiting.shift()?.();
+    }
+  }
+}
+
+/** Whether a service still waits for a move, or is to go on with what it has brought. */
+function wants({ instances }: ServiceState, move: string): boolean {
+  return instances.some(({ moves, restores }) => moves?.id === move || restores === movedKey(move));
+}
+
+function serviceOf({ ref, graph, instances }: ServiceState): CopiedService {
+  return { ref, clout: graph!.spec.clout, instances };
+}
+
+function nothingThere(error: unknown): readonly string[] {
+  if (error instanceof FileError && error.code === "ENOENT") return [];
+  throw error;
+}

@@ -1,0 +1,267 @@
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  hasErrors,
+  ProblemError,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { followsOf, type Instance, mountedType } from "../../../../plan/mod.ts";
+import type { Random } from "../../../../ports/mod.ts";
+import type { GenerationCause } from "../../../runtime/context/happenings.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { copiesOf, type Copy } from "../directories/earlier_data.ts";
+import { movedWith, restoredBy } from "../directories/moved_data.ts";
+import type { MoveRef } from "../directories/outgoing_moves.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import type { Redraft } from "../../../engine/deploy/draft.ts";
+import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
+import { findHost } from "../../../runtime/members/find_host.ts";
+import type { MoveAnswer, MoveStep } from "../../../runtime/members/peers.ts";
+import {
+  observedItem,
+  requireService,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import type { MoveOptions } from "./requests.ts";
+
+const idBytes = 6;
+
+/** What is done about a move beside the copying: it is asked for, and written into the graph when the data has arrived. */
+export class MoveDesk {
+  readonly #context: DeployContext;
+  readonly #deployer: Pick<Deployer, "change">;
+  readonly #random: Random;
+
+  constructor(context: DeployContext, deployer: Pick<Deployer, "change">, random: Random) {
+    this.#context = context;
+    this.#deployer = deployer;
+    this.#random = random;
+  }
+
+  /**
+   * Moves an instance to another host, with what it has written. Without data it goes at once; else that host copies it first. To
+   * its own host means that a move is given up.
+   */
+  async move(ref: ServiceRef, options: MoveOptions & Asking): Promise<DeployAnswer> {
+    const { instance, by, bytesPerSecond, isThorough } = options;
+    const to = options.to === undefined
+      ? await this.#choose(ref, instance)
+      : await findHost(this.#context.store, options.to);
+    const id = this.#random.bytes(idBytes).toHex();
+    const move = {
+      id,
+      to,
+      ...(bytesPerSecond !== undefined && { bytesPerSecond }),
+      ...(isThorough && { isThorough }),
+    };
+    const placed = (state: ServiceState): Redraft => {
+      const moved = movedWith(state, find(state, instance));
+      const sentTo = new Map(moved.instances.map((each) => [each.id, to]));
+      return { sentTo, restores: restoredBy(moved, move) };
+    };
+    const isCopied = (state: ServiceState) =>
+      movedWith(state, find(state, instance)).directories.length > 0;
+    let from = to;
+    // That it would find no place there is to be known before anything is copied.
+    const trial = await this.#deployer.change(ref, { action: "move", instance, to }, (state) => {
+      from = find(state, instance).host;
+      return from === to ? undefined : placed(state);
+    }, { dryRun: true });
+    if (hasErrors(trial.problems)) return trial;
+    const cause: GenerationCause = from === to
+      ? { action: "cancel-move", instance }
+      : { action: "move", instance, from, to };
+    const there = (await copiesOf(this.#context.store, ref)).filter(({ host }) => host === to);
+    return await this.#deployer.change(ref, cause, (state) => {
+      const now = find(state, instance);
+      if (now.host === to) return now.moves && { moves: new Map([[instance, undefined]]) };
+      if (!isCopied(state)) return placed(state);
+      this.#refuseDown(now);
+      refuseMounted(state, now);
+      refuseUnmounted(state, now);
+      refuseHidden(now, there);
+      return { moves: new Map([[instance, move]]) };
+    }, { by });
+  }
+
+  /** Answers the host that copies. */
+  async step({ step, hold = "", ...ref }: MoveStep): Promise<MoveAnswer> {
+    const { membership, outgoing, store } = this.#context;
+    if (step === "finish") {
+      const { generation } = await outgoing.finish(ref, hold, () => this.finish(ref));
+      return { isStopped: true, generation };
+    }
+    if (step === "release") {
+      outgoing.release(ref);
+      return { isStopped: false };
+    }
+    const isSeen = outgoing.isSeen(ref); // before the state is read
+    const state = await requireService(store, ref.ref, membership);
+    const now = find(state, ref.instance);
+    if (now.moves?.id !== ref.move) refuseOther(ref.instance);
+    const held = outgoing.hold(ref, movedWith(state, now).instances.map(({ id }) => id));
+    return { isStopped: isSeen && this.isStopped(state, ref.instance), hold: held };
+  }
+
+  /** Writes the graph in which the instance is on its new host. Its data is there, whole. */
+  async finish({ ref, instance, move }: MoveRef): Promise<DeployAnswer> {
+    let to = "";
+    const cause = { action: "finish-move", instance } as const;
+    const answer = await this.#deployer.change(ref, cause, (state) => {
+      const now = find(state, instance);
+      if (now.moves?.id !== move) refuseOther(instance);
+      const moved = movedWith(state, now);
+      to = now.moves.to;
+      return {
+        sentTo: new Map(moved.instances.map((each) => [each.id, to])),
+        restores: restoredBy(moved, now.moves),
+      };
+    });
+    const refused = answer.problems.find(({ severity }) => severity === "error");
+    if (refused === undefined) return answer;
+    if (this.#context.membership.liveness(to) === "alive") throw new ProblemError(refused);
+    return fail("AGENT_MOVE", {
+      what: `Cannot move ${instance} yet`,
+      where: { host: to, subject: instance },
+      why: `Host "${to}" does not answer`,
+      fix: "Nothing to do: the agent tries again automatically",
+    });
+  }
+
+  /** Gives a move up that cannot be done, and says why. */
+  async giveUp({ ref }: ServiceState, { id, moves }: Instance, why: string): Promise<void> {
+    await this.#deployer.change(
+      ref,
+      { action: "cancel-move", instance: id },
+      (state) =>
+        state.instances.some((each) => each.id === id && each.moves?.id === moves?.id)
+          ? { moves: new Map([[id, undefined]]) }
+          : undefined,
+    );
+    await this.#context.recorder.record({
+      ref,
+      item: id,
+      type: "move-failed",
+      data: { move: moves!.id, why },
+    });
+  }
+
+  /** Whether an instance and all that share its data are stopped here. */
+  isStopped(state: ServiceState, instance: string): boolean {
+    return movedWith(state, find(state, instance)).instances.every(({ id }) =>
+      observedItem(state, id)?.phase === "stopped"
+    );
+  }
+
+  /** Finds a host that takes an instance with all that goes along. */
+  async #choose(ref: ServiceRef, instance: string): Promise<string> {
+    let moved: readonly Instance[] = [];
+    const { plan, problems } = await this.#deployer.change(
+      ref,
+      { action: "place-again" },
+      (state) => {
+        moved = movedWith(state, find(state, instance)).instances;
+        return { unbound: new Set(moved.map(({ id }) => id)) };
+      },
+      { dryRun: true },
+    );
+    const found = plan?.service.instances.find(({ id, want }) =>
+      id === instance && want !== "absent"
+    );
+    const from = moved.find(({ id }) => id === instance)?.host;
+    if (found && found.host !== from) return found.host;
+    const cause = problems.find(({ where }) => where?.subject === instance);
+    fail("AGENT_MOVE", {
+      what: `Cannot move ${instance}: no other host takes it`,
+      where: { subject: instance },
+      why: cause?.why ?? "It fits where it is, and no other host is better",
+      // What is refused as a whole is refused for a host that is named too.
+      fix: cause?.severity === "error" && cause.fix !== undefined
+        ? cause.fix
+        : `Name a host: khutulun service move ${formatServiceRef(ref)} ${instance} --to HOST`,
+    });
+  }
+
+  #refuseDown({ id, host }: Instance): void {
+    const liveness = this.#context.membership.liveness(host);
+    if (liveness !== "dead" && liveness !== "left") return;
+    fail("AGENT_MOVE", {
+      what: `Cannot move ${id}`,
+      where: { host, subject: id },
+      why: `Host "${host}", which has its data, is down`,
+      fix: `Start host "${host}", then try again`,
+    });
+  }
+}
+
+/** Fails where the data is on a disk that the template has mounted: its new host would mount its own over the copy. */
+function refuseMounted(state: ServiceState, instance: Instance): void {
+  const { vertexes } = state.graph!.spec.clout;
+  for (const { directory: { id, vertex } } of movedWith(state, instance).directories) {
+    const node = vertexes.get(vertex);
+    if (node === undefined || mountedType(node) === undefined) continue;
+    fail("AGENT_MOVE", {
+      what: `Cannot move ${instance.id}: its data is on a disk that is mounted for it`,
+      where: { host: instance.host, subject: instance.id },
+      why: `The template has "${node.properties.get("source")}" mounted for ${id}`,
+      fix: "Keep data on a network file system where its instances have to move",
+    });
+  }
+}
+
+/** Fails where the disk with the data is not mounted: nothing could be copied. */
+function refuseUnmounted(state: ServiceState, instance: Instance): void {
+  const { id, host } = instance;
+  const { holds = [] } = state.observed.get(host) ?? {};
+  for (const { directory } of movedWith(state, instance).directories) {
+    const kept = holds.find((each) => each.directory.id === directory.id);
+    if (kept?.unmounted === undefined) continue;
+    const restore = `khutulun data restore ${formatServiceRef(state.ref)} ${directory.id}`;
+    fail("AGENT_MOVE", {
+      what: `Cannot move ${id}: the disk with its data is missing`,
+      where: { host, subject: id },
+      why: `"${kept.path}" is on the file system of "${kept.unmounted}", which is not mounted`,
+      fix:
+        "Mount it, then try again. If the disk will not return, start with an empty directory: " +
+        `${restore} --empty --to HOST --confirm`,
+    });
+  }
+}
+
+/** Fails where the new host lacks a disk that has earlier data of the service: the copy would be hidden once that is mounted. */
+function refuseHidden({ id }: Instance, there: readonly Copy[]): void {
+  const away = there.find(({ unmounted }) => unmounted !== undefined);
+  if (away === undefined) return;
+  const { host, item, unmounted, namespace, service } = away;
+  const purge = `khutulun data purge ${formatServiceRef({ namespace, service })} ${item} --confirm`;
+  fail("AGENT_MOVE", {
+    what: `Cannot move ${id}: a disk of its new host is missing`,
+    where: { host, subject: id },
+    why: `Earlier data of ${item} is on the disk of "${unmounted}", which is not mounted`,
+    fix: `Mount it, then try again. If the disk will not return, delete that data: ${purge}`,
+  });
+}
+
+function refuseOther(instance: string): never {
+  fail("AGENT_MOVE_LOST", {
+    what: `Cannot move ${instance}`,
+    where: { subject: instance },
+    why: "The move was cancelled",
+  });
+}
+
+function find({ ref, graph, instances }: ServiceState, wanted: string): Instance {
+  const there = instances.filter(({ want, vertex }) => {
+    const node = graph?.spec.clout.vertexes.get(vertex);
+    return want !== "absent" && node !== undefined && followsOf(node) === undefined;
+  });
+  const found = there.find(({ id }) => id === wanted);
+  if (found) return found;
+  const ids = there.map(({ id }) => id);
+  fail("AGENT_INSTANCE_UNKNOWN", {
+    what: `Service "${formatServiceRef(ref)}" has no instance "${wanted}" that could move`,
+    fix: didYouMean(wanted, ids) ?? `It has: ${ids.join(", ")}`,
+  });
+}

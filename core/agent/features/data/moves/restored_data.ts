@@ -1,0 +1,156 @@
+import {
+  didYouMean,
+  fail,
+  formatBytes,
+  formatServiceRef,
+  type Problem,
+  problem,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { type Instance, mayHoldData, type RestoredData } from "../../../../plan/mod.ts";
+import type { Copy } from "../directories/earlier_data.ts";
+import { usersOfData } from "../restore/restore_data.ts";
+import { isDirectory, type ServiceState } from "../../../services/state/service_state.ts";
+import type { RestoreDataOptions } from "./requests.ts";
+
+/**
+ * Returns the copies that `directory` and `copy` select, one for each directory: of several the one that was in use last. Fails
+ * where that is not certain.
+ */
+export function choose(
+  ref: ServiceRef,
+  all: readonly Copy[],
+  { directory, copy }: RestoreDataOptions,
+): readonly Copy[] {
+  const meant = all.filter((each) =>
+    (directory === undefined || each.item === directory) &&
+    (copy === undefined || each.copy === copy)
+  );
+  const service = formatServiceRef(ref);
+  if (meant.length === 0) {
+    const names = [...new Set(all.map(({ item }) => item))];
+    fail("AGENT_DATA_UNKNOWN", {
+      what: directory === undefined
+        ? `No data is set aside of service "${service}"`
+        : `No data is set aside of "${directory}" of service "${service}"`,
+      ...(copy !== undefined && all.length > 0 && { why: `There is no copy "${copy}"` }),
+      fix: didYouMean(directory ?? "", names) ??
+        (all.length > 0 ? `See: khutulun data list ${service}` : "See: khutulun data list"),
+    });
+  }
+  return [...Map.groupBy(meant, ({ item }) => item).values()].map((several) => {
+    const newest = several.at(-1)!;
+    if (several.length === 1 || isLastUsed(newest, several)) return newest;
+    const { item } = newest;
+    fail("AGENT_DATA_SEVERAL", {
+      what: `Cannot tell which data of ${item} is meant`,
+      where: { subject: item },
+      why: `It was set aside ${several.length} times: ${several.map(nameOf).join(", ")}`,
+      fix: `Name one: khutulun data restore ${service} ${item} --copy ${newest.copy}`,
+    });
+  });
+}
+
+/**
+ * Whether a copy is certainly the one that was in use last. If several were the newest of their time, as after two deletions, only
+ * wall clocks of hosts would tell their order, and these may differ.
+ */
+function isLastUsed(copy: Copy, all: readonly Copy[]): boolean {
+  return copy.wasNewest === true && all.every((each) => each === copy || !each.wasNewest);
+}
+
+/** Says which copies were chosen where there are others. */
+export function tellChosen(
+  ref: ServiceRef,
+  chosen: readonly Copy[],
+  all: readonly Copy[],
+): Problem[] {
+  return chosen.flatMap((each) => {
+    const { item, copy, host, at } = each;
+    const others = all.filter((other) => other.item === item && other !== each);
+    if (others.length === 0) return [];
+    return [problem("AGENT_DATA_SEVERAL", {
+      severity: "warning",
+      what: `Restores ${item} from copy ${copy} on host "${host}", in use until ${at}`,
+      where: { subject: item },
+      why: `It was in use last. Also set aside: ${others.map(nameOf).join(", ")}`,
+      fix: "To use another one: " +
+        `khutulun data restore ${formatServiceRef(ref)} ${item} --copy ${others.at(-1)!.copy}`,
+    })];
+  });
+}
+
+function nameOf({ copy, host, at, sizeBytes }: Copy): string {
+  const size = sizeBytes === undefined ? "" : ` (${formatBytes(sizeBytes)})`;
+  return `${copy} on host "${host}" at ${at}${size}`;
+}
+
+/** Fails if the service has no instance for data that was chosen. */
+export function refuseUnused(ref: ServiceRef, [unused]: readonly Pick<Copy, "item">[]): void {
+  if (unused === undefined) return;
+  const service = formatServiceRef(ref);
+  fail("AGENT_DATA_RESTORE", {
+    what: `Cannot restore the data of ${unused.item}`,
+    where: { subject: unused.item },
+    why: `Service "${service}" has no instance "${unused.item}" now`,
+    fix: `Deploy it again, then: khutulun data restore ${service}`,
+  });
+}
+
+/** Returns data to restore as a plan takes it, with the instances that use it. */
+export function restored(
+  { ref, graph, instances }: ServiceState,
+  copy: Pick<Copy, "item" | "host"> & Partial<Copy>,
+  key: string,
+): RestoredData {
+  const directory = instances.find(({ id, want }) => id === copy.item && want !== "absent");
+  if (directory === undefined) {
+    fail("STATE_CONFLICT", {
+      what: `Cannot restore the data of ${copy.item}: service "${formatServiceRef(ref)}" changes`,
+      fix: "Try again",
+    });
+  }
+  const { clout } = graph!.spec;
+  const node = clout.vertexes.get(directory.vertex)!;
+  const isShared = !mayHoldData(node) || node.properties.get("path") !== undefined;
+  const inUse = isShared &&
+    instances.find((each: Instance) =>
+      each.host === copy.host && each.vertex === directory.vertex && each.want !== "absent" &&
+      each.id !== directory.id
+    );
+  if (inUse) {
+    fail("AGENT_DATA_RESTORE", {
+      what: `Cannot restore the data of ${copy.item} on host "${copy.host}"`,
+      where: { host: copy.host, subject: copy.item },
+      why: `${inUse.id} of the same node is in use there`,
+      fix: copy.aside === undefined
+        ? "Choose another host, or scale the service down first"
+        : `Scale the service down first, or copy it by hand from "${copy.aside}"`,
+    });
+  }
+  return {
+    item: copy.item,
+    host: copy.host,
+    copy: key,
+    users: usersOfData(clout, instances, directory).map(({ id }) => id),
+  };
+}
+
+export function refuseNoDirectory(state: ServiceState, wanted: string): never {
+  const ids = state.instances.filter((each) => each.want !== "absent" && isDirectory(state, each))
+    .map(({ id }) => id);
+  fail("AGENT_DATA_UNKNOWN", {
+    what: `Service "${formatServiceRef(state.ref)}" has no directory "${wanted}"`,
+    fix: didYouMean(wanted, ids) ??
+      (ids.length > 0 ? `It has: ${ids.join(", ")}` : "Deploy a template that has one"),
+  });
+}
+
+export function refuseDown(host: string, item: string): never {
+  fail("AGENT_DATA_RESTORE", {
+    what: `Cannot restore the data of ${item}`,
+    where: { host, subject: item },
+    why: `Host "${host}" is down`,
+    fix: `Start host "${host}", then try again`,
+  });
+}

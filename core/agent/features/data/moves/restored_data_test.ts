@@ -1,0 +1,33 @@
+import { deepEqual, throws } from "node:assert/strict";
+import type { ProblemError } from "../../../../base/mod.ts";
+import type { Copy } from "../directories/earlier_data.ts";
+import { choose, tellChosen } from "./restored_data.ts";
+
+const ref = { namespace: "default", service: "shop" };
+
+function copy(name: string, minute: number, wasNewest?: true): Copy {
+  const at = `2026-12-18T05:0${minute}:00.000Z`;
+  return { copy: name, host: `on-${name}`, item: "data-0", at, wasNewest } as Copy;
+}
+
+Deno.test("choose() takes the copy that was in use last, and the others are named", () => {
+  const [old, moved, last] = [copy("a", 1), copy("b", 2), copy("c", 3, true)];
+  const all = [old, moved, last];
+  deepEqual(choose(ref, all, {}), [last]);
+  deepEqual(choose(ref, all, { copy: "b" }), [moved]);
+  const [{ what, why, fix }] = tellChosen(ref, [last], all);
+  deepEqual([what, why, fix], [
+    `Restores data-0 from copy c on host "on-c", in use until ${last.at}`,
+    `It was in use last. Also set aside: a on host "on-a" at ${old.at}, b on host "on-b" at ${moved.at}`,
+    "To use another one: khutulun data restore shop data-0 --copy b",
+  ]);
+  deepEqual(tellChosen(ref, [last], [last]), []);
+});
+
+Deno.test("choose() refuses where it is not certain which copy was in use last", () => {
+  const several = ({ problem }: ProblemError) => problem.code === "AGENT_DATA_SEVERAL";
+  // A host that was away sets its older copy aside when it returns.
+  throws(() => choose(ref, [copy("a", 1, true), copy("b", 2)], {}), several);
+  // Deleted twice: the clocks of the two hosts may differ.
+  throws(() => choose(ref, [copy("a", 1, true), copy("b", 2, true)], {}), several);
+});

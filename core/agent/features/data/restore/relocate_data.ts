@@ -1,0 +1,136 @@
+import { parentOf, type Problem, problem, toProblem } from "../../../../base/mod.ts";
+import { contentKind, type Instance, mountedType, type Step } from "../../../../plan/mod.ts";
+import { FileError } from "../../../../ports/mod.ts";
+import type { DataMarks } from "../directories/data_marks.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import { Restore, usersOfData } from "./restore_data.ts";
+
+/**
+ * Renames directories whose path is another one in the template now: what is in them goes along. Their users are stopped before,
+ * and started by the pass that follows. Returns why that cannot be done, by instance: nothing may be started then.
+ */
+export async function relocateData(
+  context: PlanContext,
+  snapshot: ServiceSnapshot,
+  marks: DataMarks,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Problem>> {
+  const problems = new Map<string, Problem>();
+  for (const instance of snapshot.instances) {
+    if (instance.host !== context.host || instance.want !== "running" || signal.aborted) continue;
+    const tell = (why: Problem) => {
+      const users = usersOfData(snapshot.clout, snapshot.instances, instance);
+      for (const each of [instance, ...users]) problems.set(each.id, why);
+    };
+    if (isMountPoint(snapshot, instance)) {
+      const left = isScratch(snapshot, instance) ? undefined : await marks.leftAt(instance.id);
+      if (left !== undefined) tell(notMounted(context, instance, left));
+      continue;
+    }
+    const from = marks.pathOf(instance.id);
+    const to = snapshot.attributes.get(instance.id)?.path;
+    if (from === undefined || typeof to !== "string" || from === to) continue;
+    if (await context.files.stat(from) === undefined) continue;
+    try {
+      await marks.rename(
+        instance.id,
+        to,
+        () => rename(context, snapshot, instance, { from, to }, signal),
+      );
+    } catch (error) {
+      const found = toProblem(error, `rename "${from}"`);
+      const isFar = error instanceof FileError && error.code === "EXDEV";
+      tell(problem("AGENT_DATA_MISSING", {
+        what: `The data of ${instance.id} is not at its new path`,
+        where: { host: context.options.hostName, subject: instance.id },
+        why: `It cannot be renamed from "${from}" to "${to}": ${
+          isFar ? "they are on different file systems" : found.why ?? found.what
+        }`,
+        fix: `Copy it by hand, then remove "${from}"; or use the old path in the template again`,
+      }));
+    }
+  }
+  return problems;
+}
+
+/** Nothing is mounted for a service whose files are in a directory: it would go on without them. */
+function notMounted({ options }: PlanContext, { id }: Instance, left: string): Problem {
+  return problem("AGENT_DATA_MISSING", {
+    what: `Cannot mount the source of ${id}: the service has its files elsewhere`,
+    where: { host: options.hostName, subject: id },
+    why: `It wrote them to "${left}" before it had a source`,
+    fix: `Copy what it needs to the source, then move "${left}" away`,
+  });
+}
+
+/** Returns the step that tells people of such a rename before it is done. */
+export async function plannedRenames(
+  { files, own }: Pick<PlanContext, "files" | "own">,
+  snapshot: ServiceSnapshot,
+  host: string,
+): Promise<Step[]> {
+  const { ref, instances, attributes } = snapshot;
+  const { marks = [] } = await own.marks(ref).read() ?? {};
+  const steps: Step[] = [];
+  for (const { directory: { id }, path: from } of marks) {
+    const isHere = instances.some((each) =>
+      each.id === id && each.host === host && each.want === "running" &&
+      !isMountPoint(snapshot, each)
+    );
+    const to = attributes.get(id)?.path;
+    if (!isHere || typeof to !== "string" || from === to || !await files.stat(from)) continue;
+    const parent = parentOf(to) || "/";
+    const needs = await files.stat(parent) ? [] : [`make directory ${parent} for ${id}`];
+    for (const key of needs) {
+      const why = `make the directory "${parent}"`;
+      const exec = { argv: ["mkdir", "-p", "--", parent] };
+      steps.push({ key, item: id, why, needs: [], owns: [], timeoutMs: 60_000, do: { exec } });
+    }
+    steps.push({
+      key: `rename directory ${from}`,
+      item: id,
+      why: `rename the directory "${from}", with all that is in it, while nothing uses it`,
+      needs,
+      owns: [],
+      timeoutMs: 60_000,
+      do: { exec: { argv: ["mv", "-T", "--", from, to] } },
+    });
+  }
+  return steps;
+}
+
+/** Whether a file system is mounted there: that is mounted elsewhere then, with all that is in it. */
+function isMountPoint({ clout }: ServiceSnapshot, { vertex }: Instance): boolean {
+  const node = clout.vertexes.get(vertex);
+  return node !== undefined && mountedType(node) !== undefined;
+}
+
+function isScratch({ clout }: ServiceSnapshot, { vertex }: Instance): boolean {
+  return contentKind(clout.vertexes.get(vertex)?.properties.get("content")) === "scratch";
+}
+
+async function rename(
+  context: PlanContext,
+  snapshot: ServiceSnapshot,
+  instance: Instance,
+  { from, to }: { readonly from: string; readonly to: string },
+  signal: AbortSignal,
+): Promise<void> {
+  const { clock, files } = context;
+  if ((await files.stat(to)) !== undefined && (await files.list(to)).length > 0) {
+    throw new Error("There are files in the new one");
+  }
+  const at = new Date(clock.nowMs()).toISOString();
+  const copy = {
+    copy: "renamed",
+    ...snapshot.ref,
+    item: instance.id,
+    path: to,
+    aside: from,
+    at,
+    hours: 0,
+  };
+  const source = { source: "renamed", path: from, to } as const;
+  await new Restore(context, snapshot, instance, copy, source).run(signal);
+}

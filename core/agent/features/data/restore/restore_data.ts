@@ -1,0 +1,309 @@
+import { fail, parentOf, type Problem, problem, toProblem } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import { followsOf, type HostPlan, type Instance, type Step } from "../../../../plan/mod.ts";
+import type { Item } from "../../../../plugin/mod.ts";
+import type { Files } from "../../../../ports/mod.ts";
+import type { AsideSpec } from "../../../../store/mod.ts";
+import type { EventValues } from "../../../runtime/context/happenings.ts";
+import { copyOf, pathOf } from "../directories/copy_of.ts";
+import type { DataMarks } from "../directories/data_marks.ts";
+import { LocalDirectories } from "../directories/local_directories.ts";
+import { movedKey, moveOf } from "../directories/moved_data.ts";
+import { isEmptyKey, restoreKey } from "../directories/restore_keys.ts";
+import { executePlan } from "../../../engine/execute/execute_plan.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../../services/items/items.ts";
+import { placeOf, wire } from "../../../services/state/wiring.ts";
+
+/**
+ * Puts data that was set aside on this host in the place of what its users have now, where the graph wants that. They are
+ * stopped before, and started by the pass that follows; what they had is set aside in turn.
+ *
+ * It is done where the copy is no longer listed: cut short anywhere, the next pass takes it up. Returns why it cannot be
+ * done, by instance; what was there is there then.
+ */
+export async function restoreData(
+  context: PlanContext,
+  snapshot: ServiceSnapshot,
+  marks: DataMarks,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Problem>> {
+  const problems = new Map<string, Problem>();
+  const wanted = snapshot.instances.filter(({ host, want, rests, restores }) =>
+    host === context.host && restores !== undefined &&
+    (want !== "absent" || (rests && !isEmptyKey(restores)))
+  );
+  if (wanted.length === 0) return problems;
+  const copies = await context.copies.list();
+  for (const instance of wanted) {
+    const restores = instance.restores!;
+    if (signal.aborted || marks.hasRestored(instance.id, restores)) continue;
+    const move = moveOf(restores);
+    if (move !== undefined) {
+      try {
+        await takeMoved(context, snapshot, instance, { move, marks });
+      } catch (error) {
+        const found = notTaken(context, instance, toProblem(error, "take over a copy"));
+        const users = usersOfData(snapshot.clout, snapshot.instances, instance);
+        for (const each of [instance, ...users]) problems.set(each.id, found);
+      }
+      continue;
+    }
+    const copy = copies.find((each) => restoreKey(each) === restores && !each.purging);
+    if (copy === undefined && !isEmptyKey(restores)) continue;
+    try {
+      const path = await new Restore(context, snapshot, instance, copy).run(signal);
+      await marks.accept(instance, path, restores);
+    } catch (error) {
+      problems.set(instance.id, toProblem(error, `restore the data of ${instance.id}`));
+    }
+  }
+  return problems;
+}
+
+/** Takes the copy that a move has made for the directory of an instance. */
+async function takeMoved(
+  context: PlanContext,
+  { ref, clout, instances }: ServiceSnapshot,
+  instance: Instance,
+  { move, marks }: { readonly move: string; readonly marks: DataMarks },
+): Promise<void> {
+  const { id } = instance;
+  const copy = copyOf(context, { ref, clout, instances }, { move, directory: id });
+  await copy.place();
+  const path = pathOf({ ref, clout, instances }, id, context.options.paths.data);
+  if (await context.files.stat(path) === undefined) {
+    fail("AGENT_DATA_MISSING", { what: `"${path}", where it was copied to, is not there` });
+  }
+  await context.own.ledger.add(ref, [{ item: id, resources: [`directory:${path}`] }]);
+  await marks.accept(instance, path, movedKey(move));
+  await copy.forget();
+}
+
+/** Nothing may start without its data: it would begin anew. */
+function notTaken({ options }: PlanContext, { id }: Instance, { what, why }: Problem): Problem {
+  return problem("AGENT_DATA_MISSING", {
+    what: `The data of ${id} is missing`,
+    where: { host: options.hostName, subject: id },
+    why: why === undefined ? what : `${what}: ${why}`,
+    fix:
+      "Mount its disk: the agent tries again automatically; or use the data that its previous host has set " +
+      "aside: khutulun data list",
+  });
+}
+
+export class Restore {
+  readonly #context: PlanContext;
+  readonly #snapshot: ServiceSnapshot;
+  readonly #instance: Instance;
+  /** Nothing takes the place of what is there where absent. */
+  readonly #copy: AsideSpec | undefined;
+  readonly #source: EventValues["restored"];
+  readonly #items: readonly BuiltItem[];
+
+  constructor(
+    context: PlanContext,
+    snapshot: ServiceSnapshot,
+    instance: Instance,
+    copy: AsideSpec | undefined,
+    source = sourceOf(copy),
+  ) {
+    this.#source = source;
+    this.#context = context;
+    this.#snapshot = snapshot;
+    this.#instance = instance;
+    this.#copy = copy;
+    this.#items = context.planner.items(snapshot);
+  }
+
+  /** Returns where the directory is. */
+  async run(signal: AbortSignal): Promise<string> {
+    const { copies, own, recorder } = this.#context;
+    const { ref } = this.#snapshot;
+    const { id } = this.#instance;
+    const path = this.#path();
+    if (this.#copy) {
+      await this.#checkPlace(this.#copy, path);
+      // Before any user stops, so that a failure causes no downtime.
+      await this.#makeParent(path);
+    }
+    const inTheWay = await this.#inTheWay(path);
+    await this.#stopUsers(signal);
+    if (inTheWay) await this.#executePlan([inTheWay], signal);
+    if (this.#copy) {
+      await own.ledger.add(ref, [{ item: id, resources: [`directory:${path}`] }]);
+      await copies.putBack(this.#copy, path);
+    }
+    await copies.tell();
+    await recorder.record({ ref, item: id, type: "restored", data: this.#source });
+    return path;
+  }
+
+  /** Where its users look for it: the template may give it another path by now. */
+  #path(): string {
+    const path = this.#snapshot.attributes.get(this.#instance.id)?.path;
+    if (typeof path === "string") return path;
+    if (this.#copy) return this.#copy.path;
+    fail("AGENT_DATA_RESTORE", {
+      what: `Cannot start ${this.#instance.id} with an empty directory yet`,
+      where: { host: this.#context.options.hostName, subject: this.#instance.id },
+      why: "Its path is not known",
+    });
+  }
+
+  /** Fails where the copy cannot be renamed to its place. */
+  async #checkPlace({ aside }: AsideSpec, path: string): Promise<void> {
+    const { files, options } = this.#context;
+    const there = await files.stat(aside);
+    const where = { host: options.hostName, subject: this.#instance.id };
+    if (there === undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: `Cannot restore the data of ${this.#instance.id}`,
+        where,
+        why: `"${aside}" is not there`,
+        fix: "Mount the file system that it is on; the agent tries again automatically",
+      });
+    }
+    if (await deviceOf(files, path) === there.device) return;
+    fail("AGENT_DATA_RESTORE", {
+      what: `Cannot restore the data of ${this.#instance.id}`,
+      where,
+      why: `"${aside}" is on another file system than "${path}"`,
+      fix: `Stop what uses it, and copy it: cp -a ${aside}/. ${path}; or continue without ` +
+        `it: khutulun service restart ${this.#snapshot.ref.service} ${this.#instance.id}`,
+    });
+  }
+
+  async #makeParent(path: string): Promise<void> {
+    const { disks, files, options } = this.#context;
+    const parent = parentOf(path) || "/";
+    if (await files.stat(parent) !== undefined) return;
+    const disk = await disks.missing(path);
+    if (disk !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: `Cannot create "${parent}" for the data of ${this.#instance.id}`,
+        where: { host: options.hostName, subject: this.#instance.id },
+        why: `The disk "${disk.at}" is not mounted`,
+        fix: "Mount the disk; the agent tries again automatically",
+      });
+    }
+    await files.makeDirectory(parent, { parents: true });
+    await new LocalDirectories(this.#context).makeLast(parent);
+  }
+
+  /** Returns the step that takes away what is in the place of the copy, in the way in which it would be taken away in the end. */
+  async #inTheWay(path: string): Promise<Step | undefined> {
+    const { files, planner } = this.#context;
+    if (await files.stat(path) === undefined) return undefined;
+    const { id } = this.#instance;
+    const step: Step = {
+      key: `make way at ${path}`,
+      item: id,
+      why: `remove the directory "${path}"`,
+      needs: [],
+      owns: [],
+      timeoutMs: 60_000,
+      do: { remove: { path, recursive: true } },
+    };
+    const { steps: [kept], stays } = await planner.keepData({
+      ref: this.#snapshot.ref,
+      steps: [step],
+      items: this.#items.map(({ item }) => item.id === id ? withDirectory(item, path) : item),
+      moved: new Set(),
+      purged: new Set(),
+    });
+    if (kept !== undefined) return kept;
+    // A new disk that is mounted there is what the service is to begin with.
+    const isEmpty = !(await new LocalDirectories(this.#context).lookAt(path)).hadFiles;
+    if (isEmpty && this.#copy === undefined) return undefined;
+    fail("AGENT_DATA_RESTORE", {
+      what: `Cannot restore the data of ${id}`,
+      where: { host: this.#context.options.hostName, subject: id },
+      why: `"${path}" cannot be replaced: ${stays[0].why}`,
+      fix: this.#copy
+        ? `Copy it by hand: cp -a ${this.#copy.aside}/. ${path}; or continue without it: ` +
+          `khutulun service restart ${this.#snapshot.ref.service} ${id}`
+        : `Remove it by hand, then: khutulun service restart ${this.#snapshot.ref.service} ${id}`,
+    });
+  }
+
+  /** Stops what uses the directory: the graph wants it restarted. */
+  async #stopUsers(signal: AbortSignal): Promise<void> {
+    const users = this.#users();
+    const { planner } = this.#context;
+    const instances = this.#snapshot.instances.map((each) =>
+      users.has(each.id) && each.host === this.#context.host && each.want === "running"
+        ? { ...each, want: "stopped" as const }
+        : each
+    );
+    const others = this.#items.filter(({ item }) => !users.has(item.id));
+    const held = new Map(others.map(({ item }) => [
+      item.id,
+      { code: "WAIT_DATA", why: "its data is not restored" } as const,
+    ]));
+    const { plan } = await planner.plan({ ...this.#snapshot, instances }, held);
+    await this.#executePlan(plan.steps, signal, plan);
+  }
+
+  #users(): ReadonlySet<string> {
+    const { clout, instances } = this.#snapshot;
+    return new Set(usersOfData(clout, instances, this.#instance).map(({ id }) => id));
+  }
+
+  async #executePlan(steps: readonly Step[], signal: AbortSignal, plan?: HostPlan): Promise<void> {
+    const { host } = this.#context;
+    const { ref } = this.#snapshot;
+    const whole = plan ?? { host, ref, steps, waits: [], later: [], problems: [] };
+    const { outcomes, problems } = await executePlan(this.#context, ref, whole, {
+      // A step that stops something returns when it has stopped.
+      gate: () => Promise.resolve(undefined),
+      report: () => {},
+    }, signal);
+    const open = [...outcomes.values()].find(({ kind }) => kind !== "done");
+    if (open === undefined) return;
+    const [cause] = problems;
+    fail("AGENT_DATA_RESTORE", {
+      what: `Cannot restore the data of ${this.#instance.id} yet`,
+      where: { host: this.#context.options.hostName, subject: this.#instance.id },
+      why: cause?.what ?? "What uses it has not stopped",
+      ...(cause && { cause }),
+    });
+  }
+}
+
+/** Returns the instances that use a directory. Files beside a program are that program's. */
+export function usersOfData(
+  clout: Clout,
+  instances: readonly Instance[],
+  instance: Instance,
+): readonly Instance[] {
+  const isProgram = ({ vertex }: Instance) => {
+    const node = clout.vertexes.get(vertex);
+    return node !== undefined && followsOf(node) === undefined;
+  };
+  if (isProgram(instance)) return [instance];
+  const links = wire(clout, instances).incoming.get(placeOf(instance)) ?? [];
+  return links.map(({ source }) => source).filter((each) =>
+    each.want !== "absent" && isProgram(each)
+  );
+}
+
+function withDirectory(item: Item, path: string): Item {
+  return { ...item, owned: [...item.owned, `directory:${path}`] };
+}
+
+/** Returns the file system of a path, or of the nearest directory above it that is there. */
+async function deviceOf(files: Files, path: string): Promise<number | undefined> {
+  for (let at = path; at !== ""; at = at.slice(0, at.lastIndexOf("/"))) {
+    const info = await files.stat(at);
+    if (info) return info.device;
+  }
+  return (await files.stat("/"))?.device;
+}
+
+function sourceOf(copy: AsideSpec | undefined): EventValues["restored"] {
+  if (copy === undefined) return { source: "nothing" };
+  return copy.from === undefined
+    ? { source: "set-aside", at: copy.at }
+    : { source: "backup", path: copy.from };
+}

@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import type { HelloOptions } from "../../../../../tests/support/hello_graph.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { deployAndFollow } from "../../../../../tests/support/simulated_service.ts";
+import type { Program } from "../../../../sim/mod.ts";
+
+/** Drains a host with a service, which another host can take, and returns how long it takes until nothing is left there. */
+async function drainMs(options: HelloOptions, program?: Program): Promise<number> {
+  const cluster = await SimulatedCluster.started(1, {}, program);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), options));
+  await cluster.add({}, program);
+  await cluster.clock.advance(15_000);
+  const { useCases } = cluster.agent("alpha");
+  await cluster.clock.run(useCases.hosts.change("alpha", { drained: true }));
+  const beganMs = cluster.clock.monotonicMs();
+  const leftMs = () => cluster.clock.monotonicMs() - beganMs;
+  while (
+    (await cluster.clock.run(useCases.hosts.get("alpha"))).placed.length > 0 && leftMs() < 300_000
+  ) {
+    await cluster.clock.advance(100);
+  }
+  assert.deepEqual(cluster.running("web"), program ? [] : ["bravo"]);
+  assert.deepEqual(cluster.running("client"), options.isAlone ? [] : ["bravo"]);
+  await cluster.close();
+  return leftMs();
+}
+
+Deno.test("a drained host is free in seconds, where a program serves on that uses another one that goes", async () => {
+  assert.ok(await drainMs({}) < 10_000);
+});
+
+Deno.test("a drained host is free in seconds, where what a program uses may not run twice", async () => {
+  assert.ok(await drainMs({ properties: { exclusive: true } }) < 10_000);
+});
+
+Deno.test("a drained host is free in seconds, where a program has failed, and does so elsewhere", async () => {
+  const failing = { exitsAfterMs: 50, exitCode: 1, output: "no database\n" };
+  assert.ok(await drainMs({ isAlone: true }, () => failing) < 10_000);
+});

@@ -1,0 +1,128 @@
+import assert from "node:assert/strict";
+import { fail, type ServiceRef } from "../../../../base/mod.ts";
+import { RecordingLogger, VirtualClock } from "../../../../sim/mod.ts";
+import { keepFailingOver } from "./failover.ts";
+import type { HostsContext } from "./hosts_context.ts";
+
+const names = ["aged", "broken", "cared"];
+
+/** An agent beside a dead host that ran three services. */
+function besideDead(clock: VirtualClock, told: string[]): HostsContext {
+  const instances = [{ id: "web-0", host: "bravo", want: "running" }];
+  const graph = { spec: { clout: { service: { policies: [] } }, instances } };
+  return {
+    clock,
+    host: "alpha",
+    logger: new RecordingLogger(),
+    membership: {
+      away: () => ["bravo"],
+      list: () => [{ id: "alpha", liveness: "alive" }, { id: "bravo", liveness: "dead" }],
+      onChange: () => () => {},
+    },
+    store: {
+      graph: ({ service }: ServiceRef) => {
+        assert.notEqual(service, "here", "nothing of it is on the dead host");
+        return { listed: () => Promise.resolve(graph) };
+      },
+    },
+    summaries: {
+      all: () =>
+        Promise.resolve([...names, "here"].map((service) => ({
+          view: { ref: { namespace: "default", service } },
+          hosts: [{ host: service === "here" ? "alpha" : "bravo" }],
+        }))),
+    },
+    recorder: {
+      record: ({ ref, type }: { ref: ServiceRef; type: string }) => {
+        told.push(`${ref.service} ${type}`);
+        return Promise.resolve();
+      },
+    },
+  } as unknown as HostsContext;
+}
+
+Deno.test("keepFailingOver() takes over the services after one that cannot be placed, and tells of that once", async () => {
+  const clock = new VirtualClock();
+  const told: string[] = [];
+  const taken: string[] = [];
+  const deployer = {
+    isUnderway: () => false,
+    // deno-lint-ignore require-await -- rejects where one cannot be placed
+    takeOver: async ({ service }: ServiceRef) => {
+      taken.push(service);
+      if (service === "broken") {
+        fail("STATE_PACKAGE_DAMAGED", { what: "Cannot use its template", why: "A disk failed" });
+      }
+      return { generation: 2, changed: true, problems: [] };
+    },
+  };
+  const ended = new AbortController();
+  const isolation = { problem: undefined, consider() {} };
+  const context = besideDead(clock, told);
+  const running = keepFailingOver(context, deployer, isolation, ended.signal);
+  await clock.advance(25_000);
+  assert.deepEqual(taken.slice(0, 3), names);
+  assert(!taken.slice(3).includes("broken"), "it is left alone for a while");
+  await clock.advance(120_000);
+  assert(taken.filter((each) => each === "broken").length > 1, "and tried again");
+  assert.deepEqual(told, ["broken stranded"]);
+  ended.abort();
+  await clock.advance(1_000);
+  await running;
+});
+
+Deno.test("keepFailingOver() has one host tell of what none can place", async () => {
+  const clock = new VirtualClock();
+  const told: string[] = [];
+  const ended = new AbortController();
+  const isolation = { problem: undefined, consider() {} };
+  const deployer = {
+    isUnderway: () => false,
+    // deno-lint-ignore require-await -- rejects
+    takeOver: async () => fail("STATE_PACKAGE_DAMAGED", { what: "Cannot use its template" }),
+  };
+  const hosts = ["alpha", "charlie", "delta"];
+  const members = [
+    ...hosts.map((id) => ({ id, liveness: "alive" })),
+    { id: "bravo", liveness: "dead" },
+  ];
+  const running = hosts.map((host) => {
+    const context = besideDead(clock, told);
+    const membership = { ...context.membership, list: () => members };
+    const own = { ...context, host, membership } as unknown as HostsContext;
+    return keepFailingOver(own, deployer, isolation, ended.signal);
+  });
+  await clock.advance(60_000);
+  assert.deepEqual(told.sort(), names.map((name) => `${name} stranded`));
+  ended.abort();
+  await clock.advance(1_000);
+  await Promise.all(running);
+});
+
+Deno.test("keepFailingOver() takes over services beside one whose documents cannot be read", async () => {
+  for (const code of ["STATE_DAMAGED", "STATE_IO", "STATE_DENIED", "STATE_FORMAT_NEWER"] as const) {
+    const clock = new VirtualClock();
+    const taken: string[] = [];
+    const deployer = {
+      isUnderway: () => false,
+      takeOver: ({ service }: ServiceRef) => {
+        taken.push(service);
+        return Promise.resolve({ generation: 2, changed: true, problems: [] });
+      },
+    };
+    const context = besideDead(clock, []);
+    // deno-lint-ignore require-await -- rejects
+    context.summaries.all = async () =>
+      fail(code, { what: "Cannot read a service", why: "A test" });
+    context.store.services = () =>
+      Promise.resolve(names.map((service) => ({ namespace: "default", service })));
+    const ended = new AbortController();
+    const isolation = { problem: undefined, consider() {} };
+    const running = keepFailingOver(context, deployer, isolation, ended.signal);
+    await clock.advance(15_000);
+    assert.deepEqual(taken.slice(0, names.length), names, code);
+    ended.abort();
+    await clock.advance(1_000);
+    await running;
+  }
+});

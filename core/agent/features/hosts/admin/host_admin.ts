@@ -1,0 +1,288 @@
+import {
+  fail,
+  formatDurationMs,
+  formatServiceRef,
+  type Problem,
+  type ServiceRef,
+  toProblem,
+} from "../../../../base/mod.ts";
+import { changeDocument, type HostWantedSpec } from "../../../../store/mod.ts";
+import { freeLostClaims } from "../../../services/claims/free_claims.ts";
+import type { EventValues } from "../../../runtime/context/happenings.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import { askOwned } from "../../../runtime/members/owned_there.ts";
+import type { MoveDesk } from "../../data/moves/move_desk.ts";
+import { viewInstances } from "../../../services/state/make_views.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { InstanceView } from "../../../services/state/views.ts";
+import { isWantedOn, placeAnew, refuseDeletion, servicesOn } from "./drain.ts";
+import { findHost } from "./find_host.ts";
+import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
+import type { HostsContext } from "./hosts_context.ts";
+import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
+
+/** A host whose heartbeat does not change for so long while we look does not live. It is written every two seconds. */
+const silenceMs = 7_000;
+const lookEveryMs = 500;
+
+/** What is wanted of a host for which no user has asked anything. */
+const unasked: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
+
+/** What the desk asks of others. */
+export interface HostAdminParts {
+  readonly context: HostsContext;
+  readonly deployer: Deployer;
+  readonly move: MoveDesk["move"];
+  /** Every host, as `host list` shows them. */
+  readonly hosts: () => Promise<HostView[]>;
+  /** Keeps a host from speaking in the cluster. Returns what is still to be done. */
+  readonly evict: (host: string) => Promise<Problem | undefined>;
+}
+
+/** What people do to hosts. */
+export class HostAdmin {
+  readonly #parts: HostAdminParts;
+
+  constructor(parts: HostAdminParts) {
+    this.#parts = parts;
+  }
+
+  async show(name: string): Promise<HostDetail> {
+    const host = await this.#find(name);
+    return { ...host, placed: await this.#placed(host.id) };
+  }
+
+  /** Writes what is wanted of a host, and places services anew where that makes them move. */
+  async change(name: string, { by, ...change }: HostChange & Asking): Promise<HostAnswer> {
+    const host = await this.#find(name);
+    const { id, name: called } = host;
+    if (change.drained) await refuseDeletion(this.#parts.context, host);
+    const planned = change.dryRun || change.plans ? await this.#plan(host, change) : undefined;
+    if (change.plans) refuseStalePlans(host, change.plans, planned!.plans);
+    if (change.dryRun) return { changed: false, host, ...planned! };
+    const { before, now } = await this.#write(id, (spec) => changedBy(spec, change));
+    const changed = before !== now;
+    if (changed) {
+      const data = { host: called, ...changesOf(before, now) };
+      await this.#parts.context.recorder.record({ type: "host", by, data });
+    }
+    const refs = planned
+      ? planned.services.map(({ ref }) => ref)
+      : now.drained && change.drained
+      ? await this.#leaving(id)
+      : [];
+    const placed = await placeAnew(this.#parts.deployer, refs, { host: id });
+    const services = await Promise.all(placed.map((each) => this.#seeToData(each, change.data)));
+    return { changed, host: await this.#find(id), services };
+  }
+
+  /** Returns the services that are to leave a drained host. */
+  async #leaving(host: string): Promise<ServiceRef[]> {
+    const states = await servicesOn(this.#parts.context, host);
+    return states.filter((state) => isWantedOn(state, host) && !state.asked?.spec.deleting)
+      .map(({ ref }) => ref);
+  }
+
+  async #plan(host: HostView, change: HostChange) {
+    const { context, deployer } = this.#parts;
+    const before = (await context.store.wanted(host.id).newest())?.spec ?? unasked;
+    const { data } = change;
+    return await planHostChange(context, deployer, {
+      host,
+      wish: changedBy(before, change),
+      ...(data && { data }),
+    });
+  }
+
+  /** Has the data moved that keeps instances on a host, or takes that they stay with it for no fault, as was asked. */
+  async #seeToData(
+    placed: HostAnswer["services"][number],
+    data: HostChange["data"],
+  ): Promise<HostAnswer["services"][number]> {
+    if (data === undefined) return placed;
+    const problems: Problem[] = [];
+    for (const each of placed.problems) {
+      const instance = each.code === "PLAN_DATA_STAYS" ? each.where?.subject : undefined;
+      if (instance === undefined) problems.push(each);
+      else if (data === "leave") problems.push({ ...each, severity: "warning" });
+      else {
+        const moved = await this.#parts.move(placed.ref, { instance }).catch((error) => ({
+          problems: [toProblem(error, `move ${instance}`)],
+        }));
+        problems.push(...moved.problems.filter(({ severity }) => severity === "error"));
+      }
+    }
+    return { ...placed, problems };
+  }
+
+  /** Gives up a host: refused while its heartbeat goes on, whoever says that it is dead. */
+  async lose(name: string, { by }: Asking = {}): Promise<HostAnswer> {
+    const { context, deployer } = this.#parts;
+    const { id, name: called } = await this.#find(name);
+    await this.#refuseLiving(id, called, `mark host "${called}" as lost`);
+    const { before, now } = await this.#write(
+      id,
+      (spec) => ({ ...spec, cordoned: true, lost: true }),
+    );
+    if (before !== now) {
+      await context.recorder.record({ type: "host-lost", by, data: { host: called } });
+    }
+    const states = await servicesOn(context, id);
+    const refs = states.map(({ ref }) => ref);
+    const services = await placeAnew(deployer, refs, { host: id, isLost: true });
+    await freeLostClaims(context, id, await servicesOn(context, id));
+    return { changed: before !== now, host: await this.#find(id), services };
+  }
+
+  /** Removes what is kept of a host: its directory in the state. */
+  async remove(name: string, { by }: Asking = {}): Promise<void> {
+    const host = await this.#find(name);
+    const { id, name: called } = host;
+    const states = await servicesOn(this.#parts.context, id);
+    if (states.length > 0) refuseUsed(host, states, await this.#stuckOn(id, states));
+    await this.#refuseLiving(id, called, `remove host "${called}"`);
+    const unfinished = await this.#parts.evict(id);
+    await this.#parts.context.store.removeHost(id);
+    const why = unfinished && `${unfinished.what}. ${unfinished.fix}`;
+    await this.#parts.context.recorder.record({
+      type: "host-removed",
+      by,
+      data: { host: called, why },
+    });
+  }
+
+  /** Returns the first service with something on a host that no other takes. */
+  async #stuckOn(host: string, states: readonly ServiceState[]): Promise<ServiceRef | undefined> {
+    for (const { ref } of states) {
+      const refused = await this.#parts.deployer.refusals(ref);
+      if (refused.some(({ where }) => where?.host === host)) return ref;
+    }
+    return undefined;
+  }
+
+  /** Finds a host by id or name. */
+  async #find(wanted: string): Promise<HostView> {
+    return findHost(wanted, await this.#parts.hosts());
+  }
+
+  async #placed(host: string): Promise<InstanceView[]> {
+    const { context } = this.#parts;
+    const owned = await askOwned(context, [host], {});
+    const views: InstanceView[] = [];
+    for (const state of await servicesOn(context, host)) {
+      const service = formatServiceRef(state.ref);
+      const all = viewInstances(state, (on, id) => on === host ? owned(host, service, id) : []);
+      views.push(...all.filter((each) => each.host === host));
+    }
+    return views;
+  }
+
+  /** Changes the wish for a host by compare-and-swap. The same object is returned twice where nothing is different. */
+  async #write(
+    host: string,
+    change: (spec: HostWantedSpec) => HostWantedSpec,
+  ): Promise<{ readonly before: HostWantedSpec; readonly now: HostWantedSpec }> {
+    let before = unasked;
+    let now = before;
+    await changeDocument(this.#parts.context.store.wanted(host), (wanted) => {
+      before = wanted ?? before;
+      const changed = change(before);
+      now = sameWish(before, changed) ? before : changed;
+      return now === before ? undefined : now;
+    });
+    return { before, now };
+  }
+
+  /** Fails while the host's heartbeat changes; it is this agent's own clock that measures how long it does not. */
+  async #refuseLiving(id: string, name: string, doing: string): Promise<void> {
+    const { store, clock, host } = this.#parts.context;
+    const first = await store.heartbeat(id);
+    const beginMs = clock.monotonicMs();
+    let isLiving = id === host;
+    while (!isLiving && first !== undefined && clock.monotonicMs() - beginMs < silenceMs) {
+      await clock.sleep(lookEveryMs, new AbortController().signal);
+      isLiving = await store.heartbeat(id) !== first;
+    }
+    if (!isLiving) return;
+    fail("AGENT_HOST_ALIVE", {
+      what: `Cannot ${doing}`,
+      why: id === host
+        ? "It is the host whose agent runs this command"
+        : `Its agent is alive: its heartbeat changed within the last ${
+          formatDurationMs(silenceMs)
+        }`,
+      fix: `Drain it: khutulun host drain ${name}; then stop its agent`,
+    });
+  }
+}
+
+/**
+ * Refuses to remove a host with something on it, and says how it becomes free: by being drained or given up, by itself where
+ * that was asked for, or, for what no other host takes, by what is asked of its service.
+ */
+function refuseUsed(
+  host: HostView,
+  states: readonly ServiceState[],
+  stuck: ServiceRef | undefined,
+): never {
+  const { name } = host;
+  const refs = states.map(({ ref }) => `"${formatServiceRef(ref)}"`).join(", ");
+  fail("AGENT_HOST_USED", {
+    what: `Cannot remove host "${name}"`,
+    why: `It has instances of ${refs}${stuck ? ", and no other host takes all of them" : ""}`,
+    fix: stuck ? wayOfStuck(host, formatServiceRef(stuck)) : wayOut(host),
+  });
+}
+
+function wayOfStuck({ id, liveness, lost }: HostView, service: string): string {
+  const forget = liveness === "alive" || lost ? "" : ` --forget ${id}`;
+  return `Add a host that can run them, or deploy a template that asks for less: khutulun why ` +
+    `${service}; or delete the service: khutulun service delete ${service}${forget}`;
+}
+
+function wayOut({ name, drained, lost }: HostView): string {
+  if (lost) return `Wait until they have moved: khutulun host show ${name}`;
+  const giveUp = `if the host will not return: khutulun host lost ${name} --confirm`;
+  return drained
+    ? `Wait until they have moved: khutulun host show ${name}; or ${giveUp}`
+    : `Move them first: khutulun host drain ${name}; or ${giveUp}`;
+}
+
+/** A host that takes work again is not drained either, nor lost. */
+function changedBy(spec: HostWantedSpec, change: HostChange): HostWantedSpec {
+  const labels = { ...spec.labels };
+  for (const [label, value] of Object.entries(change.labels ?? {})) {
+    if (value === null) delete labels[label];
+    else labels[label] = value;
+  }
+  const isOpened = change.cordoned === false;
+  const drained = isOpened ? false : change.drained ?? spec.drained;
+  const cordoned = change.cordoned ?? (drained || spec.cordoned);
+  return { labels, cordoned, drained, ...(spec.lost && !isOpened && { lost: true }) };
+}
+
+function sameWish(a: HostWantedSpec, b: HostWantedSpec): boolean {
+  const text = ({ labels, ...rest }: HostWantedSpec) =>
+    JSON.stringify([
+      Object.entries(labels).sort(),
+      rest.cordoned,
+      rest.drained,
+      rest.lost ?? false,
+    ]);
+  return text(a) === text(b);
+}
+
+function changesOf(
+  before: HostWantedSpec,
+  now: HostWantedSpec,
+): Omit<EventValues["host"], "host"> {
+  const labels = Object.keys({ ...before.labels, ...now.labels })
+    .filter((label) => before.labels[label] !== now.labels[label])
+    .map((label) => [label, now.labels[label] ?? null]);
+  return {
+    ...(now.drained && !before.drained && { drained: true }),
+    ...(now.cordoned !== before.cordoned && { cordoned: now.cordoned }),
+    labels: Object.fromEntries(labels),
+  };
+}

@@ -1,0 +1,46 @@
+import { formatServiceRef } from "../../../../base/mod.ts";
+import type { HostSpec } from "../../../../store/mod.ts";
+import type { HostsContext } from "./hosts_context.ts";
+import type { HostView } from "./views.ts";
+
+/** Returns every host that the state has, with what is wanted of it and what it holds. */
+export async function listHosts(
+  { loads, membership, store, summaries }: HostsContext,
+): Promise<HostView[]> {
+  const shares = (await summaries.all()).flatMap(({ hosts }) => hosts);
+  const views: HostView[] = [];
+  const ids = await store.hosts();
+  const told = await loads.of(ids);
+  for (const id of ids) {
+    const spec = await store.host(id).read();
+    if (spec === undefined) continue;
+    const claims = await store.claims(id).list();
+    const wanted = (await store.wanted(id).listed())?.spec;
+    const load = told.get(id);
+    views.push({
+      ...withoutAbilities(spec),
+      liveness: membership.liveness(id),
+      ...(membership.isRestarting(id) && { restarting: true }),
+      instances: shares.filter(({ host }) => host === id)
+        .reduce((sum, { wanted }) => sum + wanted, 0),
+      claims: claims.map(({ kind, key, holder }) => ({
+        claim: `${kind}/${key}`,
+        holder: `${formatServiceRef(holder)}/${holder.instance}`,
+      })),
+      labels: wanted?.labels ?? {},
+      cordoned: wanted?.cordoned ?? false,
+      drained: wanted?.drained ?? false,
+      ...(wanted?.lost && { lost: true }),
+      ...(load && { load }),
+    });
+  }
+  return views;
+}
+
+/** What agents tell each other of what their versions can do is of no use to people. */
+function withoutAbilities(
+  host: HostSpec,
+) {
+  const { brings: _b, contracts: _c, runs: _r, ejects: _e, mirrors: _m, ...spec } = host;
+  return spec;
+}

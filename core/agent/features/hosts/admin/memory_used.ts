@@ -1,0 +1,127 @@
+import {
+  formatServiceRef,
+  mapAtOnce,
+  parseEndpoint,
+  type Problem,
+  problem,
+  ProblemError,
+} from "../../../../base/mod.ts";
+import { isAway } from "../../../../plan/mod.ts";
+import type { UsedMemory } from "../../../runtime/members/peers.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { HostsContext } from "./hosts_context.ts";
+
+const commandMsMax = 10_000;
+const hostsAtOnceMax = 16;
+/** So many units are named in one command. */
+const unitsMax = 500;
+
+/** Returns how much memory the programs on this host have used at most, or use now, as far as systemd counts it. */
+export async function memoryUsedHere(
+  { options: { systemd }, own, processes }: Pick<HostsContext, "options" | "own" | "processes">,
+): Promise<readonly UsedMemory[]> {
+  if (systemd === "none") return [];
+  const owners = new Map<string, Omit<UsedMemory, "bytes">>();
+  for (const ref of await own.ledger.services()) {
+    for (const [instance, resources] of await own.ledger.of(ref)) {
+      for (const each of resources) {
+        if (/^unit:.*\.service$/.test(each)) owners.set(each.slice(5), { ref, instance });
+      }
+    }
+  }
+  const used: UsedMemory[] = [];
+  const units = [...owners.keys()];
+  for (let at = 0; at < units.length; at += unitsMax) {
+    const { exit, stdout } = await processes.run({
+      argv: [
+        "systemctl",
+        ...systemd === "user" ? ["--user"] : [],
+        ...["show", "--property=Id,MemoryPeak,MemoryCurrent", "--"],
+        ...units.slice(at, at + unitsMax),
+      ],
+      timeoutMs: commandMsMax,
+    });
+    if (exit !== 0) continue;
+    for (const [unit, bytes] of readMemory(stdout)) {
+      const owner = owners.get(unit);
+      if (owner) used.push({ ...owner, bytes });
+    }
+  }
+  return used;
+}
+
+/** Reads what `systemctl show` prints, a block for each unit. Older versions of systemd do not tell the peak; what is not set is said in words. */
+export function readMemory(text: string): ReadonlyMap<string, number> {
+  const found = new Map<string, number>();
+  for (const block of text.split(/\n\n+/)) {
+    const values = new Map(
+      block.split("\n").map((line) => {
+        const at = line.indexOf("=");
+        return [line.slice(0, at), line.slice(at + 1)];
+      }),
+    );
+    const [bytes] = ["MemoryPeak", "MemoryCurrent"].map((name) => values.get(name) ?? "")
+      .filter((value) => /^\d{1,15}$/.test(value)).map(Number);
+    const unit = values.get("Id");
+    if (unit !== undefined && bytes !== undefined) found.set(unit, bytes);
+  }
+  return found;
+}
+
+/** What programs of all hosts have used, and which hosts did not tell. */
+export interface MeasuredMemory {
+  /** Returns the most that a copy of each vertex of a service has used. */
+  readonly of: (state: ServiceState) => ReadonlyMap<string, number>;
+  readonly problems: readonly Problem[];
+}
+
+export async function measureMemory(context: HostsContext): Promise<MeasuredMemory> {
+  const { host: here, membership, peers, store } = context;
+  const problems: Problem[] = [];
+  const ids = (await store.hosts()).filter((id) => !isAway({ liveness: membership.liveness(id) }));
+  const all = await mapAtOnce(ids, hostsAtOnceMax, async (id) => {
+    if (id === here) return await memoryUsedHere(context);
+    const spec = await store.host(id).read();
+    const api = parseEndpoint(spec?.api ?? "");
+    try {
+      if (api) return await peers.of({ id, api }).memoryUsed();
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      problems.push(unmeasured(spec?.name ?? id, error.problem));
+    }
+    return [];
+  });
+  if (all.every((each) => each.length === 0)) problems.push(nothingMeasured);
+  const byInstance = new Map(
+    all.flat().map(({ ref, instance, bytes }) => [`${formatServiceRef(ref)}/${instance}`, bytes]),
+  );
+  const of = ({ ref, instances }: ServiceState) => {
+    const most = new Map<string, number>();
+    for (const { id, vertex } of instances) {
+      const bytes = byInstance.get(`${formatServiceRef(ref)}/${id}`);
+      if (bytes !== undefined) most.set(vertex, Math.max(bytes, most.get(vertex) ?? 0));
+    }
+    return most;
+  };
+  return { of, problems };
+}
+
+/** Without the kernel's memory controller, systemd has nothing to tell. */
+const nothingMeasured = problem("AGENT_HOST_UNKNOWN", {
+  severity: "warning",
+  what: "Cannot tell how much memory programs have used",
+  why: "systemd measures it on no host",
+  fix:
+    "Set the property memory in templates, or turn memory accounting on: DefaultMemoryAccounting=yes",
+});
+
+function unmeasured(host: string, { code, what, why }: Problem): Problem {
+  const isOlder = code === "API_NOT_FOUND";
+  return problem("AGENT_HOST_UNKNOWN", {
+    severity: "warning",
+    what: `Cannot read the memory that programs use on host "${host}"`,
+    where: { host },
+    why: isOlder ? "Its agent is of an older version" : why ?? what,
+    ...(isOlder && { fix: "Run khutulun install on that host" }),
+  });
+}

@@ -1,0 +1,44 @@
+import { deepEqual } from "node:assert/strict";
+import { helloGraph } from "../../../../../tests/support/hello_graph.ts";
+import { jsonToClout } from "../../../../clout/mod.ts";
+import { VirtualClock } from "../../../../sim/mod.ts";
+import type { HostsContext } from "./hosts_context.ts";
+import { OwnCopies } from "./own_copies.ts";
+
+const policies = [{
+  name: "here",
+  types: ["org.khutulun:1.0::Placement"],
+  properties: { each_host: true },
+  targets: ["web"],
+}];
+
+Deno.test("look() has a service placed again ever less often while this host has no room for it", async () => {
+  const clock = new VirtualClock();
+  const ref = { namespace: "default", service: "hello" };
+  const clout = jsonToClout(JSON.parse(helloGraph({ policies })));
+  const context = {
+    clock,
+    host: "alpha",
+    options: { hostName: "alpha" },
+    store: { graph: () => ({ listed: () => Promise.resolve({ spec: { clout, instances: [] } }) }) },
+    summaries: { all: () => Promise.resolve([{ view: { ref, phase: "ready", eachHost: [{}] } }]) },
+  } as unknown as HostsContext;
+  const minutes: number[] = [];
+  const copies = new OwnCopies(context, {
+    isUnderway: () => false,
+    replan: () => {
+      minutes.push(clock.monotonicMs() / 60_000);
+      return Promise.resolve({ generation: 1, changed: false, problems: [] });
+    },
+  });
+  const look = async (until: number, labels = {}) => {
+    while (clock.monotonicMs() < until * 60_000) {
+      await copies.look({ labels, cordoned: false, drained: false });
+      await clock.advance(10_000);
+    }
+  };
+  await look(30);
+  deepEqual(minutes.splice(0), [0, 1, 3, 7, 15, 25]);
+  await look(32, { disk: "ssd" });
+  deepEqual(minutes, [30, 31]);
+});

@@ -1,0 +1,179 @@
+import {
+  fail,
+  formatServiceRef,
+  type Problem,
+  problem,
+  ProblemError,
+  sameJson,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { type HostInventory, isCopyDue } from "../../../../plan/mod.ts";
+import { World } from "../../../../rehearse/mod.ts";
+import type { HostWantedSpec } from "../../../../store/mod.ts";
+import { movedWith } from "../../data/directories/moved_data.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import type { Redraft } from "../../../engine/deploy/draft.ts";
+import { refuseStale, withProblems } from "../../../engine/deploy/plan_view.ts";
+import type { DeployAnswer, PlanView, SavedPlan } from "../../../engine/deploy/requests.ts";
+import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
+import { asSeenBy, isWantedOn, servicesOn } from "./drain.ts";
+import type { HostsContext } from "./hosts_context.ts";
+import type { HostAnswer, HostChange, HostView } from "./views.ts";
+
+/** A host with what is wanted of it now, and what would be. */
+interface PlannedHost {
+  readonly host: HostView;
+  readonly wish: HostWantedSpec;
+  readonly data?: HostChange["data"];
+}
+
+/**
+ * Returns what a change of a host would do to services: a plan for each that is placed again because of it. They are planned one
+ * after the other, as they are placed: the next sees what the one before takes.
+ */
+export async function planHostChange(
+  context: HostsContext,
+  deployer: Pick<Deployer, "change">,
+  planned: PlannedHost,
+): Promise<Required<Pick<HostAnswer, "services" | "plans">>> {
+  const summaries = await context.summaries.all();
+  const world = new World(
+    new Map(summaries.map(({ view, hosts }) => [formatServiceRef(view.ref), hosts])),
+  );
+  const services: HostAnswer["services"][number][] = [];
+  const plans: PlanView[] = [];
+  for (const state of await concernedBy(context, planned)) {
+    const { ref, graph } = state;
+    try {
+      const { generation, plan, problems } = await planAgain(deployer, state, planned, world);
+      services.push({
+        ref,
+        generation,
+        changed: false,
+        problems: problems.map((each) => asSeenBy(planned.host.id, each)),
+      });
+      if (plan === undefined) continue;
+      plans.push(plan);
+      world.put({ ref, clout: graph!.spec.clout, instances: plan.service.instances });
+    } catch (error) {
+      const found = error instanceof ProblemError ? error.problem : undefined;
+      if (found === undefined || found.code === "STATE_UNREACHABLE") throw error;
+      services.push({ ref, generation: 0, changed: false, problems: [found] });
+    }
+  }
+  return { services, plans };
+}
+
+/** Plans a service as it is placed once the host is so. Where its data is to move too, it is there by then. */
+async function planAgain(
+  deployer: Pick<Deployer, "change">,
+  state: ServiceState,
+  { host, wish, data }: PlannedHost,
+  world: World,
+): Promise<DeployAnswer> {
+  const { ref } = state;
+  const after = (each: HostInventory) => each.id === host.id ? withWish(each, host, wish) : each;
+  const suppose: Redraft["suppose"] = (hosts, countsRequests) =>
+    world.hostsFor(ref, hosts.map(after), countsRequests);
+  const plan = (moved: readonly string[]) =>
+    deployer.change(ref, { action: "place-again" }, () => ({
+      suppose,
+      unbound: new Set(moved),
+    }), { dryRun: true });
+  const staying = await plan([]);
+  const kept = staying.problems.filter(({ code }) => code === "PLAN_DATA_STAYS")
+    .map(({ where }) => where?.subject);
+  if (data !== "move" || kept.length === 0) return staying;
+  const moved = state.instances.filter(({ id, want }) => want !== "absent" && kept.includes(id))
+    .map((each) => movedWith(state, each));
+  const directories = moved.flatMap((each) =>
+    each.directories.map(({ directory }) => directory.id)
+  );
+  const answer = await plan([
+    ...moved.flatMap(({ instances }) => instances.map(({ id }) => id)),
+    ...directories,
+  ]);
+  return toldOfCopies(answer, host, directories);
+}
+
+/** Says which data is copied before the steps of a plan, in place of that it is left behind. */
+function toldOfCopies(
+  answer: DeployAnswer,
+  host: HostView,
+  directories: readonly string[],
+): DeployAnswer {
+  const wanted = (answer.plan?.service.instances ?? []).filter(({ want }) => want !== "absent");
+  const copied = [...new Set(directories)].flatMap((id) => {
+    const to = wanted.find((each) => each.id === id)?.host;
+    if (to === undefined || to === host.id) return [];
+    return [problem("PLAN_DATA_MOVES", {
+      severity: "warning",
+      what: `The data of ${id} is copied to host "${to}" first`,
+      where: { host: host.id, subject: id },
+      why: "Its users keep running meanwhile, and stop only for the last changes",
+    })];
+  });
+  const isLeft = ({ code, where }: Problem) =>
+    code === "PLAN_DATA_LEFT" && copied.some((each) => each.where?.subject === where?.subject);
+  return withProblems(answer, copied, isLeft);
+}
+
+/** A host that was lost lives again once it takes instances. */
+function withWish(
+  { isLost: _, ...inventory }: HostInventory,
+  { liveness }: HostView,
+  { labels, cordoned, drained, lost }: HostWantedSpec,
+): HostInventory {
+  return {
+    ...inventory,
+    labels,
+    isCordoned: cordoned,
+    isDraining: drained,
+    ...(!lost && { liveness }),
+  };
+}
+
+/** Returns the services that are placed again: those that are to leave the host, and those that are to have a copy on it or no more. */
+async function concernedBy(
+  context: HostsContext,
+  { host, wish }: PlannedHost,
+): Promise<ServiceState[]> {
+  const leaving = wish.drained ? await servicesOn(context, host.id) : [];
+  const found = leaving.filter((each) => isWantedOn(each, host.id));
+  const isFound = (ref: ServiceRef) => found.some((each) => sameJson(each.ref, ref));
+  for (const { view } of await context.summaries.all()) {
+    if (!view.eachHost || isFound(view.ref)) continue;
+    const state = await readServiceState(context.store, view.ref, context.membership);
+    const copyHost = {
+      ...{ id: host.id, name: host.name, labels: wish.labels, liveness: host.liveness },
+      ...{ isCordoned: wish.cordoned, isDraining: wish.drained },
+    };
+    if (state.graph && isCopyDue(state.graph.spec.clout, state.instances, copyHost)) {
+      found.push(state);
+    }
+  }
+  return found.filter(({ asked }) => !asked?.spec.deleting);
+}
+
+/** Refuses plans for a host's services that are not what would happen now. */
+export function refuseStalePlans(
+  host: HostView,
+  saved: readonly SavedPlan[],
+  now: readonly PlanView[],
+): void {
+  for (const each of saved) {
+    const found = now.find(({ service }) => sameJson(service.ref, each.ref));
+    if (found) refuseStale(each, found);
+    else refuseOther(host, each.ref, "is no longer changed by it");
+  }
+  const added = now.find(({ service }) => !saved.some(({ ref }) => sameJson(ref, service.ref)));
+  if (added) refuseOther(host, added.service.ref, "is changed by it too now");
+}
+
+function refuseOther({ name }: HostView, ref: ServiceRef, why: string): never {
+  fail("AGENT_STALE_PLAN", {
+    what: `Cannot carry out the plan for host "${name}"`,
+    why: `Service "${formatServiceRef(ref)}" ${why}`,
+    fix: "Make a new plan, check it, and carry out that one",
+  });
+}

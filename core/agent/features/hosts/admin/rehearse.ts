@@ -1,0 +1,162 @@
+import {
+  formatDurationMs,
+  formatServiceRef,
+  hasErrors,
+  type Problem,
+  problem,
+  sameJson,
+} from "../../../../base/mod.ts";
+import { type HostInventory, isAway } from "../../../../plan/mod.ts";
+import {
+  type HostChanges,
+  hostsAfter,
+  type Outcome,
+  outcomesOf,
+  play,
+  type Played,
+  type RehearsalInput,
+  shortageOf,
+} from "../../../../rehearse/mod.ts";
+import { takeInventory } from "../../../engine/deploy/inventory.ts";
+import { addDependents } from "./add_dependents.ts";
+import type { HostsContext } from "./hosts_context.ts";
+import { measureMemory } from "./memory_used.ts";
+import { changesOf, nameIn, roomOf } from "./rehearsal_hosts.ts";
+import type { RehearsalRequest, RehearsalView } from "./rehearsal_views.ts";
+import { concerned, type PreparedService, ServicePreparer } from "./rehearsed_services.ts";
+import { tellOutcomes } from "./tell_outcomes.ts";
+
+/** In how many orders hosts may take over what others ran. */
+const ordersMax = 12;
+/** So many plans are made in all, unless there are more services. */
+const plansMax = 5_000;
+/** The agent sees to other things after so long. */
+const breathEveryMs = 50;
+
+/** Ends a rehearsal that takes longer than it may. */
+class TakesTooLong extends Error {}
+
+/** Returns what would become of services if hosts were gone, drained or new. Nothing is changed. */
+export async function rehearse(
+  context: HostsContext,
+  request: RehearsalRequest,
+): Promise<RehearsalView> {
+  const { clock } = context;
+  const { withinMs = Infinity } = request;
+  const endMs = clock.monotonicMs() + withinMs;
+  try {
+    return await rehearseAll(context, request, () => {
+      if (clock.monotonicMs() >= endMs) throw new TakesTooLong();
+    });
+  } catch (error) {
+    if (!(error instanceof TakesTooLong)) throw error;
+    return nothingRehearsed([problem("AGENT_REHEARSAL_LONG", {
+      severity: "warning",
+      what: `It takes longer than ${formatDurationMs(withinMs)} to tell where instances would go`,
+      fix: "To wait for it: khutulun rehearse",
+    })]);
+  }
+}
+
+async function rehearseAll(
+  context: HostsContext,
+  request: RehearsalRequest,
+  checkTime: () => void,
+): Promise<RehearsalView> {
+  const hosts = await takeInventory(context);
+  const changes = changesOf(request, hosts);
+  const memory = request.memory ? await measureMemory(context) : undefined;
+  const preparer = new ServicePreparer(context, { memory, withData: request.withData, checkTime });
+  const { service } = request;
+  const deployed = service && await preparer.deployed(service);
+  if (service && !deployed) return nothingRehearsed(preparer.problems);
+  const summaries = await context.summaries.all();
+  const closed = hostsAfter(hosts, changes).filter((each) => isAway(each) || each.isDraining);
+  const affected = concerned(
+    summaries.filter(({ view }) => !sameJson(view.ref, service?.ref)),
+    new Set(closed.map(({ id }) => id)),
+    changes.add !== undefined,
+  );
+  const services = [...deployed ? [deployed] : [], ...await preparer.there(affected)];
+  const shares = await preparer.shares(summaries);
+  const input = { changes, services: services.map(({ rehearsed }) => rehearsed), shares };
+  const plays = await playAll(context, input, checkTime);
+  const refused = deployed ? plays[0].services[0].problems : [];
+  if (hasErrors(refused)) return nothingRehearsed([...preparer.problems, ...refused]);
+  if (request.ask) await askHosts(preparer, services, plays[0], changes);
+  const outcomes = outcomesOf(plays, hosts, changes);
+  const rebooted = request.reboot ? changes.drain : undefined;
+  const instances = await tellOutcomes(context, outcomes, { hosts, changes, services, rebooted });
+  return {
+    instances: await addDependents(context.store, instances, services, checkTime),
+    hosts: roomOf(hosts, changes, shares, plays[0]),
+    shortages: shortagesOf(input, plays[0], outcomes, hosts),
+    problems: preparer.problems,
+  };
+}
+
+/** Asks the hosts to which something goes for their steps, as a plan does. */
+async function askHosts(
+  preparer: ServicePreparer,
+  services: readonly PreparedService[],
+  played: Played,
+  { lose = [], drain = [], add = [] }: HostChanges,
+): Promise<void> {
+  const unasked = new Set([...lose, ...drain, ...add.map(({ id }) => id)]);
+  for (const [at, service] of services.entries()) {
+    const { before, instances } = played.services[at];
+    const known = new Set(before.map(({ id, host }) => `${id} ${host}`));
+    const hosts = new Set(
+      instances.filter(({ id, host, want }) =>
+        want !== "absent" && !unasked.has(host) && !known.has(`${id} ${host}`)
+      ).map(({ host }) => host),
+    );
+    if (hosts.size > 0) await preparer.ask(service, instances, [...hosts]);
+  }
+}
+
+function nothingRehearsed(problems: readonly Problem[]): RehearsalView {
+  return { instances: [], hosts: [], shortages: [], problems };
+}
+
+/** Plays a rehearsal in several orders, where there are any. */
+async function playAll(
+  { clock }: HostsContext,
+  input: RehearsalInput,
+  checkTime: () => void,
+): Promise<readonly Played[]> {
+  const count = input.services.length;
+  const isTakenOver = (input.changes.lose ?? []).length > 0 && count > 1;
+  const orders = isTakenOver ? Math.max(2, Math.min(ordersMax, Math.floor(plansMax / count))) : 1;
+  const plays: Played[] = [];
+  let beganMs = clock.monotonicMs();
+  for (let order = 0; order < orders; order++) {
+    const steps = play(input, order);
+    let step = steps.next();
+    for (; !step.done; step = steps.next()) {
+      if (clock.monotonicMs() - beganMs < breathEveryMs) continue;
+      await clock.sleep(0);
+      checkTime();
+      beganMs = clock.monotonicMs();
+    }
+    plays.push(step.value);
+  }
+  return plays;
+}
+
+function shortagesOf(
+  { changes, services }: RehearsalInput,
+  played: Played,
+  outcomes: readonly Outcome[],
+  hosts: readonly HostInventory[],
+): RehearsalView["shortages"] {
+  const waiting = new Set(
+    outcomes.filter(({ left }) => left === "waits").map(({ ref }) => formatServiceRef(ref)),
+  );
+  return services.flatMap((service, at) => {
+    const { ref } = service.placing;
+    if (!waiting.has(formatServiceRef(ref))) return [];
+    const found = shortageOf(service, played.services[at], played, changes);
+    return found ? [{ ref, ...found, host: nameIn(hosts, changes)(found.host) }] : [];
+  });
+}

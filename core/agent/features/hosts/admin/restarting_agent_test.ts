@@ -1,0 +1,105 @@
+import assert from "node:assert/strict";
+import { deployAndFollow } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { restartStillMsMin } from "../../../runtime/members/liveness.ts";
+
+/** Three hosts, one of which runs a program; another tells how it sees that. */
+async function served(): Promise<
+  { cluster: SimulatedCluster; home: string; seen: () => Promise<string> }
+> {
+  const cluster = await SimulatedCluster.started(3);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {}));
+  const [home] = cluster.running("web");
+  const other = cluster.hosts.find(({ name }) => name !== home)!.name;
+  const seen = async () => {
+    const hosts = await cluster.clock.run(cluster.agent(other).useCases.hosts.list());
+    const { liveness, restarting = false } = hosts.find(({ id }) => id === home)!;
+    return restarting ? `${liveness}, restarting` : liveness;
+  };
+  return { cluster, home, seen };
+}
+
+/** Returns after how long the program runs on another host; nothing where it does not within `maxMs`. */
+async function movedMs({ clock, running }: Moving, home: string, maxMs: number) {
+  const beganMs = clock.monotonicMs();
+  while (clock.monotonicMs() - beganMs < maxMs) {
+    await clock.advance(1_000);
+    if (running().some((host) => host !== home)) return clock.monotonicMs() - beganMs;
+  }
+  return undefined;
+}
+
+interface Moving {
+  readonly clock: SimulatedCluster["clock"];
+  readonly running: () => string[];
+}
+
+function moving(cluster: SimulatedCluster): Moving {
+  return { clock: cluster.clock, running: () => cluster.running("web") };
+}
+
+Deno.test("an agent that restarts for half a minute keeps its programs, and nothing is told of its host", async () => {
+  const { cluster, home, seen } = await served();
+  const before = cluster.of(home).host.machine.running().map(({ pid }) => pid);
+  await cluster.stopAgent(home, { isRestart: true });
+  assert.equal(await movedMs(moving(cluster), home, 30_000), undefined);
+  assert.equal(await seen(), "suspect, restarting");
+  await cluster.startAgent(home);
+  await cluster.clock.advance(60_000);
+  assert.equal(await seen(), "alive");
+  assert.deepEqual(cluster.of(home).host.machine.running().map(({ pid }) => pid), before);
+  const events = await cluster.clock.run(cluster.agent("alpha").useCases.events({ limit: 1_000 }));
+  assert.deepEqual(
+    events.map(({ type }) => type).filter((type) => /^host-(dead|back)/.test(type)),
+    [],
+  );
+  await cluster.close();
+});
+
+Deno.test("an agent that does not return from its restart is waited for no longer than is said", async () => {
+  const { cluster, home, seen } = await served();
+  await cluster.stopAgent(home, { isRestart: true });
+  cluster.of(home).host.machine.powerLoss();
+  const tookMs = await movedMs(moving(cluster), home, 2 * restartStillMsMin);
+  assert(tookMs! > restartStillMsMin && tookMs! < restartStillMsMin + 30_000, `${tookMs} ms`);
+  assert.equal(await seen(), "dead");
+  await cluster.close();
+});
+
+Deno.test("a host that reboots has its programs started elsewhere at once", async () => {
+  const { cluster, home, seen } = await served();
+  await cluster.stopAgent(home);
+  cluster.of(home).host.machine.powerLoss();
+  const tookMs = await movedMs(moving(cluster), home, 60_000);
+  assert(tookMs! < 30_000, `${tookMs} ms`);
+  assert.equal(await seen(), "dead");
+  await cluster.close();
+});
+
+Deno.test("a host that reboots right after an upgrade is not waited for", async () => {
+  const { cluster, home } = await served();
+  // The command that upgrades had the last word, after the first beat of the new agent.
+  const path = Object.keys(cluster.shared.texts()).find((each) =>
+    each.endsWith(`/${home}/heartbeat`)
+  )!;
+  cluster.shared.remove(path);
+  const text = `boot.upgrade 15 restarting ${new Date(cluster.clock.nowMs()).toISOString()}\n`;
+  cluster.shared.writeNew(path, new TextEncoder().encode(text), 0o644);
+  await cluster.stopAgent(home);
+  cluster.of(home).host.machine.powerLoss();
+  const tookMs = await movedMs(moving(cluster), home, 60_000);
+  assert(tookMs! < 30_000, `${tookMs} ms`);
+  await cluster.close();
+});
+
+Deno.test("a host that loses power after its agent has restarted is not waited for", async () => {
+  const { cluster, home } = await served();
+  await cluster.stopAgent(home, { isRestart: true });
+  await cluster.clock.advance(20_000);
+  await cluster.startAgent(home);
+  await cluster.clock.advance(20_000);
+  await cluster.powerOff(home);
+  const tookMs = await movedMs(moving(cluster), home, 60_000);
+  assert(tookMs! < 30_000, `${tookMs} ms`);
+  await cluster.close();
+});

@@ -1,0 +1,75 @@
+import { formatServiceRef, livenessText } from "../../../../base/mod.ts";
+import { askedBy } from "../../../../plan/mod.ts";
+import type { CauseView } from "../../status/overview/views.ts";
+import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
+import type { ServiceView } from "../../../services/state/views.ts";
+import type { HostsContext } from "./hosts_context.ts";
+import type { ClusterStatus, HostView } from "./views.ts";
+
+/** How many stopped instances of a service are named. */
+const stoppedNamedMax = 5;
+
+/** Tells how the cluster is as a whole. */
+export async function tellCluster(
+  context: HostsContext,
+  { hosts, services, causes }: {
+    readonly hosts: readonly HostView[];
+    readonly services: readonly ServiceView[];
+    readonly causes: readonly CauseView[];
+  },
+): Promise<ClusterStatus> {
+  const { id, name, mode, created } = await context.store.cluster();
+  const { problem: unwritten } = context.heartbeat;
+  const otherVersions = await hostsOfOtherVersions(context);
+  const versions = otherVersions.length > 0 ? [otherVersionsText(otherVersions)] : [];
+  const away = hosts.filter(({ liveness, lost }) => liveness !== "alive" || lost);
+  const wished = hosts.filter(({ drained, cordoned, lost }) => (drained || cordoned) && !lost)
+    .map((host) => `Host "${host.name}" is ${host.drained ? "drained" : "cordoned"}`);
+  const stopped = services.flatMap(stoppedNote);
+  const notes = [
+    ...(unwritten ? [`Nothing can be changed: ${unwritten.why ?? unwritten.what}`] : []),
+    ...away.map(awayNote),
+    ...wished,
+    ...versions,
+    ...services.filter((each) => !isInOrder(each)).map((service) =>
+      `Service "${formatServiceRef(service.ref)}" is ${service.phase}: ` +
+      `${service.ready} of ${service.wanted} instances are ready`
+    ),
+    ...stopped,
+  ];
+  // A host that is down is a cause.
+  const others = away.filter(({ liveness, lost }) => liveness !== "dead" || lost).map(awayNote);
+  const isReady = unwritten === undefined &&
+    hosts.every(({ liveness }) => liveness === "alive") &&
+    services.every(isInOrder);
+  return {
+    ...{ id, name, mode, created },
+    phase: isReady ? "ready" : "degraded",
+    hosts,
+    services,
+    notes,
+    causes,
+    remarks: [...others, ...wished, ...versions, ...stopped],
+  };
+}
+
+function awayNote({ name, liveness, lost, restarting }: HostView): string {
+  if (lost) return `Host "${name}" is marked as lost`;
+  if (liveness === "left") return `Host "${name}" has left`;
+  return `Host "${name}" is ${livenessText(liveness, restarting)}`;
+}
+
+/** What a user has stopped is as it should be. */
+function isInOrder({ phase }: ServiceView): boolean {
+  return phase === "ready" || phase === "stopped";
+}
+
+function stoppedNote({ ref, stopped = [] }: ServiceView): string[] {
+  const [first] = stopped;
+  if (first === undefined) return [];
+  const names = stopped.slice(0, stoppedNamedMax).map(({ instance }) => instance).join(", ");
+  const rest = stopped.length - stoppedNamedMax;
+  const all = `${names}${rest > 0 ? ` and ${rest} more` : ""}`;
+  const verb = stopped.length === 1 ? "is" : "are";
+  return [`Service "${formatServiceRef(ref)}": ${all} ${verb} stopped, as asked${askedBy(first)}`];
+}

@@ -1,0 +1,167 @@
+import { formatDurationMs, formatServiceRef, mapAtOnce } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import { type HostInventory, type Instance, isAway, outermost } from "../../../../plan/mod.ts";
+import {
+  type Absence,
+  absenceOf,
+  type HostChanges,
+  hostsAfter,
+  type Outcome,
+} from "../../../../rehearse/mod.ts";
+import { lossKnownMs } from "../../../runtime/members/loss_known.ts";
+import { phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
+import type { HostsContext } from "./hosts_context.ts";
+import { lastStartMs } from "./last_start.ts";
+import { nameIn } from "./rehearsal_hosts.ts";
+import type { RehearsedInstance } from "./rehearsal_views.ts";
+import type { PreparedService } from "./rehearsed_services.ts";
+
+/** What is known of the cluster before the changes. */
+interface Surroundings {
+  readonly hosts: readonly HostInventory[];
+  readonly changes: HostChanges;
+  readonly services: readonly PreparedService[];
+  /** The hosts that go down after their drain. */
+  readonly rebooted?: readonly string[];
+}
+
+/** The events of so many services are read for how long their last starts took … */
+const servicesReadMax = 100;
+const readsAtOnceMax = 4;
+/** … so many of each. */
+const eventsMax = 500;
+
+/** Says of each instance where it goes, for how long it is away, and why. */
+export async function tellOutcomes(
+  context: HostsContext,
+  outcomes: readonly Outcome[],
+  around: Surroundings,
+): Promise<readonly RehearsedInstance[]> {
+  const teller = new Teller(around);
+  const starting = outcomes.filter((each) => teller.hasToStart(each));
+  const services = new Map(starting.map(({ ref }) => [formatServiceRef(ref), ref]));
+  const read = await mapAtOnce(
+    [...services].slice(0, servicesReadMax),
+    readsAtOnceMax,
+    async ([name, ref]) =>
+      [name, await context.store.events.read({ ref, limit: eventsMax })] as const,
+  );
+  const events = new Map(read);
+  return outcomes.map((each) => {
+    const known = events.get(formatServiceRef(each.ref)) ?? [];
+    return teller.tell(each, lastStartMs(known, each.instance.id));
+  });
+}
+
+class Teller {
+  readonly #around: Surroundings;
+  readonly #services: ReadonlyMap<string, PreparedService>;
+  /** Hosts that are down, and those that are to be free. */
+  readonly #left: ReadonlySet<string>;
+  readonly #away: ReadonlySet<string>;
+  readonly #nameOf: (host: string) => string;
+
+  constructor(around: Surroundings) {
+    const { hosts, changes, services } = around;
+    this.#around = around;
+    this.#services = new Map(
+      services.map((each) => [formatServiceRef(each.rehearsed.placing.ref), each]),
+    );
+    const after = hostsAfter(hosts, changes);
+    this.#left = new Set(
+      after.filter((each) => isAway(each) || each.isDraining).map(({ id }) => id),
+    );
+    this.#away = new Set(after.filter(isAway).map(({ id }) => id));
+    this.#nameOf = nameIn(hosts, changes);
+  }
+
+  hasToStart(outcome: Outcome): boolean {
+    const { reason } = this.#absence(outcome);
+    return reason === "lost" || reason === "exclusive" || reason === "data";
+  }
+
+  tell(outcome: Outcome, startMs: number | undefined): RehearsedInstance {
+    const { ref, instance, from, to, left, problem } = outcome;
+    const absence = this.#absence(outcome, startMs);
+    return {
+      ref,
+      instance: instance.id,
+      ...(from !== undefined && { from: this.#nameOf(from) }),
+      to: to.map(this.#nameOf),
+      fate: left ?? "moves",
+      ...(absence.awayMs !== undefined && { awayMs: absence.awayMs }),
+      why: problem?.code === "PLAN_DATA_STAYS" && this.#around.rebooted
+        ? "its data is on this host"
+        : whyOf(outcome, absence),
+      ...(problem?.code === "PLAN_DATA_STAYS" && { isHeldByData: true }),
+    };
+  }
+
+  #absence(outcome: Outcome, startMs?: number): Absence {
+    const { hosts } = this.#around;
+    const { state, rehearsed } = this.#services.get(formatServiceRef(outcome.ref))!;
+    const { placing } = rehearsed;
+    const { clout } = placing;
+    return absenceOf({
+      outcome,
+      clout: clout!,
+      isLost: outcome.from !== undefined && this.#away.has(outcome.from),
+      isRebooted: this.#around.rebooted?.includes(outcome.from ?? ""),
+      movesData: placing.unbound !== undefined &&
+        (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
+      others: this.#othersOf(outcome, clout!, state),
+      startMs,
+      knownMs: lossKnownMs(hosts.length),
+    });
+  }
+
+  /** Counts those that serve now in the place of an instance, and stay where they are. */
+  #othersOf({ instance }: Outcome, clout: Clout, state: ServiceState): number {
+    const nodeOf = ({ vertex: id }: Instance) => {
+      const vertex = clout.vertexes.get(id);
+      return vertex && outermost(clout, vertex).name;
+    };
+    return state.instances.filter((each) =>
+      each.id !== instance.id && each.want === "running" && !this.#left.has(each.host) &&
+      nodeOf(each) === nodeOf(instance) && phaseOf(state, each) === "ready"
+    ).length;
+  }
+}
+
+function whyOf({ to, left, problem }: Outcome, absence: Absence): string {
+  const refusal = problem?.why ?? "no other host takes it";
+  if (left === "spare") {
+    return problem
+      ? `one copy less, which the service can do without: ${refusal}`
+      : "its node has one instance on each host";
+  }
+  if (left === "waits") {
+    if (to.length > 0) return `it may find no place: ${refusal}`;
+    return absence.reason === "runs-on" ? `it keeps running there: ${refusal}` : refusal;
+  }
+  const start = absence.startMs === undefined
+    ? "and its start, of which no event tells how long it takes"
+    : `${formatDurationMs(absence.startMs)} to start, as last time`;
+  switch (absence.reason) {
+    case "others":
+      return absence.others === 1 ? "1 other serves" : `${absence.others} others serve`;
+    case "runs-on":
+      return "it serves until its replacement is ready";
+    case "stopped":
+      return "it is stopped";
+    case "job":
+      return "it is a job: its next runs are there, and a run that is cut off is repeated";
+    case "new":
+      return "it is new";
+    case "data":
+      return `its data moves with it: it stops for the last of it, ${start}`;
+    case "exclusive":
+      return absence.waitMs === undefined
+        ? `it may not run twice: it stops first; ${start}`
+        : `it may not run twice: ${
+          formatDurationMs(absence.waitMs)
+        } until it has stopped, ${start}`;
+    default:
+      return `${formatDurationMs(absence.waitMs ?? 0)} until the loss is known, ${start}`;
+  }
+}

@@ -1,0 +1,86 @@
+import type { Clout } from "../../../../clout/mod.ts";
+import {
+  contentKind,
+  isDirectoryNode,
+  isMountedByService,
+  mayHoldData,
+} from "../../../../plan/mod.ts";
+import type { BootNeeds, Item } from "../../../../plugin/mod.ts";
+import type { HealthCheck } from "../../../services/items/health.ts";
+import type { BuiltItem } from "../../../services/items/items.ts";
+import { secretNamesOf } from "../../../services/state/secrets_read.ts";
+
+/** The name of a start script in the directory of its item. */
+export const scriptName = "start";
+
+/** What one program needs before each start that a service manager does not do by itself. */
+export interface Preparation {
+  /** Names of secrets. */
+  readonly secrets: readonly string[];
+  /** Mount points of the disks that hold its data. */
+  readonly mounts: readonly string[];
+  /** What is to be ready before, with its health check. */
+  readonly awaited: readonly { readonly built: BuiltItem; readonly check: HealthCheck }[];
+}
+
+/** Returns what a program needs; `items` are those of its service on its host, `checks` the health checks by node. */
+export function preparationOf(
+  { item, needs, requiredMounts = [] }: Pick<BuiltItem, "item" | "needs" | "requiredMounts">,
+  items: readonly BuiltItem[],
+  checks: ReadonlyMap<string, HealthCheck>,
+): Preparation {
+  const awaited = items.flatMap((built) => {
+    const { id, kind, want } = built.item;
+    const check = checks.get(id.slice(0, id.lastIndexOf("-")));
+    const isAwaited = needs.includes(id) && kind === "instance" && want === "running";
+    return isAwaited && check ? [{ built, check }] : [];
+  });
+  return { secrets: secretNamesOf(item), awaited, mounts: requiredMounts };
+}
+
+/** Returns the names of the nodes that are directories. */
+export function directoryNodes({ vertexes }: Clout): ReadonlySet<string> {
+  const found = [...vertexes.values()].filter(isDirectoryNode);
+  return new Set(found.map(({ name }) => name));
+}
+
+/**
+ * Returns what the item's unit has to say of its start; `nodes` are the directories of its service, and `directory` has those of
+ * start scripts.
+ */
+export function bootNeedsOf(
+  item: Item,
+  { secrets, awaited, mounts: checked }: Preparation,
+  nodes: ReadonlySet<string>,
+  directory: string,
+): BootNeeds | undefined {
+  const directories = directoriesOf(item, nodes);
+  // A job may have run elsewhere by now, and be due here at once as its host was off.
+  const isChecked = secrets.length > 0 || directories.some(({ isData }) => isData) ||
+    item.properties.job !== undefined;
+  const script = secrets.length + awaited.length + checked.length > 0
+    ? `${directory}/${item.name}/${scriptName}`
+    : undefined;
+  const mounts = [...directories.map(({ path }) => path), ...script ? [directory] : []];
+  if (mounts.length === 0 && !isChecked) return undefined;
+  return { ...(isChecked && { isChecked }), mounts, ...(script && { script }) };
+}
+
+/** Returns the paths of an item's data directories, except those on a file system that the service itself mounts. */
+export function dataPathsOf(item: Item, clout: Clout): string[] {
+  return directoriesOf(item, directoryNodes(clout)).filter(({ node, path }) => {
+    const vertex = clout.vertexes.get(node);
+    return vertex !== undefined && mayHoldData(vertex) && !isMountedByService(clout, node, path);
+  }).map(({ path }) => path);
+}
+
+/** The directories that an item uses. They are on its own host. */
+function directoriesOf({ relations }: Item, nodes: ReadonlySet<string>) {
+  return relations.flatMap(({ side, other: { id, properties, attributes } }) => {
+    const path = attributes.path ?? properties.path;
+    const node = id.slice(0, id.lastIndexOf("-"));
+    return side === "source" && nodes.has(node) && typeof path === "string"
+      ? [{ node, path, isData: contentKind(properties.content) !== "scratch" }]
+      : [];
+  }).sort((a, b) => a.path < b.path ? -1 : 1);
+}

@@ -1,0 +1,283 @@
+import type { ServiceRef } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import type { Step } from "../../../../plan/mod.ts";
+import type { HostFacts, Item } from "../../../../plugin/mod.ts";
+import { FileError, type Files, type Processes } from "../../../../ports/mod.ts";
+import type { SecretRef } from "../../../../store/mod.ts";
+import { emptyFiles } from "../../../engine/execute/empty_host.ts";
+import { type CheckPorts, commandOf, readHealthChecks } from "../../../services/items/health.ts";
+import type { BuiltItem } from "../../../services/items/items.ts";
+import {
+  secretReaderOf,
+  secretsDirectory,
+  secretsOf,
+} from "../../../services/state/secrets_read.ts";
+import type { Encryption, HostEncryption } from "./host_encryption.ts";
+import {
+  bootNeedsOf,
+  dataPathsOf,
+  directoryNodes,
+  preparationOf,
+  scriptName,
+} from "./preparation.ts";
+import {
+  renderStartScript,
+  type ScriptSecret,
+  secretLine,
+  type StartScript,
+} from "./start_script.ts";
+
+const stepMsMax = 60_000;
+
+export interface StartFilesParts {
+  readonly files: Files;
+  readonly processes: Pick<Processes, "run">;
+  readonly host: HostFacts;
+  /** Where they all are: `/var/lib/khutulun/boot`. */
+  readonly directory: string;
+  readonly encryption: Pick<HostEncryption, "find">;
+  /** Returns when the value of a secret was set; nothing where there is no such secret. */
+  readonly secretSetAt: (ref: SecretRef) => Promise<string | undefined>;
+  /** Returns the mount point that must be mounted before a program uses a directory. */
+  readonly requiredMount?: (ref: ServiceRef, path: string) => Promise<string | undefined>;
+}
+
+/** Steps that come before those of an item's plugin, and after them. */
+interface Frame {
+  readonly before: readonly Step[];
+  readonly after: readonly Step[];
+}
+
+/** A secret as a start script opens it, and the file that it is kept in. */
+interface KeptSecret extends ScriptSecret {
+  readonly file: string;
+  readonly through?: readonly string[];
+}
+
+/**
+ * Keeps on the host's disk what its programs need to be started by the service manager alone, as at a boot: their secrets, and a
+ * script that puts these in place. Agent, state and network may be away by then, and Khutulun may be gone.
+ *
+ * Each item has a directory of its own. Where the agent supervises by itself there are none: it is there at each start.
+ */
+export class StartFiles {
+  readonly #parts: StartFilesParts;
+  /** Kept secrets that were found to be of use. */
+  readonly #opened = new Set<string>();
+
+  constructor(parts: StartFilesParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the same for a host that has no such file yet. */
+  onNewHost(): StartFiles {
+    return new StartFiles({ ...this.#parts, files: emptyFiles });
+  }
+
+  /** Returns the items, each with what its unit has to say of its start. */
+  describe(items: readonly BuiltItem[], clout: Clout): readonly BuiltItem[] {
+    if (this.#parts.host.systemd === "none") return items;
+    const checks = readHealthChecks(clout);
+    const nodes = directoryNodes(clout);
+    return items.map((built) => {
+      const { item } = built;
+      if (item.kind !== "instance" || item.want === "absent") return built;
+      const preparation = preparationOf(built, items, checks);
+      const boot = bootNeedsOf(item, preparation, nodes, this.#parts.directory);
+      return boot ? { ...built, item: { ...item, boot } } : built;
+    });
+  }
+
+  /** Returns the items with a start script for each program that has data on a separate disk. The script checks that disk. */
+  async withMountChecks(
+    items: readonly BuiltItem[],
+    { ref, clout }: { readonly ref: ServiceRef; readonly clout: Clout },
+  ): Promise<readonly BuiltItem[]> {
+    const { host, requiredMount } = this.#parts;
+    if (host.systemd === "none" || requiredMount === undefined) return items;
+    const checked = await Promise.all(items.map(async (built): Promise<BuiltItem> => {
+      if (!built.item.boot?.isChecked) return built;
+      const paths = dataPathsOf(built.item, clout);
+      const mounts = await Promise.all(paths.map((path) => requiredMount(ref, path)));
+      const requiredMounts = [...new Set(mounts.filter((each) => each !== undefined))];
+      return requiredMounts.length > 0 ? { ...built, requiredMounts } : built;
+    }));
+    return checked.some((each) => each.requiredMounts) ? this.describe(checked, clout) : items;
+  }
+
+  /**
+   * Returns steps of plugins with those that bring and remove start files. What a unit refers to is there before the unit, and
+   * goes after it.
+   */
+  async around(
+    steps: readonly Step[],
+    { asked, items, clout, enter }: {
+      /** Those of the items that the plugins were asked about. */
+      readonly asked: readonly BuiltItem[];
+      readonly items: readonly BuiltItem[];
+      readonly clout: Clout;
+      /** Has a health check's command run as its instance would run it. */
+      readonly enter: CheckPorts["enter"];
+    },
+  ): Promise<readonly Step[]> {
+    if (this.#parts.host.systemd === "none") return steps;
+    const checks = readHealthChecks(clout);
+    const there = new Set(await this.#list(this.#parts.directory));
+    const prepared = asked.filter(({ item }) => item.boot?.script !== undefined);
+    const frames = new Map<string, Frame>();
+    for (const built of prepared) {
+      const { secrets, awaited, mounts } = preparationOf(built, items, checks);
+      const commands = await Promise.all(awaited.map(async ({ built, check }) => {
+        const command = await commandOf(check, built, enter).catch(() => undefined);
+        return command ? [{ item: built.item.id, command }] : [];
+      }));
+      frames.set(
+        built.item.id,
+        await this.#frame(built.item, secrets, { awaited: commands.flat(), mounts }),
+      );
+    }
+    const names = new Set(prepared.map(({ item }) => item.name));
+    for (const { item } of asked) {
+      if (item.kind !== "instance" || names.has(item.name) || !there.has(item.name)) continue;
+      const path = this.#directoryOf(item);
+      const gone = {
+        ...stepOf(item, path, `remove the start files of ${item.id}`),
+        do: { remove: { path, recursive: true } },
+      };
+      frames.set(item.id, { before: [], after: [gone] });
+    }
+    const keysOf = (id: string) => steps.filter(({ item }) => item === id).map(({ key }) => key);
+    return [
+      ...[...frames.values()].flatMap(({ before }) => before),
+      ...steps.map((step) => needing(step, frames.get(step.item)?.before ?? [])),
+      ...[...frames].flatMap(([id, { after }]) =>
+        after.map((each) => ({ ...each, needs: [...each.needs, ...keysOf(id)] }))
+      ),
+    ];
+  }
+
+  /** Whether a path is one of these files. */
+  has(path: string): boolean {
+    return path.startsWith(`${this.#parts.directory}/`);
+  }
+
+  /** Removes an item's files; none is no error. */
+  async remove(name: string): Promise<void> {
+    const { files } = this.#parts;
+    const path = this.#directoryOf({ name });
+    if (!await files.stat(path)) return;
+    for (const each of await files.list(path)) await files.remove(`${path}/${each}`);
+    await files.removeDirectory(path);
+  }
+
+  /** Returns the steps that bring what an item's start lacks, and those that remove what it no longer needs. */
+  async #frame(
+    item: Item,
+    secrets: readonly string[],
+    conditions: Pick<StartScript, "awaited" | "mounts">,
+  ): Promise<Frame> {
+    const own = this.#directoryOf(item);
+    const there = await this.#list(own);
+    const kept = await this.#keptSecrets(item, secrets);
+    const known = there.includes(scriptName)
+      ? await this.#parts.files.readText(`${own}/${scriptName}`)
+      : "";
+    const lines = new Set(known.split("\n"));
+    const before: Step[] = [];
+    for (const secret of kept) {
+      const { name, file, through } = secret;
+      const isKept = there.includes(file) && lines.has(secretLine(secret));
+      if (isKept && await this.#canOpen(secret)) continue;
+      const path = `${own}/${file}`;
+      const source = { namespace: item.namespace, name, ...(through && { through }) };
+      before.push({
+        ...stepOf(item, path, `keep the secret "${name}" for the next boot`),
+        do: { write: { path, mode: "0400", secret: source } },
+      });
+    }
+    const text = this.#scriptOf(item, kept, conditions);
+    if (text !== known) {
+      const path = `${own}/${scriptName}`;
+      const step = stepOf(item, path, `write the start script of ${item.id}`);
+      before.push(needing({ ...step, do: { write: { path, mode: "0600", text } } }, before));
+    }
+    const wanted = new Set([scriptName, ...kept.map(({ file }) => file)]);
+    const after = there.filter((name) => !wanted.has(name)).map((name) => {
+      const path = `${own}/${name}`;
+      const step = stepOf(item, path, `remove unused start files of ${item.id}`);
+      return needing({ ...step, do: { remove: { path } } }, before);
+    });
+    return { before, after };
+  }
+
+  /** Looks once in the agent's life: the host may have another key, or be another machine, since the secret was encrypted. */
+  async #canOpen({ open, through, setAt }: KeptSecret): Promise<boolean> {
+    const key = `${open.join(" ")} ${setAt}`;
+    if (through === undefined || this.#opened.has(key)) return true;
+    const result = await this.#parts.processes.run({ argv: open, timeoutMs: stepMsMax });
+    if (result.exit === 0) this.#opened.add(key);
+    return result.exit === 0;
+  }
+
+  async #keptSecrets(item: Item, names: readonly string[]): Promise<readonly KeptSecret[]> {
+    if (names.length === 0) return [];
+    const { encryption, secretSetAt } = this.#parts;
+    const commands = await encryption.find();
+    return await Promise.all(names.map(async (name) => {
+      const setAt = await secretSetAt({ namespace: item.namespace, name }) ?? "";
+      return { name, setAt, ...this.#formOf(item, name, commands) };
+    }));
+  }
+
+  #formOf(item: Item, name: string, commands: Encryption | undefined) {
+    const file = `${name}.${commands ? "encrypted" : "secret"}`;
+    const path = `${this.#directoryOf(item)}/${file}`;
+    return commands
+      ? { file, open: commands.decrypt(name, path), through: commands.encrypt(name) }
+      : { file, open: ["cat", path] };
+  }
+
+  #scriptOf(
+    item: Item,
+    secrets: readonly ScriptSecret[],
+    conditions: Pick<StartScript, "awaited" | "mounts">,
+  ): string {
+    const { paths: { runtime }, systemd } = this.#parts.host;
+    return renderStartScript({
+      title: `${item.id} of ${item.service}`,
+      mode: systemd === "user" ? "user" : "system",
+      ...(secrets.length > 0 && {
+        secrets: {
+          directory: secretsDirectory(runtime, item.name),
+          above: [runtime, `${runtime}/secrets`],
+          ...secretReaderOf(item),
+          each: secrets,
+          values: secretsOf(item, "secret_values"),
+        },
+      }),
+      ...conditions,
+    });
+  }
+
+  #directoryOf({ name }: Pick<Item, "name">): string {
+    return `${this.#parts.directory}/${name}`;
+  }
+
+  async #list(path: string): Promise<readonly string[]> {
+    try {
+      return await this.#parts.files.list(path);
+    } catch (error) {
+      if (error instanceof FileError && error.code === "ENOENT") return [];
+      throw error;
+    }
+  }
+}
+
+function stepOf({ id }: Item, path: string, why: string): Omit<Step, "do"> {
+  return { key: `start file ${path}`, item: id, why, needs: [], owns: [], timeoutMs: stepMsMax };
+}
+
+function needing(step: Step, others: readonly Step[]): Step {
+  if (others.length === 0) return step;
+  return { ...step, needs: [...step.needs, ...others.map(({ key }) => key)] };
+}

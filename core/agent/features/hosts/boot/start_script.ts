@@ -1,0 +1,166 @@
+import { visibleLine } from "../../../../base/mod.ts";
+import { valuesFile } from "../../../services/state/secret_values.ts";
+import { quote } from "../../../engine/execute/shell_quote.ts";
+
+/** What has to be done before a program is started by a service manager that knows nothing of Khutulun. */
+export interface StartScript {
+  /** `redis-0 of shop` */
+  readonly title: string;
+  readonly mode: "system" | "user";
+  /** Mount points that must be mounted. */
+  readonly mounts?: readonly string[];
+  readonly secrets?: {
+    /** The directory where the program reads them, and those above it that are the agent's. */
+    readonly directory: string;
+    readonly above: readonly string[];
+    /** Whose they are; the manager's own where absent. */
+    readonly user?: string;
+    /** Their permission bits. */
+    readonly mode: number;
+    readonly each: readonly ScriptSecret[];
+    /** Variables that have the value of a secret themselves. */
+    readonly values?: readonly (readonly [variable: string, secret: string])[];
+  };
+  /** What is to be ready before, at a boot. */
+  readonly awaited: readonly { readonly item: string; readonly command: readonly string[] }[];
+}
+
+export interface ScriptSecret {
+  readonly name: string;
+  /** When its value was set, so that the script tells which one is kept. */
+  readonly setAt: string;
+  /** Writes the value to standard output. */
+  readonly open: readonly string[];
+}
+
+/** How long a boot waits for what is to be ready before: less than systemd leaves a start (`DefaultTimeoutStartSec=`). */
+const awaitSecondsMax = 60;
+
+/**
+ * How long a start lasts that fails for want of a secret or a disk. By then `systemctl status` shows why, and systemd starts it again
+ * without ever counting that as too often (`StartLimitBurst=`).
+ */
+const retrySeconds = 10;
+
+/**
+ * Returns a shell script that does what the agent does before it starts a program: puts secrets where they are read, with the
+ * same owner and mode, and waits for what has to be ready. It fails if a data disk is not mounted or a secret cannot be opened. What is there already is
+ * left as it is, for the agent keeps it.
+ */
+export function renderStartScript(script: StartScript): string {
+  return [
+    "#!/bin/sh",
+    `# ${visibleLine(`Runs before each start of ${script.title}. It needs nothing of Khutulun.`)}`,
+    "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+    "unset LD_LIBRARY_PATH LD_PRELOAD",
+    ...script.mounts?.length ? mountLines(script.mounts) : [],
+    ...script.secrets ? secretLines(script.secrets) : [],
+    ...script.awaited.length > 0 ? awaitLines(script) : [],
+    "",
+  ].join("\n");
+}
+
+/** Returns the line by which a script opens a secret: one that differs opens another value. */
+export function secretLine({ name, setAt, open }: ScriptSecret): string {
+  return `give ${quote(name)} ${open.map(quote).join(" ")} # ${visibleLine(`set ${setAt}`)}`;
+}
+
+/** `RequiresMountsFor=` is not enough: it has no effect in a user's manager, or for a disk that was mounted by hand. */
+function mountLines(mounts: readonly string[]): string[] {
+  // The mount table has octal escapes for these characters: see proc_pid_mountinfo(5).
+  const escaped = (at: string): string =>
+    at.replaceAll(/[ \t\n\\]/g, (each) => `\\${each.charCodeAt(0).toString(8).padStart(3, "0")}`);
+  return [
+    "",
+    "mounted() {",
+    `  cut -d ' ' -f 5 /proc/self/mountinfo | grep -qxF -- "$1" && return`,
+    `  printf 'Not started: the data disk "%s" is not mounted. Tries again in ${retrySeconds} seconds\\n' "$1" >&2`,
+    `  sleep ${retrySeconds}; exit 1`,
+    "}",
+    ...mounts.map((at) => `mounted ${quote(escaped(at))}`),
+  ];
+}
+
+function secretLines(
+  { directory, above, user, mode, each, values = [] }: NonNullable<StartScript["secrets"]>,
+): string[] {
+  const own = user === undefined ? "" : ` && chown "$user:$(id -g -- "$user")" "$new"`;
+  return [
+    "",
+    `directory=${quote(directory)}`,
+    ...user === undefined ? [`(umask 077 && mkdir -p "$directory")`] : [
+      `user=${quote(user)}`,
+      `(umask 066 && mkdir -p "$directory") && chmod a+x ${
+        above.map(quote).join(" ")
+      } "$directory"`,
+    ],
+    "give() {",
+    `  name=$1 new=$directory/.$1.$$ && shift`,
+    `  [ -f "$directory/$name" ] && return`,
+    `  (umask 077 && "$@" > "$new")${own} && chmod ${
+      octal(mode)
+    } "$new" && mv -f "$new" "$directory/$name" && return`,
+    ...giveUpLines('its secret \\"$name\\" cannot be opened'),
+    "}",
+    ...each.map(secretLine),
+    ...values.length > 0 ? valueLines(values) : [],
+  ];
+}
+
+/** Has sed put a backslash before what has a meaning between double quotes. */
+const escapeQuoted = 's/[\\\\"$`]/\\\\&/g';
+
+/** Makes the file that `valuesText` describes of the secrets that are in place. */
+function valueLines(
+  values: NonNullable<NonNullable<StartScript["secrets"]>["values"]>,
+): string[] {
+  const each = values.map((words) => `value ${words.map(quote).join(" ")}`);
+  return [
+    "",
+    "value() {",
+    `  printf '%s="' "$1" && LC_ALL=C sed '${escapeQuoted}' "$directory/$2" && printf '"\\n'`,
+    "}",
+    `values=$directory/${valuesFile} new=$directory/.${valuesFile}.$$`,
+    `[ -f "$values" ] || {`,
+    `  (umask 077 && { ${
+      each.join(" && ")
+    }; } > "$new") && chmod 0400 "$new" && mv -f "$new" "$values"`,
+    "} || {",
+    ...giveUpLines("its secrets cannot be written into variables"),
+    "}",
+  ];
+}
+
+/** Ends a start that cannot succeed now, and leaves nothing half written: on a full disk that would keep it full. */
+function giveUpLines(why: string): string[] {
+  return [
+    `  rm -f "$new"`,
+    `  echo "Not started: ${why}. Tries again in ${retrySeconds} seconds" >&2`,
+    `  sleep ${retrySeconds} && exit 1`,
+  ];
+}
+
+function octal(mode: number): string {
+  return mode.toString(8).padStart(4, "0");
+}
+
+function awaitLines({ mode, awaited }: StartScript): string[] {
+  const systemctl = mode === "user" ? "systemctl --user" : "systemctl";
+  return [
+    "",
+    `# At a boot, as at a deploy, these are ready before. After ${awaitSecondsMax} seconds it starts all the same.`,
+    `case $(${systemctl} is-system-running) in initializing | starting) ;; *) exit 0 ;; esac`,
+    'seconds() { read -r up idle < /proc/uptime && echo "${up%.*}"; }',
+    `end=$(($(seconds) + ${awaitSecondsMax}))`,
+    "await() {",
+    "  item=$1 && shift",
+    `  command -v "$1" > /dev/null || return`,
+    `  until timeout 5 "$@" > /dev/null 2>&1; do`,
+    `    [ "$(seconds)" -lt "$end" ] || { echo "$item is not ready yet" >&2 && return; }`,
+    "    sleep 0.5",
+    "  done",
+    "}",
+    ...awaited.map(({ item, command }) => `await ${quote(item)} ${command.map(quote).join(" ")}`),
+    "exit 0",
+  ];
+}

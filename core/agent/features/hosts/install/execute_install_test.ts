@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { ProblemError } from "../../../../base/mod.ts";
+import { FakeMachine, FakeProcesses, MemoryFiles, VirtualClock } from "../../../../sim/mod.ts";
+import { executeInstall } from "./execute_install.ts";
+import { installSteps } from "./install_steps.ts";
+
+/** Installs for alice where one command is refused, and returns the fix that she is told. */
+async function fixWhere(refused: "loginctl" | "mv"): Promise<string | undefined> {
+  const machine = new FakeMachine({ clock: new VirtualClock(), systemd: "user" });
+  const refuse = () => ({ exit: 1, stderr: "Access denied\n" });
+  const processes = new FakeProcesses(machine, undefined, {
+    install: () => ({}),
+    mv: () => ({}),
+    [refused]: refuse,
+  });
+  const steps = installSteps({
+    mode: "user",
+    executable: "/home/alice/khutulun",
+    home: "/home/alice",
+    state: "/mnt/khutulun",
+    seedArgs: [],
+    isLingering: false,
+    userName: "alice",
+    environment: {},
+  });
+  const ports = { files: new MemoryFiles(machine.disk), processes, host: "h1" };
+  try {
+    await executeInstall(steps, ports, () => {});
+  } catch (error) {
+    assert(error instanceof ProblemError);
+    assert.match(error.problem.why!, /Access denied/);
+    return error.problem.fix;
+  }
+}
+
+Deno.test("executeInstall() names the command for root where a user may not linger by the own word", async () => {
+  assert.equal(
+    await fixWhere("loginctl"),
+    "Run, as root: loginctl enable-linger alice; then run this again",
+  );
+});
+
+Deno.test("executeInstall() promises no agent that tries again", async () => {
+  assert.equal(await fixWhere("mv"), "Fix that, then run this again: it continues from there");
+});

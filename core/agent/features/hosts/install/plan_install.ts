@@ -1,0 +1,170 @@
+import { fail, type Problem } from "../../../../base/mod.ts";
+import { Zone } from "../../../../mesh/mod.ts";
+import type { Step } from "../../../../plan/mod.ts";
+import { forget } from "../../../runtime/context/forget.ts";
+import { renewMounts } from "./agent_unit.ts";
+import { type HostResolver, namesSteps, noNamesSteps } from "./names_steps.ts";
+import { installedPaths, programOf, renewProgram } from "./installed_paths.ts";
+import { installSteps, uninstallSteps, upgradeSteps } from "./install_steps.ts";
+
+/** What a person asked for. */
+export type InstallRequest =
+  | {
+    readonly kind: "install";
+    /** Absolute path of the shared state, where a person chose one. */
+    readonly state?: string;
+    readonly name?: string;
+    readonly address?: string;
+    /** The command that runs the agent without installing it: what follows the program's name. */
+    readonly foreground?: string;
+  }
+  | { readonly kind: "upgrade" }
+  | { readonly kind: "uninstall" }
+  /** Has the host resolve names of services. */
+  | { readonly kind: "names"; readonly cluster: string; readonly host: string }
+  | { readonly kind: "no-names" };
+
+/** What has to be known of the host and of the program that runs. */
+export interface InstallFacts {
+  readonly mode: "system" | "user";
+  readonly home: string;
+  /** Where the shared state is where nobody chose. */
+  readonly usualState: string;
+  /** The state of the cluster that the host is of already. */
+  readonly knownState?: string;
+  /** Where that is said of which cluster the host is, and where its keys are. */
+  readonly places: { readonly config: string; readonly own: string };
+  /** Whether there is a cluster in a state. */
+  readonly isClusterIn: (state: string) => boolean;
+  /** What a person types to run this program. */
+  readonly program: string;
+  /** The one file that runs; absent in a checkout. */
+  readonly executable?: string;
+  /** The text of the agent's unit, where there is one already. */
+  readonly installedUnit?: string;
+  readonly isLingering: boolean;
+  /** What resolves names for the programs of the host, where it can be told of others. */
+  readonly resolver?: HostResolver;
+  /** Whether containers can ask this host for names: no firewall is known to keep them from it. */
+  readonly isOpenToContainers: boolean;
+  /** Whether containers here ask it. */
+  readonly isAskedByContainers: boolean;
+  /** What was told of the names of services. */
+  readonly named: readonly HostResolver[];
+  /** Who runs this. */
+  readonly userName: string;
+  /** The manager that is to run the agent, or why there is none. */
+  readonly manager:
+    | { readonly kind: "none"; readonly problem: Problem }
+    | {
+      readonly kind: "system" | "user";
+      readonly environment: Readonly<Record<string, string>>;
+    };
+}
+
+/** Returns the steps that do what was asked; fails with `AGENT_INSTALL` where it cannot be done here. */
+export function planInstall(request: InstallRequest, facts: InstallFacts): Step[] {
+  const { mode, home, manager } = facts;
+  const paths = installedPaths(mode, home);
+  const replaced = programOf(facts.installedUnit ?? "", mode, home);
+  const noNames = mode === "system"
+    ? facts.named.flatMap((each) => noNamesSteps(each, facts.isAskedByContainers))
+    : [];
+  if (request.kind === "no-names") return noNames;
+  if (request.kind === "names") return planNames(request, facts);
+  const what = `Cannot ${request.kind} the agent`;
+  if (manager.kind === "none") {
+    const { why, fix } = manager.problem;
+    const other = request.kind === "install"
+      ? `${fix ? `${fix}; or r` : "R"}un the agent in the foreground: ${`${facts.program} ${
+        request.foreground ?? "seed"
+      }`}`
+      : fix;
+    return fail("AGENT_INSTALL", { what, why, fix: other });
+  }
+  const { environment } = manager;
+  if (request.kind !== "install" && facts.installedUnit === undefined) {
+    fail("AGENT_INSTALL", {
+      what,
+      why: `There is no unit "${paths.unit}"`,
+      fix: request.kind === "uninstall"
+        ? "Nothing: no agent is installed"
+        : `Install it: ${facts.program} seed --install`,
+    });
+  }
+  if (request.kind === "uninstall") {
+    return [...noNames, ...uninstallSteps({ mode, home, environment, replaced })];
+  }
+  const { executable } = facts;
+  if (executable === undefined) {
+    return fail("AGENT_INSTALL", {
+      what,
+      why: "This program runs from a checkout or a bundle, which is more than one file",
+      fix: 'Make the executable (deno task compile) and run "install" with it',
+    });
+  }
+  if (request.kind === "upgrade") {
+    const options = { mode, home, environment, executable, replaced };
+    return upgradeSteps(options, renewedUnit(facts, replaced));
+  }
+  const { name, address } = request;
+  const state = request.state ?? facts.knownState ?? facts.usualState;
+  if (facts.knownState !== undefined && !facts.isClusterIn(state)) {
+    const known = facts.knownState;
+    const better = state === known ? "Mount it" : "Leave out --state";
+    fail("AGENT_INSTALL", {
+      what,
+      why: `The host is of a cluster that has its state in "${known}", and there is none in ` +
+        `"${state}"`,
+      fix: `${better}. If that cluster no longer exists, let the host forget it: ` +
+        forget(facts.places),
+    });
+  }
+  return installSteps({
+    mode,
+    home,
+    environment,
+    executable,
+    state,
+    replaced,
+    isLingering: facts.isLingering,
+    userName: facts.userName,
+    seedArgs: [...(name ? ["--name", name] : []), ...(address ? ["--address", address] : [])],
+  });
+}
+
+function planNames(
+  { cluster, host }: Extract<InstallRequest, { kind: "names" }>,
+  { isOpenToContainers, mode, resolver }: InstallFacts,
+): Step[] {
+  const what = "Cannot have this host resolve names of services";
+  if (mode === "user") {
+    return fail("AGENT_INSTALL", {
+      what,
+      why: "Its resolver belongs to root, and the agent runs in user mode",
+      fix: 'Give programs addresses in their environment: "endpoints" of a connection has them',
+    });
+  }
+  if (resolver === undefined) {
+    return fail("AGENT_INSTALL", {
+      what,
+      why: "Its programs ask neither systemd-resolved nor dnsmasq for names (see /etc/resolv.conf)",
+      fix: "Install systemd-resolved; or tell the resolver that they ask to forward " +
+        `"${new Zone(cluster).name}" to 127.0.0.1, port 7953`,
+    });
+  }
+  return namesSteps(resolver, new Zone(cluster).name, host, isOpenToContainers);
+}
+
+/** Returns the installed unit with what has to be written otherwise now; nothing where it may stay as it is. */
+function renewedUnit(
+  { mode, home, executable, installedUnit = "", knownState }: InstallFacts,
+  replaced: string | undefined,
+): string | undefined {
+  const now = installedPaths(mode, home, executable).executable;
+  const started = renewProgram(installedUnit, replaced, now);
+  const text = knownState === undefined
+    ? started
+    : renewMounts(started, { mode, state: knownState });
+  return text === installedUnit ? undefined : text;
+}

@@ -1,0 +1,181 @@
+import { formatDurationMs, formatServiceRef, type Problem } from "../../../../base/mod.ts";
+import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
+import { listOf } from "../../status/overview/cause_text.ts";
+import type { HostControl } from "../../../runtime/context/host_control.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import { servicesOn } from "../admin/drain.ts";
+import type { HostAdmin } from "../admin/host_admin.ts";
+import type { HostsContext } from "../admin/hosts_context.ts";
+import { OwnCopies } from "../admin/own_copies.ts";
+import { rehearse } from "../admin/rehearse.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { hasData } from "../../../services/state/why_not_ready.ts";
+import { describeMoves, describeUnhealthy } from "./wait_causes.ts";
+
+export interface TurnParts {
+  readonly admin: Pick<HostAdmin, "change">;
+  readonly deployer: Pick<Deployer, "replan" | "isUnderway">;
+  readonly control: HostControl;
+}
+
+/** How long all has to be well after a reboot: what the host has told before it is stale until it has looked again. */
+const steadyMs = 10_000;
+
+/** What is to be different about a turn; or why the round has to stop. */
+export type TurnNews = Partial<RebootTurnSpec> | { readonly why: string };
+
+/** Does this host's turn in a round of reboots. Each step may be taken again: the agent ends in the middle of it. */
+export class OwnTurn {
+  readonly #context: HostsContext;
+  readonly #parts: TurnParts;
+  /** The stage whose change this life of the agent has made. */
+  #begun: string | undefined;
+  #wellSinceMs: number | undefined;
+  /** The errors of the last drain, by service. */
+  #drainErrors: ReadonlyMap<string, Problem | undefined> = new Map();
+
+  constructor(context: HostsContext, parts: TurnParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  /** Does what can be done now. */
+  async step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+    switch (turn.stage) {
+      case "waiting":
+        return await this.#begin(round, turn);
+      case "draining":
+        return await this.#drain(round, turn);
+      case "running":
+        return await this.#run(round);
+      case "rebooting":
+        return await this.#reboot(round, turn);
+      case "returning":
+        return await this.#return(round, turn);
+      case "done":
+        return {};
+    }
+  }
+
+  /** Gives the host back what was wanted of it, with its copies of what is on each host. */
+  async undoDrain({ by }: RebootSpec, { before }: RebootTurnSpec): Promise<void> {
+    if (before === undefined || before.drained) return;
+    const { admin, deployer } = this.#parts;
+    const change = before.cordoned ? { drained: false } : { cordoned: false };
+    const { host } = await admin.change(this.#context.host, { ...change, by });
+    await new OwnCopies(this.#context, deployer).look(host);
+  }
+
+  async #begin(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+    const { host, store } = this.#context;
+    if (round.ifNeeded && !round.run && !await this.#parts.control.needsReboot()) {
+      return turn.before ? { stage: "returning" } : { stage: "done", note: "needs no reboot" };
+    }
+    const note = await this.#waitsFor(round);
+    if (note) return { note };
+    const { cordoned = false, drained = false } = (await store.wanted(host).newest())?.spec ?? {};
+    return { stage: "draining", before: turn.before ?? { cordoned, drained } };
+  }
+
+  async #drain(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+    const { host } = this.#context;
+    await this.#once(round, turn, async () => {
+      const data = round.withData ? "move" : "leave";
+      const { services } = await this.#parts.admin.change(host, {
+        drained: true,
+        data,
+        by: round.by,
+      });
+      this.#drainErrors = new Map(services.map(({ ref, problems }) => [
+        formatServiceRef(ref),
+        problems.find(({ severity }) => severity === "error"),
+      ]));
+    });
+    const states = await servicesOn(this.#context, host);
+    const note = describeMoves(states, host) ?? await this.#waitsFor(round);
+    if (note) return { note };
+    const why = round.withData && await this.#whyDataStayed(states);
+    if (why) return { why };
+    return round.run ? { stage: "running" } : this.#toReboot();
+  }
+
+  /** Detects a failed move of data. Rebooting anyway would cause downtime that the preview did not show. */
+  async #whyDataStayed(states: readonly ServiceState[]): Promise<string | undefined> {
+    const { host } = this.#context;
+    const { instances } = await rehearse(this.#context, { drain: [host], withData: true });
+    for (const state of states) {
+      const service = formatServiceRef(state.ref);
+      const stayed = state.instances.find((each) =>
+        each.host === host && each.want !== "absent" && hasData(state, each) &&
+        instances.some(({ ref, instance, fate }) =>
+          fate === "moves" && instance === each.id && formatServiceRef(ref) === service
+        )
+      );
+      if (stayed === undefined) continue;
+      const error = this.#drainErrors.get(service);
+      return `${service}/${stayed.id} could not leave host "${host}" with its data. ` +
+        (error
+          ? [error.what, error.why].filter(Boolean).join(": ")
+          : `See: khutulun event list ${service}`);
+    }
+    return undefined;
+  }
+
+  async #run({ id, run, ifNeeded }: RebootSpec): Promise<TurnNews> {
+    const { control } = this.#parts;
+    const ran = await control.run(id, run!);
+    if (ran === "running") {
+      return { note: `waits for the command. Its output: journalctl -u khutulun-patch-${id}` };
+    }
+    if (ran !== "done") return { why: `The command failed on "${this.#context.host}": ${ran.why}` };
+    return ifNeeded && !await control.needsReboot() ? { stage: "returning" } : this.#toReboot();
+  }
+
+  #toReboot(): TurnNews {
+    return { stage: "rebooting", boot: this.#context.options.boot };
+  }
+
+  async #reboot(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+    const { options, recorder } = this.#context;
+    if (turn.boot !== options.boot) return { stage: "returning" };
+    if (!this.#hasBegun(round, turn)) {
+      const holders = await this.#parts.control.inhibitors();
+      if (holders.length > 0) return { note: `waits for the inhibitor lock of ${listOf(holders)}` };
+      // The note has to be cleared before the host goes down.
+      if (turn.note) return { note: undefined };
+    }
+    await this.#once(round, turn, async () => {
+      const data = { host: options.hostName };
+      await recorder.record({ type: "host-rebooting", by: round.by, data });
+      await this.#parts.control.reboot();
+    });
+    return {};
+  }
+
+  async #return(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+    const { clock } = this.#context;
+    await this.#once(round, turn, () => this.undoDrain(round, turn));
+    const note = await this.#waitsFor(round);
+    this.#wellSinceMs = note ? undefined : this.#wellSinceMs ?? clock.monotonicMs();
+    if (note) return { note };
+    if (clock.monotonicMs() - this.#wellSinceMs! < steadyMs) {
+      return { note: `waits until all services have been ready for ${formatDurationMs(steadyMs)}` };
+    }
+    return { stage: "done", note: turn.boot ? "rebooted" : "needs no reboot" };
+  }
+
+  #waitsFor({ unwell }: RebootSpec): Promise<string | undefined> {
+    return describeUnhealthy(this.#context, unwell);
+  }
+
+  #hasBegun({ id }: RebootSpec, { stage }: RebootTurnSpec): boolean {
+    return this.#begun === `${id} ${stage}`;
+  }
+
+  async #once(round: RebootSpec, turn: RebootTurnSpec, act: () => Promise<void>) {
+    if (this.#hasBegun(round, turn)) return;
+    await act();
+    this.#begun = `${round.id} ${turn.stage}`;
+    this.#wellSinceMs = undefined;
+  }
+}

@@ -1,0 +1,138 @@
+import { compareStrings, fail, mapAtOnce } from "../../../../base/mod.ts";
+import type { Random } from "../../../../ports/mod.ts";
+import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
+import { noteFailure } from "../../status/overview/failures.ts";
+import type { HostControl } from "../../../runtime/context/host_control.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import { findHost } from "../admin/find_host.ts";
+import type { HostsContext } from "../admin/hosts_context.ts";
+import { listHosts } from "../admin/list_hosts.ts";
+import { askToLook, askUpkeep } from "../../../runtime/members/upkeep_requests.ts";
+import type { RebootKeeper } from "./reboot_keeper.ts";
+import type { RebootRequest, RebootUseCases, RebootView } from "./reboot_use_cases.ts";
+import { failureKey, findUnwell, hostsAround, turnNow, viewOf } from "./round.ts";
+
+const waitMsDefault = 20 * 60_000;
+const askedMax = 16;
+
+interface DeskParts {
+  readonly keeper: Pick<RebootKeeper, "look">;
+  readonly control: HostControl;
+  readonly random: Random;
+}
+
+/** Begins, shows and cancels rounds of reboots, as users ask. */
+export class RebootDesk implements RebootUseCases {
+  readonly #context: HostsContext;
+  readonly #parts: DeskParts;
+
+  constructor(context: HostsContext, parts: DeskParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  async begin(request: RebootRequest & Asking): Promise<RebootView> {
+    const { run, ifNeeded, withData, waitMs = waitMsDefault, dryRun, by } = request;
+    const document = this.#context.store.upkeep.reboot();
+    refuseRunning((await document.newest())?.spec);
+    const hosts = await this.#turns(request);
+    const round: RebootSpec = {
+      id: this.#parts.random.bytes(4).toHex(),
+      ...askedNow(this.#context, by),
+      ...(run !== undefined && { run }),
+      ...(ifNeeded && { ifNeeded }),
+      ...(withData && { withData }),
+      waitMs,
+      unwell: await findUnwell(this.#context),
+      hosts,
+      state: "running",
+    };
+    if (dryRun) return viewOf(settled(round));
+    const written = await changeDocument(document, (before) => {
+      refuseRunning(before);
+      return settled(before ? afterRound(round, before) : round);
+    });
+    return await this.#tell(written!.spec);
+  }
+
+  async get(): Promise<RebootView> {
+    const { membership, store } = this.#context;
+    const round = (await store.upkeep.reboot().newest())?.spec ?? refuseNone();
+    const turn = round.state === "running" ? turnNow(round) : undefined;
+    // A host that is down cannot record the cause of the wait itself.
+    if (!turn || turn.stage === "rebooting" || membership.liveness(turn.host) === "alive") {
+      return viewOf(round);
+    }
+    const silent = { ...turn, note: "waits for its agent, which does not answer" };
+    return viewOf({ ...round, hosts: round.hosts.map((each) => each === turn ? silent : each) });
+  }
+
+  async cancel({ by }: Asking): Promise<RebootView> {
+    const written = await changeDocument(this.#context.store.upkeep.reboot(), (before) => {
+      const isOpen = before?.state === "running" || before?.state === "stopped";
+      return isOpen ? { ...before, state: "canceled" as const } : refuseNone();
+    });
+    await this.#context.recorder.record({ type: "reboots-ended", by, data: { state: "canceled" } });
+    return await this.#tell(written!.spec);
+  }
+
+  async #tell(round: RebootSpec): Promise<RebootView> {
+    await noteFailure(this.#context, failureKey, undefined);
+    this.#parts.keeper.look();
+    askToLook(this.#context, hostsAround(round));
+    return viewOf(round);
+  }
+
+  /** Each host is asked first: one that is down, or cannot reboot, keeps the round from beginning. This one comes last. */
+  async #turns(
+    { hosts: named, ifNeeded, run, withData }: RebootRequest,
+  ): Promise<RebootTurnSpec[]> {
+    const { host: self } = this.#context;
+    const all = await listHosts(this.#context);
+    const ids = named?.map((each) => findHost(each, all).id) ??
+      all.filter(({ lost, liveness }) => !lost && liveness !== "left").map(({ id }) => id)
+        .sort((a, b) => Number(a === self) - Number(b === self) || compareStrings(a, b));
+    const probe = { ask: "reboot", ...(withData && { withData }) } as const;
+    return await mapAtOnce([...new Set(ids)], askedMax, async (host) => {
+      const needsReboot = host === self
+        ? await this.#parts.control.needsReboot()
+        : (await askUpkeep(this.#context, host, probe, "begin a reboot")).needsReboot;
+      const isSpared = ifNeeded && run === undefined && !needsReboot;
+      return isSpared
+        ? { host, stage: "done", note: "needs no reboot" }
+        : { host, stage: "waiting" };
+    });
+  }
+}
+
+/** A host that the round before has left drained gets back what was wanted of it then. */
+function afterRound(round: RebootSpec, before: RebootSpec): RebootSpec {
+  const left = turnNow(before);
+  const hosts = round.hosts.map((each): RebootTurnSpec =>
+    each.host === left?.host && left.before
+      ? { host: each.host, stage: "waiting", before: left.before }
+      : each
+  );
+  return { ...round, hosts };
+}
+
+function settled(round: RebootSpec): RebootSpec {
+  return turnNow(round) ? round : { ...round, state: "done" };
+}
+
+function refuseRunning(round: RebootSpec | undefined): void {
+  if (round?.state !== "running") return;
+  fail("AGENT_REBOOT_CONFLICT", {
+    what: "Cannot begin a round of reboots: one is under way",
+    why: `${round.by} began it at ${round.at}, and it is at host "${turnNow(round)?.host}"`,
+    fix: "Follow it: khutulun host reboot --status; or end it: khutulun host reboot --cancel",
+  });
+}
+
+function refuseNone(): never {
+  fail("AGENT_REBOOT_UNKNOWN", {
+    what: "No round of reboots is under way",
+    fix: "Begin one: khutulun host reboot --needed",
+  });
+}

@@ -1,0 +1,126 @@
+import { formatDurationMs, sameJson, toProblem } from "../../../../base/mod.ts";
+import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
+import { noteFailure } from "../../status/overview/failures.ts";
+import { Ages } from "../../../runtime/context/ages.ts";
+import { Nudge } from "../../../runtime/context/nudge.ts";
+import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import type { HostsContext } from "../admin/hosts_context.ts";
+import { askToLook } from "../../../runtime/members/upkeep_requests.ts";
+import { OwnTurn, type TurnNews, type TurnParts } from "./own_turn.ts";
+import { failureKey, fixOf, hostsAround, turnNow } from "./round.ts";
+
+/** After how many heartbeats a host looks again: one that is near the turn, and any other. */
+const nearBeats = 1;
+const farBeats = 60;
+
+/** Takes part in rounds of reboots. No host leads: each does its own turn, and its neighbours stop the round where that does not end. */
+export class RebootKeeper {
+  readonly #context: HostsContext;
+  readonly #isolation: Pick<Isolation, "problem">;
+  readonly #turn: OwnTurn;
+  readonly #nudge = new Nudge();
+  readonly #ages: Ages;
+
+  constructor(
+    context: HostsContext,
+    { isolation, ...parts }: TurnParts & {
+      readonly isolation: Pick<Isolation, "problem">;
+    },
+  ) {
+    this.#context = context;
+    this.#isolation = isolation;
+    this.#turn = new OwnTurn(context, parts);
+    this.#ages = new Ages(context.clock);
+  }
+
+  look(): void {
+    this.#nudge.now();
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { heartbeat, logger } = this.#context;
+    while (!signal.aborted) {
+      const isNear = this.#isolation.problem !== undefined || await this.#look().catch((error) => {
+        const { what, why, code } = toProblem(error, "take part in a round of reboots");
+        logger.log("warning", what, { why });
+        return code !== "STATE_DAMAGED";
+      });
+      const beats = isNear ? nearBeats : farBeats;
+      await this.#nudge.unless((woken) => heartbeat.after(beats, woken), signal);
+    }
+  }
+
+  /** Returns whether this host is near the turn. */
+  async #look(): Promise<boolean> {
+    const { host, store } = this.#context;
+    this.#ages.sweep();
+    const document = store.upkeep.reboot();
+    if (await document.listed() === undefined) return false;
+    const round = (await document.newest())?.spec;
+    const turn = round && turnNow(round);
+    if (round === undefined || turn === undefined) return false;
+    if (round.state === "canceled" && turn.host === host && turn.before) {
+      await this.#turn.undoDrain(round, turn);
+      await this.#write(round, turn, { before: undefined });
+    }
+    if (round.state !== "running") return false;
+    const isLate = this.#ages.ageMs(`${round.id} ${turn.host} ${turn.stage}`) > round.waitMs;
+    if (isLate) await this.#write(round, turn, { why: whyLate(round, turn) });
+    else if (turn.host === host) await this.#write(round, turn, await this.#step(round, turn));
+    return hostsAround(round).includes(host);
+  }
+
+  async #step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+    try {
+      return await this.#turn.step(round, turn);
+    } catch (error) {
+      const { code, what, why } = toProblem(error, "reboot");
+      if (code.startsWith("STATE_")) throw error;
+      return { why: `On "${turn.host}": ${why ? `${what}: ${why}` : what}` };
+    }
+  }
+
+  /** Writes nothing where the round is not as it was when that was decided. */
+  async #write(round: RebootSpec, turn: RebootTurnSpec, news: TurnNews): Promise<void> {
+    let written: RebootSpec | undefined;
+    await changeDocument(this.#context.store.upkeep.reboot(), (now) => {
+      const next = JSON.parse(JSON.stringify(withNews(round, turn, news)));
+      written = sameJson(now, round) && !sameJson(next, round) ? next : undefined;
+      return written;
+    });
+    if (written === undefined || sameJson(Object.keys(news), ["note"])) return;
+    this.look();
+    askToLook(this.#context, hostsAround(written));
+    const { state, why } = written;
+    if (state === round.state) return;
+    await this.#context.recorder.record({ type: "reboots-ended", data: { state, why } });
+    if (why === undefined) return;
+    const title = `The round of reboots has stopped at ${turn.host}`;
+    await noteFailure(this.#context, failureKey, {
+      kind: "reboot",
+      title,
+      why,
+      fix: fixOf(written),
+    });
+  }
+}
+
+function withNews(round: RebootSpec, turn: RebootTurnSpec, news: TurnNews): RebootSpec {
+  if ("why" in news) return { ...round, state: "stopped", why: news.why };
+  const next = { ...turn, ...(news.stage && { note: undefined }), ...news };
+  const hosts = round.hosts.map((each) => each === turn ? next : each);
+  const isOver = round.state === "running" && hosts.every(({ stage }) => stage === "done");
+  return { ...round, hosts, ...(isOver && { state: "done" }) };
+}
+
+function whyLate({ waitMs }: RebootSpec, { host, stage, note }: RebootTurnSpec): string {
+  const late = {
+    waiting: "has not begun its turn",
+    draining: "is not drained",
+    running: "still runs the command",
+    rebooting: note ? "has not rebooted" : "has not come back",
+    returning: "is back, and not all is well",
+    done: "",
+  }[stage];
+  return `Host "${host}" ${late} after ${formatDurationMs(waitMs)}${note ? `: it ${note}` : ""}`;
+}

@@ -1,0 +1,65 @@
+import { formatServiceRef } from "../../../../base/mod.ts";
+import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
+import type { CauseView } from "../../status/overview/views.ts";
+import type { HostsContext } from "../admin/hosts_context.ts";
+import type { RebootView } from "./reboot_use_cases.ts";
+
+/** Names a round that has stopped among the failures of the upkeep. */
+export const failureKey = "reboot";
+
+/** Returns the turn that is under way, or comes next. */
+export function turnNow({ hosts }: RebootSpec): RebootTurnSpec | undefined {
+  return hosts.find(({ stage }) => stage !== "done");
+}
+
+/** Returns the host whose turn it is, and those that see to it that it ends: two before and two after it. */
+export function hostsAround(round: RebootSpec): string[] {
+  const at = round.hosts.findIndex(({ stage }) => stage !== "done");
+  return at < 0 ? [] : round.hosts.slice(Math.max(0, at - 2), at + 3).map(({ host }) => host);
+}
+
+/** Returns all that is not as it should be: `service shop`, `host beta`. */
+export async function findUnwell(
+  { membership, store, summaries }: HostsContext,
+): Promise<string[]> {
+  const services = (await summaries.all()).map(({ view }) => view)
+    .filter(({ phase }) => phase !== "ready" && phase !== "stopped");
+  const hosts = (await store.hosts()).filter((id) => membership.liveness(id) !== "alive");
+  return [
+    ...hosts.map((id) => `host ${id}`),
+    ...services.map(({ ref }) => `service ${formatServiceRef(ref)}`),
+  ];
+}
+
+/** Leaves out that a host is down whose turn it is to reboot: the round tells if it does not come back. */
+export async function withoutRebooting(
+  { store }: HostsContext,
+  causes: readonly CauseView[],
+): Promise<readonly CauseView[]> {
+  if (!causes.some(({ kind }) => kind === "host")) return causes;
+  const round = (await store.upkeep.reboot().newest())?.spec;
+  const turn = round?.state === "running" ? turnNow(round) : undefined;
+  if (turn?.boot === undefined) return causes;
+  const name = (await store.host(turn.host).read())?.name;
+  return causes.filter(({ kind, host }) => kind !== "host" || host !== name);
+}
+
+export function fixOf(round: RebootSpec): string {
+  const turn = turnNow(round);
+  const left = round.hosts.filter(({ stage }) => stage !== "done").map(({ host }) => host);
+  return `${
+    turn?.before ? `Host "${turn.host}" may still be drained. ` : ""
+  }Fix the cause, and go ` +
+    `on: khutulun host reboot ${left.join(" ")}${round.ifNeeded ? " --needed" : ""}` +
+    `${round.withData ? " --with-data" : ""}${
+      round.run ? " --run …" : ""
+    }; or undo the drain: khutulun host reboot --cancel`;
+}
+
+export function viewOf(round: RebootSpec): RebootView {
+  return {
+    ...round,
+    hosts: round.hosts.map(({ host, stage, note }) => ({ host, stage, ...(note && { note }) })),
+    ...(round.state === "stopped" && { fix: fixOf(round) }),
+  };
+}

@@ -1,0 +1,82 @@
+import assert from "node:assert/strict";
+import { client } from "../../../../tests/support/polite_hello.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
+import { helloRef } from "../../../../tests/support/simulated_service.ts";
+import { deployParent, site } from "../../../../tests/support/tenants.ts";
+
+const eve = { namespace: "default", service: "tenant-eve" };
+
+/** Three hosts: the parent is on the first, its child on the second. Users ask the third. */
+async function withFamily() {
+  const cluster = await SimulatedCluster.started(3);
+  const { clock } = cluster;
+  const { useCases } = cluster.agent("charlie");
+  const only = async (...hosts: string[]) => {
+    for (const host of ["alpha", "bravo", "charlie"]) {
+      await clock.run(useCases.hosts.change(host, { cordoned: !hosts.includes(host) }));
+    }
+  };
+  await only("alpha");
+  await clock.run(deployParent(cluster.agent("charlie")));
+  await clock.advance(20_000);
+  await only("bravo");
+  await clock.run(cluster.agent("alpha").mesh.deployService(client, "tenant-eve", site("eve")));
+  await clock.advance(20_000);
+  assert.deepEqual(cluster.running("web"), ["alpha", "bravo"]);
+  await only("alpha", "bravo", "charlie");
+  const services = async () =>
+    (await clock.run(cluster.agent("charlie").useCases.services.list())).map(({ ref }) =>
+      ref.service
+    );
+  return { cluster, clock, services };
+}
+
+Deno.test("a child goes with its parent though the host that deletes them dies in between", async () => {
+  const { cluster, clock, services } = await withFamily();
+  const charlie = cluster.of("charlie");
+  // What it would write of the child is lost.
+  const rule = { operations: ["link"], subject: /tenant-eve\/(service|clout)\.2/ } as const;
+  charlie.life!.faults.add({ ...rule, fault: { fail: "EIO" } });
+  await clock.run(cluster.agent("charlie").useCases.services.delete(helloRef, {}));
+  await cluster.powerOff("charlie");
+  await clock.advance(60_000);
+  assert.deepEqual(cluster.running("web"), []);
+  await cluster.boot("charlie");
+  await clock.advance(30_000);
+  assert.deepEqual(await services(), []);
+  await cluster.close();
+});
+
+Deno.test("a child whose host is down goes with its parent, and has nothing to do with the next of that name", async () => {
+  const { cluster, clock, services } = await withFamily();
+  const { useCases } = cluster.agent("charlie");
+  await cluster.powerOff("bravo");
+  await clock.advance(5_000);
+  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.advance(20_000);
+  await clock.run(deployParent(cluster.agent("charlie")));
+  await clock.advance(60_000);
+  await cluster.boot("bravo");
+  await clock.advance(120_000);
+  assert.deepEqual(await services(), ["hello"]);
+  assert.equal(cluster.running("web").length, 1);
+  await cluster.close();
+});
+
+Deno.test("a child is deleted whose parent was deleted by a host that knew nothing of children", async () => {
+  const { cluster, clock, services } = await withFamily();
+  for (const path of Object.keys(cluster.shared.texts())) {
+    if (path.includes("/service/hello/")) cluster.shared.remove(path);
+  }
+  await clock.advance(30_000);
+  assert.ok(
+    (await services()).includes("tenant-eve"),
+    "what is restored from a backup may take a while",
+  );
+  await clock.advance(900_000);
+  assert.deepEqual(await services(), []);
+  await clock.run(
+    cluster.agent("charlie").useCases.services.get(eve).then(() => assert.fail(), () => {}),
+  );
+  await cluster.close();
+});

@@ -1,0 +1,126 @@
+import { formatServiceRef, RecentlyUsed, type ServiceRef } from "../../../base/mod.ts";
+import {
+  type KnownNames,
+  type NamedService,
+  nameService,
+  type NameSubject,
+  readQuery,
+  replyBytesMax,
+  type ServiceView,
+  writeReply,
+  Zone,
+} from "../../../mesh/mod.ts";
+import type { Clock, Random } from "../../../ports/mod.ts";
+
+/** Where names are looked up. Each may fail, or not come back, while the state does not answer. */
+export interface NameSources {
+  /** Returns the copies of a service as it is now; nothing where there is none. */
+  copies(ref: ServiceRef): Promise<Pick<ServiceView, "to" | "all"> | undefined>;
+  /** Returns the address of the host that is called so; nothing where there is none. */
+  address(host: string): Promise<string | undefined>;
+  isNamespace(name: string): Promise<boolean>;
+}
+
+/** What was looked up last under a name, and when. */
+interface Looked {
+  value?: { readonly is: unknown; readonly sinceMs: number };
+  /** When that was asked for (monotonic). */
+  atMs: number;
+  reading?: Promise<void>;
+}
+
+/** How long what was looked up is told without another look: as long as askers may keep it. */
+const freshMs = 1_000;
+/** How long an answer waits for the state where there is one of the last seconds, and where there is none. */
+const renewMsMax = 100;
+const firstMsMax = 2_000;
+const recentMs = 10_000;
+const lookedMax = 1_024;
+
+/**
+ * Answers questions of DNS from the state. Only what is asked for is read. While the state does not answer, what was known last is
+ * told.
+ */
+export class NameDesk {
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #sources: NameSources;
+  readonly #zone: Zone;
+  readonly #looked = new RecentlyUsed<Looked>({ entriesMax: lookedMax });
+
+  constructor(
+    { clock, random }: { readonly clock: Clock; readonly random: Random },
+    cluster: string,
+    sources: NameSources,
+  ) {
+    this.#clock = clock;
+    this.#random = random;
+    this.#sources = sources;
+    this.#zone = new Zone(cluster);
+  }
+
+  /** Returns the reply to a message; nothing where it is no question. */
+  async answer(message: Uint8Array, over: "udp" | "tcp"): Promise<Uint8Array | undefined> {
+    const query = readQuery(message);
+    if (query === undefined) return undefined;
+    const known = await this.#lookUp(this.#zone.subjectOf(query));
+    const reply = this.#zone.answer(query, known, this.#random.next());
+    return writeReply(query, reply, replyBytesMax(query, over));
+  }
+
+  async #lookUp({ services, alone }: NameSubject): Promise<KnownNames | undefined> {
+    const sources = this.#sources;
+    const named = services.map((ref) =>
+      this.#recent(`service ${formatServiceRef(ref)}`, async () => {
+        const found = await sources.copies(ref);
+        return found && nameService(found);
+      })
+    );
+    const [host, namespace, ...found] = await Promise.all([
+      alone === undefined ? none : this.#recent(`host ${alone}`, () => sources.address(alone)),
+      alone === undefined
+        ? none
+        : this.#recent(`namespace ${alone}`, () => sources.isNamespace(alone)),
+      ...named,
+    ]);
+    if ([host, namespace, ...found].includes(undefined)) return undefined;
+    return {
+      services: new Map(
+        found.flatMap((each, at): [string, NamedService][] =>
+          each?.is ? [[formatServiceRef(services[at]), each.is]] : []
+        ),
+      ),
+      address: host?.is,
+      isNamespace: namespace?.is,
+    };
+  }
+
+  /** Looks something up where that was not done just now; nothing where it was never found out. */
+  async #recent<T>(key: string, look: () => Promise<T>): Promise<{ readonly is: T } | undefined> {
+    const known: Looked = this.#looked.get(key) ?? { atMs: -Infinity };
+    this.#looked.set(key, known);
+    const now = this.#clock.monotonicMs();
+    if (now - known.atMs >= freshMs && known.reading === undefined) {
+      known.atMs = now;
+      known.reading = look().then((is) => {
+        known.value = { is, sinceMs: now };
+      }, () => {}).finally(() => known.reading = undefined);
+    }
+    const isRecent = known.value !== undefined && now - known.value.sinceMs <= recentMs;
+    const waitMs = known.atMs + (isRecent ? renewMsMax : firstMsMax) - now;
+    if (known.reading && waitMs > 0) await this.#within(known.reading, waitMs);
+    return known.value as { readonly is: T } | undefined;
+  }
+
+  /** Waits for something, but no longer than so. */
+  async #within(work: Promise<void>, waitMs: number): Promise<void> {
+    const ended = new AbortController();
+    try {
+      await Promise.race([work, this.#clock.sleep(waitMs, ended.signal).catch(() => {})]);
+    } finally {
+      ended.abort();
+    }
+  }
+}
+
+const none = { is: undefined };

@@ -1,0 +1,34 @@
+import { ProblemError } from "../../../base/mod.ts";
+import { nameService } from "../../../mesh/mod.ts";
+import type { ItemsContext } from "../../services/items/items_context.ts";
+import { findHost } from "../../runtime/members/find_host.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import type { NameSources } from "./name_desk.ts";
+
+/** Returns where names are looked up: in the state, as it is now. */
+export function namesInState({ store, membership, snapshots }: ItemsContext): NameSources {
+  return {
+    async copies(ref) {
+      const state = await readServiceState(store, ref, membership);
+      return state.graph && await snapshots.copiesOf(state);
+    },
+    async address(name) {
+      const host = await findHost(store, name).catch(unlessUnknown);
+      return host === undefined ? undefined : (await store.host(host).read())?.address;
+    },
+    isNamespace: async (name) => (await store.services(name)).length > 0,
+  };
+}
+
+/** Returns why nodes of a service lack a name, in a sentence each. */
+export async function whyUnnamed(
+  { snapshots }: Pick<ItemsContext, "snapshots">,
+  state: ServiceState,
+): Promise<string[]> {
+  return [...new Set(nameService(await snapshots.copiesOf(state)).unnamed.values())];
+}
+
+function unlessUnknown(error: unknown): undefined {
+  const isUnknown = error instanceof ProblemError && error.problem.code === "AGENT_NO_SUCH_HOST";
+  if (!isUnknown) throw error;
+}

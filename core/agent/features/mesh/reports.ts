@@ -1,0 +1,125 @@
+import {
+  fail,
+  formatServiceRef,
+  type JsonObject,
+  sameJson,
+  type ServiceRef,
+  toProblem,
+} from "../../../base/mod.ts";
+import { type ReportedSpec, skipDamaged } from "../../../store/mod.ts";
+import type { DeployContext } from "../../engine/deploy/deploy_context.ts";
+import { instancesOf, type ServiceState } from "../../services/state/service_state.ts";
+import type { InstanceRef } from "./mesh_use_cases.ts";
+
+/** How much an instance may tell of itself. */
+const namesMax = 32;
+const charactersMax = 4_096;
+/** How often a service's reports are written at most. */
+const writeEveryMs = 5_000;
+
+type Attributes = ReportedSpec["attributes"];
+
+/** What is told of one service and may not be in the state yet. */
+interface Entry {
+  attributes: Attributes;
+  /** What is in the state. */
+  written: Attributes;
+}
+
+/**
+ * Keeps what instances of this host tell of themselves, such as their load, where all hosts read it. It is for views alone: no
+ * variable follows it, so nothing restarts.
+ */
+export class Reports {
+  readonly #context: DeployContext;
+  readonly #signal: AbortSignal;
+  /** By service: those that are being written. What was written before is read again, as the service may be another one by now. */
+  readonly #entries = new Map<string, Entry>();
+
+  /** Nothing is written once `signal` is given. */
+  constructor(context: DeployContext, signal: AbortSignal) {
+    this.#context = context;
+    this.#signal = signal;
+  }
+
+  /** Takes what an instance tells of itself now, in place of what it told before. It is written soon. */
+  async take({ instance, ...ref }: InstanceRef, attributes: JsonObject): Promise<void> {
+    const names = Object.keys(attributes).length;
+    const characters = JSON.stringify(attributes).length;
+    if (names > namesMax || characters > charactersMax) {
+      fail("MESH_TOO_MUCH", {
+        what: `Cannot keep the attributes of ${instance}`,
+        why: names > namesMax
+          ? `They are ${names}, and ${namesMax} are allowed`
+          : `They have ${characters} characters, and ${charactersMax} are allowed`,
+        fix: "Report less: what others decide on",
+      });
+    }
+    const key = formatServiceRef(ref);
+    let entry = this.#entries.get(key);
+    if (entry === undefined) {
+      const written = await this.#read(ref);
+      entry = this.#entries.get(key) ?? { attributes: written, written }; // another may have come first
+    }
+    entry.attributes = { ...entry.attributes, [instance]: attributes };
+    if (this.#entries.has(key)) return;
+    this.#entries.set(key, entry);
+    void this.#writeLater(ref, entry);
+  }
+
+  /** Returns what the instances of a service have told of themselves, by instance, each as its own host has it. */
+  async of({ ref, instances }: ServiceState): Promise<ReadonlyMap<string, JsonObject>> {
+    const { host: self } = this.#context;
+    const entry = this.#entries.get(formatServiceRef(ref));
+    const hosts = [...new Set(instances.map(({ host }) => host))];
+    const reports = new Map(
+      await Promise.all(hosts.map(async (host) => {
+        const told = host === self ? entry?.attributes : undefined;
+        return [host, told ?? await this.#read(ref, host)] as const;
+      })),
+    );
+    return new Map(
+      instances.filter(({ want }) => want !== "absent").flatMap(({ id, host }) => {
+        const found = reports.get(host)?.[id];
+        return found ? [[id, found] as const] : [];
+      }),
+    );
+  }
+
+  async #read(ref: ServiceRef, host = this.#context.host): Promise<Attributes> {
+    const spec = await this.#context.store.reported(ref, host).read().catch(skipDamaged);
+    return spec?.attributes ?? {};
+  }
+
+  /** Writes at once, and again after a while if there is more by then. */
+  async #writeLater(ref: ServiceRef, entry: Entry): Promise<void> {
+    const { clock, logger } = this.#context;
+    try {
+      while (!this.#signal.aborted && !sameJson(entry.attributes, entry.written)) {
+        await this.#write(ref, entry);
+        await clock.sleep(writeEveryMs, this.#signal).catch(() => {});
+      }
+    } catch (error) {
+      const { what, why } = toProblem(error, "write what instances report");
+      logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
+    } finally {
+      this.#entries.delete(formatServiceRef(ref));
+    }
+  }
+
+  async #write(ref: ServiceRef, entry: Entry): Promise<void> {
+    const { host, store } = this.#context;
+    const graph = await store.graph(ref).listed();
+    const here = new Set(
+      instancesOf(graph)
+        .filter((each) => each.host === host && each.want !== "absent").map(({ id }) => id),
+    );
+    const attributes = Object.fromEntries(
+      Object.entries(entry.attributes).filter(([instance]) => here.has(instance)),
+    );
+    entry.attributes = attributes;
+    // Of a service that is gone by now nothing may be written.
+    if (graph) await store.reported(ref, host).write({ attributes });
+    entry.written = attributes;
+  }
+}

@@ -1,0 +1,102 @@
+import type {
+  Clock,
+  Connection,
+  Endpoint,
+  Transport,
+  TransportListener,
+  Transports,
+} from "../../../ports/mod.ts";
+
+/** Returns the reply to a message; nothing where it gets none. */
+export type AnswerMessage = (
+  message: Uint8Array,
+  over: "udp" | "tcp",
+) => Promise<Uint8Array | undefined>;
+
+/** Datagrams beyond that are dropped: resolvers ask again. */
+const questionsPerSecondMax = 1_000;
+const connectionsMax = 32;
+const connectionMsMax = 5_000;
+/** Questions are far shorter; what claims to be longer is none. */
+const messageBytesMax = 4_096;
+const lengthBytes = 2;
+
+/** Answers DNS at one address, over UDP and TCP, until the transport that it returns is closed. */
+export async function serveNames(
+  { clock, transports }: { readonly clock: Clock; readonly transports: Transports },
+  at: Endpoint,
+  answer: AnswerMessage,
+): Promise<Transport> {
+  const isAllowed = limiter(clock);
+  let connections = 0;
+  const listener: TransportListener = {
+    packet(from, bytes) {
+      if (!isAllowed()) return;
+      answer(bytes, "udp").then((reply) => reply && transport.sendPacket(from, reply))
+        .catch(() => {}); // as good as lost: resolvers ask again
+    },
+    connection(connection) {
+      if (connections >= connectionsMax) return connection.close();
+      connections++;
+      void converse(connection, clock, (message) => answer(message, "tcp"))
+        .finally(() => connections--);
+    },
+  };
+  const transport = await transports.listen(at, listener);
+  return transport;
+}
+
+/** Returns what tells, for one question after the other, whether there is time for it. */
+function limiter(clock: Clock): () => boolean {
+  let [second, count] = [-1, 0];
+  return () => {
+    const now = Math.floor(clock.monotonicMs() / 1_000);
+    if (now !== second) [second, count] = [now, 0];
+    return ++count <= questionsPerSecondMax;
+  };
+}
+
+/** Answers the questions of a connection in their order (RFC 1035, section 4.2.2), and closes it. */
+async function converse(
+  connection: Connection,
+  clock: Clock,
+  answer: (message: Uint8Array) => Promise<Uint8Array | undefined>,
+): Promise<void> {
+  const ended = new AbortController();
+  clock.sleep(connectionMsMax, ended.signal).then(() => connection.close(), () => {});
+  try {
+    for await (const message of messages(connection)) {
+      const reply = await answer(message);
+      if (reply === undefined) return;
+      const framed = new Uint8Array(lengthBytes + reply.length);
+      new DataView(framed.buffer).setUint16(0, reply.length);
+      framed.set(reply, lengthBytes);
+      await connection.write(framed);
+    }
+  } catch {
+    // The other side has gone, or its time is over.
+  } finally {
+    ended.abort();
+    connection.close();
+  }
+}
+
+/** Yields what comes over a connection, message by message; ends with the first that is too long. */
+async function* messages(connection: Connection): AsyncGenerator<Uint8Array> {
+  let left = new Uint8Array(0);
+  for (;;) {
+    while (left.length >= lengthBytes) {
+      const end = lengthBytes + (left[0] << 8 | left[1]);
+      if (end > lengthBytes + messageBytesMax) return;
+      if (left.length < end) break;
+      yield left.slice(lengthBytes, end);
+      left = left.slice(end);
+    }
+    const more = await connection.read();
+    if (more === undefined) return;
+    const joined = new Uint8Array(left.length + more.length);
+    joined.set(left);
+    joined.set(more, left.length);
+    left = joined;
+  }
+}

@@ -1,0 +1,107 @@
+import {
+  fail,
+  formatServiceRef,
+  ProblemError,
+  RecentlyUsed,
+  type ServiceRef,
+  stableJson,
+} from "../../../base/mod.ts";
+import { type View, viewFrom } from "../../../mesh/mod.ts";
+import { timeText } from "../../runtime/context/agent_context.ts";
+import type { DeployContext } from "../../engine/deploy/deploy_context.ts";
+import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import { currentSnapshot } from "../../services/items/current_snapshot.ts";
+import { knownService } from "../../services/items/known_service.ts";
+import { readServiceState } from "../../services/state/service_state.ts";
+import type { InstanceRef } from "./mesh_use_cases.ts";
+import type { Reports } from "./reports.ts";
+
+/** Of how many instances the last view is kept, for when the state does not answer. */
+const viewsMax = 1_000;
+
+/** How often at most a view is made again for who watches it … */
+const leastMs = 1_000;
+/** … and how often at least: not every host's news reach this one. */
+const mostMs = 5_000;
+
+/** Makes the views of instances on this host. */
+export class Views {
+  readonly #context: DeployContext;
+  readonly #isolation: Isolation;
+  readonly #reports: Reports;
+  readonly #last = new RecentlyUsed<View>({ entriesMax: viewsMax });
+
+  constructor(context: DeployContext, isolation: Isolation, reports: Reports) {
+    this.#context = context;
+    this.#reports = reports;
+    this.#isolation = isolation;
+  }
+
+  /** Returns what an instance may know. */
+  async of(who: InstanceRef): Promise<View> {
+    const key = `${formatServiceRef(who)}/${who.instance}`;
+    try {
+      const view = await this.#isolation.guard(() => this.#make(who));
+      this.#last.set(key, view);
+      return view;
+    } catch (error) {
+      const isStateAway = this.#isolation.problem !== undefined || isOfState(error);
+      const last = isStateAway ? this.#last.get(key) : undefined;
+      if (last) return last;
+      throw error;
+    }
+  }
+
+  async *watch(who: InstanceRef, signal: AbortSignal): AsyncIterable<View> {
+    const { bus, clock } = this.#context;
+    const isAbout = (ref: ServiceRef) =>
+      ref.namespace === who.namespace && ref.service === who.service;
+    let told = "";
+    while (!signal.aborted) {
+      const news = new AbortController();
+      const stop = bus.listen((each) => {
+        if (each.kind === "unit" || ("ref" in each && isAbout(each.ref))) news.abort();
+      });
+      try {
+        const view = await this.of(who);
+        const text = stableJson({ ...view, asOf: "" });
+        if (text !== told) yield view;
+        told = text;
+        const soon = AbortSignal.any([signal, news.signal]);
+        await clock.sleep(leastMs, signal).catch(() => {});
+        await clock.sleep(mostMs - leastMs, soon).catch(() => {});
+      } finally {
+        stop();
+      }
+    }
+  }
+
+  async #make({ instance, ...ref }: InstanceRef): Promise<View> {
+    const { clock, membership, planner, store } = this.#context;
+    const asOf = timeText(clock.nowMs());
+    const state = await readServiceState(store, ref, membership);
+    const here = state.instances.filter(({ id, host }) =>
+      id === instance && host === this.#context.host
+    );
+    // One that has moved away and back has left a tombstone.
+    const found = here.find(({ want }) => want !== "absent") ?? here[0];
+    if (!found) {
+      fail("AGENT_SERVICE_UNKNOWN", {
+        what: `Cannot show what ${instance} may know`,
+        why: `Service "${formatServiceRef(ref)}" has no such instance on this host any more`,
+      });
+    }
+    const snapshot = await currentSnapshot(this.#context, state);
+    const known = knownService(snapshot, state, { asOf, host: planner.host });
+    const attributes = new Map(known.attributes);
+    for (const [id, reported] of await this.#reports.of(state)) {
+      attributes.set(id, { ...reported, ...attributes.get(id) });
+    }
+    return viewFrom({ ...known, attributes }, found);
+  }
+}
+
+/** Whether the shared state has answered with an error of its own: a program is not to learn less by that than by silence. */
+function isOfState(error: unknown): boolean {
+  return error instanceof ProblemError && error.problem.code.startsWith("STATE_");
+}

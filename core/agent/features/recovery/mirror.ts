@@ -1,0 +1,242 @@
+/**
+ * The mirror: a local copy of the shared documents of this host's services. If the state is restored from a backup, the host copies
+ * the changes since that backup back into the state (`restore_controller.ts`).
+ *
+ * Each save first increases the mirror's sequence number in the state. So the entries with a higher number than the restored state
+ * has are newer than the backup, whatever the clocks say.
+ */
+import { fail, formatServiceRef, type ServiceRef, toProblem } from "../../../base/mod.ts";
+import {
+  changeDocument,
+  type MirrorIndex,
+  type ServiceCopy,
+  type ServiceSpec,
+  sha256,
+  shortDigest,
+  skipDamaged,
+} from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import type { Signal } from "../../runtime/context/bus.ts";
+import { Nudge } from "../../runtime/context/nudge.ts";
+import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import { secretsNamedIn } from "../../services/state/secrets_read.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+
+/** A new graph is saved at once. Changes of the status are collected for this long, and a failed save is retried after it. */
+const batchMs = 10_000;
+const lineageMax = 20;
+const deletedMax = 200;
+const templateBytesMax = 4 * 1024 * 1024;
+
+type MirrorContext = Pick<
+  AgentContext,
+  "bus" | "clock" | "cluster" | "host" | "logger" | "own" | "store"
+>;
+
+export class Mirror {
+  readonly #context: MirrorContext;
+  readonly #dirty = new Map<string, ServiceRef>();
+  /** By mirrored service: the digest of its saved copy, once this process has read or written the entry. */
+  readonly #saved = new Map<string, string | undefined>();
+  readonly #changed = new Nudge();
+  readonly #urgent = new Nudge();
+  #index: MirrorIndex;
+  #saving: Promise<unknown> = Promise.resolve();
+
+  private constructor(context: MirrorContext, index: MirrorIndex) {
+    this.#context = context;
+    this.#index = index;
+  }
+
+  static async open(context: MirrorContext): Promise<Mirror> {
+    const { cluster: { id }, own } = context;
+    const found = await own.mirror.index().read();
+    if (found !== undefined && found.cluster !== id) await own.mirror.clear();
+    const empty = { cluster: id, sequence: 0, restores: [], deleted: [] };
+    const mirror = new Mirror(context, found?.cluster === id ? found : empty);
+    for (const ref of await own.mirror.services()) {
+      mirror.#saved.set(formatServiceRef(ref), undefined);
+      // The service may have been deleted while the agent was down.
+      mirror.#dirty.set(formatServiceRef(ref), ref);
+    }
+    return mirror;
+  }
+
+  get index(): MirrorIndex {
+    return this.#index;
+  }
+
+  /** A service stays mirrored after its instances have left this host, because an older graph would start them here again. */
+  includes({ ref, instances }: Pick<ServiceState, "ref" | "instances">): boolean {
+    return this.#saved.has(formatServiceRef(ref)) ||
+      instances.some(({ host }) => host === this.#context.host);
+  }
+
+  /** Schedules a save of a service. */
+  markDirty(ref: ServiceRef, { isUrgent }: { readonly isUrgent: boolean }): void {
+    const name = formatServiceRef(ref);
+    if (!this.#saved.has(name)) this.#saved.set(name, undefined);
+    this.#dirty.set(name, ref);
+    this.#changed.now();
+    if (isUrgent) this.#urgent.now();
+  }
+
+  /** Returns the sequence number that the state has for this mirror, if any. */
+  async publishedSequence(): Promise<number | undefined> {
+    const { host, store } = this.#context;
+    return (await store.mirror.sequence(host).newest().catch(skipDamaged))?.spec.sequence;
+  }
+
+  /** Raises the sequence number in the state to the mirror's own, after the newer entries have been copied into the state. */
+  async catchUp(): Promise<void> {
+    const { host, store } = this.#context;
+    const { sequence } = this.#index;
+    await changeDocument(
+      store.mirror.sequence(host),
+      (before) => (before?.sequence ?? 0) < sequence ? { sequence } : undefined,
+    );
+  }
+
+  completeRestore(id: string): Promise<void> {
+    return this.#serialized(() => this.#writeIndex({ restores: [...this.#index.restores, id] }));
+  }
+
+  /**
+   * Saves the services that have changed.
+   *
+   * @param checkRestore Pauses the host if the state has been restored. The older documents must not overwrite the mirror.
+   */
+  async run(
+    isolation: Pick<Isolation, "problem">,
+    checkRestore: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { bus, clock, logger } = this.#context;
+    signal.addEventListener("abort", bus.listen((each) => this.#onSignal(each)), { once: true });
+    const isCurrent = async (): Promise<boolean> => {
+      await checkRestore();
+      return !isolation.problem;
+    };
+    while (!signal.aborted) {
+      while (this.#dirty.size === 0 && !signal.aborted) await this.#changed.only(signal);
+      await this.#urgent.unless((woken) => clock.sleep(batchMs, woken), signal);
+      for (const [name, ref] of [...this.#dirty]) {
+        if (signal.aborted || isolation.problem) break;
+        this.#dirty.delete(name);
+        try {
+          if (!await this.#serialized(() => this.#save(ref, isCurrent))) this.#dirty.set(name, ref);
+        } catch (error) {
+          const { code, what, why } = toProblem(error, "mirror a service");
+          if (code !== "STATE_DAMAGED") this.#dirty.set(name, ref);
+          logger.log("warning", "The local copy of a service could not be updated", {
+            ...ref,
+            why: why ?? what,
+          });
+        }
+      }
+    }
+  }
+
+  /** Schedules a save if the status or a secret of a mirrored service may have changed, or if this host has completed its deletion. */
+  #onSignal(signal: Signal): void {
+    if (signal.kind === "event" && signal.event.type === "deleted") {
+      const ref = { namespace: signal.event.namespace!, service: signal.event.service! };
+      if (this.#saved.has(formatServiceRef(ref))) this.markDirty(ref, { isUrgent: true });
+    } else if (
+      signal.kind === "graph" || signal.kind === "reported" || signal.kind === "jobs" ||
+      signal.kind === "observed" && signal.host === ""
+    ) {
+      if (this.#saved.has(formatServiceRef(signal.ref))) {
+        this.markDirty(signal.ref, { isUrgent: false });
+      }
+    }
+  }
+
+  /** Returns false if the save has to be repeated. */
+  async #save(ref: ServiceRef, isCurrent: () => Promise<boolean>): Promise<boolean> {
+    const { own, store } = this.#context;
+    const name = formatServiceRef(ref);
+    const graph = await store.graph(ref).listed() ?? await store.graph(ref).newest();
+    if (graph === undefined) return await this.#saveDeletion(ref, isCurrent);
+    const copy = await store.mirror.copyOut(ref, graph, [
+      ...secretsNamedIn(graph.spec.clout).keys(),
+    ]);
+    const request = await store.asked(ref).at(graph.spec.serviceGeneration);
+    // The service is being removed, and its next pass schedules another save.
+    if (copy === undefined || request === undefined) return true;
+    const digest = digestOf(copy);
+    if (this.#saved.get(name) === digest) return true;
+    const before = await own.mirror.entry(ref).read();
+    if (before === undefined || digestOf(before) !== digest) {
+      if (!await isCurrent()) return false;
+      const sequence = await this.#nextSequence();
+      await this.#writeIndex({ sequence });
+      if (before?.request.text !== copy.request.text) await this.#saveTemplate(ref, request.spec);
+      const lineage = [...new Set([...before?.lineage ?? [], shortDigest(copy.graph.text)])];
+      await own.mirror.entry(ref).write({ ...copy, sequence, lineage: lineage.slice(-lineageMax) });
+    }
+    this.#saved.set(name, digest);
+    return true;
+  }
+
+  async #saveDeletion(ref: ServiceRef, isCurrent: () => Promise<boolean>): Promise<boolean> {
+    const { mirror } = this.#context.own;
+    const before = await mirror.entry(ref).read();
+    if (before !== undefined) {
+      if (!await isCurrent()) return false;
+      const sequence = await this.#nextSequence();
+      const deleted = [...this.#index.deleted, { ref, sequence, lineage: before.lineage }];
+      await this.#writeIndex({ sequence, deleted: deleted.slice(-deletedMax) });
+    }
+    await mirror.template(ref).remove();
+    await mirror.entry(ref).remove();
+    this.#saved.delete(formatServiceRef(ref));
+    return true;
+  }
+
+  async #saveTemplate(ref: ServiceRef, { template }: ServiceSpec): Promise<void> {
+    const { own, store } = this.#context;
+    const document = own.mirror.template(ref);
+    if ((await document.read())?.ref.digest === template.digest) return;
+    const found = await store.packages.files(template).catch((error) => {
+      // The graph is worth saving without its template.
+      if (!toProblem(error, "read a template").code.startsWith("STATE_PACKAGE_")) throw error;
+    });
+    if (found === undefined) return;
+    const sizeBytes = found.values()
+      .reduce((sum, { bytes, large }) => sum + (large ? Infinity : bytes.length), 0);
+    if (sizeBytes > templateBytesMax) return await document.write({ ref: template });
+    const files = found.entries().map(([path, { bytes, executable }]) =>
+      [path, { base64: bytes.toBase64(), executable }] as const
+    );
+    await document.write({ ref: template, files: Object.fromEntries(files) });
+  }
+
+  async #nextSequence(): Promise<number> {
+    const { host, store } = this.#context;
+    const local = this.#index.sequence;
+    const written = await changeDocument(store.mirror.sequence(host), (before) => {
+      const published = before?.sequence ?? local;
+      if (published >= local) return { sequence: published + 1 };
+      // Raising the number would hide the restore.
+      fail("STATE_CONFLICT", { what: "The state has been restored from a backup" });
+    });
+    return written!.spec.sequence;
+  }
+
+  async #writeIndex(change: Partial<MirrorIndex>): Promise<void> {
+    const index = { ...this.#index, ...change };
+    await this.#context.own.mirror.index().write(index);
+    this.#index = index;
+  }
+
+  #serialized<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#saving.then(work);
+    this.#saving = result.catch(() => {});
+    return result;
+  }
+}
+
+function digestOf({ graph, request, sealed, status }: ServiceCopy): string {
+  return sha256(JSON.stringify([graph, request, sealed, status]));
+}

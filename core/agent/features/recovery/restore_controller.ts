@@ -1,0 +1,214 @@
+/**
+ * Recovery after the state was restored from a backup. The host stays paused meanwhile, because the restored graphs may be outdated.
+ *
+ * 1. The host copies the newer documents from its mirror into the state, and acknowledges the restore.
+ * 2. The host waits until the other hosts have acknowledged too. The first host to see that marks the restore as complete.
+ * 3. The host takes its claims again, and resumes.
+ *
+ * A host that returns after step 2 copies only the services that the cluster has not changed since.
+ */
+import {
+  formatServiceRef,
+  type Problem,
+  problem,
+  ProblemError,
+  toProblem,
+} from "../../../base/mod.ts";
+import type { Random } from "../../../ports/mod.ts";
+import {
+  changeDocument,
+  type GraphOutline,
+  type RestoreSpec,
+  skipDamaged,
+} from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { Nudge } from "../../runtime/context/nudge.ts";
+import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import { askToLook } from "../../runtime/members/upkeep_requests.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import type { Mirror } from "./mirror.ts";
+import { outlineOf, replayMirror, retakeClaims } from "./replay_mirror.ts";
+
+const pollIntervalMs = 2_000;
+const pollsPerNotification = 10;
+
+/** An agent that could not start without the state looks dead at first, so the restore waits this long for dead hosts. */
+const deadHostWaitMs = 60_000;
+
+type RestoreContext = Pick<
+  AgentContext,
+  "clock" | "host" | "logger" | "membership" | "options" | "own" | "peers" | "recorder" | "store"
+>;
+
+export interface RestoreParts {
+  readonly mirror: Mirror;
+  readonly isolation: Pick<Isolation, "problem" | "isUnreachable" | "pause" | "resume">;
+  readonly random: Random;
+  /** Writes this host's own documents, because the backup may be older than the host. */
+  readonly publishHost: () => Promise<void>;
+}
+
+export class RestoreController {
+  readonly #context: RestoreContext;
+  readonly #parts: RestoreParts;
+  readonly #detected = new Nudge();
+  /** By service: the graph that was last read from a state that had not been restored. */
+  readonly #verified = new Map<string, string>();
+  #isPending = false;
+
+  constructor(context: RestoreContext, parts: RestoreParts) {
+    this.#context = context;
+    this.#parts = parts;
+  }
+
+  /** Pauses the host if the state has been restored. */
+  async check(): Promise<void> {
+    if (this.#isPending) return;
+    const { restores } = this.#parts.mirror.index;
+    const [isRolledBack, restore] = await Promise.all([this.#isRolledBack(), this.#latest()]);
+    if (!isRolledBack && (restore === undefined || restores.includes(restore.id))) return;
+    if (this.#isPending) return;
+    this.#isPending = true;
+    this.#context.logger.log("warning", "The shared state was restored from a backup");
+    this.#parts.isolation.pause(paused("This host is adding its changes since the backup"));
+    this.#detected.now();
+  }
+
+  /** Called before the host acts on a service. Fails if the graph may come from a backup. */
+  async verify(state: ServiceState): Promise<void> {
+    const { isolation, mirror } = this.#parts;
+    const name = formatServiceRef(state.ref);
+    const version = state.graph && `${state.graph.generation} ${state.graph.writer.boot}`;
+    const isNew = mirror.includes(state) && (!version || this.#verified.get(name) !== version);
+    if (isNew && await this.#isRolledBack()) await this.check();
+    if (this.#isPending) throw new ProblemError(isolation.problem!);
+    if (!isNew) return;
+    if (version) this.#verified.set(name, version);
+    else this.#verified.delete(name);
+    mirror.markDirty(state.ref, { isUrgent: true });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#context;
+    const { isolation } = this.#parts;
+    while (!signal.aborted) {
+      if (!this.#isPending) {
+        await this.#detected.only(signal);
+        continue;
+      }
+      try {
+        await this.#recover(signal);
+        this.#isPending = false;
+        isolation.resume();
+      } catch (error) {
+        if (signal.aborted) return;
+        const { what, why } = toProblem(error, "recover from the restore of the state");
+        logger.log("warning", what, { why });
+        isolation.pause(paused(why ? `${what}: ${why}` : what));
+        await clock.sleep(pollIntervalMs, signal).catch(() => {});
+      }
+    }
+  }
+
+  async #recover(signal: AbortSignal): Promise<void> {
+    const { host, options, recorder, store } = this.#context;
+    const { mirror, publishHost } = this.#parts;
+    const restore = await this.#findOrDeclare();
+    if (restore === undefined) return;
+    // A host that joins later has no part in the restore.
+    if (restore.graphs === undefined || mirror.index.sequence > 0) {
+      await publishHost();
+      const sequence = await mirror.publishedSequence() ?? 0;
+      const services = await replayMirror(this.#context, mirror.index, restore, sequence);
+      await mirror.catchUp();
+      await store.mirror.acknowledge(restore.id, host);
+      await this.#awaitCompletion(restore.id, signal);
+      await retakeClaims(this.#context);
+      await recorder.record({ type: "state-restored", data: { host: options.hostName, services } });
+    }
+    await mirror.completeRestore(restore.id);
+  }
+
+  /** Returns the unfinished restore. Declares one if the state was restored without `cluster restore`, as from a snapshot. */
+  async #findOrDeclare(): Promise<RestoreSpec | undefined> {
+    const { mirror, random } = this.#parts;
+    const isUnfinished = (spec: RestoreSpec | undefined): boolean =>
+      spec !== undefined && !mirror.index.restores.includes(spec.id);
+    const found = await changeDocument(
+      this.#context.store.mirror.restore(),
+      async (before) =>
+        isUnfinished(before) || !await this.#isRolledBack()
+          ? undefined
+          : { id: random.bytes(8).toHex() },
+    );
+    return isUnfinished(found?.spec) ? found!.spec : undefined;
+  }
+
+  async #awaitCompletion(id: string, signal: AbortSignal): Promise<void> {
+    const { clock, store } = this.#context;
+    const { isolation } = this.#parts;
+    let startMs = clock.monotonicMs();
+    let notified: string | undefined;
+    for (let poll = 0;; poll++) {
+      const restore = await this.#latest();
+      if (restore?.id !== id) throw new ProblemError(paused("The state was restored again"));
+      if (restore.graphs !== undefined) return;
+      if (isolation.isUnreachable) startMs = clock.monotonicMs();
+      const missing = await this.#missingHost(id, clock.monotonicMs() - startMs < deadHostWaitMs);
+      if (missing === undefined) break;
+      // A host that has seen no outage does not check for a restore by itself.
+      if (missing !== notified || poll % pollsPerNotification === 0) {
+        askToLook(this.#context, [missing]);
+      }
+      notified = missing;
+      isolation.pause(paused(
+        `Host "${missing}" has not added its changes since the backup yet`,
+        `Mount the restored state on "${missing}", or stop its agent`,
+      ));
+      await clock.sleep(pollIntervalMs, signal);
+    }
+    const graphs: Record<string, GraphOutline> = {};
+    for (const ref of await store.services()) {
+      const graph = await store.graph(ref).newest().catch(skipDamaged);
+      if (graph) graphs[formatServiceRef(ref)] = outlineOf(graph);
+    }
+    await changeDocument(
+      store.mirror.restore(),
+      (before) => before?.id === id && !before.graphs ? { id, graphs } : undefined,
+    );
+  }
+
+  /** Returns a host whose acknowledgement the restore has to wait for. */
+  async #missingHost(id: string, includesDead: boolean): Promise<string | undefined> {
+    const { membership, store } = this.#context;
+    const acknowledged = new Set(await store.mirror.acknowledged(id));
+    const hosts = new Set([...await store.hosts(), ...membership.list().map((each) => each.id)]);
+    for (const host of hosts.difference(acknowledged)) {
+      const liveness = membership.liveness(host);
+      if (liveness === "left" || liveness === "dead" && !includesDead) continue;
+      const spec = await store.host(host).read().catch(skipDamaged);
+      // Released agents have no mirror, and never acknowledge.
+      if (spec === undefined || spec.mirrors) return host;
+    }
+  }
+
+  async #isRolledBack(): Promise<boolean> {
+    const { mirror } = this.#parts;
+    // The local number is read first, because a concurrent save increases the published number first.
+    const { sequence } = mirror.index;
+    // The published number is missing after `host remove`, which is no restore.
+    return sequence > 0 && (await mirror.publishedSequence() ?? sequence) < sequence;
+  }
+
+  async #latest(): Promise<RestoreSpec | undefined> {
+    return (await this.#context.store.mirror.restore().newest().catch(skipDamaged))?.spec;
+  }
+}
+
+function paused(why: string, fix = "Wait: the host continues automatically"): Problem {
+  return problem("AGENT_ISOLATED", {
+    what: "The shared state is being restored",
+    why,
+    fix: `${fix}. Until then, running instances keep running and nothing is started`,
+  });
+}

@@ -1,0 +1,164 @@
+/** Backs up the shared state on request and on this host's schedule. A failed scheduled backup becomes an alert. */
+import { didYouMean, fail, toProblem } from "../../../base/mod.ts";
+import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
+import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
+import { dueMs } from "../data/backups/series.ts";
+import { noteFailure } from "../status/overview/failures.ts";
+import { type AgentContext, timeText } from "../../runtime/context/agent_context.ts";
+import { LongTasks } from "../../runtime/context/long_tasks.ts";
+import { Nudge } from "../../runtime/context/nudge.ts";
+import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import { StateArchives } from "./state_archive.ts";
+import type {
+  StateBackupOutcome,
+  StateBackupSchedule,
+  StateBackupUseCases,
+  StateBackupView,
+} from "./state_backup_use_cases.ts";
+
+const retryMs = 5 * 60_000;
+
+/** The controller wakes up this often to notice a change of the wall clock. */
+const sleepMsMax = 15 * 60_000;
+
+export class StateBackupController implements StateBackupUseCases {
+  readonly #context: AgentContext;
+  readonly #isolation: Pick<Isolation, "guard" | "onLifted" | "problem">;
+  readonly #tasks: LongTasks<string>;
+  readonly #changed = new Nudge();
+  readonly #stopped = new AbortController();
+  #running: Promise<unknown> = Promise.resolve();
+
+  constructor(context: AgentContext, isolation: Pick<Isolation, "guard" | "onLifted" | "problem">) {
+    this.#context = context;
+    this.#isolation = isolation;
+    this.#tasks = new LongTasks(context.clock);
+  }
+
+  list(): Promise<StateBackupView[]> {
+    return this.#isolation.guard(async () =>
+      Object.entries(await this.#schedules()).map(([host, spec]) => this.#view(host, spec))
+    );
+  }
+
+  async create({ id, to }: { id: string; to: string }): Promise<StateBackupOutcome> {
+    const path = await this.#tasks.ask(id, { run: () => this.#backUp(to) });
+    return { host: this.#context.host, ...(path && { path }) };
+  }
+
+  schedule(schedule: StateBackupSchedule): Promise<StateBackupView> {
+    return this.#isolation.guard(async () => {
+      const { clock, host } = this.#context;
+      const calendar = parseCalendar(schedule.schedule);
+      if (calendar === undefined || !isEverDue(calendar)) {
+        fail("AGENT_BACKUP_FAILED", {
+          what: `Cannot schedule backups at "${schedule.schedule}"`,
+          why: calendar ? "That time never comes" : "It is not a calendar expression",
+          fix: 'Use the syntax of systemd timers, such as "hourly" or "*-*-* 01:30"',
+        });
+      }
+      await StateArchives.open(this.#context, schedule.to, this.#stopped.signal);
+      const spec = { ...schedule, since: timeText(clock.nowMs()) };
+      await this.#update(host, () => spec);
+      await noteFailure(this.#context, failureKey(host), undefined);
+      this.#changed.now();
+      return this.#view(host, spec);
+    });
+  }
+
+  unschedule(host: string): Promise<void> {
+    return this.#isolation.guard(async () => {
+      const hosts = Object.keys(await this.#schedules());
+      if (!hosts.includes(host)) {
+        fail("AGENT_HOST_UNKNOWN", {
+          what: `Host "${host}" has no schedule for backups of the state`,
+          fix: didYouMean(host, hosts) ?? "See: khutulun cluster backup list",
+        });
+      }
+      await this.#update(host, () => undefined);
+      await noteFailure(this.#context, failureKey(host), undefined);
+    });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#context;
+    signal.addEventListener("abort", () => this.#stopped.abort(), { once: true });
+    const stopListening = this.#isolation.onLifted(() => this.#changed.now());
+    while (!signal.aborted) {
+      const waitMs = this.#isolation.problem ? undefined : await this.#runIfDue().catch((error) => {
+        const { what, why } = toProblem(error, "back up the state");
+        if (!signal.aborted) logger.log("warning", what, { why });
+        return retryMs;
+      });
+      if (waitMs === undefined) await this.#changed.only(signal);
+      else await this.#changed.unless((woken) => clock.sleep(waitMs, woken), signal);
+    }
+    stopListening();
+    await this.#running;
+  }
+
+  /** Returns the delay until the next check, or `undefined` if this host has no schedule. */
+  async #runIfDue(): Promise<number | undefined> {
+    const { clock, host } = this.#context;
+    const spec = (await this.#schedules())[host];
+    if (spec === undefined) return undefined;
+    const leftMs = (dueMs(spec, spec.since, clock.nowMs()) ?? Infinity) - clock.nowMs();
+    if (leftMs > 0) return Math.min(leftMs, sleepMsMax);
+    try {
+      await this.#backUp(spec.to);
+      return 0;
+    } catch (error) {
+      if (this.#stopped.signal.aborted) throw error;
+      const { what, why: cause, fix } = toProblem(error, "back up the state");
+      const why = cause ? `${what}: ${cause}` : what;
+      await this.#update(host, (before) => before && { ...before, why });
+      const title = `The backup of the cluster's state has failed on ${host}`;
+      await noteFailure(this.#context, failureKey(host), { kind: "backup", title, why, fix });
+      throw error;
+    }
+  }
+
+  /** A backup into the directory of this host's schedule counts for that schedule, even if a person has requested it. */
+  #backUp(to: string): Promise<string> {
+    const { clock, host } = this.#context;
+    const backUp = async (): Promise<string> => {
+      const archives = await StateArchives.open(this.#context, to, this.#stopped.signal);
+      const at = timeText(clock.nowMs());
+      const path = await archives.create();
+      const spec = (await this.#schedules())[host];
+      if (spec?.to !== to) return path;
+      await archives.prune(path, spec.keep);
+      const done = { since: at, last: { path, at }, why: undefined };
+      await this.#update(host, (before) => before && { ...before, ...done });
+      await noteFailure(this.#context, failureKey(host), undefined);
+      return path;
+    };
+    const result = this.#running.then(() => this.#isolation.guard(backUp));
+    this.#running = result.catch(() => {});
+    return result;
+  }
+
+  async #schedules(): Promise<Readonly<Record<string, StateBackupSpec>>> {
+    return (await this.#context.store.upkeep.stateBackups().newest())?.spec.hosts ?? {};
+  }
+
+  async #update(
+    host: string,
+    change: (before: StateBackupSpec | undefined) => StateBackupSpec | undefined,
+  ): Promise<void> {
+    await changeDocument(this.#context.store.upkeep.stateBackups(), (before) => {
+      const { [host]: own, ...others } = before?.hosts ?? {};
+      const changed = change(own);
+      return { hosts: { ...others, ...(changed && { [host]: changed }) } };
+    });
+  }
+
+  #view(host: string, { since, ...spec }: StateBackupSpec): StateBackupView {
+    const nextMs = dueMs(spec, since, this.#context.clock.nowMs());
+    return { host, ...spec, ...(nextMs !== undefined && { next: timeText(nextMs) }) };
+  }
+}
+
+function failureKey(host: string): string {
+  return `state backup ${host}`;
+}

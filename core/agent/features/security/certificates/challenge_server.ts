@@ -1,0 +1,108 @@
+import { fail, toProblem } from "../../../../base/mod.ts";
+import type { Clock, Connection, Transport, Transports } from "../../../../ports/mod.ts";
+import type { Challenges } from "../../../runtime/members/upkeep_requests.ts";
+
+/** An answer is dropped after so long: the host that has asked for it may have died. */
+const answerMs = 5 * 60_000;
+/** Anybody may connect. */
+const visitorsMax = 64;
+const visitMs = 10_000;
+const requestBytesMax = 8_192;
+
+const challengePath = /^GET \/\.well-known\/acme-challenge\/([\w-]+) HTTP\/1/;
+
+interface Door {
+  readonly transport: Transport;
+  readonly answers: Map<string, string>;
+}
+
+/** Answers HTTP-01 challenges of ACME servers. A port is open only while there are some. */
+export class ChallengeServer {
+  readonly #clock: Clock;
+  readonly #transports: Transports;
+  readonly #host: string;
+  readonly #doors = new Map<number, Door>();
+  readonly #ended = new AbortController();
+  #visitors = 0;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(ports: { readonly clock: Clock; readonly transports: Transports }, host: string) {
+    this.#clock = ports.clock;
+    this.#transports = ports.transports;
+    this.#host = host;
+  }
+
+  change(challenges: Challenges): Promise<void> {
+    const done = this.#last.then(() => this.#change(challenges));
+    this.#last = done.catch(() => {});
+    return done;
+  }
+
+  async close(): Promise<void> {
+    this.#ended.abort();
+    await this.#last;
+    for (const { transport } of this.#doors.values()) await transport.close();
+  }
+
+  async #change({ port, answers }: Challenges): Promise<void> {
+    const shown = Object.keys(answers).filter((token) => answers[token] !== null);
+    if (this.#ended.signal.aborted || shown.length === 0 && !this.#doors.has(port)) return;
+    const door = this.#doors.get(port) ?? await this.#open(port);
+    this.#doors.set(port, door);
+    for (const [token, answer] of Object.entries(answers)) {
+      if (answer === null) door.answers.delete(token);
+      else door.answers.set(token, answer);
+    }
+    if (shown.length > 0) {
+      const over = { port, answers: Object.fromEntries(shown.map((token) => [token, null])) };
+      this.#clock.sleep(answerMs, this.#ended.signal).then(() => this.change(over)).catch(() => {});
+    }
+    if (door.answers.size > 0) return;
+    this.#doors.delete(port);
+    await door.transport.close();
+  }
+
+  async #open(port: number): Promise<Door> {
+    const answers = new Map<string, string>();
+    const listen = (host: string) =>
+      this.#transports.listen({ host, port }, {
+        packet() {},
+        connection: (connection) => void this.#serve(connection, answers),
+      });
+    try {
+      return { transport: await listen("::").catch(() => listen("0.0.0.0")), answers };
+    } catch (error) {
+      fail("TRUST_ACME", {
+        what: `Cannot answer the ACME server on port ${port} of host "${this.#host}"`,
+        why: toProblem(error, "listen").why,
+        fix: 'Set "challenge_port" to a free port, and let the program that has port 80 pass ' +
+          "/.well-known/acme-challenge/ on to it",
+      });
+    }
+  }
+
+  async #serve(connection: Connection, answers: ReadonlyMap<string, string>): Promise<void> {
+    const over = new AbortController();
+    this.#clock.sleep(visitMs, over.signal).then(() => connection.close(), () => {});
+    try {
+      if (++this.#visitors > visitorsMax) return;
+      let text = "";
+      while (!text.includes("\r\n\r\n")) {
+        const bytes = await connection.read();
+        if (bytes === undefined || text.length > requestBytesMax) return;
+        text += new TextDecoder().decode(bytes);
+      }
+      const answer = answers.get(challengePath.exec(text)?.[1] ?? "");
+      const head =
+        `HTTP/1.1 ${answer ? "200 OK" : "404 Not Found"}\r\nContent-Type: text/plain\r\n` +
+        `Content-Length: ${answer?.length ?? 0}\r\nConnection: close\r\n\r\n`;
+      await connection.write(new TextEncoder().encode(head + (answer ?? "")));
+    } catch {
+      // The visitor has gone.
+    } finally {
+      this.#visitors--;
+      over.abort();
+      connection.close();
+    }
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Fallback for a certificate that is not issued yet.
+ *
+ * A certificate is stored under its names and its ACME server, so a change of either starts with no certificate. Until the server has
+ * issued the new one, programs keep the previous one, which is still valid for the old names.
+ */
+import { sameJson, type ServiceRef } from "../../../../base/mod.ts";
+import type { CertificateWish } from "../../../../plan/mod.ts";
+import type { KeySpec, Store } from "../../../../store/mod.ts";
+import { readCertificate } from "../../../../trust/mod.ts";
+import { endMs, keyName } from "./renewal.ts";
+
+/** A Certificate node of a service. */
+export interface CertificateNode {
+  readonly ref: ServiceRef;
+  readonly node: string;
+  readonly wish: CertificateWish;
+}
+
+export interface PreviousCertificate {
+  /** The name of its key in the state. */
+  readonly name: string;
+  readonly names: readonly string[];
+  readonly endMs: number;
+}
+
+/**
+ * Returns the certificate to serve instead of `known`, or `undefined` if `known` is usable or the namespace has no better one.
+ *
+ * In order of preference: issued for this node, issued by the same server, valid for the most names, issued last.
+ */
+export async function findPrevious(
+  { upkeep }: Pick<Store, "upkeep">,
+  { ref, node, wish }: CertificateNode,
+  known: Pick<KeySpec, "certificate" | "served"> | undefined,
+  nowMs: number,
+): Promise<PreviousCertificate | undefined> {
+  if (!wish.acme || known && isUsable(known, nowMs)) return undefined;
+  const candidates: (PreviousCertificate & { readonly rank: readonly number[] })[] = [];
+  for (const name of await upkeep.keys()) {
+    const spec = name === keyName(ref, wish) ? undefined : (await upkeep.key(name).listed())?.spec;
+    const served = spec?.served;
+    if (!served?.acme || served.ref.namespace !== ref.namespace || !isUsable(spec!, nowMs)) {
+      continue;
+    }
+    const { names } = readCertificate(spec!.certificate!);
+    const isOwn = sameJson(served.ref, ref) && served.node === node;
+    const shared = wish.names.filter((wanted) => names.some((each) => overlap(each, wanted)));
+    if (!isOwn && shared.length === 0) continue;
+    const isSameServer = served.acme === wish.acme.directory;
+    const rank = [Number(isOwn), Number(isSameServer), shared.length, Date.parse(served.issued)];
+    candidates.push({ name, names, endMs: endMs(spec!), rank });
+  }
+  return candidates.sort((a, b) =>
+    b.rank.map((value, at) => value - a.rank[at]).find((difference) => difference !== 0) ?? 0
+  )[0];
+}
+
+function isUsable(known: Pick<KeySpec, "certificate" | "served">, nowMs: number): boolean {
+  return !known.served!.isStandIn && endMs(known) > nowMs;
+}
+
+/** Whether two names are equal, or one is the wildcard for the other. */
+function overlap(a: string, b: string): boolean {
+  const wildcard = (name: string) => name.replace(/^[^.]*/, "*");
+  return a === b || a === wildcard(b) || wildcard(a) === b;
+}

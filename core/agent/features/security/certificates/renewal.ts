@@ -1,0 +1,91 @@
+import { type ServiceRef, stableJson } from "../../../../base/mod.ts";
+import type { CertificateWish } from "../../../../plan/mod.ts";
+import { type KeySpec, sha256 } from "../../../../store/mod.ts";
+import { readCertificate } from "../../../../trust/mod.ts";
+
+const minuteMs = 60_000;
+const hourMs = 60 * minuteMs;
+export const dayMs = 24 * hourMs;
+
+/** For so long other hosts leave an order to the one that has begun it. */
+export const orderMs = 15 * minuteMs;
+
+/** Backoff after failed orders. Let's Encrypt allows five failures per name and hour. */
+const retriesMs = [1, 5, 20, 60, 120, 240, 480, 24 * 60].map((minutes) => minutes * minuteMs);
+/** Near the expiry the backoff is shortened to this, which keeps within that limit. */
+const urgentRetryMs = 30 * minuteMs;
+
+/** An ACME certificate with a shorter lifetime is renewed at half of it (Let's Encrypt, integration guide). */
+const shortLifeMs = 10 * dayMs;
+
+/** The longest interval between two requests for renewal information. */
+export const renewalInfoEveryMs = 12 * hourMs;
+
+type Known = Pick<KeySpec, "certificate" | "served">;
+
+/** Names a certificate in the state. A service that is deployed again finds the one that it had. */
+export function keyName({ namespace }: ServiceRef, { names, acme, lifeMs }: CertificateWish) {
+  return shortDigest(stableJson([namespace, names.toSorted(), acme?.directory ?? "", lifeMs ?? 0]));
+}
+
+export function shortDigest(text: string): string {
+  return sha256(text).slice(-24);
+}
+
+export function endMs({ certificate }: Known): number {
+  return readCertificate(certificate!).notAfterMs;
+}
+
+/** Returns when a certificate is due for renewal; 0 if it is due at once. */
+export function renewalMs(known: Known, nowMs: number): number {
+  const { acme, isStandIn, isRenewalRequested, renewalInfo } = known.served!;
+  const { notBeforeMs: validFromMs, notAfterMs } = readCertificate(known.certificate!);
+  if (isStandIn || isRenewalRequested || !acme && validFromMs > nowMs) return 0;
+  const lifeMs = lifeMsOf(known);
+  const defaultMs = notAfterMs - lifeMs / (acme && lifeMs < shortLifeMs ? 2 : 3);
+  return renewalInfo?.renew ? Math.min(defaultMs, Date.parse(renewalInfo.renew)) : defaultMs;
+}
+
+/** Returns when to request renewal information. The first request is delayed, so that a faulty server cannot cause a renewal loop. */
+export function renewalInfoDueMs(known: Known, nowMs: number): number {
+  const { acme, isStandIn, issued, renewalInfo } = known.served!;
+  if (!acme || isStandIn) return Infinity;
+  const dueMs = renewalInfo
+    ? Date.parse(renewalInfo.next)
+    : Date.parse(issued) + Math.min(renewalInfoEveryMs, lifeMsOf(known) / 10);
+  return unlessSkewed(dueMs, renewalInfoEveryMs, nowMs);
+}
+
+/** Returns when the next order may begin. */
+export function orderDueMs(known: Known, nowMs: number): number {
+  const { next = "", pauseMs = hourMs } = known.served!.attempts ?? {};
+  return Math.max(renewalMs(known, nowMs), unlessSkewed(Date.parse(next) || 0, pauseMs, nowMs));
+}
+
+/** Returns until when the server has asked not to be contacted; 0 if it has not. */
+export function notBeforeMs({ served }: Known, nowMs: number): number {
+  return unlessSkewed(Date.parse(served!.attempts?.notBefore ?? "") || 0, dayMs, nowMs);
+}
+
+/** Returns the backoff after `count` failed orders. It is shorter around the certificate's expiry. */
+export function retryMs(known: Known, count: number, nowMs: number): number {
+  const backoffMs = retriesMs[Math.min(count, retriesMs.length) - 1];
+  return Math.min(backoffMs, Math.max(Math.abs(endMs(known) - nowMs) / 10, urgentRetryMs));
+}
+
+/** Whether a key can be deleted: its order has expired, or its certificate expired a day ago and was not ordered since. */
+export function isOver(known: Known & Pick<KeySpec, "order">, nowMs: number): boolean {
+  if (known.order) return Date.parse(known.order.expires) < nowMs;
+  if (known.served === undefined) return false;
+  const askedMs = Date.parse(known.served.attempts?.next ?? "") || 0;
+  return Math.max(endMs(known), askedMs) < nowMs - dayMs;
+}
+
+function lifeMsOf(known: Known): number {
+  return Math.max(0, endMs(known) - Date.parse(known.served!.issued));
+}
+
+/** Returns the end of a pause, or 0 if the end is so far ahead that a wrong clock must have written it. */
+function unlessSkewed(untilMs: number, pauseMs: number, nowMs: number): number {
+  return untilMs - nowMs > pauseMs + hourMs ? 0 : untilMs;
+}

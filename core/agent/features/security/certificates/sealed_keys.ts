@@ -1,0 +1,100 @@
+import { fail, ProblemError } from "../../../../base/mod.ts";
+import { changeDocument, isConflict, type KeySpec } from "../../../../store/mod.ts";
+import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { type HostSeals, reachOf } from "../trust/mod.ts";
+
+/** A key, and what goes with it. */
+export type OpenKey = Omit<KeySpec, "sealed" | "to"> & { readonly key: string };
+
+/** Private keys that all hosts need. They are in the state as secrets are: sealed to each host. */
+export class SealedKeys {
+  readonly #context: AgentContext;
+  readonly #seals: () => HostSeals;
+
+  constructor(context: AgentContext, seals: () => HostSeals) {
+    this.#context = context;
+    this.#seals = seals;
+  }
+
+  /** Returns a key. It is made where there is none, where no host can open it any more, and where it `isStale`. */
+  async ensure(
+    name: string,
+    make: (before: KeySpec | undefined) => Promise<OpenKey>,
+    isStale: (spec: KeySpec) => boolean = () => false,
+  ): Promise<OpenKey> {
+    const written = await changeDocument(this.#context.store.upkeep.key(name), async (before) => {
+      const isGood = before && !isStale(before) && !await this.#isLost(name, before);
+      return isGood ? undefined : await this.seal(name, await make(before));
+    });
+    return await this.#require(name, written!.spec);
+  }
+
+  /** Returns a key, or `undefined` if it does not exist or no host can open it any more. */
+  async read(name: string): Promise<OpenKey | undefined> {
+    const spec = (await this.#context.store.upkeep.key(name).newest())?.spec;
+    return spec && !await this.#isLost(name, spec) ? await this.#require(name, spec) : undefined;
+  }
+
+  async #require(name: string, spec: KeySpec): Promise<OpenKey> {
+    const { sealed: _, to: __, ...rest } = spec;
+    const key = await this.#open(name, spec) ?? fail("TRUST_CONNECTION", {
+      what: "This host cannot open the key of the certificate yet",
+      why: "It has joined a moment ago, or the hosts that have the key are down",
+      fix: "Wait until another host has passed the key on",
+    });
+    return { ...rest, key };
+  }
+
+  async seal(name: string, { key, ...rest }: OpenKey): Promise<KeySpec> {
+    return { ...rest, ...await this.#seals().seal(`key ${name}`, new TextEncoder().encode(key)) };
+  }
+
+  /** Returns the cluster's authority for Certificate nodes. It is not the one that hosts know each other by. */
+  async authority(): Promise<Authority> {
+    const { clock, cluster } = this.#context;
+    const { certificate, key } = await this.ensure("authority", async () => {
+      const name = `${cluster.name} services ${cluster.id.slice(0, 8)}`.replaceAll(/[^\w .-]/g, "");
+      const made = await createAuthority({ cluster: name, nowMs: clock.nowMs() });
+      return { certificate: made.certificate, key: made.privateKey };
+    });
+    return await openAuthority(certificate!, key);
+  }
+
+  /** Seals keys again that a host cannot open, as it has joined since; and removes those that `isOver`. */
+  async keep(isOver: (spec: KeySpec) => boolean): Promise<void> {
+    const { upkeep } = this.#context.store;
+    const names = await upkeep.keys();
+    const hosts = names.length > 0 ? await this.#seals().keys() : {};
+    for (const name of names) {
+      const found = await upkeep.key(name).listed();
+      if (found === undefined) continue;
+      if (isOver(found.spec)) await upkeep.removeKey(name);
+      else if (reachOf(found.spec, hosts) !== "all") {
+        const key = await this.#open(name, found.spec);
+        if (key === undefined) continue;
+        await upkeep.key(name).write(
+          await this.seal(name, { ...found.spec, key }),
+          found.generation,
+        )
+          .catch((error) => isConflict(error) || Promise.reject(error));
+      }
+    }
+  }
+
+  /** Whether it is sealed only to hosts that are no more, and to keys that this one has lost. */
+  async #isLost(name: string, spec: KeySpec): Promise<boolean> {
+    const { host, store } = this.#context;
+    if (await this.#open(name, spec) !== undefined) return false;
+    return !(await store.hosts()).some((each) => each !== host && each in spec.to);
+  }
+
+  async #open(name: string, spec: KeySpec): Promise<string | undefined> {
+    try {
+      return new TextDecoder().decode(await this.#seals().open(`key ${name}`, spec));
+    } catch (error) {
+      if (error instanceof ProblemError && error.problem.code === "TRUST_SECRET_INVALID") return;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,100 @@
+import { fail, mapAtOnce, ProblemError } from "../../../../base/mod.ts";
+import type { RotationSpec, StateDocument } from "../../../../store/mod.ts";
+import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
+import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import { otherHosts } from "../../../runtime/members/other_hosts.ts";
+import { askUpkeep, type UpkeepRequest } from "../../../runtime/members/upkeep_requests.ts";
+import type { HostTrust } from "./host_trust.ts";
+import type { AuthorityView } from "./trust_use_cases.ts";
+
+const nextStage = { add: "use", use: "drop", drop: "done" } as const;
+const askedMax = 16;
+
+/** Replaces the authority of the cluster: all hosts accept the new one, then all use it, then all drop the old one. */
+export class AuthorityDesk {
+  readonly #context: AgentContext;
+  readonly #trust: HostTrust;
+
+  constructor(context: AgentContext, trust: HostTrust) {
+    this.#context = context;
+    this.#trust = trust;
+  }
+
+  /** Starts a rotation, or resumes an interrupted one. Every host has to answer: one that is left out would be locked out. */
+  async rotate(): Promise<AuthorityView> {
+    const document = this.#context.store.upkeep.rotation();
+    await this.#askAll({ ask: "look" });
+    let { rotation, authority } = await this.#begin(await document.newest());
+    const { certificate, privateKey, facts } = authority;
+    for (let { stage } = rotation.spec; stage !== "done"; stage = nextStage[stage]) {
+      await this.take(authority);
+      await this.#askAll({ ask: "authority", certificate, privateKey });
+      const next = { fingerprint: facts.fingerprint, stage: nextStage[stage] };
+      rotation = await document.write(next, rotation.generation);
+    }
+    return { fingerprint: facts.fingerprint, until: timeText(facts.notAfterMs) };
+  }
+
+  /** Does this host's part of the stage that the state has: who can only show a certificate of the old authority brings in no other. */
+  async take(pem: Pick<Authority, "certificate" | "privateKey">): Promise<void> {
+    const { host, store } = this.#context;
+    const trust = this.#trust;
+    const authority = await openAuthority(pem.certificate, pem.privateKey);
+    const { fingerprint, stage } = (await store.upkeep.rotation().newest())?.spec ?? {};
+    if (fingerprint !== authority.facts.fingerprint) {
+      fail("STATE_CONFLICT", {
+        what: "Cannot take the new authority: another rotation has begun meanwhile",
+        fix: "Let that one finish",
+      });
+    }
+    const others = trust.authorities.filter(({ facts }) => facts.fingerprint !== fingerprint);
+    const isUsed = trust.authority.facts.fingerprint === fingerprint;
+    await trust.takeAuthorities(
+      stage === "add" && !isUsed
+        ? [trust.authority, authority]
+        : stage === "add" || stage === "use"
+        ? [authority, ...others]
+        : [authority],
+    );
+    await store.sealOf(host).write({ certificate: trust.sealKey.certificate });
+  }
+
+  /** An authority that no host uses yet, and that this one lacks, is given up for another. */
+  async #begin(before: StateDocument<RotationSpec> | undefined) {
+    const { clock, cluster, store } = this.#context;
+    const { fingerprint, stage = "done" } = before?.spec ?? {};
+    const known = this.#trust.authorities.find(({ facts }) => facts.fingerprint === fingerprint);
+    if (known && stage !== "done") return { rotation: before!, authority: known };
+    if (stage === "use" || stage === "drop") {
+      fail("TRUST_KEYS_UNFINISHED", {
+        what: "Cannot resume the rotation of the authority",
+        why: "This host does not have the new one",
+        fix: "Run the command on another host",
+      });
+    }
+    const authority = await createAuthority({ cluster: cluster.id, nowMs: clock.nowMs() });
+    const begun = { fingerprint: authority.facts.fingerprint, stage: "add" } as const;
+    const rotation = await store.upkeep.rotation().write(begun, before?.generation ?? 0);
+    return { rotation, authority };
+  }
+
+  async #askAll(request: UpkeepRequest): Promise<void> {
+    const hosts = (await otherHosts(this.#context)).filter(({ liveness }) => liveness !== "left");
+    await mapAtOnce(hosts, askedMax, async ({ id }) => {
+      try {
+        await askUpkeep(this.#context, id, request, "rotate the authority");
+      } catch (error) {
+        if (!(error instanceof ProblemError)) throw error;
+        const { what, why = what } = error.problem;
+        fail("TRUST_KEYS_UNFINISHED", {
+          what: `Cannot rotate the authority without host "${id}"`,
+          where: { host: id },
+          why,
+          fix:
+            `Nothing is lost. Start or upgrade that host, or remove it (khutulun host remove ${id}); ` +
+            "then run the command again",
+        });
+      }
+    });
+  }
+}

@@ -1,0 +1,186 @@
+import {
+  defaultNamespace,
+  fail,
+  formatServiceRef,
+  isDnsLabel,
+  nearest,
+  ProblemError,
+} from "../../../../base/mod.ts";
+import type { Random } from "../../../../ports/mod.ts";
+import {
+  changeDocument,
+  isConflict,
+  type SecretRef,
+  type SecretSpec,
+} from "../../../../store/mod.ts";
+import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import { outdatedInstances, runningReaders } from "../../../services/state/outdated_secrets.ts";
+import { usersOfSecret } from "../../../services/state/secrets_read.ts";
+import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
+import type { HostTrust } from "./host_trust.ts";
+import type { SecretRequest, SecretView } from "./trust_use_cases.ts";
+
+/** Keeps secrets in the state, each sealed to the hosts that may have it. */
+export class SecretDesk {
+  readonly #context: AgentContext;
+  readonly #seals: HostSeals;
+
+  constructor(context: AgentContext, trust: HostTrust, random: Random) {
+    this.#context = context;
+    this.#seals = new HostSeals(context, trust, random);
+  }
+
+  async set(ref: SecretRef, { base64, only }: SecretRequest, by: string): Promise<SecretView> {
+    checkName(ref);
+    const hosts = await this.#context.store.hosts();
+    for (const host of only ?? []) {
+      if (hosts.includes(host)) continue;
+      const close = nearest(host, hosts);
+      fail("AGENT_HOST_UNKNOWN", {
+        what: `Cannot seal the secret "${ref.name}" to "${host}": there is no such host`,
+        fix: close ? `Did you mean "${close}"?` : "See them: khutulun host list",
+      });
+    }
+    const value = Uint8Array.fromBase64(base64);
+    const at = timeText(this.#context.clock.nowMs());
+    const written = await changeDocument(
+      this.#context.store.secret(ref),
+      async (before) => {
+        const readers = await this.#hasValue(ref, before, base64)
+          ? before?.readers
+          : await runningReaders(ref, this.#context.store);
+        return {
+          ...await this.#seals.seal(nameOf(ref), value, only),
+          ...(only && { only }),
+          at,
+          by,
+          ...(readers && Object.keys(readers).length > 0 && { readers }),
+        };
+      },
+    );
+    return await this.#view(ref, written!.spec, written!.generation);
+  }
+
+  /** Whether a secret has this value already. Returns false if this host cannot open the secret. */
+  async #hasValue(ref: SecretRef, spec: SecretSpec | undefined, base64: string): Promise<boolean> {
+    try {
+      return spec !== undefined &&
+        (await this.#seals.open(nameOf(ref), spec)).toBase64() === base64;
+    } catch (error) {
+      if (error instanceof ProblemError) return false;
+      throw error;
+    }
+  }
+
+  async #view(ref: SecretRef, spec: SecretSpec, generation: number): Promise<SecretView> {
+    const { at, by, to } = spec;
+    const outdated = await outdatedInstances(ref, spec, this.#context.store);
+    const hosts = Object.keys(to).sort();
+    return { ...ref, generation, at, by, hosts, ...(outdated.length > 0 && { outdated }) };
+  }
+
+  async list(namespace?: string): Promise<SecretView[]> {
+    const views: SecretView[] = [];
+    for (const ref of await this.#context.store.secrets(namespace)) {
+      const latest = await this.#context.store.secret(ref).listed();
+      if (latest) views.push(await this.#view(ref, latest.spec, latest.generation));
+    }
+    return views;
+  }
+
+  /** Removes a secret that no service reads: one that did would fail with its next start. */
+  async remove(ref: SecretRef): Promise<void> {
+    await this.#latest(ref);
+    const users = await usersOfSecret(ref, this.#context.store);
+    if (users.length > 0) {
+      fail("TRUST_SECRET_IN_USE", {
+        what: `Cannot remove the secret "${nameOf(ref)}"`,
+        why: `It is read by ${users.map((each) => `"${formatServiceRef(each)}"`).join(", ")}`,
+        fix: "Delete these services, or deploy them without it; to replace its value, set it again",
+      });
+    }
+    const receiver = await this.#receiverUsing(ref);
+    if (receiver !== undefined) {
+      fail("TRUST_SECRET_IN_USE", {
+        what: `Cannot remove the secret "${nameOf(ref)}"`,
+        why: `The alert receiver "${receiver}" needs it to send alerts`,
+        fix: `Remove the receiver first: khutulun alert remove ${receiver}`,
+      });
+    }
+    await this.#context.store.removeSecret(ref);
+  }
+
+  /** Returns the value of a secret that is sealed to this host. */
+  async open(ref: SecretRef): Promise<{ readonly value: Uint8Array; readonly generation: number }> {
+    const { spec, generation } = await this.#latest(ref);
+    return { value: await this.#seals.open(nameOf(ref), spec), generation };
+  }
+
+  /**
+   * Seals secrets anew that a host may have and cannot open: it has joined since, or has another key. Whoever can open them
+   * may; of several that do so at once, one wins. One that cannot be opened keeps no host from the others.
+   */
+  async resealWhereMissing(): Promise<void> {
+    const { store, logger } = this.#context;
+    const refs = await store.secrets();
+    const keys = refs.length > 0 ? await this.#seals.keys() : {};
+    for (const ref of refs) {
+      try {
+        await this.#reseal(ref, keys);
+      } catch (error) {
+        if (isConflict(error)) continue;
+        const { code, what, why } = error instanceof ProblemError ? error.problem : {};
+        if (!code?.startsWith("TRUST_")) throw error;
+        logger.log("warning", `${what}: a host that has joined does not have it`, { why });
+      }
+    }
+  }
+
+  async #reseal(ref: SecretRef, keys: HostKeys): Promise<void> {
+    const { store, host } = this.#context;
+    const latest = await store.secret(ref).listed();
+    if (!latest || latest.spec.to[host] === undefined) return;
+    if (reachOf(latest.spec, keys, latest.spec.only) === "all") return;
+    const { value } = await this.open(ref);
+    const { only, at, by, readers } = latest.spec;
+    const sealed = await this.#seals.seal(nameOf(ref), value, only);
+    const spec = { ...sealed, ...(only && { only }), at, by, ...(readers && { readers }) };
+    await store.secret(ref).write(spec, latest.generation);
+  }
+
+  async #receiverUsing({ namespace, name }: SecretRef): Promise<string | undefined> {
+    if (namespace !== defaultNamespace) return undefined;
+    const document = await this.#context.store.upkeep.receivers().newest();
+    return document?.spec.receivers
+      .find(({ webhookSecret, tokenSecret }) => webhookSecret === name || tokenSecret === name)
+      ?.name;
+  }
+
+  async #latest(ref: SecretRef) {
+    checkName(ref);
+    const latest = await this.#context.store.secret(ref).listed();
+    if (latest) return latest;
+    const names = (await this.#context.store.secrets(ref.namespace)).map(({ name }) => name);
+    const close = nearest(ref.name, names);
+    return fail("TRUST_SECRET_UNKNOWN", {
+      what: `There is no secret "${nameOf(ref)}"`,
+      fix: close
+        ? `Did you mean "${close}"?`
+        : `Set it: khutulun secret set ${ref.name} --namespace ${ref.namespace} --file FILE`,
+    });
+  }
+}
+
+/** What a sealed secret is bound to. */
+function nameOf({ namespace, name }: SecretRef): string {
+  return `${namespace}/${name}`;
+}
+
+function checkName(ref: SecretRef): void {
+  if (isDnsLabel(ref.name) && isDnsLabel(ref.namespace)) return;
+  fail("AGENT_NAME_INVALID", {
+    what: `Invalid secret name "${nameOf(ref)}"`,
+    why: "A name is lower-case letters, digits and dashes, at most 63",
+    fix: "Choose another name",
+  });
+}

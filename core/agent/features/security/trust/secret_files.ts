@@ -1,0 +1,109 @@
+import { type Problem, problem, ProblemError } from "../../../../base/mod.ts";
+import type { Item } from "../../../../plugin/mod.ts";
+import { FileError, type Files, type Processes } from "../../../../ports/mod.ts";
+import {
+  type SecretVariable,
+  valuesFile,
+  valuesText,
+} from "../../../services/state/secret_values.ts";
+import {
+  secretNamesOf,
+  secretReaderOf,
+  secretsDirectory,
+  secretsOf,
+} from "../../../services/state/secrets_read.ts";
+import { ReaderFiles } from "./reader_files.ts";
+
+/** What secret files need of the agent. */
+export interface SecretFilesOptions {
+  readonly files: Files;
+  readonly processes: Processes;
+  readonly runtime: string;
+  readonly open: (ref: { namespace: string; name: string }) => Promise<Uint8Array>;
+}
+
+/**
+ * Puts secrets where workloads read them: files that the workload alone can read, in a directory that the agent's user alone
+ * can change, on a file system that is gone after a boot. The workload is told the path; the value is in no
+ * argument, variable, unit, plan or log.
+ */
+export class SecretFiles {
+  readonly #options: SecretFilesOptions;
+  readonly #files: ReaderFiles;
+
+  constructor(options: SecretFilesOptions) {
+    this.#options = options;
+    this.#files = new ReaderFiles(options);
+  }
+
+  /** Returns what keeps items from having their secrets, by item. Files that are as they should be are left alone. */
+  async provide(items: readonly Item[]): Promise<ReadonlyMap<string, Problem>> {
+    const problems = new Map<string, Problem>();
+    const used = new Set(items.filter(({ want }) => want !== "absent").map(({ name }) => name));
+    for (const item of items) {
+      try {
+        if (item.want !== "absent") await this.#provideTo(item);
+        else if (!used.has(item.name)) await this.remove(item.name);
+      } catch (error) {
+        if (!(error instanceof ProblemError) && !(error instanceof FileError)) throw error;
+        problems.set(item.id, problemOf(item, error));
+      }
+    }
+    return problems;
+  }
+
+  /** Returns the value of a secret. */
+  open(ref: { readonly namespace: string; readonly name: string }): Promise<Uint8Array> {
+    return this.#options.open({ namespace: ref.namespace, name: ref.name });
+  }
+
+  /** Removes an item's secrets; none is no error. */
+  async remove(item: string): Promise<void> {
+    const { files, runtime } = this.#options;
+    const directory = secretsDirectory(runtime, item);
+    if (!await files.stat(directory)) return;
+    for (const name of await files.list(directory)) await files.remove(`${directory}/${name}`);
+    await files.removeDirectory(directory);
+  }
+
+  async #provideTo(item: Item): Promise<void> {
+    const wanted = secretNamesOf(item);
+    const { open, runtime } = this.#options;
+    if (wanted.length === 0) return;
+    const reader = secretReaderOf(item);
+    const owner = await this.#files.ownerOf(reader);
+    const directory = secretsDirectory(runtime, item.name);
+    const uid = await this.#files.prepare(directory, {
+      root: runtime,
+      above: `${runtime}/secrets`,
+      mode: owner ? 0o711 : 0o700,
+    });
+    const values = new Map<string, Uint8Array>();
+    for (const name of wanted) {
+      const value = await open({ namespace: item.namespace, name });
+      values.set(name, value);
+      await this.#files.put(`${directory}/${name}`, value, { uid, owner, mode: reader.mode });
+    }
+    const variables = secretsOf(item, "secret_values").map(([name, secret]): SecretVariable => ({
+      name,
+      secret,
+      value: values.get(secret)!,
+    }));
+    if (variables.length === 0) return;
+    // The service manager reads it, whoever the workload runs as.
+    const text = new TextEncoder().encode(valuesText(variables));
+    await this.#files.put(`${directory}/${valuesFile}`, text, { uid, mode: 0o400 });
+  }
+}
+
+function problemOf(item: Item, error: ProblemError | FileError): Problem {
+  if (error instanceof ProblemError) {
+    return { ...error.problem, where: { ...error.problem.where, subject: item.id } };
+  }
+  return problem("TRUST_SECRET_INVALID", {
+    what: `Cannot give "${item.id}" its secrets`,
+    where: { subject: item.id },
+    why: error.message,
+    fix: "Look at the host's runtime directory",
+  });
+}

@@ -1,0 +1,220 @@
+import {
+  formatServiceRef,
+  type Problem,
+  problem,
+  ProblemError,
+  RecentlyUsed,
+  sameJson,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import type { Random } from "../../../../ports/mod.ts";
+import {
+  changeDocument,
+  isConflict,
+  type StateDocument,
+  type TrustedNodeSpec,
+  type TrustedSpec,
+} from "../../../../store/mod.ts";
+import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { GoneAuthorities } from "./gone_authorities.ts";
+import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
+import type { HostTrust } from "./host_trust.ts";
+
+/** A node that others connect to. */
+export interface TargetNode extends ServiceRef {
+  readonly node: string;
+}
+
+/** The authority of a node, with the certificates that it has issued to those who connect, by serial number. */
+export interface TargetAuthority {
+  readonly authority: Authority;
+  readonly issued: TrustedNodeSpec["issued"];
+}
+
+/** Of how many nodes the opened authorities are kept. */
+const openMax = 256;
+
+/** How often a change is begun again because others were faster all the time, after a pause of up to `pauseMsMax`. */
+const roundsMax = 10;
+const pauseMsMax = 1_000;
+
+/** All authorities are looked at again after so long, though all hosts have the keys that they had … */
+const againMs = 10 * 60_000;
+/** … and at every call until they have had them for so long: one may just be made by a host that does not know of a new one yet. */
+const settledMs = 2 * 60_000;
+
+/**
+ * Keeps an authority for each node that others prove something to. A program that may speak to one node has a certificate of that
+ * node's authority, which is worth nothing to any other.
+ *
+ * The keys are in the state, sealed to all hosts: any of them may have to take over a copy of the node, or run what connects to it.
+ */
+export class TargetAuthorities {
+  readonly #context: AgentContext;
+  readonly #seals: HostSeals;
+  readonly #random: Random;
+  readonly #open = new RecentlyUsed<Authority>({ entriesMax: openMax });
+  readonly #gone: GoneAuthorities;
+  /** What hosts had at the last look at all authorities, and since when (monotonic). */
+  #looked: { readonly keys: HostKeys; readonly sinceMs: number; readonly atMs: number } | undefined;
+
+  constructor(context: AgentContext, trust: HostTrust, random: Random) {
+    this.#context = context;
+    this.#random = random;
+    this.#seals = new HostSeals(context, trust, random);
+    this.#gone = new GoneAuthorities(context);
+  }
+
+  /** Returns the authority of a node; it is made where there is none that any host can open. */
+  async of(target: TargetNode): Promise<TargetAuthority> {
+    const { store } = this.#context;
+    const known = (await store.trusted(target).listed())?.spec.nodes[target.node];
+    const spec = known && await this.#isOfUse(known) ? known : await this.#make(target, known);
+    return { authority: await this.#openKey(target, spec), issued: spec.issued };
+  }
+
+  /** Notes certificates before anybody has them: what is not known here can never be refused. */
+  async note(target: TargetNode, issued: TrustedNodeSpec["issued"]): Promise<void> {
+    const nowMs = this.#context.clock.nowMs();
+    await this.#change(target, (before) => {
+      const found = before?.nodes[target.node];
+      if (found === undefined) throw new ProblemError(gone(target));
+      const valid = Object.entries(found.issued).filter(([, { until }]) =>
+        Date.parse(until) > nowMs
+      );
+      return withNode(before, target, {
+        ...found,
+        issued: { ...Object.fromEntries(valid), ...issued },
+      });
+    });
+  }
+
+  /**
+   * Seals authorities again that a host lacks: it has joined since, or has another key. Forgets those of services that are gone.
+   * Called every minute, it looks at them all only when hosts have changed, and now and then.
+   */
+  async resealWhereMissing(): Promise<void> {
+    const { clock, store, logger } = this.#context;
+    const refs = await store.trustedServices();
+    if (refs.length === 0) return;
+    const keys = await this.#seals.keys();
+    const [looked, atMs] = [this.#looked, clock.monotonicMs()];
+    const sinceMs = looked && sameJson(looked.keys, keys) ? looked.sinceMs : atMs;
+    if (looked && atMs - sinceMs >= settledMs && atMs - looked.atMs < againMs) return;
+    this.#looked = { keys, sinceMs, atMs };
+    for (const ref of await this.#gone.forget(refs)) {
+      const nodes = (await store.trusted(ref).listed())?.spec.nodes ?? {};
+      for (const [node, spec] of Object.entries(nodes)) {
+        if (reachOf(spec, keys) !== "some") continue;
+        try {
+          await this.#reseal({ ...ref, node });
+        } catch (error) {
+          if (isConflict(error)) continue;
+          if (!(error instanceof ProblemError)) throw error;
+          const { what, why } = error.problem;
+          logger.log("warning", `${what}: a host that has joined does not have it`, { why });
+        }
+      }
+    }
+  }
+
+  async #reseal(target: TargetNode): Promise<void> {
+    const { store, host } = this.#context;
+    const latest = await store.trusted(target).listed();
+    const spec = latest?.spec.nodes[target.node];
+    if (!latest || !spec || spec.to[host] === undefined) return;
+    const { privateKey } = await this.#openKey(target, spec);
+    const sealed = await this.#sealKey(target, privateKey);
+    await store.trusted(target).write(
+      withNode(latest.spec, target, { ...spec, ...sealed }),
+      latest.generation,
+    );
+  }
+
+  /** Whether any host can open an authority's key. Most often this one can, and need not ask for the others. */
+  async #isOfUse(spec: TrustedNodeSpec): Promise<boolean> {
+    return this.#open.get(spec.certificate) !== undefined ||
+      reachOf(spec, await this.#seals.keys()) !== "none";
+  }
+
+  async #make(target: TargetNode, useless: TrustedNodeSpec | undefined): Promise<TrustedNodeSpec> {
+    const cluster = `${target.node} of ${target.service}`;
+    const made = await createAuthority({ cluster, nowMs: this.#context.clock.nowMs() });
+    const sealed = await this.#sealKey(target, made.privateKey);
+    const written = await this.#change(target, (before) => {
+      const found = before?.nodes[target.node];
+      // Another host was faster.
+      if (found && found.certificate !== useless?.certificate) return undefined;
+      return withNode(before, target, { ...sealed, certificate: made.certificate, issued: {} });
+    });
+    return written!.spec.nodes[target.node];
+  }
+
+  /** Changes what is known of a service's nodes. At its first start all hosts want to at once, and each gets its turn. */
+  async #change(
+    target: TargetNode,
+    decide: (before: TrustedSpec | undefined) => TrustedSpec | undefined,
+  ): Promise<StateDocument<TrustedSpec> | undefined> {
+    const { clock, store } = this.#context;
+    for (let round = 1;; round++) {
+      try {
+        return await changeDocument(store.trusted(target), decide);
+      } catch (error) {
+        if (!isConflict(error) || round >= roundsMax) throw error;
+        await clock.sleep(this.#random.next() * pauseMsMax);
+      }
+    }
+  }
+
+  async #sealKey(target: TargetNode, privateKey: string) {
+    return await this.#seals.seal(nameOf(target), new TextEncoder().encode(privateKey));
+  }
+
+  async #openKey(
+    target: TargetNode,
+    spec: Pick<TrustedNodeSpec, "certificate" | "sealed" | "to">,
+  ): Promise<Authority> {
+    const known = this.#open.get(spec.certificate);
+    if (known) return known;
+    try {
+      const key = new TextDecoder().decode(await this.#seals.open(nameOf(target), spec));
+      const authority = await openAuthority(spec.certificate, key);
+      this.#open.set(spec.certificate, authority);
+      return authority;
+    } catch (error) {
+      if (!(error instanceof ProblemError)) throw error;
+      const isNew = spec.to[this.#context.host] === undefined;
+      throw new ProblemError(problem("TRUST_CONNECTION", {
+        what: `Cannot make certificates for connections to "${target.node}" of service ` +
+          `"${formatServiceRef(target)}"`,
+        why: isNew
+          ? "This host has joined since its authority was made, and has not got that yet"
+          : "This host has other keys since its authority was made, and has not got that again yet",
+        fix: "Wait a minute: a host that has the authority hands it on. See that one is up: " +
+          "khutulun host list",
+      }));
+    }
+  }
+}
+
+/** What a sealed authority is bound to. */
+function nameOf({ namespace, service, node }: TargetNode): string {
+  return `trusted/${namespace}/${service}/${node}`;
+}
+
+function withNode(
+  before: TrustedSpec | undefined,
+  { node }: TargetNode,
+  spec: TrustedNodeSpec,
+): TrustedSpec {
+  return { ...before, nodes: { ...before?.nodes, [node]: spec } };
+}
+
+function gone(target: TargetNode): Problem {
+  return problem("TRUST_CONNECTION", {
+    what: `Cannot make a certificate for a connection to "${target.node}"`,
+    why: `Service "${formatServiceRef(target)}" was deleted meanwhile`,
+    fix: "Deploy that service again",
+  });
+}

@@ -1,0 +1,316 @@
+import { type Problem, problem, ProblemError, type ServiceRef } from "../../../../base/mod.ts";
+import type { Item } from "../../../../plugin/mod.ts";
+import {
+  type Clock,
+  FileError,
+  type Files,
+  type Logger,
+  type Random,
+} from "../../../../ports/mod.ts";
+import { sha256 } from "../../../../store/mod.ts";
+import type { CertificateNeed, TrustedNeeds } from "../../../services/state/trusted_ends.ts";
+import { type EndCertificate, formatEnd, isOfUse, renewalTimeMs } from "./end_certificate.ts";
+import {
+  type FindHolding,
+  findRefused,
+  formatRefused,
+  type InstanceEnd,
+  issueEnds,
+  type IssuerParts,
+} from "./issue_ends.ts";
+import type { ReaderFiles } from "./reader_files.ts";
+import type { TargetAuthorities, TargetNode } from "./target_authorities.ts";
+import { type EndFolder, TrustedFolders } from "./trusted_folders.ts";
+
+/** An instance with what it needs for its connections over TLS. */
+export interface TrustedItem {
+  readonly item: Item;
+  readonly trusted?: TrustedNeeds;
+}
+
+/** The certificate of a Certificate node, as it is now; all PEM. */
+export interface NodeCertificate {
+  readonly certificate: string;
+  readonly issuers: string;
+  readonly key: string;
+  /** How often it took the place of another. */
+  readonly renewals: number;
+  /** When (wall time) there may be a newer one. */
+  readonly dueMs: number;
+}
+
+export interface TrustedFilesOptions {
+  readonly clock: Pick<Clock, "nowMs">;
+  readonly files: Files;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly readers: ReaderFiles;
+  /** This host's id. */
+  readonly host: string;
+  /** The directory of what lives as long as an instance. */
+  readonly data: string;
+  readonly systemd: "system" | "user" | "none";
+  readonly authorities: () => TargetAuthorities;
+  readonly certificateOf: (ref: ServiceRef, need: CertificateNeed) => Promise<NodeCertificate>;
+}
+
+/** One end of an instance's connections, while it is seen to. */
+interface Seen extends InstanceEnd {
+  readonly folder: EndFolder;
+  /** Whether what is there can stay. */
+  readonly isFresh: boolean;
+}
+
+/** What an instance is to have. */
+interface Look {
+  readonly ends: readonly Seen[];
+  /** Of Certificate nodes. */
+  readonly shown: readonly (NodeCertificate & { readonly folder: EndFolder })[];
+}
+
+/** What an instance has on this host. */
+interface Made {
+  /** Differs when a file does. */
+  readonly digest: string;
+  readonly renewals: number;
+  readonly dueMs: number;
+  /** Whether a certificate is to be refused soon, once its holder has stopped. */
+  readonly hasLeaving: boolean;
+}
+
+/** How soon it is looked again whether somebody has stopped who is no longer to connect. */
+const leavingAgainMs = 15_000;
+
+/** No timer is longer than that. */
+const againMsMax = 24 * 60 * 60 * 1_000;
+
+/** The variable that a program is restarted by whose certificates were renewed, and that cannot read its files again. */
+const renewalsVariable = "KHUTULUN_CERTIFICATES";
+
+/**
+ * Puts key, certificate and authority where the programs at both ends of a connection read them, before they start. Each is made on
+ * its host, and its key never leaves that.
+ *
+ * They stay on the host's disk, so that a program can start without the agent. Who reads that disk can read the cluster's authority too.
+ */
+export class TrustedFiles {
+  readonly #options: TrustedFilesOptions;
+  readonly #folders: TrustedFolders;
+  /** By the names of their items. */
+  readonly #made = new Map<string, Made>();
+
+  constructor(options: TrustedFilesOptions) {
+    this.#options = options;
+    this.#folders = new TrustedFolders(options.files, options.readers, options.data);
+  }
+
+  /**
+   * Returns what keeps instances from having their files, by item. Files that are as they should be are left alone. Those that should be
+   * renewed and cannot be are of use until their end: that is logged, and tried again.
+   */
+  async provide(
+    items: readonly TrustedItem[],
+    holding: (target: TargetNode) => FindHolding,
+  ): Promise<ReadonlyMap<string, Problem>> {
+    const problems = await this.#bring(items, holding);
+    for (const { item, trusted } of items) {
+      const found = problems.get(item.id);
+      if (found === undefined || trusted === undefined) continue;
+      const before = await this.#before(item, trusted).catch(() => undefined);
+      if (before === undefined) continue;
+      this.#options.logger.log("warning", found.what, { why: found.why });
+      this.#made.set(item.name, before);
+      problems.delete(item.id);
+    }
+    return problems;
+  }
+
+  /** Returns what an instance has of a time before, where all of its certificates are still valid. */
+  async #before(item: Item, { ends, certificates }: TrustedNeeds): Promise<Made | undefined> {
+    const nowMs = this.#options.clock.nowMs();
+    let renewals = 0;
+    for (const { folder } of [...ends, ...certificates]) {
+      const known = await this.#folders.certificate(item, folder);
+      if (known === undefined || known.facts.notAfterMs <= nowMs) return undefined;
+      renewals += known.renewals;
+    }
+    return {
+      digest: this.#made.get(item.name)?.digest ?? "",
+      renewals,
+      dueMs: 0,
+      hasLeaving: false,
+    };
+  }
+
+  async #bring(
+    items: readonly TrustedItem[],
+    holding: (target: TargetNode) => FindHolding,
+  ): Promise<Map<string, Problem>> {
+    const problems = new Map<string, Problem>();
+    const attempt = async <T>(concerned: readonly Item[], act: () => Promise<T>) => {
+      try {
+        return await act();
+      } catch (error) {
+        if (!(error instanceof ProblemError) && !(error instanceof FileError)) throw error;
+        for (const item of concerned) problems.set(item.id, problemOf(item, error));
+      }
+    };
+    const looks = new Map<Item, Look>();
+    for (const { item, trusted } of items) {
+      const found = await attempt(
+        [item],
+        () =>
+          item.want !== "absent" && trusted ? this.#look(item, trusted) : this.remove(item.name),
+      );
+      if (found) looks.set(item, found);
+    }
+    const seen = [...looks.values()].flatMap(({ ends }) => ends);
+    const made = new Map<Seen, EndCertificate>();
+    for (const group of Map.groupBy(seen, ({ authority }) => authority.certificate).values()) {
+      const missing = group.filter(({ isFresh }) => !isFresh);
+      await attempt(missing.map(({ item }) => item), async () => {
+        for (const [each, certificate] of await issueEnds(this.#issuer(), missing)) {
+          made.set(each, certificate);
+        }
+      });
+    }
+    for (const [item, look] of looks) {
+      if (problems.has(item.id) || look.ends.length + look.shown.length === 0) continue;
+      await attempt([item], async () => {
+        this.#made.set(item.name, await this.#write(look, made, holding));
+      });
+    }
+    return problems;
+  }
+
+  /** Returns the items, each with what its plugin has to know of its files. */
+  describe<T extends TrustedItem>(items: readonly T[]): readonly T[] {
+    return items.map((built) => {
+      const { item, trusted } = built;
+      const made = trusted && this.#made.get(item.name);
+      if (made === undefined) return built;
+      const { environment, reload_signal: signal } = item.properties;
+      // Without systemd nothing sends the signal.
+      const readsAgain = typeof signal === "string" && this.#options.systemd !== "none";
+      if (!readsAgain && made.renewals === 0) return built;
+      const properties = readsAgain ? { trusted_files: made.digest } : {
+        environment: { ...environment as object, [renewalsVariable]: String(made.renewals) },
+      };
+      return { ...built, item: { ...item, properties: { ...item.properties, ...properties } } };
+    });
+  }
+
+  /** Returns how soon files of these items may have to change, though nobody tells. */
+  againMs(items: readonly TrustedItem[]): number | undefined {
+    const nowMs = this.#options.clock.nowMs();
+    const waits = items.flatMap(({ item }) => {
+      const made = this.#made.get(item.name);
+      if (made === undefined) return [];
+      return made.hasLeaving ? [leavingAgainMs] : [Math.max(made.dueMs - nowMs, leavingAgainMs)];
+    });
+    return waits.length === 0 ? undefined : Math.min(againMsMax, ...waits);
+  }
+
+  /** Removes an item's files; none is no error. */
+  async remove(name: string): Promise<undefined> {
+    this.#made.delete(name);
+    await this.#folders.remove(name);
+  }
+
+  #issuer(): IssuerParts {
+    return { ...this.#options, authorities: this.#options.authorities() };
+  }
+
+  async #look(item: Item, { ends, certificates, names }: TrustedNeeds): Promise<Look> {
+    const { authorities, certificateOf, clock } = this.#options;
+    const nowMs = clock.nowMs();
+    const folders = await this.#folders.prepare(
+      item,
+      [...ends, ...certificates].map(({ folder }) => folder),
+    );
+    const ref = { namespace: item.namespace, service: item.service };
+    const shown = await Promise.all(certificates.map(async (need, index) => {
+      const wanted = await certificateOf(ref, need);
+      const known = await this.#folders.certificate(item, need.folder);
+      // Counted per instance: after a change of names, the stored count belongs to another certificate.
+      const renewals = known
+        ? known.renewals + Number(known.certificate.trim() !== wanted.certificate.trim())
+        : wanted.renewals;
+      return { ...wanted, renewals, folder: folders[ends.length + index] };
+    }));
+    const all = ends.map((end, index) => ({ end, folder: folders[index] }));
+    const open = all.filter(({ end }) => !end.isBarred);
+    const seen = await Promise.all(open.map(async ({ end, folder }): Promise<Seen> => {
+      const target = { namespace: item.namespace, ...end.target };
+      const found = await authorities().of(target);
+      const known = await this.#folders.certificate(item, end.folder);
+      const isFresh = known !== undefined &&
+        await isOfUse(known, { authority: found.authority, names, nowMs }) &&
+        nowMs < renewalTimeMs(known.facts, spreadOf(item)) &&
+        (end.side === "target" || found.issued[known.facts.serial] !== undefined);
+      return { ...found, item, end, target, names, folder, known, isFresh };
+    }));
+    return { ends: seen, shown };
+  }
+
+  async #write(
+    { ends, shown }: Look,
+    made: ReadonlyMap<Seen, EndCertificate>,
+    holding: (target: TargetNode) => FindHolding,
+  ): Promise<Made> {
+    const nowMs = this.#options.clock.nowMs();
+    const told: string[] = [];
+    let [renewals, dueMs, hasLeaving] = [0, Infinity, false];
+    for (const each of ends) {
+      const own = made.get(each) ?? each.known!;
+      await this.#folders.write(each.folder, "authority", each.authority.certificate);
+      await this.#folders.write(each.folder, "key", own.key);
+      await this.#folders.write(each.folder, "certificate", formatEnd(own));
+      if (each.end.side === "target") {
+        const refused = await findRefused(each, holding(each.target), nowMs);
+        const before = await this.#folders.read(each.folder, "revoked");
+        const text = await formatRefused(each, refused, before);
+        await this.#folders.write(each.folder, "revoked", text);
+        hasLeaving ||= refused.hasLeaving;
+        told.push(refused.heading);
+      }
+      told.push(each.authority.facts.fingerprint, own.facts.fingerprint);
+      renewals += own.renewals;
+      dueMs = Math.min(dueMs, renewalTimeMs(own.facts, spreadOf(each.item)));
+    }
+    for (const { folder, certificate, issuers, ...each } of shown) {
+      const whole = formatEnd({ ...each, certificate: certificate + issuers });
+      await this.#folders.write(folder, "authority", issuers);
+      await this.#folders.write(folder, "key", each.key);
+      await this.#folders.write(folder, "certificate", whole);
+      told.push(certificate);
+      renewals += each.renewals;
+      dueMs = Math.min(dueMs, each.dueMs);
+    }
+    return { digest: digestOf(told.join("\n")), renewals, dueMs, hasLeaving };
+  }
+}
+
+function digestOf(text: string): string {
+  return sha256(text).slice("sha256:".length).slice(0, 16);
+}
+
+/** Returns a number from 0 to 1 that an item always has. */
+function spreadOf({ name }: Pick<Item, "name">): number {
+  return parseInt(digestOf(name).slice(0, 8), 16) / 2 ** 32;
+}
+
+function problemOf(item: Item, error: ProblemError | FileError): Problem {
+  const what = `Cannot give "${item.id}" its certificates`;
+  const where = { subject: item.id };
+  if (error instanceof FileError) {
+    const fix = "See that the host's disk has room and can be written to";
+    return problem("TRUST_CONNECTION", { what, where, why: error.message, fix });
+  }
+  const { code, why, fix } = error.problem;
+  // Its user does not exist.
+  if (code === "TRUST_SECRET_INVALID") {
+    return problem("TRUST_CONNECTION", { what, where, why, fix });
+  }
+  return { ...error.problem, where: { ...error.problem.where, ...where } };
+}

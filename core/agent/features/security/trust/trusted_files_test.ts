@@ -1,0 +1,274 @@
+import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
+import { MemoryState } from "../../../../../tests/support/memory_store.ts";
+import { fail } from "../../../../base/mod.ts";
+import { LocalFiles, systemRandom } from "../../../../platform/mod.ts";
+import type { Item } from "../../../../plugin/mod.ts";
+import type { Processes } from "../../../../ports/mod.ts";
+import { RecordingLogger } from "../../../../sim/mod.ts";
+import { openStore, type Store } from "../../../../store/mod.ts";
+import { createSealKey } from "../../../../trust/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import type { TrustedEnd } from "../../../services/state/trusted_ends.ts";
+import { HostTrust } from "./host_trust.ts";
+import type { FindHolding } from "./issue_ends.ts";
+import { ReaderFiles } from "./reader_files.ts";
+import { TargetAuthorities } from "./target_authorities.ts";
+import { TrustedFiles, type TrustedItem } from "./trusted_files.ts";
+
+const dayMs = 86_400_000;
+const typeOf = (name: string) => `org.khutulun:1.0::${name}`;
+
+function instance(id: string, end: Partial<TrustedEnd>, parts: Partial<Item> = {}): TrustedItem {
+  const item: Item = {
+    ...{ id, name: `khutulun.shop.${id}`, kind: "instance", want: "running" },
+    ...{ types: [typeOf("Process"), typeOf("Workload")], namespace: "default", service: "shop" },
+    ...{ epoch: 1, revision: 1, properties: {}, attributes: {}, claims: {}, capabilities: {} },
+    ...{ artifacts: {}, relations: [], owned: [] },
+    ...parts,
+  };
+  const target = { service: "shop", node: "db" };
+  const ends = [{ folder: "connection.0", side: "source" as const, target, ...end }];
+  return {
+    item,
+    trusted: { ends, names: [`${id}.home.khutulun.internal`], shown: { to: {} }, certificates: [] },
+  };
+}
+
+const db = instance("db-0", { folder: "own", side: "target" });
+const web = instance("web-0", {});
+
+/** Hosts of one cluster, with a clock that they share. */
+class Hosts {
+  readonly #made: string[] = [];
+  #authority: HostTrust | undefined;
+  nowMs = Date.UTC(2026, 0, 1);
+  holding: Awaited<ReturnType<FindHolding>> = "there";
+
+  private constructor(readonly store: Store) {}
+
+  static async with(test: (hosts: Hosts) => Promise<void>): Promise<void> {
+    const state = await MemoryState.seeded();
+    const hosts = new Hosts(await state.clock.run(openStore(state.life().options)));
+    try {
+      await test(hosts);
+    } finally {
+      for (const each of hosts.#made) await Deno.remove(each, { recursive: true });
+    }
+  }
+
+  /** Adds a host, whose key for secrets all others can read. */
+  async add(host: string, systemd: "system" | "none" = "system") {
+    const own = await Deno.makeTempDir({ prefix: "khutulun-test-" });
+    this.#made.push(own);
+    const now = () => this.nowMs;
+    const clock = { nowMs: now, monotonicMs: now } as AgentContext["clock"];
+    const files = new LocalFiles();
+    const ports = { clock, random: systemRandom, files };
+    const owner = { own, cluster: "c1", host, address: "10.0.0.1" };
+    const share = this.#authority?.share();
+    const trust = share
+      ? await HostTrust.accept(ports, owner, share)
+      : this.#authority = await HostTrust.seed(ports, owner);
+    await this.store.host(host).write({ id: host } as never);
+    await this.store.sealOf(host).write({ certificate: trust.sealKey.certificate });
+    const logger = new RecordingLogger();
+    const context = { store: this.store, clock, logger, host };
+    const authorities = new TargetAuthorities(context as never, trust, systemRandom);
+    const readers = new ReaderFiles({ files, processes: {} as Processes });
+    const parts = { ...ports, logger, readers, host, data: own, systemd };
+    const certificateOf = () => Promise.reject(new Error("None of these items has a Certificate"));
+    const trusted = new TrustedFiles({ ...parts, certificateOf, authorities: () => authorities });
+    const provide = (...items: readonly TrustedItem[]) =>
+      trusted.provide(items, () => () => Promise.resolve(this.holding));
+    const path = (item: string, file: string) =>
+      `${own}/trusted/khutulun.shop.${item}/files/${file}`;
+    const read = (item: string, file: string) => Deno.readTextFile(path(item, file));
+    return { authorities, logger, own, path, provide, read, trust, trusted };
+  }
+}
+
+Deno.test("provide() gives both ends what one authority has signed, each on its own host", async () => {
+  await Hosts.with(async (hosts) => {
+    const [alpha, bravo] = [await hosts.add("alpha"), await hosts.add("bravo")];
+    const problems = [await alpha.provide(db), await bravo.provide(web)];
+    assert.deepEqual(problems.map(({ size }) => size), [0, 0]);
+    const authority = await alpha.read("db-0", "own/authority.pem");
+    assert.equal(await bravo.read("web-0", "connection.0/authority.pem"), authority);
+    for (
+      const file of [alpha.path("db-0", "own"), bravo.path("web-0", "connection.0")]
+    ) {
+      const shown = new X509Certificate(await Deno.readTextFile(`${file}/certificate.pem`));
+      assert.ok(shown.verify(new X509Certificate(authority).publicKey));
+      assert.equal(Deno.statSync(`${file}/key.pem`).mode! & 0o777, 0o400);
+    }
+    const before = await bravo.read("web-0", "connection.0/certificate.pem");
+    await bravo.provide(web);
+    assert.equal(await bravo.read("web-0", "connection.0/certificate.pem"), before);
+    const lines = JSON.stringify((await hosts.store.trusted(web.item).listed())!.spec);
+    assert.equal(lines.includes("PRIVATE KEY"), false, "no key lies where everybody reads");
+  });
+});
+
+Deno.test("where another service lets nobody connect, no certificate is made, and one that is there stays", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    const barred = instance("web-0", { isBarred: true });
+    assert.equal((await alpha.provide(barred)).size, 0);
+    await assert.rejects(alpha.read("web-0", "connection.0/certificate.pem"), Deno.errors.NotFound);
+    assert.deepEqual(await hosts.store.trustedServices(), []);
+    await alpha.provide(web);
+    const before = await alpha.read("web-0", "connection.0/certificate.pem");
+    await alpha.provide(barred);
+    assert.equal(await alpha.read("web-0", "connection.0/certificate.pem"), before);
+  });
+});
+
+Deno.test("another node has another authority", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    const target = { service: "shop", node: "ledger" };
+    await alpha.provide(db, instance("ledger-0", { folder: "own", side: "target", target }));
+    const [own, other] = await Promise.all(
+      ["db-0", "ledger-0"].map((each) => alpha.read(each, "own/authority.pem")),
+    );
+    assert.notEqual(own, other);
+  });
+});
+
+Deno.test("a certificate is renewed when a third of its life is left, and its program is told as it can be", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    const reloading = instance("api-0", {}, { properties: { reload_signal: "HUP" } });
+    await alpha.provide(web, reloading);
+    const key = await alpha.read("web-0", "connection.0/key.pem");
+    const told = () => alpha.trusted.describe([web, reloading]).map(({ item }) => item.properties);
+    const [first, { trusted_files: digest }] = told();
+    assert.deepEqual(first, {});
+    hosts.nowMs += 50 * dayMs;
+    await alpha.provide(web, reloading);
+    assert.deepEqual(told(), [{}, { reload_signal: "HUP", trusted_files: digest }]);
+    assert.ok(alpha.trusted.againMs([web])! <= dayMs);
+    hosts.nowMs += 11 * dayMs;
+    await alpha.provide(web, reloading);
+    const [second, { trusted_files: after }] = told();
+    assert.deepEqual(second, { environment: { KHUTULUN_CERTIFICATES: "1" } });
+    assert.notEqual(after, digest);
+    assert.equal(await alpha.read("web-0", "connection.0/key.pem"), key);
+  });
+});
+
+Deno.test("a target refuses the certificate of who no longer connects, once that has stopped", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    await alpha.provide(web);
+    const { serialNumber } = new X509Certificate(
+      await alpha.read("web-0", "connection.0/certificate.pem"),
+    );
+    const refused = async () => (await alpha.read("db-0", "own/revoked.pem")).split("\n")[0];
+    hosts.holding = "leaving";
+    await alpha.provide(db);
+    assert.equal(await refused(), "# Refused: none");
+    assert.equal(alpha.trusted.againMs([db]), 15_000);
+    hosts.holding = "gone";
+    await alpha.provide(db, { item: { ...web.item, want: "absent" } });
+    assert.equal(await refused(), `# Refused: ${serialNumber.toLowerCase()}`);
+    const left = async () =>
+      (await Array.fromAsync(Deno.readDir(alpha.own))).map(({ name }) => name);
+    assert.deepEqual(
+      (await Array.fromAsync(Deno.readDir(`${alpha.own}/trusted`))).map(({ name }) => name),
+      ["khutulun.shop.db-0"],
+    );
+    hosts.nowMs += 91 * dayMs;
+    await alpha.provide(db);
+    assert.equal(await refused(), "# Refused: none", "it is over anyway");
+    await alpha.trusted.remove("khutulun.shop.db-0");
+    assert.equal((await left()).includes("trusted"), false);
+  });
+});
+
+Deno.test("a certificate that cannot be renewed is of use until its end", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    await alpha.provide(web);
+    hosts.nowMs += 70 * dayMs;
+    alpha.authorities.note = () => fail("STATE_CONFLICT", { what: "Others were faster" });
+    assert.equal((await alpha.provide(web)).size, 0);
+    assert.equal(alpha.logger.lines.length, 1);
+    assert.equal(alpha.trusted.againMs([web]), 15_000);
+    hosts.nowMs += 21 * dayMs;
+    assert.equal((await alpha.provide(web)).get("web-0")?.code, "STATE_CONFLICT");
+  });
+});
+
+Deno.test("any user in a container reads its files, and no other on the host", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    await alpha.provide(
+      instance("web-0", {}, { types: [typeOf("Container"), typeOf("Workload")] }),
+    );
+    const modeOf = (path: string) => Deno.statSync(path).mode! & 0o777;
+    assert.equal(modeOf(alpha.path("web-0", "connection.0/key.pem")), 0o444);
+    assert.equal(modeOf(alpha.path("web-0", "connection.0")), 0o755);
+    assert.equal(modeOf(`${alpha.own}/trusted/khutulun.shop.web-0`), 0o700);
+  });
+});
+
+Deno.test("a host that has joined waits until another has handed an authority on", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    await alpha.provide(db);
+    const bravo = await hosts.add("bravo");
+    const found = (await bravo.provide(web)).get("web-0")!;
+    assert.equal(found.code, "TRUST_CONNECTION");
+    assert.match(found.why!, /joined/);
+    await alpha.authorities.resealWhereMissing();
+    assert.equal((await bravo.provide(web)).size, 0);
+  });
+});
+
+Deno.test("authorities are looked at when hosts change and now and then, and go where their service is gone", async () => {
+  await Hosts.with(async (hosts) => {
+    const { authorities, provide } = await hosts.add("alpha");
+    await provide(db);
+    const gone = { namespace: "default", service: "gone", node: "db" };
+    await authorities.of(gone);
+    await hosts.store.asked(db.item).write({} as never, 0);
+    const trusted = async () => (await hosts.store.trustedServices()).map(({ service }) => service);
+    const look = async (afterMs: number) => {
+      hosts.nowMs += afterMs;
+      await authorities.resealWhereMissing();
+      return (await trusted()).join();
+    };
+    assert.equal(await look(0), "gone,shop");
+    assert.equal(await look(90_000), "gone,shop", "it may only seem to be missing");
+    assert.equal(
+      await look(60_000),
+      "gone,shop",
+      "nothing is looked at while hosts stay as they are",
+    );
+    await hosts.add("bravo");
+    assert.equal(await look(0), "shop");
+    const { to } = (await hosts.store.trusted(db.item).listed())!.spec.nodes.db;
+    assert.deepEqual(Object.keys(to), ["alpha", "bravo"]);
+    await hosts.store.removeService(db.item, undefined);
+    assert.equal(await trusted().then(String), "");
+  });
+});
+
+Deno.test("an authority that no host can open any more is replaced, at both ends", async () => {
+  await Hosts.with(async (hosts) => {
+    const alpha = await hosts.add("alpha");
+    await alpha.provide(db, web);
+    const before = await alpha.read("db-0", "own/authority.pem");
+    const { certificate } = await createSealKey(alpha.trust.authority, "alpha", hosts.nowMs);
+    await hosts.store.sealOf("alpha").write({ certificate });
+    const { authorities } = alpha;
+    assert.equal((await authorities.of({ ...web.item, node: "db" })).authority.certificate, before);
+    const again = await hosts.add("alpha");
+    await again.provide(db, web);
+    const after = await again.read("db-0", "own/authority.pem");
+    assert.notEqual(after, before);
+    assert.equal(await again.read("web-0", "connection.0/authority.pem"), after);
+  });
+});

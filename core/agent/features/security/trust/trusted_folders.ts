@@ -1,0 +1,105 @@
+import type { Item } from "../../../../plugin/mod.ts";
+import type { Files } from "../../../../ports/mod.ts";
+import { secretReaderOf } from "../../../services/state/secrets_read.ts";
+import { trustedDirectory, trustedFileNames } from "../../../services/state/trusted_ends.ts";
+import { type EndCertificate, parseEnd } from "./end_certificate.ts";
+import type { ReaderFiles, Reading } from "./reader_files.ts";
+
+type FileName = keyof typeof trustedFileNames;
+
+/** A folder with the files of one end of an instance's connections. */
+export interface EndFolder {
+  readonly path: string;
+  readonly reading: Reading;
+}
+
+/** The folders on this host that programs read keys and certificates of their connections in. */
+export class TrustedFolders {
+  readonly #files: Files;
+  readonly #readers: ReaderFiles;
+  readonly #data: string;
+  /** Names of items that have some, as also a life before may have left them. */
+  #there: Set<string> | undefined;
+
+  /** @param data The directory of what lives as long as an instance. */
+  constructor(files: Files, readers: ReaderFiles, data: string) {
+    this.#files = files;
+    this.#readers = readers;
+    this.#data = data;
+  }
+
+  /** Makes an item's folders, in this order, and removes its others. */
+  async prepare(item: Item, names: readonly string[]): Promise<readonly EndFolder[]> {
+    const reader = secretReaderOf(item);
+    const owner = await this.#readers.ownerOf(reader);
+    (this.#there ??= await this.#list()).add(item.name);
+    const uid = await this.#readers.prepare(trustedDirectory(this.#data, item.name), {
+      above: trustedDirectory(this.#data),
+      mode: owner ? 0o711 : 0o700,
+    });
+    const above = this.#above(item);
+    await this.#makeOpen(above);
+    for (const name of await this.#files.list(above)) {
+      if (!names.includes(name)) await this.#removeTree(`${above}/${name}`);
+    }
+    const reading = { uid, ...(owner && { owner }), mode: reader.mode };
+    return await Promise.all(names.map(async (name) => {
+      const path = `${above}/${name}`;
+      await this.#makeOpen(path);
+      return { path, reading };
+    }));
+  }
+
+  /** Returns the certificate and key in an item's folder. */
+  async certificate(item: Pick<Item, "name">, name: string): Promise<EndCertificate | undefined> {
+    const text = await this.read({ path: `${this.#above(item)}/${name}` }, "certificate");
+    return text === undefined ? undefined : parseEnd(text);
+  }
+
+  async read({ path }: Pick<EndFolder, "path">, name: FileName): Promise<string | undefined> {
+    const file = `${path}/${trustedFileNames[name]}`;
+    const found = await this.#files.stat(file);
+    return found?.kind === "file" ? await this.#files.readText(file) : undefined;
+  }
+
+  /** Writes a file that is not as it should be. */
+  async write({ path, reading }: EndFolder, name: FileName, text: string): Promise<void> {
+    const bytes = new TextEncoder().encode(text);
+    await this.#readers.put(`${path}/${trustedFileNames[name]}`, bytes, reading);
+  }
+
+  /** Removes all of an item; none is no error. */
+  async remove(item: string): Promise<void> {
+    const there = this.#there ??= await this.#list();
+    if (!there.has(item)) return;
+    await this.#removeTree(trustedDirectory(this.#data, item));
+    there.delete(item);
+    // It stays where another service has just begun to use it.
+    if (there.size === 0) {
+      await this.#files.removeDirectory(trustedDirectory(this.#data)).catch(() => {});
+    }
+  }
+
+  async #list(): Promise<Set<string>> {
+    const above = trustedDirectory(this.#data);
+    return new Set(await this.#files.stat(above) ? await this.#files.list(above) : []);
+  }
+
+  #above({ name }: Pick<Item, "name">): string {
+    return `${trustedDirectory(this.#data, name)}/files`;
+  }
+
+  /** Makes a directory that only the one above keeps others from: any user in a container may read what it has. */
+  async #makeOpen(path: string): Promise<void> {
+    await this.#files.makeDirectory(path, { parents: true, mode: 0o755 });
+    if ((await this.#files.stat(path))?.mode !== 0o755) await this.#files.setMode(path, 0o755);
+  }
+
+  async #removeTree(path: string): Promise<void> {
+    const found = await this.#files.stat(path);
+    if (found === undefined) return;
+    if (found.kind !== "directory") return await this.#files.remove(path);
+    for (const name of await this.#files.list(path)) await this.#removeTree(`${path}/${name}`);
+    await this.#files.removeDirectory(path);
+  }
+}

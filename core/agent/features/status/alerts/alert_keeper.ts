@@ -1,0 +1,234 @@
+import { defaultNamespace, type Problem, toProblem } from "../../../../base/mod.ts";
+import type { HttpClient } from "../../../../ports/mod.ts";
+import { changeDocument, type ReceiverSpec, type SecretRef } from "../../../../store/mod.ts";
+import { nodePaths } from "../overview/cause_text.ts";
+import type { CauseView } from "../overview/views.ts";
+import { Nudge } from "../../../runtime/context/nudge.ts";
+import type { FencingContext } from "../../../runtime/fencing/fencing_context.ts";
+import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import { askToLook, type UpkeepAnswer } from "../../../runtime/members/upkeep_requests.ts";
+import { AlertBook, type Content, noAlerts } from "./alert_book.ts";
+import type { AlertCause } from "./find_news.ts";
+import { tellersAmong, tellLostState } from "./lost_state.ts";
+import type { Notification } from "./message.ts";
+import { isQuiet } from "./outbox.ts";
+import { type OpenReceiver, send } from "./send.ts";
+
+export interface KeeperParts {
+  readonly isolation: Isolation;
+  readonly http: HttpClient;
+  readonly causes: () => Promise<readonly CauseView[]>;
+  readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;
+}
+
+/** The first of the live hosts tells; the next ones stand by for it. */
+const tellersMax = 3;
+
+const lookEveryMs = 10_000;
+/** Where a look takes long, it takes no more than a hundredth of the time. */
+const restsPerLook = 100;
+const restMaxMs = 60_000;
+/** Hosts that come and go cause no more looks than one in this time. */
+const restMinMs = 1_000;
+
+/** How often receivers are read, and a host that stands by looks; in heartbeats while there are no receivers. */
+const rarelyMs = 60_000;
+const rarelyBeats = 30;
+
+/** An agent that has just started may take for down whom it has not heard yet. */
+const settlesMs = 20_000;
+
+/** How many lines of a log go with a cause, and how long a line may be. */
+const logLinesMax = 5;
+const lineCharactersMax = 400;
+
+/** Tells receivers of causes. What they know is in the state; that the state is lost, one host tells from its memory. */
+export class AlertKeeper {
+  readonly #context: FencingContext;
+  readonly #parts: KeeperParts;
+  readonly #nudge = new Nudge();
+  readonly #shared: AlertBook;
+  readonly #own: AlertBook;
+  #ownAlerts = noAlerts;
+  /** Cached with their secrets, which cannot be opened while shared storage is unreachable. */
+  #receivers: readonly OpenReceiver[] = [];
+  #rarelyAtMs = 0;
+
+  constructor(context: FencingContext, parts: KeeperParts) {
+    this.#context = context;
+    this.#parts = parts;
+    const { clock, host, store } = context;
+    const common = {
+      clock,
+      host,
+      send: (receiver: ReceiverSpec, content: Content) => this.#deliver(receiver, content),
+    };
+    this.#shared = new AlertBook({
+      ...common,
+      change: async (decide) =>
+        void await changeDocument(store.upkeep.alerts(), (before) => decide(before ?? noAlerts)),
+    });
+    this.#own = new AlertBook({
+      ...common,
+      change: (decide) => {
+        this.#ownAlerts = decide(this.#ownAlerts) ?? this.#ownAlerts;
+        return Promise.resolve();
+      },
+    });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, heartbeat, logger, membership } = this.#context;
+    const stop = membership.onChange(() => this.#receivers.length > 0 && this.#nudge.now());
+    const settledMs = clock.monotonicMs() + settlesMs;
+    while (!signal.aborted) {
+      const beganMs = clock.monotonicMs();
+      await this.#look(beganMs >= settledMs).catch((error) => {
+        const { what, why } = toProblem(error, "tell receivers of alerts");
+        logger.log("warning", what, { why });
+      });
+      if (this.#receivers.length === 0) {
+        await this.#nudge.unless((woken) => heartbeat.after(rarelyBeats, woken), signal);
+        this.#rarelyAtMs = 0;
+        continue;
+      }
+      const restMs = Math.min(restsPerLook * (clock.monotonicMs() - beganMs), restMaxMs);
+      await clock.sleep(restMinMs, signal).catch(() => {});
+      const leftMs = Math.max(lookEveryMs, restMs) - restMinMs;
+      await this.#nudge.unless((woken) => clock.sleep(leftMs, woken), signal);
+    }
+    stop();
+  }
+
+  /** Reads the receivers again at once. */
+  look(): void {
+    this.#rarelyAtMs = 0;
+    this.#nudge.now();
+  }
+
+  /** Has this host, and those that tell, read the receivers again. */
+  changed(): void {
+    this.look();
+    askToLook(this.#context, this.#tellers());
+  }
+
+  /** Answers another host that has lost the state. */
+  standing(): UpkeepAnswer {
+    const outboxes = Object.values(this.#ownAlerts.outboxes);
+    const cannotSend = outboxes.every(({ attempts }) => attempts?.why !== undefined);
+    return { hasLostState: this.#lost() !== undefined, cannotSend };
+  }
+
+  /** Sends a message now. Returns why that has failed. */
+  async send(
+    receiver: OpenReceiver,
+    content: Omit<Notification, "cluster" | "host">,
+  ): Promise<string | undefined> {
+    const { cluster, host, processes } = this.#context;
+    const notification = { ...content, cluster: cluster.name, host };
+    try {
+      const opened = await this.#opened(receiver);
+      return await send({ processes, http: this.#parts.http }, opened, notification);
+    } catch (error) {
+      return toProblem(error, "send the message").what;
+    }
+  }
+
+  async #look(isSettled: boolean): Promise<void> {
+    const { clock, host } = this.#context;
+    const lost = this.#lost();
+    await this.#lookAtOwn(lost);
+    if (lost) return;
+    const isRare = clock.monotonicMs() >= this.#rarelyAtMs;
+    if (isRare) {
+      await this.#readReceivers();
+      this.#rarelyAtMs = clock.monotonicMs() + rarelyMs;
+    }
+    if (this.#receivers.length === 0 || !isSettled) return;
+    const tellers = this.#tellers();
+    const rank = tellers.indexOf(host);
+    if (rank < 0 || rank > 0 && !isRare) return;
+    await this.#shared.note(await this.#causes(), this.#receivers, rank > 0);
+    const awake = this.#receivers.filter((each) => !isQuiet(each, clock.nowMs()));
+    await this.#shared.deliver(awake, tellers.length > 1);
+  }
+
+  /** Quiet hours do not hold this back: nothing fails over meanwhile. */
+  async #lookAtOwn(lost: Problem | undefined): Promise<void> {
+    if (this.#receivers.length === 0) return;
+    const known = this.#ownAlerts.causes.state;
+    const cause = lost && await tellLostState(this.#context, lost);
+    // Who has told of the begin tells of the end.
+    const own = lost && known?.told ? [{ id: "state", title: known.title, lines: [] }] : [];
+    await this.#own.note(cause ? [cause] : own, this.#receivers);
+    await this.#own.deliver(this.#receivers, false);
+  }
+
+  async #readReceivers(): Promise<void> {
+    const { receivers = [] } = (await this.#context.store.upkeep.receivers().listed())?.spec ?? {};
+    this.#receivers = await Promise.all(
+      receivers.map((each) => this.#opened(each).catch(() => each)), // sending says why
+    );
+  }
+
+  /** Opens the receiver's secrets that are not open yet. */
+  async #opened(receiver: OpenReceiver): Promise<OpenReceiver> {
+    const open = async (name: string | undefined) => {
+      if (name === undefined) return undefined;
+      const value = await this.#parts.openSecret({ namespace: defaultNamespace, name });
+      return new TextDecoder().decode(value).trim();
+    };
+    return {
+      ...receiver,
+      webhook: receiver.webhook ?? await open(receiver.webhookSecret),
+      token: receiver.token ?? await open(receiver.tokenSecret),
+    };
+  }
+
+  async #causes(): Promise<AlertCause[]> {
+    const { host, membership } = this.#context;
+    const causes = await this.#parts.causes();
+    const down = causes.filter(({ kind }) => kind === "host");
+    const isAlone = down.length > 0 &&
+      membership.list().every(({ id, liveness }) =>
+        id === host || liveness === "dead" || liveness === "left"
+      );
+    const alone = {
+      id: "alone",
+      title: `${host} is the only host left`,
+      lines: ["If it fails too, nothing runs, and no host can send an alert"],
+    };
+    return [...isAlone ? [alone] : [], ...causes.map(alertOf)];
+  }
+
+  async #deliver(receiver: ReceiverSpec, content: Content): Promise<string | undefined> {
+    const { logger } = this.#context;
+    const why = await this.send(receiver, content);
+    if (why) logger.log("warning", `Cannot send an alert to "${receiver.name}"`, { why });
+    return why;
+  }
+
+  #lost(): Problem | undefined {
+    return this.#parts.isolation.problem ?? this.#context.heartbeat.problem;
+  }
+
+  #tellers(): string[] {
+    const { host, membership } = this.#context;
+    const alive = membership.list().filter(({ id, liveness }) =>
+      id !== host && liveness === "alive"
+    );
+    return tellersAmong([host, ...alive.map(({ id }) => id)]).slice(0, tellersMax);
+  }
+}
+
+function alertOf(
+  { id, title, reason, fix, log, command, failed, nodes = nodePaths(failed) }: CauseView,
+): AlertCause {
+  const lines = [
+    reason,
+    ...log.slice(-logLinesMax).map((line) => `| ${line}`),
+    ...fix ? [`Fix: ${fix}`] : [],
+    ...command ? [`More: ${command}`] : [],
+  ];
+  return { id, title, nodes, lines: lines.map((line) => line.slice(0, lineCharactersMax)) };
+}

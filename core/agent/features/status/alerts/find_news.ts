@@ -1,0 +1,119 @@
+import type { AlertsSpec, KnownCauseSpec, NewsSpec } from "../../../../store/mod.ts";
+
+/** A cause as receivers are told of it. */
+export interface AlertCause {
+  readonly id: string;
+  readonly title: string;
+  readonly lines: readonly string[];
+  /** The affected nodes, as `SERVICE/NODE`. */
+  readonly nodes?: readonly string[];
+}
+
+/** When it is decided. */
+export interface Moment {
+  /** RFC 3339, for people. */
+  readonly at: string;
+  /** Returns for how long a key has been asked for. */
+  readonly ageMs: (key: string) => number;
+}
+
+const minuteMs = 60_000;
+
+/** A cause that ends sooner than this is not reported. */
+const beginsAfterMs = 30_000;
+const firstReminderMs = 60 * minuteMs;
+const nextReminderMs = 24 * 60 * minuteMs;
+
+/** A cause that has come back so often flaps: it is told however short it is, and has to stay away longer to have ended. */
+const flappingReturns = 2;
+const endsAfterMs = 2 * minuteMs;
+const flappingEndsAfterMs = 10 * minuteMs;
+const forgottenAfterMs = 30 * minuteMs;
+
+/** How many nodes a notification names that have joined a cause. */
+const joinedNamedMax = 20;
+
+/** How many causes are followed; further ones wait until there is room. */
+const causesMax = 200;
+
+/** Compares the causes that there are with those that are known. Returns what is known then, and what is to be told. */
+export function findNews(
+  known: AlertsSpec["causes"],
+  causes: readonly AlertCause[],
+  moment: Moment,
+): { readonly known: AlertsSpec["causes"]; readonly news: readonly NewsSpec[] } {
+  const there = new Map(causes.map((each) => [each.id, each]));
+  const all = new Map(Object.entries(known));
+  for (const { id, title } of causes) {
+    if (!all.has(id) && all.size < causesMax) all.set(id, { title, since: moment.at, returns: 0 });
+  }
+  const steps = [...all].map(([id, before]) => {
+    const cause = there.get(id);
+    return { id, ...cause ? whileThere(before, cause, moment) : whileGone(before, id, moment) };
+  });
+  return {
+    known: Object.fromEntries(steps.flatMap(({ id, next }) => next ? [[id, next]] : [])),
+    news: steps.flatMap(({ id, news }) => news ? [{ ...news, cause: id, at: moment.at }] : []),
+  };
+}
+
+interface Step {
+  readonly next?: KnownCauseSpec;
+  readonly news?: Pick<NewsSpec, "kind" | "title" | "lines">;
+}
+
+function whileThere(
+  { isGone, ...before }: KnownCauseSpec,
+  { id, title, lines, nodes = [] }: AlertCause,
+  { ageMs }: Moment,
+): Step {
+  const next = { ...before, returns: before.returns + (isGone ? 1 : 0) };
+  const { since, returns, told } = next;
+  if (told === undefined) {
+    const isFlapping = returns >= flappingReturns;
+    if (!isFlapping && ageMs(`${id} ${since} there ${returns}`) < beginsAfterMs) return { next };
+    const all = isFlapping ? [`It comes and goes since ${since}`, ...lines] : lines;
+    return { next: { ...next, title, told: 1, nodes }, news: { kind: "begun", title, lines: all } };
+  }
+  const isReminderDue = ageMs(toldKey(id, next)) >= (told === 1 ? firstReminderMs : nextReminderMs);
+  // A cause that an older agent has reported has no list of nodes.
+  const reported = next.nodes ?? nodes;
+  const [known, affected] = [new Set(reported), new Set(nodes)];
+  const joined = nodes.filter((node) => !known.has(node));
+  // A node that has recovered is remembered for a while, so that a flapping node joins only once.
+  const remembered = reported.filter((node) =>
+    affected.has(node) || ageMs(`${id} ${since} without ${node}`) < flappingEndsAfterMs
+  );
+  const tracked = { ...next, nodes: [...remembered, ...joined] };
+  if (joined.length > 0) {
+    const news = { kind: "begun", title, lines: [describeJoined(joined), ...lines] } as const;
+    return { next: { ...tracked, title }, news };
+  }
+  if (!isReminderDue) return { next: tracked };
+  return {
+    next: { ...tracked, title, told: told + 1 },
+    news: { kind: "lasts", title, lines: [`It began at ${since}`, ...lines] },
+  };
+}
+
+function whileGone(before: KnownCauseSpec, id: string, { ageMs }: Moment): Step {
+  const next = { ...before, isGone: true } as const;
+  const { told, nodes: _, ...untold } = next;
+  const { title, since, returns } = untold;
+  const goneMs = ageMs(`${id} ${since} gone ${returns}`);
+  if (told === undefined) return goneMs < forgottenAfterMs ? { next } : {};
+  ageMs(toldKey(id, next)); // a cause that flaps lasts too
+  if (goneMs < (returns >= flappingReturns ? flappingEndsAfterMs : endsAfterMs)) return { next };
+  const times = returns === 0 ? "" : `, and was there ${returns + 1} times`;
+  return { next: untold, news: { kind: "ended", title, lines: [`It began at ${since}${times}`] } };
+}
+
+function describeJoined(nodes: readonly string[]): string {
+  const rest = nodes.length - joinedNamedMax;
+  const more = rest > 0 ? ` and ${rest} more` : "";
+  return `It now also affects ${nodes.slice(0, joinedNamedMax).join(", ")}${more}`;
+}
+
+function toldKey(id: string, { since, told }: KnownCauseSpec): string {
+  return `${id} ${since} told ${told}`;
+}

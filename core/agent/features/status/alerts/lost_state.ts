@@ -1,0 +1,49 @@
+import type { Problem } from "../../../../base/mod.ts";
+import { takeoverOrder } from "../../../../plan/mod.ts";
+import { listOf } from "../overview/cause_text.ts";
+import type { MembersContext } from "../../../runtime/members/members_context.ts";
+import { askUpkeep } from "../../../runtime/members/upkeep_requests.ts";
+import type { AlertCause } from "./find_news.ts";
+
+/** So many hosts before this one are asked at a time: mostly the first of them has the answer. */
+const askedMax = 3;
+
+/** Returns hosts in the order in which they tell receivers. */
+export function tellersAmong(hosts: readonly string[]): string[] {
+  return takeoverOrder({ namespace: "", service: "alerts" }, hosts);
+}
+
+/**
+ * Returns the cause that this host cannot write the state; nothing where a host before it has the same, and tells of it. Without the
+ * state, hosts can only ask each other.
+ */
+export async function tellLostState(
+  context: MembersContext,
+  { what, why = what, fix }: Problem,
+): Promise<AlertCause | undefined> {
+  const { host, membership } = context;
+  const others = membership.list().filter(({ id, gossip }) => id !== host && gossip !== "left");
+  const heard = others.filter(({ gossip }) => gossip === "alive").map(({ id }) => id);
+  const order = tellersAmong([host, ...heard]);
+  const without = [host];
+  let answers = 0;
+  for (let at = 0; at < order.length; at += askedMax) {
+    const asked = order.slice(at, at + askedMax).filter((id) => id !== host);
+    const found = await Promise.all(asked.map(async (id) => ({
+      id,
+      ...await askUpkeep(context, id, { ask: "state" }, "ask").catch(() => undefined),
+    })));
+    for (const { id, hasLostState, cannotSend } of found) {
+      if (hasLostState !== undefined) answers++;
+      if (!hasLostState) continue;
+      if (!cannotSend && order.indexOf(id) < order.indexOf(host)) return undefined;
+      without.push(id);
+    }
+  }
+  const title = others.length > 0 && answers === 0
+    ? `${host} reaches neither the shared state nor any other host`
+    : without.length > answers
+    ? "The cluster has lost its shared state"
+    : `${listOf(without.sort())} cannot write the shared state`;
+  return { id: "state", title, lines: [why, ...fix ? [`Fix: ${fix}`] : []] };
+}

@@ -1,0 +1,86 @@
+import { visibleLine } from "../../../../base/mod.ts";
+import type { NewsSpec, OutboxSpec } from "../../../../store/mod.ts";
+import type { AlertCause } from "./find_news.ts";
+
+/** The content of one delivery, before it is formatted for a receiver. */
+export interface Notification extends Pick<OutboxSpec, "news" | "dropped"> {
+  readonly cluster: string;
+  /** The sending host. */
+  readonly host: string;
+  /** All causes that were reported and have not ended. */
+  readonly firing: readonly AlertCause[];
+  /** Set for `alert test`: the name of the receiver. */
+  readonly testOf?: string;
+}
+
+/** A notification as text. Its fields are the body of the `json` form. */
+export interface Message {
+  readonly cluster: string;
+  /** One line. */
+  readonly subject: string;
+  readonly text: string;
+  readonly news: readonly NewsSpec[];
+}
+
+export interface MessageLimits {
+  /** Of the text, in UTF-8. */
+  readonly bytesMax?: number;
+  readonly titlesOnly?: boolean;
+}
+
+/** At most this many news have their details in the text. */
+const detailedMax = 20;
+const subjectCharactersMax = 200;
+
+const words = { begun: "New", lasts: "Still", ended: "Resolved" } as const;
+
+/** Formats a notification. To fit the limits, it drops details first, and then the oldest news. */
+export function messageOf(
+  notification: Notification,
+  { bytesMax = Infinity, titlesOnly = false }: MessageLimits = {},
+): Message {
+  const { cluster, host, news: all, dropped = 0, testOf } = notification;
+  if (testOf !== undefined) {
+    const text =
+      `Receiver "${testOf}" gets the alerts of cluster ${cluster}.\n\nSent by host ${host}.\n`;
+    return { cluster, subject: `[${cluster}] Test`, text, news: [] };
+  }
+  const footer = `Sent by host ${host}. See: khutulun cluster status\n`;
+  const omission = (count: number) =>
+    count > 0 ? `Before these there were ${count} more: see khutulun event list\n\n` : "";
+  let leftBytes = bytesMax - bytesOf(footer + omission(dropped + all.length));
+  const reserve = (text: string): boolean => {
+    const fits = bytesOf(text) <= leftBytes;
+    if (fits) leftBytes -= bytesOf(text);
+    return fits;
+  };
+  const kept = all.slice(all.findLastIndex((each) => !reserve(`${headingOf(each)}\n\n`)) + 1);
+  const parts = kept.map((each, index) => {
+    const details = each.lines.map((line) => `\n  ${line}`).join("");
+    const isDetailed = !titlesOnly && index < detailedMax && reserve(details);
+    return `${headingOf(each)}${isDetailed ? details : ""}\n\n`;
+  });
+  return {
+    cluster,
+    subject: subjectOf(notification),
+    text: omission(dropped + all.length - kept.length) + parts.join("") + footer,
+    news: titlesOnly ? kept.map((each) => ({ ...each, lines: [] })) : kept,
+  };
+}
+
+function headingOf({ kind, title, at }: NewsSpec): string {
+  return `${words[kind]}: ${title} (${at})`;
+}
+
+/** Names the first cause that has not ended by the last news. */
+function subjectOf({ cluster, news }: Notification): string {
+  const last = [...new Map(news.map((each) => [each.cause, each])).values()];
+  const { kind, title } = last.find((each) => each.kind !== "ended") ?? last[0];
+  const short = [...title].slice(0, subjectCharactersMax).join("");
+  const more = last.length > 1 ? `, and ${last.length - 1} more` : "";
+  return visibleLine(`[${cluster}] ${kind === "begun" ? "" : `${words[kind]}: `}${short}${more}`);
+}
+
+function bytesOf(text: string): number {
+  return new TextEncoder().encode(text).length;
+}

@@ -1,0 +1,201 @@
+import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
+import type { EventType } from "../../../runtime/context/happenings.ts";
+import { type ChangeTitles, continuing, titlesOf } from "./change_titles.ts";
+import { isSoonAfter, timesText } from "./span_text.ts";
+import { numberIn, refOf, StoryDraft, textIn } from "./story_draft.ts";
+
+/** A new generation of a service, and what became of its instances. */
+interface Change {
+  readonly draft: StoryDraft;
+  readonly titles: ChangeTitles;
+  readonly action: string | undefined;
+  /** Those that are not as wanted yet, and those that have been since. */
+  readonly waiting: Set<string>;
+  readonly done: Set<string>;
+  readonly failed: Set<string>;
+  /** Whether any of its instances has been heard of. */
+  isHeard: boolean;
+  isMove: boolean;
+  times: number;
+}
+
+/** Stories of what was asked of services: a deploy and its ready are one. */
+export class ChangeStories {
+  readonly #begun: (draft: StoryDraft) => void;
+  /** The newest of each service: what is heard of instances later belongs to none. */
+  readonly #newest = new Map<string, Change>();
+  readonly #deleted = new Set<string>();
+
+  constructor(begun: (draft: StoryDraft) => void) {
+    this.#begun = begun;
+  }
+
+  take(event: StateEvent): void {
+    const ref = refOf(event);
+    if (ref === undefined) return;
+    const change = this.#newest.get(formatServiceRef(ref));
+    const { type, item, data = {} } = event;
+    switch (type as EventType) {
+      case "deployed":
+      case "deleting":
+        return this.#begin(event, ref, data);
+      case "changed":
+        if (item === undefined) this.#begin(event, ref, data);
+        else change?.draft.add(event);
+        return;
+      case "rolled-back":
+        return this.#add(event, ref, change, "It was rolled back, as it had failed");
+      case "moved":
+        return this.#add(event, ref, change, `${item ?? "An instance"} moved to ${data.to}`);
+      case "move-failed":
+        return this.#add(event, ref, change, event.message);
+      case "stranded":
+        return this.#add(event, ref, change, event.message);
+      case "deleted":
+        this.#deleted.add(formatServiceRef(ref));
+        if (change?.action === "delete") {
+          change.waiting.clear();
+          change.done.add("");
+          change.draft.add(event);
+          settle(change, event);
+          change.draft.state = "stopped";
+        }
+        return;
+      default:
+        if (change && item !== undefined) hear(change, event, item);
+    }
+  }
+
+  /** Ends the telling: what nothing was heard of is as its service is. */
+  finish(isReady: (ref: ServiceRef) => boolean): void {
+    for (const { draft } of this.#newest.values()) {
+      if (draft.state === "waits" && isReady(draft.ref!)) draft.state = "ready";
+    }
+  }
+
+  #begin(event: StateEvent, ref: ServiceRef, data: JsonObject): void {
+    const key = formatServiceRef(ref);
+    const before = this.#newest.get(key);
+    // Hosts of the first version say it by the type alone.
+    const action = textIn(data, "action") ?? (event.type === "deployed" ? "deploy" : "delete");
+    const isUndone = action === "roll-back" && numberIn(data, "to") === undefined;
+    if (before && (isUndone || continuing.has(action ?? ""))) {
+      before.draft.add(event);
+      if (action === "cancel-move") before.draft.say("cancelled", "The move was cancelled");
+      return;
+    }
+    if (before && action === "propose" && isRepeated(before, event, data)) {
+      before.draft.add(event);
+      before.times++;
+      before.draft.title = `${before.titles.then}${timesText(before.times)}`;
+      return;
+    }
+    // What a later change has overtaken says no more of how the service is.
+    if (before && before.draft.state !== "ready") before.draft.state = "stopped";
+    const isNew = numberIn(data, "generation") === 1 || this.#deleted.delete(key);
+    const draft = new StoryDraft(event);
+    this.#begun(draft);
+    const change: Change = {
+      draft,
+      titles: titlesOf(ref, { ...data, action }, isNew),
+      action,
+      waiting: new Set(),
+      done: new Set(),
+      failed: new Set(),
+      isHeard: false,
+      isMove: action === "move",
+      times: 1,
+    };
+    this.#newest.set(key, change);
+    const [changes, instances] = [numberIn(data, "changes") ?? 0, numberIn(data, "instances") ?? 0];
+    draft.state = changes > 0 ? "waits" : "ready";
+    draft.title = change.titles.now;
+    draft.item = textIn(data, "instance");
+    if (!isNew && changes > 0 && action === "deploy") {
+      draft.say("count", `${changes} of ${instances} instances`);
+    }
+  }
+
+  /** Adds what belongs to the newest change of a service; tells it by itself where that is not known. */
+  #add(event: StateEvent, ref: ServiceRef, change: Change | undefined, text: string): void {
+    const { type, item = "" } = event;
+    const isFailure = type !== "moved";
+    if (change) {
+      change.draft.add(event);
+      if (!change.isMove || isFailure) change.draft.say(`${type} ${item}`, text);
+      if (type === "move-failed") change.draft.state = "failed";
+      return;
+    }
+    const draft = new StoryDraft(event);
+    this.#begun(draft);
+    draft.item = event.item;
+    draft.state = type === "moved" ? "moved" : type === "stranded" ? "waits" : "failed";
+    const subject = item === "" ? formatServiceRef(ref) : `${item} of ${formatServiceRef(ref)}`;
+    draft.title = type === "moved"
+      ? `${subject} moved to ${event.data?.to}`
+      : type === "rolled-back"
+      ? `${formatServiceRef(ref)} was rolled back`
+      : type === "stranded"
+      ? `${subject} finds no host`
+      : `${subject} could not be moved`;
+    if (isFailure) draft.say(type, text);
+  }
+}
+
+/** Takes what was heard of an instance, as long as the change has not made it as wanted: what comes later has another cause. */
+function hear(change: Change, event: StateEvent, item: string): void {
+  const { waiting, done, failed, draft } = change;
+  if (done.has(item)) return;
+  switch (event.type as EventType) {
+    case "pending":
+    case "starting":
+      waiting.add(item);
+      break;
+    case "failed":
+    case "degraded":
+      waiting.delete(item);
+      failed.add(item);
+      draft.say(`failed ${item}`, `${item} has failed`);
+      break;
+    case "ready":
+    case "stopped":
+    case "removed":
+    case "absent":
+      waiting.delete(item);
+      failed.delete(item);
+      draft.unsay(`failed ${item}`);
+      done.add(item);
+      break;
+    default:
+      return;
+  }
+  change.isHeard = true;
+  draft.add(event);
+  settle(change, event);
+}
+
+function settle(
+  { draft, titles, waiting, failed, done, isMove, action }: Change,
+  { at }: StateEvent,
+): void {
+  const isOver = waiting.size === 0 && failed.size === 0 && done.size > 0;
+  draft.state = failed.size > 0
+    ? "failed"
+    : !isOver
+    ? "waits"
+    : isMove
+    ? "moved"
+    : action === "stop"
+    ? "stopped"
+    : "ready";
+  draft.title = isOver ? titles.then : titles.now;
+  draft.until = isOver ? at : undefined;
+}
+
+/** Whether the same program changes the same again: those that count copies do so all day. */
+function isRepeated({ draft, action }: Change, { at }: StateEvent, data: JsonObject): boolean {
+  const { first, lastAt } = draft;
+  return action === "propose" && isSoonAfter(lastAt, at) && first.data?.by === data.by &&
+    JSON.stringify(first.data?.inputs) === JSON.stringify(data.inputs);
+}

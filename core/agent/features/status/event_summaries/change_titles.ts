@@ -1,0 +1,65 @@
+import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
+import type { GenerationCause } from "../../../runtime/context/happenings.ts";
+import { numberIn, textIn } from "./story_draft.ts";
+
+type Action = GenerationCause["action"];
+
+/** What a change is called: while it is under way, and afterwards. */
+export interface ChangeTitles {
+  readonly now: string;
+  readonly then: string;
+}
+
+/** What continues the change before it, instead of being one of its own. */
+export const continuing: ReadonlySet<string> = new Set<Action>([
+  "finish-move",
+  "cancel-move",
+  "start-after-export",
+]);
+
+/** Returns what a new generation of a service is called. `subject` is the service, or the one instance that changes. */
+export function titlesOf(
+  ref: ServiceRef,
+  data: JsonObject,
+  isNew: boolean,
+): ChangeTitles {
+  const service = formatServiceRef(ref);
+  const both = (text: string) => ({ now: text, then: text });
+  switch (data.action as Action) {
+    case "deploy":
+      return both(`${service} was ${isNew ? "deployed" : "changed"}`);
+    case "delete":
+      return { now: `${service} is being deleted`, then: `${service} was deleted` };
+    case "restart":
+      return { now: `${service} restarts`, then: `${service} was restarted` };
+    case "stop":
+      return both(`${service} was stopped`);
+    case "start":
+      return both(`${service} was started`);
+    case "stop-for-export":
+    case "start-after-export":
+      return both(`Data of ${service} was read for a backup or export`);
+    case "propose": {
+      const inputs = Array.isArray(data.inputs) ? data.inputs.map((each) => `"${each}"`) : [];
+      return both(
+        `${textIn(data, "by") ?? "A program"} changed ${inputs.join(", ")} of ${service}`,
+      );
+    }
+    case "restore-data":
+      return both(`Data of ${service} was restored`);
+    case "roll-back": {
+      const to = numberIn(data, "to");
+      return both(`${service} went back to ${to === undefined ? "before" : `request ${to}`}`);
+    }
+    case "move":
+    case "finish-move":
+    case "cancel-move": {
+      const item = `${textIn(data, "instance") ?? "An instance"} of ${service}`;
+      const to = textIn(data, "to");
+      const where = to === undefined ? "" : ` to ${to}`;
+      return { now: `${item} moves${where}`, then: `${item} moved${where}` };
+    }
+    default:
+      return both(`${service} was placed again`);
+  }
+}

@@ -1,0 +1,79 @@
+import { formatServiceRef } from "../../../../base/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
+import type { EventType } from "../../../runtime/context/happenings.ts";
+import { timesText } from "./span_text.ts";
+import { refOf, StoryDraft, textIn } from "./story_draft.ts";
+
+/** An operation or workflow that is carried out again and again: one story a day, as long as all goes well. */
+interface RunStory {
+  readonly draft: StoryDraft;
+  readonly name: string;
+  readonly runs: Set<string>;
+}
+
+/** Stories of what is carried out once, and of triggers that are held. */
+export class RunStories {
+  readonly #begun: (draft: StoryDraft) => void;
+  readonly #stories = new Map<string, RunStory>();
+
+  constructor(begun: (draft: StoryDraft) => void) {
+    this.#begun = begun;
+  }
+
+  take(event: StateEvent): void {
+    const ref = refOf(event);
+    const { type, data = {} } = event;
+    if (ref === undefined) return;
+    switch (type as EventType) {
+      case "run-begun":
+      case "run-ended":
+        return this.#run(event, `${formatServiceRef(ref)} ${textIn(data, "name")}`);
+      case "trigger-held": {
+        const draft = new StoryDraft(event);
+        this.#begun(draft);
+        draft.item = event.item;
+        draft.state = "failed";
+        draft.title = `Trigger "${textIn(data, "trigger")}" of ${formatServiceRef(ref)} is held`;
+        draft.say("why", event.message);
+      }
+    }
+  }
+
+  #run(event: StateEvent, key: string): void {
+    const { data = {}, type } = event;
+    const run = textIn(data, "run") ?? event.id;
+    const known = this.#stories.get(key);
+    const isSame = known && (known.runs.has(run) ||
+      (known.draft.state === "ready" && dayOf(known.draft.first) === dayOf(event)));
+    const story = isSame ? known : {
+      draft: new StoryDraft(event),
+      name: `"${textIn(data, "name")}" of ${formatServiceRef(refOf(event)!)}`,
+      runs: new Set<string>(),
+    };
+    const { draft, name, runs } = story;
+    runs.add(run);
+    if (isSame) draft.add(event);
+    else {
+      this.#begun(draft);
+      this.#stories.set(key, story);
+    }
+    if (type === "run-begun") {
+      draft.state = "waits";
+      draft.title = `${name} is under way`;
+      return;
+    }
+    const state = textIn(data, "state");
+    draft.until = event.at;
+    draft.state = state === "failed" ? "failed" : state === "cancelled" ? "stopped" : "ready";
+    draft.title = state === "failed"
+      ? `${name} has failed`
+      : state === "cancelled"
+      ? `${name} was cancelled`
+      : `${name} was carried out${timesText(runs.size)}`;
+    if (state === "failed") draft.say("why", event.message);
+  }
+}
+
+function dayOf({ at }: StateEvent): string {
+  return at.slice(0, 10);
+}

@@ -1,0 +1,78 @@
+import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import type { Clock } from "../../../../ports/mod.ts";
+import type { StateEvent, Store } from "../../../../store/mod.ts";
+import { requireService } from "../../../services/state/service_state.ts";
+import type { ServiceSummaries } from "../../../services/state/summaries.ts";
+import { RecentEvents } from "./recent_events.ts";
+import type { StoryDraft } from "./story_draft.ts";
+import { tellStories } from "./tell_stories.ts";
+import type { StoryFilter, StoryView } from "./views.ts";
+
+const storiesDefault = 50;
+/** Of how many events of a service, and of hosts, its stories are made; and how much is read for that. */
+const ofServiceMax = 1_000;
+const ofServiceBytesMax = 32 * 1024 * 1024;
+
+interface StoryParts {
+  readonly store: Store;
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly summaries: Pick<ServiceSummaries, "all">;
+}
+
+/** Tells what has happened in a few sentences, newest first. */
+export class StoryDesk {
+  readonly #parts: StoryParts;
+  readonly #recent: RecentEvents;
+
+  constructor(parts: StoryParts) {
+    this.#parts = parts;
+    this.#recent = new RecentEvents(parts.store, parts.clock);
+  }
+
+  async read(filter: StoryFilter): Promise<StoryView[]> {
+    const { ref, limit = storiesDefault } = filter;
+    const events = await this.#events(ref);
+    // One that is gone still has its events; a name that was mistyped has nothing.
+    const isUnknown = ref && !events.some(({ service }) => service !== undefined);
+    if (isUnknown) await requireService(this.#parts.store, ref);
+    let drafts = tellStories(events);
+    // What changes nothing that runs has no events of its end.
+    if (drafts.some(({ state }) => state === "waits")) {
+      const ready = await this.#ready(ref?.namespace);
+      drafts = tellStories(events, (each) => ready.has(formatServiceRef(each)));
+    }
+    return drafts.filter(wantedBy(filter))
+      .sort((a, b) => a.first.at < b.first.at ? 1 : -1)
+      .slice(0, limit)
+      .map((draft) => draft.view(ref));
+  }
+
+  /** Returns the services that are as wanted. */
+  async #ready(namespace: string | undefined): Promise<ReadonlySet<string>> {
+    const all = await this.#parts.summaries.all(namespace);
+    return new Set(
+      all.filter(({ view }) => view.phase === "ready" || view.phase === "stopped")
+        .map(({ view }) => formatServiceRef(view.ref)),
+    );
+  }
+
+  async #events(ref: ServiceRef | undefined): Promise<readonly StateEvent[]> {
+    if (ref === undefined) return await this.#recent.read();
+    return await this.#parts.store.events.read({
+      ref,
+      withHosts: true,
+      limit: ofServiceMax,
+      bytesMax: ofServiceBytesMax,
+    });
+  }
+}
+
+function wantedBy({ ref, namespace, host, after }: StoryFilter): (draft: StoryDraft) => boolean {
+  const since = after === undefined ? "" : new Date(after).toISOString();
+  const isOurs = (of: ServiceRef) =>
+    ref ? formatServiceRef(of) === formatServiceRef(ref) : of.namespace === namespace;
+  const isOfService = ref !== undefined || namespace !== undefined;
+  return (draft) =>
+    draft.lastAt > since && (host === undefined || draft.host === host) &&
+    (!isOfService || draft.concernsService(isOurs));
+}

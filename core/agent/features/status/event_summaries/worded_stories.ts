@@ -1,0 +1,71 @@
+import { formatServiceRef } from "../../../../base/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
+import type { EventType } from "../../../runtime/context/happenings.ts";
+import { refOf, StoryDraft, textIn } from "./story_draft.ts";
+
+/**
+ * Stories of events that say in a sentence alone what has happened, as hosts of the first version write them: each is told in its own
+ * words. Logs have such events for long after an upgrade.
+ */
+export class WordedStories {
+  readonly #begun: (draft: StoryDraft) => void;
+  /** The newest change of each service, with its generation. */
+  readonly #changes = new Map<
+    string,
+    { readonly draft: StoryDraft; readonly generation: unknown }
+  >();
+
+  constructor(begun: (draft: StoryDraft) => void) {
+    this.#begun = begun;
+  }
+
+  /** Takes an event that only its words tell of. Returns whether it is one. */
+  take(event: StateEvent): boolean {
+    const { data, item, message, type } = event;
+    switch (type as EventType) {
+      case "host":
+      case "host-lost":
+      case "host-removed":
+        if (textIn(data, "host") !== undefined) return false;
+        this.#begin(event, "stopped").host = /^Host "([^"]+)"/.exec(message)?.[1];
+        return true;
+      case "changed":
+      case "failed-over":
+        if (item !== undefined || textIn(data, "action") !== undefined) return false;
+        this.#change(event);
+        return true;
+      case "moved":
+        if (textIn(data, "to") !== undefined) return false;
+        this.#move(event);
+        return true;
+      default:
+        return false;
+    }
+  }
+
+  #begin(event: StateEvent, state: StoryDraft["state"]): StoryDraft {
+    const draft = new StoryDraft(event);
+    draft.title = event.message;
+    draft.state = state;
+    this.#begun(draft);
+    return draft;
+  }
+
+  #change(event: StateEvent): void {
+    const draft = this.#begin(event, event.type === "failed-over" ? "moved" : "ready");
+    const ref = refOf(event);
+    const generation = event.data?.generation;
+    if (ref) this.#changes.set(formatServiceRef(ref), { draft, generation });
+  }
+
+  #move(event: StateEvent): void {
+    const ref = refOf(event);
+    const change = ref && this.#changes.get(formatServiceRef(ref));
+    if (change === undefined || change.generation !== event.data?.generation) {
+      this.#begin(event, "moved").item = event.item;
+      return;
+    }
+    change.draft.add(event);
+    change.draft.say(event.item ?? "", event.message, ref);
+  }
+}

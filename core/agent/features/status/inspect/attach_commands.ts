@@ -1,0 +1,85 @@
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  type JsonObject,
+  ProblemError,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import type { ItemResponse } from "../../../../plugin/mod.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import type { AttachCommand, ExecOptions } from "../../../runtime/members/attach.ts";
+import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import { findElsewhere } from "./elsewhere.ts";
+
+/** Returns the command that runs another one inside an instance. */
+export async function findExec(
+  context: PlanContext,
+  ref: ServiceRef,
+  instance: string,
+  argv: readonly string[],
+  { here, terminal }: ExecOptions = {},
+): Promise<AttachCommand> {
+  const far = here ? [] : await findElsewhere(context, ref, instance, { exec: argv });
+  const [command] = far.length > 0
+    ? far
+    : await findHere(context, ref, instance, "interact", { argv, ...(terminal && { terminal }) });
+  return command;
+}
+
+/** Asks the plugins of instances on this host: once for each instance if their options differ. */
+export async function findHere(
+  context: PlanContext,
+  ref: ServiceRef,
+  instance: string | undefined,
+  verb: "logs" | "interact",
+  options: JsonObject | ((instance: string) => JsonObject),
+): Promise<AttachCommand[]> {
+  const { store, planner, host } = context;
+  const state = await requireService(store, ref, context.membership);
+  const snapshot = await currentSnapshot(context, state);
+  const items = planner.items(snapshot).filter(({ item }) =>
+    item.kind === "instance" && (instance === undefined || item.id === instance)
+  );
+  if (items.length === 0) refuseInstance(state, instance, host);
+  const questions = typeof options === "function"
+    ? items.map((each) => ({ asked: [each], options: options(each.item.id) }))
+    : [{ asked: items, options }];
+  const answers = await Promise.all(
+    questions.map(({ asked, options }) => planner.ask(verb, snapshot.realisers, asked, options)),
+  );
+  const responses = new Map(answers.flatMap((each) => [...each.responses]));
+  const commands = items.flatMap(({ item }) => commandOf(item.id, responses.get(item.id)));
+  if (commands.length > 0) return commands;
+  const [found] = answers.flatMap(({ problems }) => [...problems.values()]);
+  if (found) throw new ProblemError(found);
+  fail("AGENT_NOT_SUPPORTED", {
+    what: verb === "logs" ? "There is no log to show" : `Cannot run a command in "${instance}"`,
+    why: `Plugin "${items[0].plugin.manifest.name}" does not support this`,
+    fix: "Name an instance of a process",
+  });
+}
+
+function commandOf(instance: string, response: ItemResponse | undefined): AttachCommand[] {
+  const command = response?.command;
+  if (command === undefined) return [];
+  const { argv, env = {}, cwd, lines } = command;
+  return [{ instance, argv, env, ...(cwd !== undefined && { cwd }), ...(lines && { lines }) }];
+}
+
+function refuseInstance(state: ServiceState, instance: string | undefined, host: string): never {
+  const service = formatServiceRef(state.ref);
+  const ids = state.instances.map((each) => each.id);
+  const elsewhere = state.instances.find((each) => each.id === instance && each.host !== host);
+  fail("AGENT_INSTANCE_UNKNOWN", {
+    what: instance === undefined
+      ? `Service "${service}" has no instances on host "${host}"`
+      : `Service "${service}" has no instance "${instance}"${
+        elsewhere ? ` on host "${host}"` : ""
+      }`,
+    ...(elsewhere && { why: `It is on host "${elsewhere.host}"` }),
+    fix: didYouMean(instance ?? "", ids) ??
+      (ids.length > 0 ? `Name one of: ${ids.join(", ")}` : "Deploy the service first"),
+  });
+}

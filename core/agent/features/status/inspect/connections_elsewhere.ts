@@ -1,0 +1,106 @@
+import { formatEndpoint, formatServiceRef, type Problem } from "../../../../base/mod.ts";
+import { type Edge, edgeKey } from "../../../../clout/mod.ts";
+import { type Copy, ledElsewhere } from "../../../../mesh/mod.ts";
+import { leadsToAll, type OtherNode, otherNodesIn } from "../../../../plan/mod.ts";
+import type { FoundElsewhere } from "../../../services/items/find_elsewhere.ts";
+import type { SnapshotMaker } from "../../../services/items/snapshots.ts";
+import { shortType } from "../../../services/state/make_views.ts";
+import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
+import { viewConnections } from "../../../services/state/view_connections.ts";
+import type { ConnectionView } from "../../../services/state/views.ts";
+import { sentenceOf } from "./explain.ts";
+import { isNamedSo } from "./explain_connection.ts";
+import type { Explanation } from "./views.ts";
+
+/** Returns all relationships of a service's instances as rows: those to nodes of other services come last. */
+export async function readConnections(
+  { snapshots }: { readonly snapshots: Pick<SnapshotMaker, "elsewhere"> },
+  state: ServiceState,
+): Promise<ConnectionView[]> {
+  const { ref, graph } = state;
+  if (graph === undefined) return [];
+  const found = await snapshots.elsewhere({ ref, ...graph.spec });
+  return [...viewConnections(state), ...viewElsewhere(state, found)];
+}
+
+/** Returns the relationships of a service's instances to nodes of other services as rows. */
+export function viewElsewhere(state: ServiceState, found: FoundElsewhere): ConnectionView[] {
+  return rowsOf(state, found).map(({ view }) => view);
+}
+
+/** A row, and what helps where it is not ready. */
+interface Row {
+  readonly view: ConnectionView;
+  readonly fix?: string;
+}
+
+function rowsOf(state: ServiceState, found: FoundElsewhere): Row[] {
+  const { ref, graph, instances } = state;
+  if (graph === undefined) return [];
+  const { clout } = graph.spec;
+  const others = otherNodesIn(clout);
+  return instances.filter((each) => !isRemoved(state, each)).flatMap(({ id: source, vertex }) =>
+    (clout.vertexes.get(vertex)?.edges ?? []).flatMap((edge) => {
+      const other = others.get(edge.target);
+      const id = `${source}.${edgeKey(edge)}`;
+      return other === undefined
+        ? []
+        : endsOf(edge, other, found).map(({ copy, fix, ...end }): Row => ({
+          view: {
+            ...{ ref, source, type: shortType(edge.types[0]), ...end },
+            id: copy && leadsToAll(edge) ? `${id}.${copy.instance}` : id,
+            attributes: copy?.port === undefined ? {} : { address: copy.address, port: copy.port },
+          },
+          fix,
+        }));
+    })
+  );
+}
+
+/** Explains a relationship to a node of another service; nothing where the name is of no such thing. */
+export function explainElsewhere(
+  name: string,
+  state: ServiceState,
+  found: FoundElsewhere,
+): Explanation | undefined {
+  const row = rowsOf(state, found).find(({ view: { id } }) => isNamedSo(name, state.ref, id));
+  if (row === undefined) return undefined;
+  const { view: { id, source, target, phase, why, attributes: { address, port } }, fix } = row;
+  const at = typeof address === "string" && typeof port === "number"
+    ? `, at ${formatEndpoint({ host: address, port })}`
+    : "";
+  return {
+    subject: `${formatServiceRef(state.ref)}/${id}`,
+    phase,
+    lines: [`${source} uses ${target}${at}`, ...(why === undefined ? [] : [why])],
+    ...(fix && { fix }),
+    events: [],
+  };
+}
+
+/** Returns what a relationship leads to in the other service: the node as a whole where no copy is known. */
+function endsOf(
+  edge: Edge,
+  { service, node }: OtherNode,
+  { copies, problems }: FoundElsewhere,
+): (Pick<ConnectionView, "target" | "phase" | "why"> & Pick<Row, "fix"> & { copy?: Copy })[] {
+  const known = copies.get(edge.target);
+  const all = known ? ledElsewhere(edge, known).all : [];
+  if (all.length > 0) {
+    return all.map((copy) => {
+      const target = `${service}/${copy.instance}`;
+      const fix = `See why: khutulun why ${target}`;
+      const lack = copy.phase !== "ready" && { why: whyNotReady(copy), fix };
+      return { copy, target, phase: copy.phase, ...lack };
+    });
+  }
+  const missing: Problem | undefined = problems.find(({ where }) => where?.subject === edge.target);
+  const why = missing ? sentenceOf(missing) : `Service "${service}" has no "${node}" on any host`;
+  return [{ target: `${service}/${node}`, phase: "pending", why, fix: missing?.fix }];
+}
+
+function whyNotReady({ instance, phase, host }: Copy): string {
+  return phase === "lost"
+    ? `${instance} is lost: host "${host}" is down`
+    : `${instance} is ${phase} on host "${host}"`;
+}

@@ -1,0 +1,86 @@
+import { formatBytes, formatServiceRef } from "../../../../base/mod.ts";
+import type { Instance } from "../../../../plan/mod.ts";
+import type { DataView } from "../../data/moves/requests.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+
+/** What is to be said of data that a service has written and does not use now. */
+export interface DataNotes {
+  /** Whether instances began without data that they had elsewhere, and nobody has chosen that. */
+  readonly isMissed: boolean;
+  readonly lines: readonly string[];
+  readonly fix?: string;
+}
+
+/** How many directories are told of. */
+const linesMax = 5;
+
+/**
+ * Tells of data that a service has left elsewhere: on a host that is down, or set aside. With `instance`, of what that one is or
+ * uses alone.
+ */
+export function dataNotes(
+  state: ServiceState,
+  views: readonly DataView[],
+  instance?: string,
+): DataNotes {
+  const used = new Map(
+    views.filter((each) => each.state === "used").map((each) => [each.directory, each]),
+  );
+  const mine = views.filter(({ directory }) =>
+    instance === undefined || directory === instance ||
+    used.get(directory)?.usedBy.includes(instance)
+  );
+  const left = mine.filter((each) => each.state === "left" || each.state === "aside");
+  const missed = left.filter(({ directory }) => isMissed(state, directory));
+  const moving = state.instances.filter(({ id, want, moves }) =>
+    moves !== undefined && want === "running" && (instance === undefined || id === instance)
+  );
+  const lines = [
+    ...moving.map((each) => moveOf(state, each)),
+    ...left.slice(-linesMax).map(lineOf),
+  ];
+  const [first] = moving;
+  const fix = first
+    ? `To cancel the move: khutulun service move ${
+      formatServiceRef(state.ref)
+    } ${first.id} --to ${first.host}`
+    : fixOf(formatServiceRef(state.ref), missed.at(-1));
+  return { isMissed: missed.length > 0, lines, ...(fix !== undefined && { fix }) };
+}
+
+/** Whether a directory is in use, and what is in it is not what somebody has restored. */
+function isMissed({ instances }: ServiceState, directory: string): boolean {
+  const now = instances.find(({ id, want }) => id === directory && want !== "absent");
+  return now !== undefined && now.restores === undefined;
+}
+
+function moveOf({ away }: ServiceState, { id, host, moves }: Instance): string {
+  const { to } = moves!;
+  const down = [host, to].find((each) => away.has(each));
+  return down === undefined
+    ? `${id} moves to host "${to}", and starts there once its data is copied`
+    : `${id} is to move to host "${to}" with its data, and waits for host "${down}", which is down`;
+}
+
+function lineOf({ directory, host, state, at, sizeBytes, until, unmounted }: DataView): string {
+  if (unmounted !== undefined) {
+    return `Data of ${directory} is on the disk of "${unmounted}", which is not mounted on host "${host}"; it is kept when the disk returns`;
+  }
+  if (state === "left") {
+    return `Data of ${directory} is on host "${host}", which is down; it is kept when the host returns`;
+  }
+  const size = sizeBytes === undefined ? "" : ` (${formatBytes(sizeBytes)})`;
+  return `Data of ${directory} was set aside on host "${host}" at ${at}${size}, and is kept until ${until}`;
+}
+
+function fixOf(service: string, missed: DataView | undefined): string | undefined {
+  if (missed === undefined) return undefined;
+  const { directory, host, state, unmounted } = missed;
+  const restore = `khutulun data restore ${service} ${directory}`;
+  if (unmounted !== undefined) {
+    return `To use that data, mount "${unmounted}" on host "${host}", then: ${restore}`;
+  }
+  return state === "left"
+    ? `To use that data, start host "${host}", then: ${restore}`
+    : `To use that data: ${restore}`;
+}

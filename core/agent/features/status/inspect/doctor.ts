@@ -1,0 +1,243 @@
+import { formatBytes, toProblem } from "../../../../base/mod.ts";
+import { probeMount } from "../../../../store/mod.ts";
+import type { AgentPorts } from "../../../runtime/context/agent_ports.ts";
+import { refusedLog } from "../../../runtime/context/refused_log.ts";
+import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
+import type { HostTrust } from "../../security/trust/mod.ts";
+import { readServiceState } from "../../../services/state/service_state.ts";
+import { examineContainers } from "./examine_containers.ts";
+import { examineMachines } from "./examine_machines.ts";
+import { examineShareServer } from "./examine_share.ts";
+import { examineSystem } from "./examine_system.ts";
+import { examineTrust } from "./examine_trust.ts";
+import type { DoctorFinding } from "./views.ts";
+
+/**
+ * Looks at everything that has to be right for the agent to do its work, and says of each thing how it is and what would
+ * mend it. It changes nothing but for a probe of the mount, which leaves nothing behind.
+ */
+export async function examine(
+  context: PlanContext,
+  { isolation, ports, trust }: {
+    readonly isolation: Isolation;
+    readonly ports: AgentPorts;
+    readonly trust: HostTrust | undefined;
+  },
+): Promise<DoctorFinding[]> {
+  const findings: DoctorFinding[] = [
+    ...await examineSystem(context),
+    ...examineMachine(context),
+  ];
+  if (isolation.problem) {
+    const { what, why, fix } = isolation.problem;
+    return [...findings, {
+      check: "state",
+      status: "failed",
+      message: why ? `${what}: ${why}` : what,
+      fix,
+    }];
+  }
+  findings.push(
+    ...await probeMount({
+      clock: context.clock,
+      random: ports.random,
+      files: context.stateFiles,
+      locks: ports.stateLocks,
+      root: context.options.state,
+      writer: { host: context.host, boot: "doctor" },
+      local: context.files,
+      processes: context.processes,
+      uid: context.options.facts.uid as number | undefined,
+    }),
+    ...await examineShareServer(context),
+  );
+  findings.push(...await examineTrust(context, trust));
+  findings.push(...await examineVersions(context));
+  findings.push(await examineCommands(context));
+  findings.push(...await examineContainers(context));
+  findings.push(...await examineMachines(context));
+  findings.push(...await examineLogs(context));
+  findings.push(...await examineHandEdits(context));
+  findings.push(...await examineServices(context));
+  findings.push(await examineLedger(context));
+  findings.push(await examineData(context));
+  findings.push(...await examineRescued(context));
+  return findings;
+}
+
+/** Data that is kept on this host though nothing uses it: it takes room. */
+async function examineData({ copies }: PlanContext): Promise<DoctorFinding> {
+  const kept = await copies.list();
+  const check = "data set aside";
+  if (kept.length === 0) return { check, status: "ok", message: "None on this host" };
+  const bytes = kept.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0);
+  const count = `${kept.length} ${kept.length === 1 ? "directory" : "directories"}`;
+  return {
+    check,
+    status: "ok",
+    message: `${count} on this host, ${formatBytes(bytes)}: khutulun data list`,
+  };
+}
+
+function examineMachine({ options }: PlanContext): DoctorFinding[] {
+  const provider: DoctorFinding = options.systemd === "none"
+    ? {
+      check: "systemd",
+      status: "warning",
+      message:
+        "The agent supervises processes without systemd; while the agent is down, nothing is restarted",
+    }
+    : { check: "systemd", status: "ok", message: `Units run under the ${options.systemd} manager` };
+  // What the agent found at its start may be old: whether the user has linger is checked below, at each call.
+  const problems = options.machineProblems?.filter(({ code }) => code !== "PLATFORM_NO_LINGER");
+  const machine = (problems ?? []).map((each): DoctorFinding => ({
+    check: "machine",
+    status: each.severity === "error" ? "failed" : "warning",
+    message: each.why ? `${each.what}: ${each.why}` : each.what,
+    fix: each.fix,
+  }));
+  return [provider, ...machine];
+}
+
+/** Plugins and profiles of a new version wait until every host can use them. */
+async function examineVersions(context: PlanContext): Promise<DoctorFinding[]> {
+  if (!context.options.builtIn) return [];
+  const others = await hostsOfOtherVersions(context);
+  const check = "versions";
+  if (others.length === 0) {
+    return [{ check, status: "ok", message: "All hosts run the same version" }];
+  }
+  return [{
+    check,
+    status: "warning",
+    message: otherVersionsText(others),
+    fix: "Run khutulun install on each host with an older version; " +
+      "if a host will not return: khutulun host lost HOST --confirm",
+  }];
+}
+
+/** Commands that the included plugins may need; a service that needs one that is missing is refused when it is planned. */
+async function examineCommands({ options, processes }: PlanContext): Promise<DoctorFinding> {
+  const wanted = ["sh", "install", "ss", ...(options.systemd === "none" ? [] : ["systemctl"])];
+  const missing: string[] = [];
+  for (const name of wanted) {
+    if (await processes.which(name) === undefined) missing.push(name);
+  }
+  return missing.length === 0
+    ? { check: "commands", status: "ok", message: `Installed: ${wanted.join(", ")}` }
+    : {
+      check: "commands",
+      status: "warning",
+      message: `Missing: ${missing.join(", ")}`,
+      fix: "Install them; without ss, the process that holds a port is unknown",
+    };
+}
+
+/** Root reads every journal; what a user may read depends on how the journal is kept, and on the user. */
+async function examineLogs({ host, options, processes }: PlanContext): Promise<DoctorFinding[]> {
+  if (options.systemd !== "user") return [];
+  const argv = ["journalctl", "--quiet", "--no-pager", "--lines=1", "--output=cat"];
+  const refused = refusedLog(argv, await processes.run({ argv, timeoutMs: 10_000 }), host);
+  const check = "logs";
+  return refused === undefined
+    ? [{ check, status: "ok", message: "The agent may read the logs of its services" }]
+    : [{
+      check,
+      status: "warning",
+      message: `${refused.what}: ${refused.why}`,
+      fix: refused.fix,
+    }];
+}
+
+/** Documents that read well and are not as khutulun wrote them. */
+async function examineHandEdits({ store }: PlanContext): Promise<DoctorFinding[]> {
+  const edits = await store.handEdits();
+  if (edits.length === 0) {
+    const message = "No document was edited by hand";
+    return [{ check: "hand edits", status: "ok", message }];
+  }
+  return edits.map(({ path, isInForce, takeBack }) => ({
+    check: "hand edits",
+    status: "warning",
+    message: isInForce
+      ? `"${path}" was edited by hand, and the edit is in effect`
+      : `"${path}" was edited by hand: it is a copy for people, and the edit has no effect`,
+    fix: takeBack === undefined
+      ? "To have it written again, deploy the service, or change the host, through khutulun"
+      : `Undo the edit: ${takeBack}`,
+  }));
+}
+
+/** Documents that cannot be understood, or do not fit each other: a deploy that was cut short, or an edit by hand. */
+async function examineServices({ membership, store }: PlanContext): Promise<DoctorFinding[]> {
+  const wrong: string[] = [];
+  const unreadable: DoctorFinding[] = [];
+  const services = await store.services();
+  for (const ref of services) {
+    const state = await readServiceState(store, ref, membership).catch((error) => {
+      unreadable.push(unreadableService(error));
+    });
+    if (state === undefined) continue;
+    const { asked, graph } = state;
+    if (asked && graph && graph.spec.serviceGeneration > asked.generation) {
+      wrong.push(`${ref.service}: the request of its graph is missing`);
+    } else if (asked && (graph?.spec.serviceGeneration ?? 0) < asked.generation) {
+      wrong.push(`${ref.service}: its last deploy was interrupted`);
+    }
+  }
+  if (wrong.length === 0 && unreadable.length === 0) {
+    const message = `The documents of ${services.length} service${
+      services.length === 1 ? "" : "s"
+    } are consistent`;
+    return [{ check: "services", status: "ok", message }];
+  }
+  return [
+    ...unreadable,
+    ...wrong.map((message): DoctorFinding => ({
+      check: "services",
+      status: "warning",
+      message,
+      fix: "Deploy (or delete) it again; change things through khutulun, not by hand",
+    })),
+  ];
+}
+
+function unreadableService(error: unknown): DoctorFinding {
+  const { what, why, fix } = toProblem(error, "read a service");
+  const message = why === undefined ? what : `${what}: ${why}`;
+  return { check: "services", status: "failed", message, ...(fix && { fix }) };
+}
+
+/** Things on the host whose services are no longer in the state. */
+async function examineLedger({ own, store }: PlanContext): Promise<DoctorFinding> {
+  const known = new Set((await store.services()).map((ref) => `${ref.namespace}/${ref.service}`));
+  const lost: string[] = [];
+  for (const ref of await own.ledger.services()) {
+    if (!known.has(`${ref.namespace}/${ref.service}`)) lost.push(ref.service);
+  }
+  return lost.length === 0
+    ? {
+      check: "ledger",
+      status: "ok",
+      message: "Everything that khutulun created here belongs to a service",
+    }
+    : {
+      check: "ledger",
+      status: "warning",
+      message: `This host has leftovers of services that are not in the state: ${lost.join(", ")}`,
+      fix: "Deploy the services again, then delete them through khutulun",
+    };
+}
+
+/** Names what has outlived its instance on the share, such as the state of a module that no host could destroy. */
+async function examineRescued({ store }: PlanContext): Promise<DoctorFinding[]> {
+  return (await store.rescued()).map((path) => ({
+    check: "rescued state",
+    status: "warning",
+    message: `An instance was removed before it could take away what it had made: "${path}"`,
+    fix:
+      "Take that away by hand (for a module: tofu destroy with this state), then delete the folder",
+  }));
+}

@@ -1,0 +1,183 @@
+import assert from "node:assert/strict";
+import {
+  FakeMachine,
+  FakeProcesses,
+  Faults,
+  MemoryFiles,
+  VirtualClock,
+} from "../../../../sim/mod.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import { examineContainers, firstFreeId } from "./examine_containers.ts";
+
+interface Machine {
+  readonly systemd?: "system" | "user" | "none";
+  /** Of podman; it is not installed where absent. */
+  readonly version?: string;
+  /** How many ids a user has for containers. */
+  readonly ids?: number;
+  readonly lacksNewuidmap?: boolean;
+  readonly driver?: string;
+  readonly freeBytes?: number;
+  /** What is active of firewalld and what puts rules back after its reload. */
+  readonly firewall?: readonly string[];
+  readonly distribution?: string;
+  /** Types of what is wanted on this host. */
+  readonly wanted?: readonly string[];
+}
+
+const generator = "/usr/lib/systemd/system-generators/podman-system-generator";
+
+/** Returns what is told of a machine: `CHECK STATUS MESSAGE`, and the fix behind ` > `. */
+async function examine(
+  {
+    systemd = "system",
+    version,
+    ids = 65_536,
+    lacksNewuidmap,
+    driver = "overlay",
+    freeBytes = 8e9,
+    firewall = ["inactive", "inactive"],
+    distribution = "debian",
+    wanted = [],
+  }: Machine,
+) {
+  const clock = new VirtualClock();
+  const machine = new FakeMachine({ clock, systemd });
+  for (const [path, text] of [[generator, ""], ["/etc/subuid", "bob:100000:65536\n"]]) {
+    machine.disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755, true);
+    machine.disk.writeNew(path, new TextEncoder().encode(text), 0o755);
+  }
+  const map = [{ size: 1 }, ...ids > 0 ? [{ size: ids }] : []];
+  const info = {
+    version: { Version: version },
+    store: { graphDriverName: driver, graphRoot: "/var/lib/containers/storage" },
+    host: { idMappings: systemd === "user" ? { uidmap: map, gidmap: map } : {} },
+  };
+  const processes = new FakeProcesses(machine, new Faults(), {
+    ...version !== undefined && { podman: () => ({ stdout: JSON.stringify(info) }) },
+    ...!lacksNewuidmap && { newuidmap: () => ({}) },
+    id: () => ({ stdout: "alice\n" }),
+    df: () => ({ stdout: `Avail\n${freeBytes}\n` }),
+    systemctl: () => ({ stdout: `${firewall.join("\n")}\n`, exit: 3 }),
+  });
+  const ref = { namespace: "default", service: "shop" };
+  const spec = {
+    clout: {
+      vertexes: new Map(
+        wanted.map((type, at) => [`${at}`, { types: [`org.khutulun:1.0::${type}`] }]),
+      ),
+    },
+    instances: wanted.map((_, at) => ({
+      id: `web-${at}`,
+      vertex: `${at}`,
+      host: "h1",
+      want: "running",
+    })),
+  };
+  const parts = {
+    host: "h1",
+    files: new MemoryFiles(machine.disk),
+    options: { systemd, facts: { distribution }, paths: { quadlets: "/etc/containers/systemd" } },
+    processes,
+    store: {
+      services: () => Promise.resolve([ref]),
+      graph: () => ({ listed: () => Promise.resolve({ spec }) }),
+    },
+  };
+  const findings = await clock.run(examineContainers(parts as unknown as PlanContext));
+  return findings.map(({ check, status, message, fix }) =>
+    `${check} ${status} ${message}${fix ? ` > ${fix}` : ""}`
+  );
+}
+
+Deno.test("doctor says of a host without podman that containers cannot run, where there are any", async () => {
+  const calm = ["podman ok Not installed: only containers need it"];
+  assert.deepEqual(await examine({}), calm);
+  assert.deepEqual(await examine({ wanted: ["Process"] }), calm);
+  const lacking = "podman failed Not installed: shop/web-1 cannot start";
+  const wanted = ["Process", "Container"];
+  assert.deepEqual(await examine({ wanted }), [
+    `${lacking} > Run, as root: apt-get install podman`,
+  ]);
+  assert.deepEqual(await examine({ wanted, distribution: "rocky rhel centos fedora" }), [
+    `${lacking} > Run, as root: dnf install podman`,
+  ]);
+  assert.deepEqual(await examine({ wanted, distribution: "arch" }), [
+    `${lacking} > Install the package podman`,
+  ]);
+  assert.deepEqual(await examine({ systemd: "none", version: "5.4.2" }), [
+    "podman ok Not used: containers need systemd",
+  ]);
+});
+
+Deno.test("doctor tells the version of podman, and what a newer one brings", async () => {
+  const rest = [
+    'container storage ok overlay, 8.0 GB free in "/var/lib/containers/storage"',
+    "firewalld ok Not running",
+  ];
+  assert.deepEqual(await examine({ version: "5.4.2" }), [
+    "podman ok podman 5.4.2",
+    "quadlets ok Containers are files in /etc/containers/systemd",
+    ...rest,
+  ]);
+  assert.deepEqual(await examine({ version: "4.3.1" }), [
+    "podman ok podman 4.3.1",
+    'quadlets ok Containers are units with "podman run" before podman 4.6',
+    ...rest,
+  ]);
+  const limits = "before 4.6, limits of memory and processors do not hold containers";
+  assert.equal(
+    (await examine({ systemd: "user", version: "4.3.1" }))[0],
+    `podman ok podman 4.3.1; ${limits}`,
+  );
+  assert.equal(
+    (await examine({ version: "3.4.4" }))[0],
+    "podman warning podman 3.4.4 is too old: containers may not start > " +
+      "Upgrade the distribution to one with podman 4.3 or newer",
+  );
+});
+
+Deno.test("doctor tells a user without subuids which are free, and the command", async () => {
+  const told = async (machine: Machine) =>
+    (await examine({ systemd: "user", version: "5.4.2", ...machine }))
+      .filter((each) => /subuid|newuidmap/.test(each));
+  assert.deepEqual(await told({}), [
+    "subuids, subgids ok 65536 of each, for users in containers",
+  ]);
+  assert.deepEqual(await told({ ids: 0 }), [
+    'subuids, subgids warning User "alice" has none: podman cannot unpack images with files of several users > ' +
+    "Run, as root: usermod --add-subuids 165536-231071 --add-subgids 165536-231071 alice; " +
+    "then, as alice, while no container runs: podman system migrate",
+  ]);
+  assert.deepEqual(await told({ lacksNewuidmap: true }), [
+    "podman warning It cannot run containers of a user: the command newuidmap is missing > " +
+    "Run, as root: apt-get install uidmap",
+  ]);
+});
+
+Deno.test("firstFreeId() passes over all ranges", () => {
+  assert.equal(firstFreeId(""), 100_000);
+  assert.equal(firstFreeId("alice:1000:5\n"), 100_000);
+  assert.equal(firstFreeId("# a\nbob:231072:65536\nalice:100000:65536"), 296_608);
+});
+
+Deno.test("doctor warns where images have no room, and tells what a firewall lets in", async () => {
+  const told = async (machine: Machine) =>
+    (await examine({ version: "5.4.2", ...machine })).slice(-2);
+  const [storage] = await told({ driver: "vfs", freeBytes: 3e8 });
+  assert.match(
+    storage,
+    /^container storage warning vfs, 300 MB free in .*whole image: new images may not fit > Make room/,
+  );
+  const open =
+    "firewalld ok Running: its rules do not guard ports of containers, open_to in a template does";
+  assert.equal((await told({ firewall: ["active", "active"] }))[1], open);
+  assert.equal(
+    (await told({ firewall: ["active", "inactive"] }))[1],
+    `${open}; after firewall-cmd --reload they are closed until podman network reload --all`,
+  );
+  assert.match(
+    (await told({ systemd: "user", firewall: ["active", "active"] }))[1],
+    /only where a rule opens its port$/,
+  );
+});

@@ -1,0 +1,260 @@
+import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
+import { rivalsOf } from "../../../../mesh/mod.ts";
+import { type Instance, isAbout, partsOfInstanceId, stoppedBy } from "../../../../plan/mod.ts";
+import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
+import { because } from "../../../runtime/context/event_text.ts";
+import { noticesOf } from "../../../services/state/notices.ts";
+import { secretsOf } from "../../../services/state/secrets_read.ts";
+import { valueToJson } from "../../../services/state/values.ts";
+import { serviceStatus, viewEachHost } from "../../../services/state/make_views.ts";
+import { rolledBackProblem } from "../../../services/state/rolled_back.ts";
+import {
+  isAsWanted,
+  isDirectory,
+  isOnTrial,
+  isRemoved,
+  observedItem,
+  phaseOf,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import { wire, type Wiring } from "../../../services/state/wiring.ts";
+import { failurePartsOf } from "../../../services/state/failure_parts.ts";
+import { whyNotReady } from "../../../services/state/why_not_ready.ts";
+import { causes, type Chain } from "./causes.ts";
+import type { DataNotes } from "./data_notes.ts";
+import { lacksOf } from "./explain_connection.ts";
+import type { Subject } from "./find_subject.ts";
+import { isLeftBehind, startFix, tell, tellStopped } from "./tell_instance.ts";
+import type { Explanation } from "./views.ts";
+
+const emptyWiring: Wiring = { byId: new Map(), outgoing: new Map(), incoming: new Map() };
+
+/** Explains why a service or an instance is as it is: a chain from what is seen to its cause, and one fix. */
+export function explain(
+  subject: Subject,
+  events: readonly StateEvent[],
+  /** Why instances of a service find no place. */
+  refused: readonly Problem[] = [],
+  data: DataNotes = { isMissed: false, lines: [] },
+): Explanation {
+  const explained = explainWithoutData(subject, events, refused, data);
+  const fix = explained.fix ?? data.fix;
+  const lines = [
+    ...explained.lines,
+    ...tellParent(subject),
+    ...data.lines,
+    ...tellRivals(subject),
+  ];
+  return { ...explained, lines, ...(fix && { fix }) };
+}
+
+/** Says whose child a service is. */
+function tellParent({ kind, state }: Subject): string[] {
+  const parent = kind === "service" ? state.asked?.spec.asked.parent : undefined;
+  if (parent === undefined) return [];
+  return [`It is a child service of "${parent.service}": ${parent.by} has deployed it`];
+}
+
+/** Names instances and users that undo each other's changes of an input. */
+function tellRivals({ kind, state }: Subject): string[] {
+  if (kind !== "service") return [];
+  return Object.entries(state.asked?.spec.asked.inputs ?? {}).flatMap(([input, changes]) => {
+    const rivals = rivalsOf(changes);
+    if (rivals.length === 0) return [];
+    const wishes = rivals.map(({ by, to }) => `${by} wants ${JSON.stringify(to)}`);
+    return [`Input "${input}" goes back and forth, last at ${rivals[0].at}: ${wishes.join(", ")}`];
+  });
+}
+
+function explainWithoutData(
+  subject: Subject,
+  events: readonly StateEvent[],
+  refused: readonly Problem[],
+  data: DataNotes,
+): Explanation {
+  if (subject.kind === "service") {
+    const { isLost = false, ...explained } = explainService(subject.state, events, data);
+    return { ...explained, ...withRefusals(explained, refused, isLost) };
+  }
+  const { state, instance } = subject;
+  const wiring = state.graph ? wire(state.graph.spec.clout, state.instances) : emptyWiring;
+  const chain = causes(state, wiring, instance);
+  const lacks = lacksOf(state, wiring, instance);
+  const lines = [...chain.lines, ...lacks.lines, ...additions(state, instance)];
+  const own = refused.filter((each) => isAbout(each, instance.id));
+  return {
+    subject: `${formatServiceRef(state.ref)}/${instance.id}`,
+    phase: phaseOf(state, instance),
+    ...partsOf(state, instance, chain),
+    ...withRefusals({ lines, fix: lacks.fix ?? chain.fix }, own, chain.isLost),
+    events,
+  };
+}
+
+/** Returns why an instance is not ready, in parts. */
+function partsOf(
+  state: ServiceState,
+  instance: Instance,
+  { waitsFor }: Chain,
+): Pick<Explanation, "reason" | "exitCode" | "log" | "waitsFor"> {
+  if (isAsWanted(state, instance)) return {};
+  const { reason = whyNotReady(state, instance), exitCode, log } = failurePartsOf(state, instance);
+  return {
+    ...(reason !== undefined && { reason }),
+    ...(exitCode !== undefined && { exitCode }),
+    ...(log && { log }),
+    ...(waitsFor.length > 0 && { waitsFor: waitsFor.map((id) => ({ ref: state.ref, id })) }),
+  };
+}
+
+/** Adds why no host takes what is nowhere, or what is to move. What failed by itself is mended first; a place mends the rest. */
+function withRefusals(
+  { lines, fix }: { readonly lines: readonly string[]; readonly fix?: string },
+  refused: readonly Problem[],
+  isLost: boolean,
+): Pick<Explanation, "lines" | "fix"> {
+  const first = isLost ? refused[0]?.fix ?? fix : fix ?? refused[0]?.fix;
+  return {
+    lines: [...lines, ...refused.map(sentenceOf)],
+    ...(first !== undefined && { fix: first }),
+  };
+}
+
+/** Returns what is otherwise than the template says, or said by others: it may be the cause of what nothing here explains. */
+function additions(state: ServiceState, instance: Instance): string[] {
+  const { id, host } = instance;
+  const attributes = observedItem(state, id)?.attributes ?? {};
+  const { drop_ins: paths, as_found: found, path, idle_limits: idle } = attributes;
+  return [
+    ...Object.entries(idle ?? {}).map(([limit, why]) =>
+      `Its "${limit}" has no effect on host "${host}": ${why}`
+    ),
+    ...secretsShown(state, instance),
+    ...(Array.isArray(paths) ? paths : []).map((each) =>
+      `"${each}" changes its unit, but khutulun did not write it: it is left unchanged`
+    ),
+    ...lossesOf("it", attributes),
+    ...noticesOf(attributes),
+    ...(found ? [`"${path}" is ${found}, not as the template says: it was there before`] : []),
+  ];
+}
+
+/** Says what a container writes where nothing keeps it. */
+function lossesOf(who: string, { unkept }: ObservedItem["attributes"]): string[] {
+  return (Array.isArray(unkept) ? unkept : []).map((each) =>
+    `What ${who} writes to "${each}" is lost at each restart: its image keeps data there, but no Directory does`
+  );
+}
+
+/** Says who can see the secrets that an instance has as the values of variables. */
+function secretsShown(state: ServiceState, { vertex, want }: Instance): string[] {
+  const node = want === "absent" ? undefined : state.graph?.spec.clout.vertexes.get(vertex);
+  const properties = { secret_values: valueToJson(node?.properties.get("secret_values") ?? null) };
+  const values = secretsOf({ types: node?.types ?? [], properties }, "secret_values");
+  return values.map(([variable, secret]) =>
+    `"${variable}" has the value of secret "${secret}": the programs that it starts have it too, and its user and root can ` +
+    `read it in /proc`
+  );
+}
+
+/** Explains why an instance that is wanted is nowhere. */
+export function explainRefusal(ref: ServiceRef, id: string, refused: Problem): Explanation {
+  return {
+    subject: `${formatServiceRef(ref)}/${id}`,
+    phase: "pending",
+    lines: [`${id} has no host: none can run it`, sentenceOf(refused)],
+    ...(refused.fix !== undefined && { fix: refused.fix }),
+    events: [],
+  };
+}
+
+/** Returns a problem as one sentence. */
+export function sentenceOf({ what, why }: Problem): string {
+  return `${what}${because(why)}`;
+}
+
+function explainService(
+  state: ServiceState,
+  events: readonly StateEvent[],
+  data: DataNotes,
+): Explanation & { readonly isLost?: boolean } {
+  const phase = serviceStatus(state);
+  const subject = formatServiceRef(state.ref);
+  const wiring = state.graph ? wire(state.graph.spec.clout, state.instances) : emptyWiring;
+  const wrong = state.instances.filter((each) =>
+    (!isAsWanted(state, each) || isOnTrial(state, each)) && !isLeftBehind(state, each)
+  );
+  const { rolledBack } = state.asked?.spec ?? {};
+  if (rolledBack !== undefined && wrong.length === 0) {
+    const { what, why, fix } = rolledBackProblem(state.ref, rolledBack);
+    return { subject, phase, lines: [what, why!, "The previous version is ready"], fix, events };
+  }
+  const stopped = state.instances.filter((each) => stoppedBy(each) !== undefined)
+    .map((each) => tellStopped(state, each));
+  if (wrong.length === 0) {
+    const line = state.asked && !state.graph
+      ? `The deploy of service "${subject}" was interrupted before anything started`
+      : phase === "working"
+      ? `All instances of "${subject}" are as wanted, but ${tellBusy(state)}`
+      : data.isMissed
+      ? `Service "${subject}" is ready, but does not use all of its data`
+      : `Service "${subject}" is up to date: ${
+        stopped.length > 0 ? "some instances are stopped" : "all instances are ready"
+      }`;
+    const left = state.instances.filter((each) =>
+      // Notes on data already name directories that are left behind.
+      isLeftBehind(state, each) && !isDirectory(state, each)
+    )
+      .map((each) => tell(state, each, "absent", undefined));
+    const losses = [...state.observed.values()].flatMap(({ items }) =>
+      items.flatMap(({ id, attributes }) => lossesOf(`"${partsOfInstanceId(id).node}"`, attributes))
+    );
+    const everywhere = viewEachHost(state).map(({ node, ready, wanted }) =>
+      `${node} runs on each host: ${ready} of ${wanted} ready`
+    );
+    const lines = [
+      line,
+      ...everywhere,
+      ...[...stopped, ...left].map((each) => each.line),
+      ...new Set(losses),
+    ];
+    const start = stopped.length > 1 ? startFix(state) : stopped[0]?.fix;
+    const fix = state.graph ? data.fix ?? left[0]?.fix ?? start : "Deploy it again";
+    return { subject, phase, lines, ...(fix && { fix }), events };
+  }
+  const chains = wrong.map((instance) => causes(state, wiring, instance));
+  // The chain that ends with a failure says more than those that only wait.
+  const failed = wrong.findIndex((each) => phaseOf(state, each) === "failed");
+  const worst = Math.max(0, failed);
+  const { lines, fix, isLost } = chains[worst];
+  const isReady = wrong.some((each) => each.want === "absent" || phaseOf(state, each) === "ready");
+  const head = `${wrong.length} of ${state.instances.length} instances of "${subject}" are not ${
+    isReady ? "up to date" : "ready"
+  }`;
+  const before = rolledBack ? [rolledBackProblem(state.ref, rolledBack).what] : [];
+  return {
+    subject,
+    phase,
+    ...partsOf(state, wrong[worst], chains[worst]),
+    lines: [...before, head, ...lines],
+    ...(fix && { fix }),
+    events,
+    isLost,
+  };
+}
+
+/** Says which hosts have not completed the newest change, though nothing of it is open any more. */
+function tellBusy(state: ServiceState): string {
+  const { instances, observed, away, graph } = state;
+  const hosts = new Set(instances.map(({ host }) => host)).difference(away);
+  const busy = [...hosts].filter((host) =>
+    (observed.get(host)?.acted ?? 0) < (graph?.generation ?? 0) ||
+    instances.some((each) =>
+      each.host === host && each.want === "absent" && !isRemoved(state, each)
+    )
+  );
+  const names = busy.map((host) => `"${host}"`).join(", ");
+  return busy.length === 1
+    ? `host ${names} has not completed the newest change yet`
+    : `hosts ${names} have not completed the newest change yet`;
+}

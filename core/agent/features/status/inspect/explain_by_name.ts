@@ -1,0 +1,162 @@
+import type { Problem, ServiceRef } from "../../../../base/mod.ts";
+import { isAbout } from "../../../../plan/mod.ts";
+import type { FoundElsewhere } from "../../../services/items/find_elsewhere.ts";
+import type { MembersContext } from "../../../runtime/members/members_context.ts";
+import type { DataView } from "../../data/moves/requests.ts";
+import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
+import {
+  isAsWanted,
+  readServiceStates,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import { explainElsewhere, viewElsewhere } from "./connections_elsewhere.ts";
+import { dataNotes } from "./data_notes.ts";
+import { explain, explainRefusal, sentenceOf } from "./explain.ts";
+import { explainConnection, findConnection } from "./explain_connection.ts";
+import { findSubject, type Subject } from "./find_subject.ts";
+import { readServices } from "./read_services.ts";
+import { tellEvents } from "./tell_events.ts";
+import type { Explanation } from "./views.ts";
+
+/** How many events an explanation shows. */
+const eventsShown = 10;
+/** How many are read for that: many may say the same. */
+const eventsRead = 200;
+
+/** What an explanation asks of others. */
+interface Sources {
+  /** Why instances of a service find no place but the one that they have. */
+  readonly refusals: (ref: ServiceRef) => Promise<readonly Problem[]>;
+  /** Where the data of a service is. */
+  readonly data: (state: ServiceState) => Promise<DataView[]>;
+  /** The nodes of other services that a service names. */
+  readonly elsewhere: (state: ServiceState) => Promise<FoundElsewhere>;
+  /** Why nodes of a service lack a DNS name. */
+  readonly unnamed: (state: ServiceState) => Promise<readonly string[]>;
+  /** What to report of scripts and workflows that users have run. */
+  readonly runs: (
+    state: ServiceState,
+  ) => Promise<{ readonly lines: readonly string[]; readonly fix?: string }>;
+  /** What to report of its backups and certificates. A fix comes before others: it is there where a backup is the way out. */
+  readonly upkeep: Sources["runs"];
+}
+
+/** Explains a service or an instance, by its name. */
+export async function explainByName(
+  context: MembersContext,
+  name: string,
+  namespace: string,
+  { refusals, data, elsewhere, unnamed, runs, upkeep }: Sources,
+): Promise<Explanation> {
+  const states = await readMeant(context, name, namespace);
+  const placeless = await explainPlaceless(name, states, refusals);
+  if (placeless) return placeless;
+  const connection = findConnection(name, states);
+  if (connection) {
+    const { state, link: { source } } = connection;
+    return explainConnection(connection, await eventsOf(context, state, source.id));
+  }
+  for (const state of name.includes(".") ? states : []) {
+    const explained = explainElsewhere(name, state, await elsewhere(state));
+    if (explained) return explained;
+  }
+  const subject = findSubject(name, states);
+  const { ref } = subject.state;
+  const item = subject.kind === "instance" ? subject.instance.id : undefined;
+  const events = await eventsOf(context, subject.state, item);
+  const refused = subject.kind === "service" || await isToMove(context, subject)
+    ? await refusals(ref)
+    : [];
+  const notes = dataNotes(subject.state, await data(subject.state), item);
+  const told = explain(subject, events, refused, notes);
+  const nameless = subject.kind === "service" ? await unnamed(subject.state) : [];
+  const run = subject.kind === "service" ? await runs(subject.state) : { lines: [] };
+  const kept = subject.kind === "service" ? await upkeep(subject.state) : { lines: [] };
+  const secrets = await explainOutdatedSecrets(subject.state, context.store, item);
+  const fix = kept.fix ?? told.fix ?? run.fix ?? secrets.fix;
+  const lines = [...told.lines, ...secrets.lines, ...nameless, ...run.lines, ...kept.lines];
+  const others = await elsewhere(subject.state);
+  const waitsFor = [...told.waitsFor ?? [], ...awaitedElsewhere(subject, others)];
+  const { problems } = others;
+  const missing = problems.filter((each) => concerns(each, subject));
+  const explained = {
+    ...told,
+    lines,
+    ...(fix !== undefined && { fix }),
+    ...(waitsFor.length > 0 && { waitsFor }),
+  };
+  if (missing.length === 0) return explained;
+  const shown = lines.join().toLowerCase();
+  const more = missing.map(sentenceOf).filter((each) => !shown.includes(each.toLowerCase()));
+  return { ...explained, lines: [...explained.lines, ...more], fix: missing[0].fix };
+}
+
+/** Returns what an instance that is not ready leads to in other services, and is not ready there. */
+function awaitedElsewhere(
+  subject: Subject,
+  found: FoundElsewhere,
+): NonNullable<Explanation["waitsFor"]> {
+  const { state } = subject;
+  if (subject.kind === "service" || isAsWanted(state, subject.instance)) return [];
+  const open = viewElsewhere(state, found).filter(({ source, phase }) =>
+    source === subject.instance.id && phase !== "ready"
+  );
+  return open.map(({ target }) => {
+    const [service, id] = target.split("/");
+    return { ref: { ...state.ref, service }, id };
+  });
+}
+
+/** Whether a problem of a vertex is one of what an instance leads to. */
+function concerns({ where }: Problem, subject: Subject): boolean {
+  if (subject.kind === "service") return true;
+  const vertex = subject.state.graph?.spec.clout.vertexes.get(subject.instance.vertex);
+  return vertex?.edges.some(({ target }) => target === where?.subject) ?? false;
+}
+
+async function eventsOf(
+  { store }: MembersContext,
+  { ref, graph }: ServiceState,
+  item: string | undefined,
+): Promise<Explanation["events"]> {
+  const read = await store.events.read({ ref, item, limit: eventsRead });
+  return tellEvents(read, graph?.spec.serviceGeneration, eventsShown);
+}
+
+/** Reads the service that a name begins with; all of the namespace where there is none, as an instance of any may be meant. */
+async function readMeant(
+  context: MembersContext,
+  name: string,
+  namespace: string,
+): Promise<ServiceState[]> {
+  const ref = { namespace, service: name.split("/")[0] };
+  const named = await readServiceStates(context.store, [ref], context.membership);
+  return named.length > 0 ? named : await readServices(context, { namespace });
+}
+
+/** Whether an instance is on a host that does not live, or that is to be free of it. */
+async function isToMove(
+  { store }: MembersContext,
+  { state, instance: { host } }: Subject & { kind: "instance" },
+): Promise<boolean> {
+  if (state.away.has(host)) return true;
+  return (await store.wanted(host).listed())?.spec.drained ?? false;
+}
+
+/** Explains why an instance that is wanted is nowhere; nothing where the name is not that of one. */
+async function explainPlaceless(
+  name: string,
+  states: readonly ServiceState[],
+  refusals: Sources["refusals"],
+): Promise<Explanation | undefined> {
+  const [service, id] = name.includes("/") ? name.split("/") : [undefined, name];
+  if (!/-\d+$/.test(id) || states.some((each) => each.ref.service === name)) return undefined;
+  const within = states.filter(({ ref }) => service === undefined || ref.service === service);
+  const isPlaced = within.some(({ instances }) => instances.some((each) => each.id === id));
+  if (isPlaced) return undefined;
+  for (const { ref } of within) {
+    const refused = (await refusals(ref)).find((each) => isAbout(each, id));
+    if (refused) return explainRefusal(ref, id, refused);
+  }
+  return undefined;
+}

@@ -1,0 +1,76 @@
+import type { JsonObject, ServiceRef } from "../../../../base/mod.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import { findJob } from "../../tasks/jobs/job_desk.ts";
+import { findRunSpan } from "../../tasks/jobs/run_span.ts";
+import {
+  type AttachCommand,
+  logName,
+  type LogOptions,
+  type LogPlace,
+  type LogPlaces,
+} from "../../../runtime/members/attach.ts";
+import { requireService } from "../../../services/state/service_state.ts";
+import { findHere } from "./attach_commands.ts";
+import { findElsewhere, hasSomethingHere } from "./elsewhere.ts";
+import { fromPlaceInFile } from "./log_files.ts";
+import { placeIn } from "./log_place.ts";
+
+const logLinesDefault = 100;
+
+/** Returns the commands that show the logs of an instance, or of all that a service has. */
+export async function findLogs(
+  context: PlanContext,
+  ref: ServiceRef,
+  name: string | undefined,
+  { here, ...options }: LogOptions,
+): Promise<AttachCommand[]> {
+  const { lines, since, follow, run, after } = options;
+  const isOfRun = name !== undefined && run !== undefined;
+  const instance = isOfRun ? findJob(await requireService(context.store, ref), name).id : name;
+  const far = here ? [] : await findElsewhere(context, ref, instance, { logs: options });
+  const isFarAlone = far.length > 0 &&
+    (instance !== undefined || !await hasSomethingHere(context, ref));
+  if (isFarAlone) return far;
+  const isWhole = lines === undefined && (since !== undefined || run !== undefined);
+  const asked = {
+    lines: lines ?? logLinesDefault,
+    follow,
+    times: true,
+    ...(since !== undefined && isWhole && { sinceMs: Date.parse(since) }),
+    ...(isWhole && { all: true }),
+    ...(run !== undefined && instance !== undefined &&
+      await findRunSpan(context, ref, instance, run)),
+  };
+  const nameOf = (id: string) => logName(id, context.host);
+  const placeOf = (id: string) => after && readUntil(after, nameOf(id));
+  const found = await findHere(
+    context,
+    ref,
+    instance,
+    "logs",
+    after ? (id) => ({ ...asked, ...sincePlace(placeOf(id), asked) }) : asked,
+  );
+  return [
+    ...await Promise.all(found.map((command) => {
+      const place = placeOf(command.instance);
+      const log = { name: nameOf(command.instance), ...(place && { after: place }) };
+      return fromPlaceInFile(context.files, { ...command, log }, asked.lines);
+    })),
+    ...far,
+  ];
+}
+
+/** Returns up to where a log was read; nothing where it is to be shown as at first. */
+function readUntil(after: LogPlaces, name: string): LogPlace | undefined {
+  const place = placeIn(after, name);
+  return "atUs" in place && place.atUs <= 0 ? undefined : place;
+}
+
+/** Asks for all lines after a place in a log. In a file, the place alone decides, not the time. */
+function sincePlace(
+  place: LogPlace | undefined,
+  { sinceMs = 0 }: { readonly sinceMs?: number },
+): JsonObject {
+  if (place === undefined || "bytes" in place) return {};
+  return { sinceMs: Math.max(sinceMs, Math.floor(place.atUs / 1_000)), all: true };
+}

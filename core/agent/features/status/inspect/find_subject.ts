@@ -1,0 +1,53 @@
+import { didYouMean, fail } from "../../../../base/mod.ts";
+import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+
+/** What a name stands for. */
+export type Subject =
+  | { readonly kind: "service"; readonly state: ServiceState }
+  | { readonly kind: "instance"; readonly state: ServiceState; readonly instance: Instance };
+
+/**
+ * Finds what a name means among services: a service (`shop`), an instance (`shop/web-0`, or `web-0` where only one service
+ * has it), or a node (`shop/web`, which is its first instance).
+ */
+export function findSubject(name: string, states: readonly ServiceState[]): Subject {
+  const slash = name.indexOf("/");
+  const service = states.find(({ ref }) => ref.service === name);
+  if (slash < 0 && service) return { kind: "service", state: service };
+  const wanted = slash < 0 ? name : name.slice(slash + 1);
+  const within = slash < 0
+    ? states
+    : states.filter(({ ref }) => ref.service === name.slice(0, slash));
+  const found = within.flatMap((state) =>
+    state.instances.filter((each) =>
+      each.id === wanted || partsOfInstanceId(each.id).node === wanted
+    )
+      .map((instance): Subject => ({ kind: "instance", state, instance }))
+  );
+  const services = new Set(found.map(({ state }) => state.ref.service));
+  if (services.size > 1) {
+    fail("AGENT_NAME_AMBIGUOUS", {
+      what: `Cannot tell which "${name}" is meant`,
+      why: `Services ${[...services].map((each) => `"${each}"`).join(", ")} have one`,
+      fix: `Write "${[...services][0]}/${name}"`,
+    });
+  }
+  // What is still to go of it on another host is meant only where nothing else is.
+  const [first] = found;
+  if (first) {
+    return found.find((each) => each.kind === "instance" && each.instance.want !== "absent") ??
+      first;
+  }
+  const names = states.flatMap(({ ref, instances }) => [
+    ref.service,
+    ...instances.map(({ id }) => `${ref.service}/${id}`),
+  ]);
+  const lists = name.includes(".")
+    ? "For the names of connections see: khutulun connection list -o wide"
+    : "See: khutulun service list, khutulun instance list";
+  fail("AGENT_INSTANCE_UNKNOWN", {
+    what: `There is no service or instance "${name}"`,
+    fix: didYouMean(name, names) ?? lists,
+  });
+}

@@ -1,0 +1,222 @@
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
+import { type Instance, readUpdateRules, scheduleOf } from "../../../../plan/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { Progress } from "../../../runtime/context/progress.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import { notRestarted, rollingBackProblem } from "../../../services/state/rolled_back.ts";
+import {
+  haveActed,
+  isLacking,
+  isOnTrial,
+  isStranded,
+  observedHere,
+  phaseOf,
+  readServiceState,
+  type ServiceState,
+  settlementOf,
+  whyOutdated,
+} from "../../../services/state/service_state.ts";
+import { unkeptVolumes } from "../../../services/state/unkept_volumes.ts";
+import { waitingForOthers } from "../../../services/state/waiting.ts";
+import { whyNotReady } from "../../../services/state/why_not_ready.ts";
+import { newsElsewhere, seenElsewhere } from "./news_elsewhere.ts";
+import { describeWaits } from "./wait_progress.ts";
+
+/** How often the state is read for what other hosts did; this host's own doing is told at once. */
+const readEveryMs = 2_000;
+
+interface Reconciler {
+  hasReconciled(ref: ServiceRef): boolean;
+}
+
+/**
+ * Yields how a generation of a service goes, until it is settled or has failed. A newer generation takes its place: who
+ * waits for one that was replaced waits for what replaced it.
+ */
+export async function* follow(
+  context: PlanContext,
+  loop: Reconciler,
+  { ref, generation }: { readonly ref: ServiceRef; readonly generation: number },
+  signal: AbortSignal,
+): AsyncIterable<Progress> {
+  for await (const progress of untilSettled(context, loop, ref, generation, signal)) {
+    if (progress.kind === "settled") yield* losses(context, ref, progress);
+    yield progress;
+  }
+}
+
+/** Yields a warning for each node that loses what it writes. The volumes of an image are known only after its pull. */
+async function* losses(
+  context: PlanContext,
+  ref: ServiceRef,
+  settled: Progress,
+): AsyncIterable<Progress> {
+  const state = await readServiceState(context.store, ref, context.membership);
+  const wanted = state.instances.filter(({ want }) => want === "running");
+  const found = unkeptVolumes(
+    wanted.map((each) => [each.id, observedHere(state, each)?.attributes]),
+  );
+  for (const each of found) yield { ...settled, kind: "phase", message: each.what, problem: each };
+}
+
+async function* untilSettled(
+  context: PlanContext,
+  loop: Reconciler,
+  ref: ServiceRef,
+  generation: number,
+  signal: AbortSignal,
+): AsyncIterable<Progress> {
+  const ended = new AbortController();
+  const stop = AbortSignal.any([signal, ended.signal]);
+  const own = context.bus.stream<Progress | "look">((each) => {
+    const isNews = each.kind === "graph" || each.kind === "observed";
+    if (isNews && isSame(each.ref, ref)) return "look";
+    const isOurs = each.kind === "progress" && isSame(each.ref, ref) &&
+      each.generation >= generation;
+    return isOurs ? each.progress : undefined;
+  }, stop);
+  const ticks = tick(context, stop);
+  let seen: ReadonlyMap<string, string> | undefined;
+  // The causes of a wait are reported after a whole tick without other progress, and again only if they change.
+  let shownWaits: readonly string[] = [];
+  let quietTicks = 0;
+  try {
+    let next = own.next();
+    let beat = ticks.next();
+    for (;;) {
+      const state = await readServiceState(context.store, ref, context.membership);
+      const at = timeText(context.clock.nowMs());
+      const { done, total } = settlementOf(state);
+      for (const news of seen ? newsElsewhere(seen, state, context.host) : []) {
+        quietTicks = 0;
+        yield { at, kind: "phase", ...news, done, total };
+      }
+      seen = seenElsewhere(state, context.host);
+      const isStale = state.instances.some(({ host }) => host === context.host) &&
+        !loop.hasReconciled(ref);
+      const end = isStale ? undefined : endOf(context, state, generation);
+      if (end) return yield end;
+      if (quietTicks > 1) {
+        const waits = describeWaits(state);
+        const isNew = waits.some(({ message }) => !shownWaits.includes(message));
+        for (const wait of isNew ? waits : []) yield { at, kind: "phase", ...wait, done, total };
+        shownWaits = waits.map(({ message }) => message);
+      }
+      for (;;) {
+        const first = await Promise.race([next, beat]);
+        if (first.done) return;
+        if (first.value === "tick") {
+          beat = ticks.next();
+          quietTicks++;
+          break;
+        }
+        next = own.next();
+        if (first.value === "look") break;
+        quietTicks = 0;
+        yield first.value;
+        if (first.value.kind === "settled" || first.value.kind === "failed") return;
+      }
+    }
+  } finally {
+    ended.abort();
+  }
+}
+
+async function* tick(context: PlanContext, signal: AbortSignal): AsyncIterableIterator<"tick"> {
+  while (!signal.aborted) {
+    await context.clock.sleep(readEveryMs, signal).catch(() => {});
+    if (!signal.aborted) yield "tick";
+  }
+}
+
+/** Returns the end of the story where the state already tells it. */
+function endOf(
+  context: PlanContext,
+  state: ServiceState,
+  generation: number,
+): Progress | undefined {
+  const at = timeText(context.clock.nowMs());
+  if (state.graph === undefined) {
+    return { at, kind: "settled", message: "Everything is deleted", done: 0, total: 0 };
+  }
+  const { rolledBack } = state.asked?.spec ?? {};
+  if (rolledBack !== undefined && rolledBack.from >= generation) {
+    const found = rollingBackProblem(state.ref, rolledBack);
+    const { done, total } = settlementOf(state);
+    return { at, kind: "failed", message: found.what, problem: found, done, total };
+  }
+  const failed = failedElsewhere(state, generation, context.host);
+  if (failed !== undefined) {
+    const { done, total } = settlementOf(state);
+    return { at, kind: "failed", message: failed.what, problem: failed, done, total };
+  }
+  if (!haveActed(state, generation)) return undefined;
+  const { phase, done, total } = settlementOf(state);
+  if (phase === "ready") {
+    return { at, kind: "settled", message: "Everything is ready", done, total };
+  }
+  const waiting = waitingForOthers(state);
+  if (waiting.length === 0) return undefined;
+  const lacking = state.instances.find((each) => isLacking(state, each, phaseOf(state, each)));
+  if (lacking) {
+    const job = scheduleOf(state.graph!.spec.clout.vertexes.get(lacking.vertex));
+    const message = job !== undefined
+      ? `Everything is ready, but the last run of ${lacking.id} failed: ${
+        whyNotReady(state, lacking)
+      }`
+      : `Everything runs, but ${lacking.id} is not as the template says: ${
+        whyNotReady(state, lacking)
+      }`;
+    return { at, kind: "settled", message, done, total };
+  }
+  const isForHost = state.instances.some((each) => isStranded(state, each));
+  const message = isForHost
+    ? `Everything is ready except what waits for a host that is down: ${waiting.join(", ")}`
+    : `Everything is ready except what needs a stopped instance: ${waiting.join(", ")}`;
+  return { at, kind: "settled", message, done, total };
+}
+
+/**
+ * Returns what failed on another host in this generation or a newer one. Where the service may still become again what it was,
+ * nothing is said of it yet: that is the end which is told then. What
+ * fails here is told by who saw it fail.
+ */
+function failedElsewhere(
+  state: ServiceState,
+  generation: number,
+  self: string,
+): Problem | undefined {
+  const rules = readUpdateRules(state.graph!.spec.clout, state.asked?.spec.update);
+  for (const instance of state.instances) {
+    const { id, host, want, vertex } = instance;
+    const observed = state.observed.get(host);
+    if (want === "absent" || host === self || (observed?.acted ?? 0) < generation) continue;
+    if (phaseOf(state, instance) !== "failed") continue;
+    const rule = rules.get(state.graph!.spec.clout.vertexes.get(vertex)?.name ?? "");
+    if (rule?.rollback && isTakenBack(state, instance)) continue;
+    return problem("AGENT_INSTANCE_FAILED", {
+      what: `Instance "${id}" has failed on host "${host}"`,
+      where: { host, subject: id },
+      why: observed!.items.find((each) => each.id === id)?.why,
+      fix: `Fix the problem above, and deploy the template again if you change it. For details: ` +
+        `khutulun why ${formatServiceRef(state.ref)}/${id}`,
+    });
+  }
+  return undefined;
+}
+
+/** Whether the host of an instance that failed takes the change back because of it. */
+function isTakenBack(state: ServiceState, instance: Instance): boolean {
+  const { clout } = state.graph!.spec;
+  const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name;
+  const isOneWaiting = state.instances.some((each) =>
+    nodeOf(each) === nodeOf(instance) && whyOutdated(state, each) !== undefined
+  );
+  return state.graph!.spec.previous === undefined
+    ? isOneWaiting && notRestarted(state).size > 0
+    : isOneWaiting || isOnTrial(state, instance);
+}
+
+function isSame(a: ServiceRef, b: ServiceRef): boolean {
+  return a.namespace === b.namespace && a.service === b.service;
+}

@@ -1,0 +1,100 @@
+import { fail } from "../../../../base/mod.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import { portsOfContainer, portsOfUnit } from "./found_ports.ts";
+import type { FoundService } from "./views.ts";
+
+type Parts = Pick<PlanContext, "files" | "options" | "processes">;
+
+const lookMsMax = 10_000;
+
+const properties = "Id,LoadState,ActiveState,FragmentPath,MainPID,ActiveEnterTimestamp";
+
+/**
+ * Returns what runs on this host under a name and is nobody's service: a systemd unit, or else a podman container that was started by
+ * hand. Whether it can be adopted is for its plugin to say.
+ */
+export async function findService(parts: Parts, name: string): Promise<FoundService> {
+  const what = `Cannot adopt "${name}"`;
+  const { hostName, systemd } = parts.options;
+  if (systemd === "none") {
+    fail("AGENT_ADOPT", { what, why: "systemd does not run on this host" });
+  }
+  const unit = name.endsWith(".service") ? name : `${name}.service`;
+  const shown = await showUnit(parts, unit);
+  if (shown.LoadState === "loaded") {
+    if (shown.ActiveState !== "active" && shown.ActiveState !== "reloading") {
+      fail("AGENT_ADOPT", {
+        what,
+        where: { host: hostName },
+        why: `${shown.Id} does not run`,
+        fix: `Start it first: systemctl${systemd === "user" ? " --user" : ""} start ${shown.Id}`,
+      });
+    }
+    const brought = await packageOf(parts, shown.FragmentPath ?? "");
+    return {
+      host: hostName,
+      unit: shown.Id,
+      pid: Number(shown.MainPID),
+      since: timeOf(shown.ActiveEnterTimestamp),
+      ports: await portsOfUnit(parts, shown.Id),
+      ...(brought !== undefined && { package: brought }),
+    };
+  }
+  const container = name.endsWith(".service") ? undefined : await findContainer(parts, name);
+  return container ?? fail("AGENT_ADOPT", {
+    what,
+    where: { host: hostName },
+    why: "There is neither a unit nor a podman container of that name on this host",
+    fix: "List what runs: systemctl list-units --type=service, podman ps",
+  });
+}
+
+async function showUnit(
+  { options, processes }: Parts,
+  unit: string,
+): Promise<Readonly<Partial<Record<string, string>>> & { readonly Id: string }> {
+  const manager = options.systemd === "user" ? ["--user"] : [];
+  const argv = ["systemctl", ...manager, "show", "--timestamp=unix", `--property=${properties}`];
+  const { stdout } = await processes.run({ argv: [...argv, "--", unit], timeoutMs: lookMsMax });
+  const facts = stdout.split("\n").map((line): [string, string] => {
+    const at = line.indexOf("=");
+    return [line.slice(0, at), line.slice(at + 1)];
+  });
+  return { Id: unit, ...Object.fromEntries(facts) };
+}
+
+/** Reads `@1766591000`. */
+function timeOf(text = ""): string {
+  return new Date(Number(text.replace("@", "")) * 1_000).toISOString();
+}
+
+/** Returns the package of the distribution that a unit's file came with; nothing for a unit that was written by hand. */
+async function packageOf({ processes }: Parts, path: string): Promise<string | undefined> {
+  if (path === "") return undefined;
+  // Packages may still name the file as it was before /lib became a part of /usr.
+  for (const each of new Set([path, path.replace(/^\/usr\/lib\//, "/lib/")])) {
+    for (const argv of [["dpkg-query", "--search", each], ["rpm", "-qf", "--qf=%{NAME}: ", each]]) {
+      const { exit, stdout } = await processes.run({ argv, timeoutMs: lookMsMax })
+        .catch(() => ({ exit: 1, stdout: "" }));
+      const found = exit === 0 ? /^([^:,\s]+)/.exec(stdout)?.[1] : undefined;
+      if (found !== undefined) return found;
+    }
+  }
+  return undefined;
+}
+
+async function findContainer(parts: Parts, name: string): Promise<FoundService | undefined> {
+  const argv = ["podman", "container", "inspect", "--", name];
+  const { exit, stdout } = await parts.processes.run({ argv, timeoutMs: lookMsMax })
+    .catch(() => ({ exit: 1, stdout: "" }));
+  if (exit !== 0) return undefined;
+  const [container] = JSON.parse(stdout);
+  const { Pid: pid, StartedAt: since } = container.State;
+  return {
+    host: parts.options.hostName,
+    container: container.Name,
+    pid,
+    since: new Date(since).toISOString(),
+    ports: await portsOfContainer(parts, container),
+  };
+}

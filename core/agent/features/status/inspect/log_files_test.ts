@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import type { FileInfo } from "../../../../ports/mod.ts";
+import type { LogPlace } from "../../../runtime/members/attach.ts";
+import { fromPlaceInFile } from "./log_files.ts";
+
+/** Shows a log that holds this text, as `tail` is asked to, and returns what the command prints. */
+async function shown(text: string, lines: number, after?: LogPlace): Promise<string> {
+  const bytes = new TextEncoder().encode(text);
+  const files = {
+    stat: () => Promise.resolve({ sizeBytes: bytes.length } as FileInfo),
+    readPart: (_path: string, offset: number, length: number) =>
+      Promise.resolve(bytes.slice(offset, offset + length)),
+  };
+  const argv = ["tail", "-n", String(lines), "-F", "--", "/log/web-0.log"];
+  const log = { name: "web-0@alpha", ...(after && { after }) };
+  const command = await fromPlaceInFile(files, { instance: "web-0", argv, env: {}, log }, lines);
+  const { fromBytes, sizeBytes } = command.file!;
+  assert.equal(sizeBytes, bytes.length);
+  assert.deepEqual(command.argv, ["tail", "-c", `+${fromBytes + 1}`, "-F", "--", "/log/web-0.log"]);
+  return new TextDecoder().decode(bytes.slice(fromBytes));
+}
+
+Deno.test("a log that is a file is shown from its last lines on, or from where it was read", async () => {
+  const long = "ä".repeat(100_000);
+  assert.equal(await shown("a\nb\nc\n", 2), "b\nc\n");
+  assert.equal(await shown("a\nb\nc", 2), "b\nc");
+  assert.equal(await shown("a\nb\n", 5), "a\nb\n");
+  assert.equal(await shown("a\nb\n", 0), "");
+  assert.equal(await shown("\n\n\n", 2), "\n\n");
+  assert.equal(await shown("", 3), "");
+  assert.equal(await shown(`a\n${long}\n${long}\n`, 2), `${long}\n${long}\n`);
+  assert.equal(await shown("a\nb\nc\n", 1, { bytes: 2 }), "b\nc\n");
+  assert.equal(await shown("a\n", 1, { bytes: 200 }), "a\n", "the file was replaced");
+  assert.equal(await shown("a\nb\n", 1, { atUs: 1, lines: 0 }), "a\nb\n", "it was not there");
+});
+
+Deno.test("a log that is shown by another command stays as its plugin says", async () => {
+  const files = { stat: () => assert.fail(), readPart: () => assert.fail() };
+  const command = { instance: "web-0", argv: ["journalctl", "--", "x"], env: {} };
+  assert.equal(await fromPlaceInFile(files, command, 1), command);
+});

@@ -1,0 +1,34 @@
+import { didYouMean, fail } from "../../../../base/mod.ts";
+import type { MembersContext } from "../../../runtime/members/members_context.ts";
+import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
+
+type Filter = { readonly namespace?: string; readonly service?: string };
+
+/** Reads the services that a filter lets through. */
+export async function readServices(
+  { store, membership }: MembersContext,
+  { namespace, service }: Filter,
+): Promise<ServiceState[]> {
+  const refs = await store.services(namespace);
+  return readServiceStates(
+    store,
+    service === undefined ? refs : refs.filter((ref) => ref.service === service),
+    membership,
+  );
+}
+
+/** Reads services; one that is asked for by name has to be there. */
+export async function readNamedServices(
+  context: MembersContext,
+  filter: Filter,
+): Promise<ServiceState[]> {
+  const states = await readServices(context, filter);
+  const { namespace, service } = filter;
+  if (service === undefined || states.length > 0) return states;
+  const all = (await context.store.services(namespace)).map((ref) => ref.service);
+  const among = namespace === undefined ? "" : ` in namespace "${namespace}"`;
+  fail("AGENT_SERVICE_UNKNOWN", {
+    what: `There is no service "${service}"${among}`,
+    fix: didYouMean(service, all) ?? "See: khutulun service list",
+  });
+}

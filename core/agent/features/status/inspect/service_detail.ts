@@ -1,0 +1,62 @@
+import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
+import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import { checkFilters } from "../../../services/items/run_time_filters.ts";
+import { askOwned } from "../../../runtime/members/owned_there.ts";
+import type { OwnedWanted } from "../../../runtime/members/peers.ts";
+import { viewInstances, viewService } from "../../../services/state/make_views.ts";
+import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import type { InstanceView } from "../../../services/state/views.ts";
+import { readConnections } from "./connections_elsewhere.ts";
+import { evaluateOutputs } from "./outputs.ts";
+import type { ServiceDetail } from "./views.ts";
+
+/** Returns all that is known of one service. */
+export async function showService(context: PlanContext, ref: ServiceRef): Promise<ServiceDetail> {
+  const { store, membership } = context;
+  const state = await requireService(store, ref, membership);
+  const history: { generation: number; at: string; by: string }[] = [];
+  for (const generation of await store.asked(ref).history()) {
+    const document = await store.asked(ref).at(generation);
+    if (!document) continue;
+    const { at, by } = document.spec.asked;
+    history.push({ generation, at, by });
+  }
+  const { outputs, waiting, problems } = await outputsOf(context, state);
+  return {
+    ...viewService(state),
+    inputs: state.asked?.spec.inputs ?? {},
+    outputs,
+    ...(Object.keys(waiting).length > 0 ? { waitingOutputs: waiting } : {}),
+    instances: await showInstances(context, [state], ref),
+    connections: await readConnections(context, state),
+    history,
+    problems,
+  };
+}
+
+/** Returns a service's outputs as far as they are known. */
+export async function readOutputs(context: PlanContext, ref: ServiceRef): Promise<JsonObject> {
+  const state = await requireService(context.store, ref, context.membership);
+  return (await outputsOf(context, state)).outputs;
+}
+
+/** Returns the instances of services, with what each has made on its host. */
+export async function showInstances(
+  context: PlanContext,
+  states: readonly ServiceState[],
+  wanted: OwnedWanted,
+): Promise<InstanceView[]> {
+  const hosts = states.flatMap(({ instances }) => instances.map(({ host }) => host));
+  const owned = await askOwned(context, hosts, wanted);
+  return states.flatMap((state) =>
+    viewInstances(state, (host, item) => owned(host, formatServiceRef(state.ref), item))
+  );
+}
+
+async function outputsOf(context: PlanContext, state: ServiceState) {
+  if (state.graph === undefined) return { outputs: {}, waiting: {}, problems: [] };
+  const snapshot = await currentSnapshot(context, state);
+  const { outputs, waiting, problems } = evaluateOutputs(snapshot, state);
+  return { outputs, waiting, problems: [...problems, ...checkFilters(snapshot, state)] };
+}

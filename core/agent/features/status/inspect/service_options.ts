@@ -1,0 +1,45 @@
+import type { ServiceRef } from "../../../../base/mod.ts";
+import { scalableNodes } from "../../../../plan/mod.ts";
+import type { PackagesContext } from "../../../services/packages/packages_context.ts";
+import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import { valueToJson } from "../../../services/state/values.ts";
+import type { ServiceInput, ServiceOptions } from "./views.ts";
+
+type Context = Pick<PackagesContext, "store" | "membership" | "profiles" | "language">;
+
+/**
+ * Returns what can be changed about a service without another template. Inputs name secrets: none has the value of one.
+ */
+export async function readOptions(context: Context, ref: ServiceRef): Promise<ServiceOptions> {
+  const state = await requireService(context.store, ref, context.membership);
+  return { inputs: await readInputs(context, state), scalable: scalableIn(state) };
+}
+
+async function readInputs(
+  { store, profiles, language }: Context,
+  { ref, asked, graph }: ServiceState,
+): Promise<ServiceInput[]> {
+  if (asked === undefined) return [];
+  const { entry, ...template } = asked.spec.template;
+  const definitions = await language.describeInputs({
+    files: await store.packages.files(template),
+    entry,
+    profiles: await profiles.of(ref.namespace),
+  });
+  const values = graph?.spec.clout.service.inputs;
+  return definitions.map((each) => {
+    const value = valueToJson(values?.get(each.name) ?? null);
+    return { ...each, ...(value !== null && { value }) };
+  });
+}
+
+function scalableIn({ asked, graph, instances }: ServiceState): ServiceOptions["scalable"] {
+  if (graph === undefined) return [];
+  const { clout } = graph.spec;
+  const wanted = instances.filter(({ want }) => want !== "absent");
+  const counts = Map.groupBy(wanted, ({ vertex }) => clout.vertexes.get(vertex)?.name);
+  return scalableNodes(clout, {
+    scale: asked?.spec.scale,
+    countOf: (node) => counts.get(node)?.length ?? 0,
+  });
+}

@@ -1,0 +1,206 @@
+import { formatServiceRef } from "../../../../base/mod.ts";
+import {
+  askedBy,
+  followsOf,
+  type Instance,
+  isExclusive,
+  mayBeTakenOver,
+  stoppedBy,
+} from "../../../../plan/mod.ts";
+import type { ObservedItem } from "../../../../store/mod.ts";
+import { because } from "../../../runtime/context/event_text.ts";
+import { whyStopped } from "../../../services/state/make_views.ts";
+import {
+  isAsWanted,
+  isOnTrial,
+  type ServiceState,
+  whyOutdated,
+} from "../../../services/state/service_state.ts";
+import { hasData } from "../../../services/state/why_not_ready.ts";
+import { placeOf, wire } from "../../../services/state/wiring.ts";
+
+/** Returns what an instance's own host has seen of it: of another copy, another host tells. */
+export function seenThere({ observed }: ServiceState, { id, host, epoch }: Instance) {
+  return observed.get(host)?.items.find((each) => each.id === id && each.epoch >= epoch);
+}
+
+/** What a host has seen of an instance that is not as wanted. */
+type Seen = Pick<ObservedItem, "why" | "code" | "fix">;
+
+/** Says what state an instance is in, and how to fix it. */
+export function tell(
+  state: ServiceState,
+  instance: Instance,
+  phase: string,
+  seen: Seen = {},
+): { readonly line: string; readonly fix: string } {
+  const { id, host, want } = instance;
+  if (isLeftBehind(state, instance)) {
+    return {
+      line: `${id} was on host "${host}", which is down; it stops this when it returns`,
+      fix: `If host "${host}" will not return: khutulun host lost ${host} --confirm`,
+    };
+  }
+  if (want === "absent") {
+    return {
+      line: `${id} is not removed from host "${host}" yet${
+        because(seen.why ?? whyOutdated(state, instance))
+      }`,
+      fix: (isMissingData(seen) ? seen.fix : undefined) ?? removalFix(state, instance, phase),
+    };
+  }
+  if (phase === "lost") {
+    const owner = userWithData(state, instance);
+    if (owner) {
+      return {
+        line: `${id} is lost: host "${host}", which has the data of ${owner.id}, is down`,
+        fix: tell(state, owner, phase).fix,
+      };
+    }
+    if (hasData(state, instance)) {
+      return {
+        line: `${id} is lost: host "${host}", which has its data, is down`,
+        fix: `Start host "${host}": ${id} then continues. If the host does not return: ` +
+          `khutulun why ${formatServiceRef(state.ref)}/${id}`,
+      };
+    }
+    return {
+      line: `${id} is lost: host "${host}" is down`,
+      fix: isOfHost(state, host)
+        ? `Start host "${host}": ${id} is for that host only, and continues with it`
+        : `Start host "${host}", or add a host that can run it`,
+    };
+  }
+  if (phase === "stopped" && stoppedBy(instance)) return tellStopped(state, instance);
+  return {
+    line: lineOf(state, instance, phase, seen.why),
+    fix: fixOf(state, instance, phase, seen),
+  };
+}
+
+/** Returns the program that a port or a directory stays with, if that program has data on their host. */
+function userWithData(state: ServiceState, instance: Instance): Instance | undefined {
+  const clout = state.graph?.spec.clout;
+  const vertex = clout?.vertexes.get(instance.vertex);
+  if (!clout || !vertex || followsOf(vertex) === undefined) return undefined;
+  return wire(clout, state.instances).byId.values().find(({ source, target }) =>
+    placeOf(target) === placeOf(instance) && source.host === instance.host && hasData(state, source)
+  )?.source;
+}
+
+/** Whether all that a host has of a service is on each host, so that no other takes it over. */
+function isOfHost({ graph, instances }: ServiceState, host: string): boolean {
+  return graph !== undefined &&
+    !mayBeTakenOver(graph.spec.clout, instances).some((each) => each.host === host);
+}
+
+/** Says who has stopped an instance, and how it is started again. */
+export function tellStopped(
+  state: ServiceState,
+  instance: Instance,
+): { readonly line: string; readonly fix: string } {
+  const stopped = stoppedBy(instance)!;
+  const at = stopped.at && ` (${stopped.at})`;
+  return {
+    ...(stopped.hold === undefined
+      ? {
+        line: `${instance.id} was stopped${askedBy(stopped)}${at}`,
+        fix: startFix(state, instance.id),
+      }
+      : {
+        line: `${instance.id} is stopped: ${whyStopped(stopped)}${at}`,
+        fix: "Wait: it starts again automatically",
+      }),
+  };
+}
+
+/** Returns how what was stopped is started again: these instances, or all of a service. */
+export function startFix({ ref }: ServiceState, ...instances: readonly string[]): string {
+  return `To start ${instances.length === 1 ? "it" : "all of it"} again: khutulun service start ${
+    [formatServiceRef(ref), ...instances].join(" ")
+  }`;
+}
+
+/** `--forget` is for a deletion that waits for a dead host. A live host removes its instances without it. */
+function removalFix(state: ServiceState, { host }: Instance, phase: string): string {
+  if (state.away.has(host)) {
+    const service = formatServiceRef(state.ref);
+    return `If host "${host}" will not return: khutulun service delete ${service} --forget ${host}`;
+  }
+  if (phase === "failed") return "Fix the problem above; the agent tries again automatically";
+  return `Wait: host "${host}" removes it automatically. If it stays, check that its agent runs`;
+}
+
+function lineOf(
+  state: ServiceState,
+  instance: Instance,
+  phase: string,
+  why: string | undefined,
+): string {
+  const { id, host } = instance;
+  const acted = (state.observed.get(host)?.acted ?? 0) >= (state.graph?.generation ?? 0);
+  if (phase === "pending" && !acted) {
+    return `${id} is pending: host "${host}" has not acted on it yet`;
+  }
+  const outdated = whyOutdated(state, instance);
+  if (outdated !== undefined) {
+    return `${id} is ${phase} in its previous version${because(outdated)}`;
+  }
+  if (phase === "ready" && isOnTrial(state, instance)) {
+    return `${id} is ready, and must stay ready for a moment before the change is complete`;
+  }
+  const since = phase === "starting" ? seenThere(state, instance)?.since : undefined;
+  return `${id} is ${phase}${since === undefined ? "" : ` since ${since}`}${because(why)}`;
+}
+
+function fixOf(
+  state: ServiceState,
+  instance: Instance,
+  phase: string,
+  seen: Seen,
+): string {
+  const { id, host } = instance;
+  const service = formatServiceRef(state.ref);
+  if (phase === "pending" && seen.why === undefined) {
+    return `Wait a moment. If it stays pending, check that the agent runs on host "${host}"`;
+  }
+  if (isMissingData(seen) && seen.fix !== undefined) return seen.fix;
+  if (whyOutdated(state, instance) !== undefined) {
+    return `Wait for its turn. To see why the others are not done: khutulun why ${service}`;
+  }
+  // What only waits for something else is neither mended nor helped by another deploy.
+  if (phase === "pending") {
+    const silent = silentPredecessor(state, instance);
+    if (silent === undefined) return "Wait: the agent starts it as soon as that has changed";
+    return `Wait; or check that host "${silent}" is off, then: ` +
+      `khutulun host lost ${silent} --confirm`;
+  }
+  if (seen.code === "AGENT_UNHEALTHY") {
+    const update = state.graph?.spec.clout.service.inputs.size
+      ? `If an input is wrong: khutulun service update ${service} --input NAME=VALUE. `
+      : "";
+    return `See its log: khutulun service logs ${service} ${id}. ${update}If it hangs: ` +
+      `khutulun service restart ${service} ${id}`;
+  }
+  return seen.fix ??
+    "Fix the problem above: the agent tries again automatically. If you change the template, " +
+      "deploy it again";
+}
+
+/** Returns the host that does not live, and may still run what must never run twice. */
+function silentPredecessor(state: ServiceState, instance: Instance): string | undefined {
+  if (!state.graph || !isExclusive(state.graph.spec.clout, instance)) return undefined;
+  return state.instances.find((each) =>
+    each.id === instance.id && each.want === "absent" && state.away.has(each.host)
+  )?.host;
+}
+
+function isMissingData({ code }: Seen): boolean {
+  return code === "AGENT_DATA_MISSING";
+}
+
+/** Whether an instance has moved away from a host that cannot remove it now: it keeps the service from nothing. */
+export function isLeftBehind(state: ServiceState, instance: Instance): boolean {
+  return instance.want === "absent" && !state.asked?.spec.deleting &&
+    state.away.has(instance.host) && !isAsWanted(state, instance);
+}

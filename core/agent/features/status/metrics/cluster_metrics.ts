@@ -1,0 +1,95 @@
+import { compareStrings, defaultNamespace } from "../../../../base/mod.ts";
+import type { BoardService, BoardView } from "../overview/views.ts";
+import type { State } from "../../../services/state/views.ts";
+import { gauge, gaugeBy, type MetricFamily } from "./family.ts";
+
+export type Board = Pick<BoardView, "hosts" | "services" | "causes">;
+
+/** So many services have values of their own, where a request asks for those. */
+export const servicesMax = 1_000;
+
+const states: readonly State[] = ["ready", "waits", "failed", "stopped", "moved"];
+const phases = ["ready", "working", "degraded", "failed", "stopped", "deleting"];
+const liveness = ["alive", "suspect", "dead", "left"];
+
+/** Returns what runs on a host, by its id, and what is of the whole cluster: that is the same whichever agent tells it. */
+export function clusterMetrics(board: Board, host: string): MetricFamily[] {
+  const { causes, hosts, services } = board;
+  const here = hosts.findIndex(({ id, name }) => (id ?? name) === host);
+  const count = (state: State, isMeant: (host: number) => boolean) =>
+    services.reduce((sum, each) => sum + placesOf(each, state).filter(isMeant).length, 0);
+  const byState = (isMeant: (host: number) => boolean) =>
+    Object.fromEntries(states.map((state) => [state, count(state, isMeant)]));
+  const failedJobs = causes.filter(({ kind }) => kind === "job");
+  return [
+    gaugeBy(
+      { name: "khutulun_instances", help: "Processes and containers that are placed on this host" },
+      "state",
+      byState((each) => each === here),
+    ),
+    gaugeBy(
+      { name: "khutulun_cluster_instances", help: "Processes and containers of the cluster" },
+      "state",
+      byState(() => true),
+    ),
+    gaugeBy(
+      { name: "khutulun_cluster_hosts", help: "Hosts of the cluster" },
+      "liveness",
+      countBy(hosts.map((each) => each.liveness ?? "alive"), liveness),
+    ),
+    gaugeBy(
+      { name: "khutulun_cluster_services", help: "Services of the cluster" },
+      "phase",
+      countBy(services.map(({ phase = "ready" }) => phase), phases),
+    ),
+    gauge({
+      name: "khutulun_cluster_failed_jobs",
+      help: "Jobs of the cluster whose last run failed",
+    }, failedJobs.reduce((sum, each) => sum + each.count, 0)),
+    gauge({
+      name: "khutulun_cluster_problems",
+      help: "Problems of the cluster that a person has to solve",
+    }, causes.length),
+  ];
+}
+
+/** Returns two values for each service, for those that want them: the first by name, so that they stay the same ones. */
+export function serviceMetrics({ services }: Pick<Board, "services">): MetricFamily[] {
+  const told = services.map((each) => ({
+    labels: { namespace: each.namespace ?? defaultNamespace, service: each.name },
+    ready: placesOf(each, "ready").length,
+    others: [...placesOf(each, "waits"), ...placesOf(each, "failed")].length,
+  })).sort((a, b) =>
+    compareStrings(a.labels.namespace, b.labels.namespace) ||
+    compareStrings(a.labels.service, b.labels.service)
+  ).slice(0, servicesMax);
+  return [
+    {
+      name: "khutulun_service_instances_ready",
+      kind: "gauge",
+      help: "Processes and containers of a service that are ready",
+      samples: told.map(({ labels, ready }) => ({ labels, value: ready })),
+    },
+    {
+      name: "khutulun_service_instances_wanted",
+      kind: "gauge",
+      help: "Processes and containers of a service that are to run",
+      samples: told.map(({ labels, others, ready }) => ({ labels, value: ready + others })),
+    },
+    gauge({
+      name: "khutulun_services_left_out",
+      help: `Services beyond the first ${servicesMax}, which have no values of their own`,
+    }, services.length - told.length),
+  ];
+}
+
+/** Returns the hosts of a service's copies that are in a state, as places in the board's hosts. */
+function placesOf(service: BoardService, state: State): readonly number[] {
+  return Object.values(service[state] ?? {}).flat();
+}
+
+function countBy(words: readonly string[], known: readonly string[]): Record<string, number> {
+  const counts = Object.fromEntries(known.map((each) => [each, 0]));
+  for (const word of words) counts[word] = (counts[word] ?? 0) + 1;
+  return counts;
+}

@@ -1,0 +1,72 @@
+import { formatEndpoint } from "../../../../base/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import type { ServiceSummaries } from "../../../services/state/summaries.ts";
+
+/** Whose metrics are looked for. */
+export type TargetKind = "services" | "agents";
+
+/** A target with its labels, as Prometheus takes them from a service that it asks (`http_sd_config`). */
+export interface MetricsTargets {
+  readonly targets: readonly string[];
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+interface TargetsContext extends Pick<AgentContext, "store"> {
+  readonly summaries: Pick<ServiceSummaries, "all">;
+}
+
+/** Returns where metrics are now: of services those ports that say so, wherever they are. */
+export async function findTargets(
+  context: TargetsContext,
+  kind: TargetKind,
+): Promise<MetricsTargets[]> {
+  const hosts = await hostsOf(context);
+  return kind === "agents" ? agentsOn(hosts) : await servicesOn(context, hosts);
+}
+
+interface Host {
+  readonly name: string;
+  readonly address: string;
+  readonly api: string;
+}
+
+async function hostsOf({ store }: TargetsContext): Promise<ReadonlyMap<string, Host>> {
+  const hosts = new Map<string, Host>();
+  for (const id of await store.hosts()) {
+    const spec = await store.host(id).read();
+    if (spec) hosts.set(id, spec);
+  }
+  return hosts;
+}
+
+function agentsOn(hosts: ReadonlyMap<string, Host>): MetricsTargets[] {
+  return [...hosts.values()].filter(({ api }) => api !== "").map(({ api, name }) => ({
+    targets: [api],
+    labels: { host: name },
+  }));
+}
+
+async function servicesOn(
+  { summaries }: TargetsContext,
+  hosts: ReadonlyMap<string, Host>,
+): Promise<MetricsTargets[]> {
+  const all = await summaries.all();
+  return all.flatMap(({ metrics = [], view: { ref } }) =>
+    metrics.flatMap(({ host, instance, name, node, number, path }) => {
+      const at = hosts.get(host);
+      if (at === undefined) return [];
+      return [{
+        targets: [formatEndpoint({ host: at.address, port: Number(number) })],
+        labels: {
+          __metrics_path__: path,
+          namespace: ref.namespace,
+          service: ref.service,
+          node,
+          instance,
+          port: name,
+          host: at.name,
+        },
+      }];
+    })
+  );
+}

@@ -1,0 +1,175 @@
+import {
+  formatServiceRef,
+  mapAtOnce,
+  type Problem,
+  ProblemError,
+  sameJson,
+} from "../../../../base/mod.ts";
+import { skipDamaged } from "../../../../store/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
+import type { ServiceSummaries, ServiceSummary } from "../../../services/state/summaries.ts";
+import { failuresAsCauses } from "./failures.ts";
+import { findCauses, type HostFacts } from "./find_causes.ts";
+import { makeBoard } from "./make_board.ts";
+import { Refusals, type RefusalsOf } from "./refusals.ts";
+import type { BoardHost, BoardView, CauseView } from "./views.ts";
+
+interface BoardContext extends AgentContext {
+  readonly summaries: Pick<ServiceSummaries, "all">;
+}
+
+/** What the board asks of others. */
+export interface BoardParts {
+  /** Does something with the shared state, unless that does not answer. */
+  readonly guard: <T>(work: () => Promise<T>) => Promise<T>;
+  /** Why the shared state does not answer. */
+  readonly isolated: () => Problem | undefined;
+  /** Why the state cannot be written. */
+  readonly unwritten: () => Problem | undefined;
+  readonly refusals: RefusalsOf;
+}
+
+/** What is the same as long as nothing has changed: it is made once. */
+type Made = Pick<BoardView, "ready" | "wanted" | "hosts" | "services" | "causes">;
+
+interface Facts {
+  readonly hosts: readonly BoardHost[];
+  readonly services: readonly ServiceSummary[];
+  readonly unwritten: Problem | undefined;
+}
+
+/** How many hosts are read at the same time. */
+const readsMax = 32;
+
+/**
+ * Answers how all services on all hosts are, from the summaries that the agent has of them. Where nothing has changed since the last
+ * answer, that is given again; while the shared state does not answer too.
+ */
+export class BoardDesk {
+  readonly #context: BoardContext;
+  readonly #parts: BoardParts;
+  readonly #refusals: Refusals;
+  #last: { readonly facts: Facts; readonly made: Made; readonly whole: Made } | undefined;
+  #making: Promise<Made> | undefined;
+
+  constructor(context: BoardContext, parts: BoardParts) {
+    this.#context = context;
+    this.#parts = parts;
+    this.#refusals = new Refusals(parts.refusals, context.clock);
+  }
+
+  async board(): Promise<Omit<BoardView, "role">> {
+    const { clock, cluster, host, options } = this.#context;
+    const made = await this.#now().catch((error) => {
+      if (this.#last && this.#parts.isolated()) return this.#last.whole;
+      throw error;
+    });
+    const isolated = this.#parts.isolated();
+    return {
+      cluster: { id: cluster.id, name: cluster.name, mode: cluster.mode },
+      agent: { host, version: options.version },
+      at: timeText(clock.nowMs()),
+      ...(isolated && { isolated }),
+      ...made,
+    };
+  }
+
+  async causes(): Promise<readonly CauseView[]> {
+    return (await this.#now()).causes;
+  }
+
+  /** Whoever asks while an answer is being made gets that one. */
+  #now(): Promise<Made> {
+    this.#making ??= this.#parts.guard(() => this.#make())
+      .finally(() => this.#making = undefined);
+    return this.#making;
+  }
+
+  async #make(): Promise<Made> {
+    const [hosts, services] = await Promise.all([this.#hosts(), this.#context.summaries.all()]);
+    const facts = { hosts, services, unwritten: this.#parts.unwritten() };
+    const last = this.#last;
+    const made = last && isSame(last.facts, facts)
+      ? { ...last.made, hosts }
+      : { ...makeBoard(services, hosts), causes: await this.#causesOf(facts) };
+    const failures = await failuresAsCauses(this.#context.store);
+    const whole = failures.length > 0 ? { ...made, causes: [...made.causes, ...failures] } : made;
+    this.#last = { facts, made, whole };
+    return whole;
+  }
+
+  async #causesOf({ hosts, services, unwritten }: Facts): Promise<CauseView[]> {
+    const refusals = await this.#refusals.of(services, hosts).catch((error) => {
+      if (error instanceof ProblemError) return [];
+      throw error;
+    });
+    const facts = hosts.map(async (host): Promise<HostFacts> => {
+      const { name, id = name, liveness = "alive" as const, lost: isLost } = host;
+      const since = liveness === "dead"
+        ? writtenAt(await this.#context.store.heartbeat(id))
+        : undefined;
+      return { id, name, liveness, isLost, since };
+    });
+    return findCauses({
+      services: services.map(({ view: { ref }, standing }) => ({ ref, ...standing })),
+      hosts: await Promise.all(facts),
+      refusals,
+      backedUp: await this.#backedUp(services),
+      unwritten,
+    });
+  }
+
+  /** Returns the directories that have a backup, for the services whose data is on a host that is down. */
+  async #backedUp(services: readonly ServiceSummary[]): Promise<ReadonlySet<string>> {
+    const stranded = services.filter(({ standing }) =>
+      standing.troubles.some((each) => each.hasData)
+    );
+    const found = await mapAtOnce(stranded, readsMax, async ({ view: { ref } }) => {
+      const backups = await this.#context.store.upkeep.backups(ref).newest().catch(skipDamaged);
+      return Object.entries(backups?.spec.series ?? {}).filter(([, { last }]) => last)
+        .map(([key]) => `${formatServiceRef(ref)} ${key.slice(key.lastIndexOf("/") + 1)}`);
+    });
+    return new Set(found.flat());
+  }
+
+  async #hosts(): Promise<BoardHost[]> {
+    const { loads, membership, store } = this.#context;
+    const ids = await store.hosts();
+    const told = await loads.of(ids);
+    const found = await mapAtOnce(ids, readsMax, async (id) => {
+      const [spec, wanted] = await Promise.all([store.host(id).read(), store.wanted(id).listed()]);
+      if (spec === undefined) return undefined;
+      const liveness = membership.liveness(id);
+      const { labels = {}, cordoned, drained, lost } = wanted?.spec ?? {};
+      const load = told.get(id);
+      const host: BoardHost = {
+        name: spec.name,
+        ...(spec.name !== id && { id }),
+        address: spec.address,
+        ...(liveness !== "alive" && { liveness }),
+        ...(membership.isRestarting(id) && { restarting: true }),
+        ...(cordoned && { cordoned }),
+        ...(drained && { drained }),
+        ...(lost && { lost }),
+        ...(Object.keys(labels).length > 0 && { labels }),
+        ...(load && { load: { cpu: load.cpu, memory: load.memory, disk: load.disk } }),
+      };
+      return host;
+    });
+    return found.filter((each) => each !== undefined);
+  }
+}
+
+/** Whether nothing has changed but how busy hosts are: an unchanged service has the same summary as before. */
+function isSame(before: Facts, now: Facts): boolean {
+  return before.services.length === now.services.length &&
+    before.services.every((each, at) => each === now.services[at]) &&
+    sameJson([before.unwritten?.what], [now.unwritten?.what]) &&
+    sameJson(before.hosts.map(withoutLoad), now.hosts.map(withoutLoad));
+}
+
+function withoutLoad({ load: _, ...host }: BoardHost) {
+  return { ...host };
+}

@@ -1,0 +1,48 @@
+import { defaultNamespace } from "../../../../base/mod.ts";
+import type { ServiceSummary } from "../../../services/state/summaries.ts";
+import type { State } from "../../../services/state/views.ts";
+import type { BoardCopies, BoardHost, BoardService, BoardView } from "./views.ts";
+
+/** Puts services and hosts on the board: those in trouble first, then those that were changed last. */
+export function makeBoard(
+  summaries: readonly ServiceSummary[],
+  hosts: readonly BoardHost[],
+): Pick<BoardView, "ready" | "wanted" | "hosts" | "services"> {
+  const places = new Map(hosts.map(({ name, id = name }, place) => [id, place]));
+  const ordered = summaries.map((each) => ({ each, trouble: troubleOf(each) }))
+    .sort((a, b) =>
+      b.trouble - a.trouble || b.each.view.changed.localeCompare(a.each.view.changed)
+    );
+  const services = ordered.map(({ each }) => rowOf(each, places));
+  const count = (state: State) =>
+    services.reduce(
+      (sum, each) =>
+        Object.values(each[state] ?? {}).reduce((all, { length }) => all + length, sum),
+      0,
+    );
+  const ready = count("ready");
+  return { ready, wanted: ready + count("waits") + count("failed"), hosts, services };
+}
+
+function troubleOf({ view: { phase }, standing: { copies } }: ServiceSummary): number {
+  if (copies.failed || phase === "failed") return 2;
+  return copies.waits || phase !== "ready" && phase !== "stopped" ? 1 : 0;
+}
+
+function rowOf(
+  { view: { ref, phase }, standing: { copies } }: ServiceSummary,
+  places: ReadonlyMap<string, number>,
+): BoardService {
+  const placed = Object.entries(copies).map(([state, nodes]): [string, BoardCopies] => [
+    state,
+    Object.fromEntries(
+      Object.entries(nodes).map(([node, on]) => [node, on.map((each) => places.get(each) ?? -1)]),
+    ),
+  ]);
+  return {
+    name: ref.service,
+    ...(ref.namespace !== defaultNamespace && { namespace: ref.namespace }),
+    ...(phase !== "ready" && { phase }),
+    ...Object.fromEntries(placed),
+  };
+}

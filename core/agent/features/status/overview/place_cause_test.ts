@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { deployAndFollow } from "../../../../../tests/support/simulated_service.ts";
+
+/** Only this host has the label that the policy asks for. */
+const there = {
+  name: "there",
+  types: ["org.khutulun:1.0::Placement"],
+  properties: { hosts: ["bravo"] },
+  targets: ["web"],
+};
+
+Deno.test("why nothing takes what is on a drained host is found out without asking other hosts", async () => {
+  const cluster = await SimulatedCluster.started(2);
+  const { useCases } = cluster.agent("alpha");
+  await cluster.clock.run(
+    deployAndFollow(cluster.agent("alpha"), { policies: [there] }),
+  );
+  await cluster.clock.run(useCases.hosts.change("bravo", { drained: true }));
+  const { peer } = cluster.agent("bravo");
+  let asked = 0;
+  const { hostPlan } = peer;
+  peer.hostPlan = (request) => (asked++, hostPlan.call(peer, request));
+  const { causes } = await cluster.clock.run(useCases.board());
+  assert.deepEqual(causes.map(({ kind }) => kind), ["place"]);
+  assert.equal(asked, 0);
+  await cluster.close();
+});

@@ -1,0 +1,72 @@
+import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
+import type { Clock } from "../../../../ports/mod.ts";
+import type { ServiceSummary } from "../../../services/state/summaries.ts";
+import type { Refusal } from "./find_causes.ts";
+import type { BoardHost } from "./views.ts";
+
+/** Returns why instances of a service find no place but the one that they have. To find out, it plans the service once more. */
+export type RefusalsOf = (ref: ServiceRef) => Promise<readonly Problem[]>;
+
+/** Of how many services the reason is found out: many have the same one. */
+const servicesMax = 8;
+
+/** What was found out holds for so long: other services take room on the hosts, and leave some. */
+const keptMs = 30_000;
+
+interface Known {
+  readonly key: string;
+  readonly problems: readonly Problem[];
+  readonly askedMs: number;
+}
+
+/** Why instances find no place: of what is stranded on hosts that are down, and of what is to leave a host. Each is asked now and then. */
+export class Refusals {
+  readonly #ask: RefusalsOf;
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  #known: ReadonlyMap<string, Known> = new Map();
+
+  constructor(ask: RefusalsOf, clock: Pick<Clock, "monotonicMs">) {
+    this.#ask = ask;
+    this.#clock = clock;
+  }
+
+  async of(
+    services: readonly ServiceSummary[],
+    hosts: readonly BoardHost[],
+  ): Promise<readonly Refusal[]> {
+    const left = new Set(
+      hosts.filter(({ drained, lost }) => drained && !lost).map(({ name, id = name }) => id),
+    );
+    const open = services.filter((each) => isStuck(each, left)).slice(0, servicesMax);
+    const room = JSON.stringify(hosts.map(({ load: _, ...each }) => each));
+    const known = new Map<string, Known>();
+    const nowMs = this.#clock.monotonicMs();
+    const found: Refusal[] = [];
+    for (const { view: { ref, generation } } of open) {
+      const name = formatServiceRef(ref);
+      const key = `${generation} ${room}`;
+      const before = this.#known.get(name);
+      const isKnown = before?.key === key && nowMs - before.askedMs < keptMs;
+      const now = isKnown ? before : { key, problems: await this.#ask(ref), askedMs: nowMs };
+      known.set(name, now);
+      found.push(...now.problems.flatMap((each) => refusalOf(ref, each) ?? []));
+    }
+    this.#known = known;
+    return found;
+  }
+}
+
+function isStuck({ standing: { copies, troubles } }: ServiceSummary, left: ReadonlySet<string>) {
+  return troubles.some((each) => each.isStranded && !each.hasData && !each.isOnEach) ||
+    left.size > 0 &&
+      Object.entries(copies).some(([state, nodes]) =>
+        state !== "moved" && Object.values(nodes).flat().some((host) => left.has(host))
+      );
+}
+
+/** That data stays was chosen by who has drained the host. */
+function refusalOf(ref: ServiceRef, { code, what, why, fix, where }: Problem): Refusal | undefined {
+  const { host, subject, subjects = subject === undefined ? [] : [subject] } = where ?? {};
+  if (code === "PLAN_DATA_STAYS") return undefined;
+  return { ref, host, instances: subjects, why: why ?? what, fix };
+}

@@ -1,0 +1,231 @@
+import { didYouMean, fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  hasTimes,
+  hostZone,
+  type Instance,
+  nextTime,
+  parseCalendar,
+  partsOfInstanceId,
+  scheduleOf,
+} from "../../../../plan/mod.ts";
+import type { Random } from "../../../../ports/mod.ts";
+import {
+  changeDocument,
+  type JobRequestSpec,
+  type JobRunSpec,
+  type JobSpec,
+} from "../../../../store/mod.ts";
+import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import type { JobUseCases } from "./job_use_cases.ts";
+import { runsMax } from "./note_runs.ts";
+import { readJobs, runsOf } from "./read_jobs.ts";
+import type { JobAnswer, JobRunView, JobView } from "./views.ts";
+
+type Jobs = ReadonlyMap<string, Readonly<Record<string, JobSpec>>>;
+
+/** So many requests wait for a service at most: each is for a run that has not begun. */
+const requestsMax = 100;
+
+/** The first contract of plugins that is known by agents which know jobs. */
+const contractNeeded = 2;
+
+/** Answers what people ask of jobs. What is to be done is written to the state, where the job's host finds it. */
+export class JobDesk implements Omit<JobUseCases, "list"> {
+  readonly #context: AgentContext;
+  readonly #random: Random;
+
+  constructor(context: AgentContext, random: Random) {
+    this.#context = context;
+    this.#random = random;
+  }
+
+  async list(states: readonly ServiceState[]): Promise<JobView[]> {
+    const views = await Promise.all(states.map(async (state) => {
+      const jobs = jobsIn(state);
+      const known: Jobs = jobs.length > 0
+        ? await readJobs(this.#context.store, state.ref)
+        : new Map();
+      return jobs.map((each) => this.#view(state, each, known));
+    }));
+    return views.flat();
+  }
+
+  async history(ref: ServiceRef, job: string): Promise<JobRunView[]> {
+    const state = await this.#read(ref);
+    const instance = findJob(state, job);
+    const runs = runsOf(await readJobs(this.#context.store, ref), instance.id);
+    return runs.slice(-runsMax).map((run) => viewRun(state, instance, run));
+  }
+
+  async run(ref: ServiceRef, job: string, by: string): Promise<JobAnswer> {
+    const state = await this.#read(ref);
+    const instance = findJob(state, job);
+    const { id, host } = instance;
+    await this.#checkHost(state, instance, `run ${id}`);
+    const current = await this.#current(state, instance);
+    if (current) {
+      fail("AGENT_JOB_RUNS", {
+        what: `Run ${current.number} of ${id} is under way`,
+        where: { host, subject: id },
+        why: "A job never runs twice at the same time",
+        fix: `Wait for its end, or cancel it: khutulun job cancel ${formatServiceRef(ref)} ${id}`,
+      });
+    }
+    const request = this.#name();
+    await this.#ask(state, { id: request, item: id, by, at: this.#now() });
+    return { job: id, host, request };
+  }
+
+  async cancel(ref: ServiceRef, job: string, by: string): Promise<JobRunView> {
+    const state = await this.#read(ref);
+    const instance = findJob(state, job);
+    const { id, host } = instance;
+    const current = await this.#current(state, instance);
+    if (current === undefined) {
+      fail("AGENT_JOB_IDLE", {
+        what: `${id} does not run now`,
+        where: { host, subject: id },
+        fix: `See its runs: khutulun job history ${formatServiceRef(ref)} ${id}`,
+      });
+    }
+    await this.#checkHost(state, instance, `cancel run ${current.number} of ${id}`);
+    await this.#ask(state, {
+      id: this.#name(),
+      item: id,
+      cancel: current.number,
+      by,
+      at: this.#now(),
+    });
+    return viewRun(state, instance, current);
+  }
+
+  #read(ref: ServiceRef): Promise<ServiceState> {
+    return requireService(this.#context.store, ref, this.#context.membership);
+  }
+
+  #name(): string {
+    return this.#random.bytes(8).toHex();
+  }
+
+  #now(): string {
+    return timeText(this.#context.clock.nowMs());
+  }
+
+  /** Returns the run that is under way, as far as the job's host has said so. */
+  async #current({ ref }: ServiceState, { id, host }: Instance) {
+    const runs = runsOf(await readJobs(this.#context.store, ref), id, (each) => each === host);
+    return runs.find(({ result }) => result === "running");
+  }
+
+  /** Refuses what would wait for a host that is away, or that does not know what a job is. */
+  async #checkHost(
+    { away, ref }: ServiceState,
+    { id, host, want }: Instance,
+    task: string,
+  ): Promise<void> {
+    const where = { host, subject: id };
+    const what = `Cannot ${task} now`;
+    if (want === "stopped") {
+      const fix = `Start it first: khutulun service start ${formatServiceRef(ref)} ${id}`;
+      fail("AGENT_JOB_AWAY", { what, where, why: "It is stopped", fix });
+    }
+    const spec = await this.#context.store.host(host).read();
+    const name = spec?.name ?? host;
+    if (away.has(host)) {
+      fail("AGENT_JOB_AWAY", {
+        what,
+        where,
+        why: `Its host "${name}" is down`,
+        fix: "Try again when the host is back, or when another has taken the job over",
+      });
+    }
+    if (spec?.contracts?.includes(contractNeeded)) return;
+    fail("AGENT_HOST_OLDER", {
+      what,
+      where,
+      why: `The version of Khutulun on host "${name}" does not support jobs`,
+      fix: "Upgrade it",
+    });
+  }
+
+  /** Writes a request, without those that are carried out, and has the hosts look. */
+  async #ask({ ref, graph }: ServiceState, request: JobRequestSpec): Promise<void> {
+    const { bus, membership, store } = this.#context;
+    const all = [...(await readJobs(store, ref)).values()].flatMap((jobs) => Object.entries(jobs));
+    const isOpen = ({ id, item, cancel }: JobRequestSpec) => {
+      const runs = all.filter(([job]) => job === item).flatMap(([, { runs }]) => runs);
+      return cancel === undefined
+        ? !runs.some((run) => run.request === id)
+        : runs.some((run) => run.number === cancel && run.result === "running");
+    };
+    await changeDocument(store.jobRequests(ref), (before) => {
+      const requests = [...(before?.requests ?? []).filter(isOpen), request];
+      return { requests: requests.slice(-requestsMax) };
+    });
+    bus.publish({ kind: "ended", ref });
+    membership.hint({ ref, generation: graph!.generation });
+  }
+
+  #view(state: ServiceState, instance: Instance, known: Jobs): JobView {
+    const { id, host, vertex, want } = instance;
+    const schedule = scheduleOf(state.graph!.spec.clout.vertexes.get(vertex))!;
+    const last = runsOf(known, id).at(-1);
+    const calendar = hasTimes(schedule) && want === "running" ? parseCalendar(schedule) : undefined;
+    const zone = known.get(host)?.[id]?.zone ?? hostZone();
+    const next = calendar && nextTime(calendar, this.#context.clock.nowMs(), zone);
+    return {
+      ref: state.ref,
+      job: id,
+      host,
+      schedule,
+      ...(next !== undefined && { next: timeText(next) }),
+      ...(want === "stopped" && { isStopped: true }),
+      ...(last && { last: viewRun(state, instance, last) }),
+    };
+  }
+}
+
+/** Returns the jobs of a service. */
+function jobsIn({ graph, instances }: ServiceState): readonly Instance[] {
+  return instances.filter(({ vertex, want }) =>
+    want !== "absent" && scheduleOf(graph?.spec.clout.vertexes.get(vertex)) !== undefined
+  );
+}
+
+/** Finds a job by its instance, or by its node where that has one instance. */
+export function findJob(state: ServiceState, name: string): Instance {
+  const jobs = jobsIn(state);
+  const found = jobs.filter(({ id }) => id === name || partsOfInstanceId(id).node === name);
+  if (found.length === 1) return found[0];
+  const service = formatServiceRef(state.ref);
+  if (found.length > 1) {
+    fail("AGENT_NAME_AMBIGUOUS", {
+      what: `Cannot tell which "${name}" is meant`,
+      fix: `Name one of: ${found.map(({ id }) => id).join(", ")}`,
+    });
+  }
+  const isOther = state.instances.some(({ id }) =>
+    id === name || partsOfInstanceId(id).node === name
+  );
+  fail("AGENT_JOB_UNKNOWN", {
+    what: `Service "${service}" has no job "${name}"`,
+    ...(isOther && { why: `"${name}" has no schedule: it runs on` }),
+    fix: didYouMean(name, jobs.map(({ id }) => id)) ??
+      (jobs.length > 0
+        ? `Name one of: ${jobs.map(({ id }) => id).join(", ")}`
+        : "See: khutulun job list"),
+  });
+}
+
+/** A run of which its host tells no more was cut off: the job is elsewhere, or the host is down. */
+function viewRun(
+  { away }: ServiceState,
+  instance: Instance,
+  { boot: _boot, invocation: _invocation, version: _version, ...run }: JobRunSpec & {
+    readonly host: string;
+  },
+): JobRunView {
+  const isCutOff = run.result === "running" && (run.host !== instance.host || away.has(run.host));
+  return isCutOff ? { ...run, result: "interrupted", why: "Its host went down" } : run;
+}

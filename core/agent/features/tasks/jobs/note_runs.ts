@@ -1,0 +1,174 @@
+import { countTimes, hasTimes, nextTime, parseCalendar } from "../../../../plan/mod.ts";
+import type { Item } from "../../../../plugin/mod.ts";
+import type { JobRunSpec, JobSpec } from "../../../../store/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { SeenRun } from "./seen_runs.ts";
+
+/** So many runs of a job are kept by each host, and shown of all. */
+export const runsMax = 50;
+
+/** A timer may be late by that: a second by its accuracy, and what systemd takes for the start. */
+const lateMsMax = 5_000;
+
+/** Missed runs beyond this number are not counted. */
+const leftOutMax = 1_000;
+
+/** Who starts runs that no person has asked for. */
+export const starters = { schedule: "schedule", deploy: "deploy", hand: "systemctl" } as const;
+
+/** What is the same for all runs that are noted together. */
+export interface NotingFacts {
+  readonly nowMs: number;
+  readonly boot: string;
+  /** The highest number that a run of this job has had on any host. */
+  readonly lastNumber: number;
+}
+
+/** Returns what is known of a job once these runs were seen, oldest first. */
+export function noteRuns(job: JobSpec, seen: readonly SeenRun[], facts: NotingFacts): JobSpec {
+  let now = job;
+  let { lastNumber } = facts;
+  for (const each of seen) {
+    if (each.id === undefined) continue;
+    const known = now.runs.find(({ invocation }) => invocation === each.id);
+    if (known === undefined) now = begin(now, each, { ...facts, lastNumber: lastNumber++ });
+    const runs = now.runs.map((run) =>
+      run.invocation === each.id ? advance(run, each, facts) : run
+    );
+    now = { ...now, runs };
+  }
+  return withDone(now);
+}
+
+/** Notes that runs of earlier boots are over, of which nothing tells how they ended: their host went down with them. */
+export function endEarlier(job: JobSpec, boot: string): JobSpec {
+  const isCut = ({ boot: then, result }: JobRunSpec) =>
+    result === "running" && then !== plain(boot);
+  if (!job.runs.some(isCut)) return job;
+  const runs = job.runs.map((run): JobRunSpec =>
+    isCut(run) ? { ...run, result: "interrupted", why: "Its host went down" } : run
+  );
+  return { ...job, runs };
+}
+
+/** Notes that a run has ended well: its manager would remember a failure. */
+export function endUnseen(job: JobSpec, { nowMs }: Pick<NotingFacts, "nowMs">): JobSpec {
+  const runs = job.runs.map((run): JobRunSpec =>
+    run.result === "running"
+      ? { ...run, result: "succeeded", exit: 0, ended: timeText(nowMs) }
+      : run
+  );
+  return withDone({ ...job, runs });
+}
+
+/** Notes that a run ends as its job is stopped, or leaves this host. */
+export function cutOff(job: JobSpec, want: Item["want"], ended: string): JobSpec {
+  const { begins: _, ...rest } = job;
+  const runs = rest.runs.map((run): JobRunSpec => {
+    if (run.result !== "running") return run;
+    return want === "stopped"
+      ? { ...run, ended, result: "canceled", canceledBy: "khutulun service stop" }
+      : { ...run, ended, result: "interrupted", why: "Its job left the host" };
+  });
+  return { ...rest, runs };
+}
+
+/** Returns the runs that are over and were not before. */
+export function endedSince(
+  before: Readonly<Record<string, JobSpec>>,
+  now: Readonly<Record<string, JobSpec>>,
+): JobRunSpec[] {
+  return Object.entries(now).flatMap(([id, { runs }]) => {
+    const known = new Map(before[id]?.runs.map((run) => [run.number, run.result]));
+    return runs.filter(({ number, result }) =>
+      result !== "running" && (known.get(number) ?? "running") === "running"
+    );
+  });
+}
+
+function begin(job: JobSpec, seen: SeenRun, facts: NotingFacts): JobSpec {
+  const begunMs = seen.begunMs ?? facts.nowMs;
+  const { begins, ...rest } = job;
+  const why = begins ?? whyBegun(job, begunMs);
+  const run: JobRunSpec = {
+    ...why,
+    number: facts.lastNumber + 1,
+    invocation: seen.id,
+    version: job.version,
+    boot: plain(seen.boot ?? facts.boot),
+    begun: timeText(begunMs),
+    result: "running",
+  };
+  const isScheduled = run.by === starters.schedule && run.repeats === undefined;
+  return {
+    ...rest,
+    ...(isScheduled && job.since !== undefined && { since: run.begun }),
+    runs: [...job.runs, run].slice(-runsMax),
+  };
+}
+
+/** Finds out who has started a run that the agent did not: its timer, or a user on the host. */
+function whyBegun(
+  { runs, schedule, since, zone }: JobSpec,
+  begunMs: number,
+): Pick<JobRunSpec, "by" | "due" | "leftOut"> {
+  const calendar = hasTimes(schedule) ? parseCalendar(schedule) : undefined;
+  if (calendar === undefined || since === undefined) return { by: starters.hand };
+  const sinceMs = Date.parse(since);
+  // Runs never overlap: where the one before is later, the clock was set back.
+  const isSetBack = sinceMs >= begunMs || Date.parse(runs.at(-1)?.ended ?? "") > begunMs;
+  const dueMs = nextTime(calendar, isSetBack ? begunMs - lateMsMax : sinceMs, zone);
+  if (dueMs === undefined || dueMs > begunMs) return { by: starters.hand };
+  return { by: starters.schedule, ...dueAt({ schedule, zone }, dueMs, begunMs) };
+}
+
+/** Returns since when a run was due that begins now, and how many others it stands for. */
+export function dueAt(
+  { schedule, zone }: Pick<JobSpec, "schedule" | "zone">,
+  dueMs: number,
+  nowMs: number,
+): Pick<JobRunSpec, "due" | "leftOut"> {
+  const calendar = parseCalendar(schedule)!;
+  const span = { afterMs: dueMs, untilMs: nowMs, max: leftOutMax };
+  const leftOut = nowMs - dueMs > lateMsMax ? countTimes(calendar, span, zone) : 0;
+  return { due: timeText(dueMs), ...(leftOut > 0 && { leftOut }) };
+}
+
+function advance(run: JobRunSpec, seen: SeenRun, { boot, nowMs }: NotingFacts): JobRunSpec {
+  if (run.result !== "running" || seen.isRunning) return run;
+  const ended = timeText(seen.endedMs ?? nowMs);
+  const { exit, signal } = seen;
+  const how = {
+    ended,
+    ...(exit !== undefined && { exit }),
+    ...(signal !== undefined && { signal }),
+  };
+  if (exit === 0) return { ...run, ...how, result: "succeeded" };
+  if (run.canceledBy !== undefined) return { ...run, ...how, result: "canceled" };
+  if (seen.isLate) {
+    return { ...run, ...how, result: "failed", why: "It took longer than its time limit" };
+  }
+  if (seen.isStopped && plain(seen.boot ?? boot) !== plain(boot)) {
+    return { ...run, ...how, result: "interrupted", why: "Its host went down" };
+  }
+  if (seen.isStopped) return { ...run, ...how, result: "canceled", canceledBy: starters.hand };
+  const isUnknown = exit === undefined && signal === undefined;
+  return {
+    ...run,
+    ...how,
+    result: "failed",
+    ...(isUnknown && { why: "Nothing tells how it ended" }),
+  };
+}
+
+/** Notes whether the version that a job has now has succeeded: runs are forgotten one day. */
+function withDone(job: JobSpec): JobSpec {
+  const { runs, version, done } = job;
+  const isDone = runs.some((run) => run.result === "succeeded" && run.version === version);
+  return isDone && done !== version ? { ...job, done: version } : job;
+}
+
+/** The journal writes the id of a boot without dashes. */
+export function plain(boot: string): string {
+  return boot.replaceAll("-", "");
+}

@@ -1,0 +1,31 @@
+import type { JsonObject, ServiceRef } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
+import type { Store } from "../../../../store/mod.ts";
+import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import { jobVersion } from "./job_version.ts";
+import { firstRun } from "./next_run.ts";
+import { readJobs, runsOf } from "./read_jobs.ts";
+
+/** Returns what the jobs of a service would be told once it is as planned: one that runs once runs where its version has had no run. */
+export async function plannedJobs(
+  store: Store,
+  ref: ServiceRef,
+  { clout, instances, artifact }: {
+    readonly clout: Clout;
+    readonly instances: readonly Instance[];
+    readonly artifact: ServiceSnapshot["artifact"];
+  },
+): Promise<ReadonlyMap<string, JsonObject>> {
+  const once = instances.filter(({ vertex, want }) =>
+    want === "running" && scheduleOf(clout.vertexes.get(vertex)) === "once"
+  );
+  if (once.length === 0) return new Map();
+  const known = await readJobs(store, ref);
+  return new Map(once.map(({ id, vertex }): [string, JsonObject] => {
+    const version = jobVersion(clout.vertexes.get(vertex)!, (file) => artifact(file)?.digest);
+    const isDone = [...known.values()].some((jobs) => jobs[id]?.done === version);
+    const isOwed = !isDone && firstRun({ version }, runsOf(known, id)) !== undefined;
+    return [id, isOwed ? { run: true } : {}];
+  }));
+}

@@ -1,0 +1,128 @@
+import type { Json, JsonObject } from "../../../../base/mod.ts";
+
+/** A run of a job as its host tells of it. */
+export interface SeenRun {
+  /** What its service manager calls it; absent where nothing is known of any run. */
+  readonly id?: string;
+  readonly isRunning: boolean;
+  readonly exit?: number;
+  readonly signal?: string;
+  /** It was ended as it took longer than it may. */
+  readonly isLate?: boolean;
+  /** A user has stopped it, or its host was shut down properly. */
+  readonly isStopped?: boolean;
+  readonly begunMs?: number;
+  readonly endedMs?: number;
+  /** The boot of its host, where that is told. */
+  readonly boot?: string;
+}
+
+/** Reads what a plugin tells in the attribute `run` of a job. */
+export function readSeenRun({ run }: JsonObject): SeenRun {
+  const told = isObject(run) ? run : {};
+  return {
+    ...(typeof told.id === "string" && told.id !== "" && { id: told.id }),
+    isRunning: told.running === true,
+    ...(typeof told.exit === "number" && { exit: told.exit }),
+    ...(typeof told.signal === "string" && { signal: signalName(told.signal.replace(/^SIG/, "")) }),
+    ...(told.late === true && { isLate: true }),
+  };
+}
+
+/** Messages of systemd (sd-messages.h) that tell how a run went. */
+const messages = {
+  finished: "39f53479d3a045ac8e11786248231fbf",
+  failed: "be02cf6855d2428ba40df7e9d022f03d",
+  succeeded: "7ad2d189f7e94e70a38c781354912448",
+  failedResult: "d9b373ed55a64feb8242e02dbe79a49c",
+  exited: "98e322203f7a4ed290d09fe03c09fe15",
+  stopped: "9d1aaa27d60140bd96365438aad20286",
+} as const;
+
+const fields = ["MESSAGE_ID", "INVOCATION_ID", "USER_INVOCATION_ID", "EXIT_CODE", "EXIT_STATUS"]
+  .concat(["UNIT_RESULT", "_BOOT_ID"]);
+
+/** So many lines are read: a run has about five. */
+const linesMax = 1_000;
+
+/** Returns the command that shows what systemd has written of a unit's runs, newest first. */
+export function runsCommand(
+  unit: string,
+  { manager, uid, sinceMs }: {
+    readonly manager: "system" | "user";
+    readonly uid?: Json;
+    readonly sinceMs: number;
+  },
+): string[] {
+  const matches = manager === "user"
+    ? [`USER_UNIT=${unit}`, ...(uid === undefined ? [] : [`_UID=${uid}`])]
+    : [`UNIT=${unit}`, "_PID=1"];
+  return [
+    ...["journalctl", "--output=json", `--output-fields=${fields.join(",")}`, "--quiet"],
+    ...["--no-pager", "--reverse", `--lines=${linesMax}`],
+    ...[`--since=@${Math.floor(sinceMs / 1_000)}`, ...matches],
+  ];
+}
+
+/** Reads what that command prints: the runs, oldest first. */
+export function readJournal(text: string): SeenRun[] {
+  const runs = new Map<string, SeenRun>();
+  for (const line of text.split("\n").reverse()) {
+    const entry = parse(line);
+    const id = entry?.INVOCATION_ID ?? entry?.USER_INVOCATION_ID;
+    if (entry === undefined || typeof id !== "string") continue;
+    const atMs = Number(entry.__REALTIME_TIMESTAMP) / 1_000;
+    runs.set(id, advance(runs.get(id) ?? { id, isRunning: true, begunMs: atMs }, entry, atMs));
+  }
+  return [...runs.values()];
+}
+
+function advance(run: SeenRun, entry: JsonObject, atMs: number): SeenRun {
+  const boot = typeof entry._BOOT_ID === "string" ? { boot: entry._BOOT_ID } : {};
+  const known = { ...run, ...boot };
+  const ended = { ...known, isRunning: false, endedMs: run.endedMs ?? atMs };
+  switch (entry.MESSAGE_ID) {
+    case messages.exited:
+      return entry.EXIT_CODE === "exited"
+        ? { ...known, exit: Number(entry.EXIT_STATUS) }
+        : { ...known, signal: signalName(String(entry.EXIT_STATUS)) };
+    case messages.failedResult:
+      return { ...ended, ...(entry.UNIT_RESULT === "timeout" && { isLate: true }) };
+    case messages.succeeded:
+    case messages.finished:
+      return run.signal === undefined ? { ...ended, exit: 0 } : ended;
+    case messages.failed:
+      return ended;
+    case messages.stopped:
+      return { ...ended, isStopped: true };
+    default:
+      return known;
+  }
+}
+
+const signals: Readonly<Record<string, string>> = {
+  "1": "HUP",
+  "2": "INT",
+  "6": "ABRT",
+  "9": "KILL",
+  "11": "SEGV",
+  "13": "PIPE",
+  "15": "TERM",
+};
+
+function signalName(number: string): string {
+  return signals[number] ?? number;
+}
+
+function parse(line: string): JsonObject | undefined {
+  if (!line.startsWith("{")) return undefined;
+  try {
+    return JSON.parse(line);
+  } catch {
+    return undefined; // cut off
+  }
+}
+
+function isObject(value: Json | undefined): value is JsonObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,21 @@
+import { endOf, type Instance, type RunTask } from "../../../../plan/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import { wire, type Wiring } from "../../../services/state/wiring.ts";
+import { scriptOf } from "./make_steps.ts";
+
+/** Tells which host a task is for as the service is now: of a relationship, that of the end whose script it is. */
+export function hostsNow(
+  clout: Clout,
+  instances: readonly Instance[],
+): (task: RunTask) => string | undefined {
+  let wiring: Wiring | undefined;
+  return ({ instance, link, name }) => {
+    if (link === undefined) {
+      return instances.find(({ id, want }) => id === instance && want !== "absent")?.host;
+    }
+    wiring ??= wire(clout, instances);
+    const found = wiring.byId.get(link);
+    const script = found && scriptOf(found.edge, name);
+    return script && (endOf(...script) === "target" ? found.target : found.source).host;
+  };
+}

@@ -1,0 +1,213 @@
+import { didYouMean, fail, Float, formatServiceRef, type Json } from "../../../../base/mod.ts";
+import type { Value, ValueMap, Workflow } from "../../../../clout/mod.ts";
+import { type Instance, type RunStep, topologicalOrder } from "../../../../plan/mod.ts";
+import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import type { Language } from "../../../services/packages/language.ts";
+import type { EvaluationPlace } from "../../../services/state/evaluation.ts";
+import { jsonToValue } from "../../../services/state/values.ts";
+import { isOrdering, placeOf, wire } from "../../../services/state/wiring.ts";
+import { prefixOf, type Scope, scriptOf, StepMaker, withoutNulls } from "./make_steps.ts";
+import type { RunRequest } from "./requests.ts";
+
+/** How many names a refusal lists. */
+const namedMax = 12;
+
+/** Returns the steps that a request means for a service as it is now; refuses what cannot be run. */
+export function makeSteps(
+  snapshot: ServiceSnapshot,
+  language: Language,
+  request: RunRequest,
+): RunStep[] {
+  const wiring = wire(snapshot.clout, snapshot.instances);
+  const maker = new StepMaker(snapshot, wiring, language);
+  const workflow = maker.workflow(request.name);
+  if (workflow === undefined) return [operationStep(snapshot, maker, request)];
+  if (request.instances?.length) {
+    fail("AGENT_RUN_INPUT", {
+      what: `Cannot run workflow "${workflow.name}" for some instances`,
+      why: "Its steps say for which instances they are",
+      fix: "Leave the instances out",
+    });
+  }
+  if (request.parallel !== undefined) {
+    fail("AGENT_RUN_INPUT", {
+      what: `Cannot run workflow "${workflow.name}" at ${request.parallel} instances at a time`,
+      why: "Each of its steps runs at all instances that it is for",
+      fix: "Leave out --parallel, or run an operation",
+    });
+  }
+  const inputs = workflowInputs(snapshot, workflow, request.inputs ?? {});
+  if (workflow.precondition !== undefined) {
+    const label = `workflow "${workflow.name}"`;
+    const scope: Scope = { inputs, prefix: prefixOf(workflow.name), path: "", depth: 0, label };
+    const { elsewhere, attributes, clout, instances } = snapshot;
+    const place: EvaluationPlace = {
+      ...{ clout, wiring, instances, attributes },
+      ...(elsewhere && { elsewhere }),
+      artifactPath: () => undefined,
+    };
+    const found = snapshot.evaluate(maker.bind(workflow.precondition, undefined, scope), place);
+    const isTrue = "value" in found && found.value === true;
+    if (!isTrue) {
+      fail("AGENT_RUN_REFUSED", {
+        what: `Cannot run ${label}: its precondition is not true`,
+        why: "waitsFor" in found
+          ? `It waits for ${found.waitsFor}`
+          : "problem" in found
+          ? found.problem
+          : undefined,
+        fix: `See how the service is: khutulun why ${formatServiceRef(snapshot.ref)}`,
+      });
+    }
+  }
+  return maker.workflowSteps(workflow, inputs);
+}
+
+/** Runs an operation of instances: what others depend on comes first, as at a deploy. */
+function operationStep(
+  snapshot: ServiceSnapshot,
+  maker: StepMaker,
+  { name, instances: named = [], inputs = {}, parallel = Infinity }: RunRequest,
+): RunStep {
+  const { clout } = snapshot;
+  const present = snapshot.instances.filter(({ want }) => want !== "absent");
+  const has = (each: Instance) => scriptOf(clout.vertexes.get(each.vertex)!, name) !== undefined;
+  for (const id of named) {
+    const found = present.find((each) => each.id === id);
+    if (found === undefined) refuseInstance(snapshot, id, present);
+    if (!has(found)) refuseName(snapshot, name, [found], ` for ${id}`);
+  }
+  const chosen = present.filter((each) =>
+    has(each) && (named.length === 0 || named.includes(each.id))
+  );
+  if (chosen.length === 0) refuseName(snapshot, name, present);
+  const values = new Map(
+    Object.entries(inputs).map(([input, value]) => {
+      if (/^[^=\0]+$/.test(input)) return [input, jsonToValue(value)] as const;
+      fail("AGENT_RUN_INPUT", { what: `"${input}" cannot be the name of a variable` });
+    }),
+  );
+  const scope = { inputs: new Map(), prefix: "", depth: 0, label: `"${name}"` };
+  const levels = inLevels(snapshot, chosen, /\.(stop|delete)$/.test(name));
+  const groups = levels.flatMap((level) => {
+    const size = Math.min(parallel, level.length);
+    return Array.from(
+      { length: Math.ceil(level.length / size) },
+      (_, at) => level.slice(at * size, (at + 1) * size),
+    );
+  });
+  return {
+    name,
+    activities: groups.map((group) => ({
+      tasks: maker.calls({ name, inputs: values }, group, { ...scope, path: name }),
+    })),
+    onSuccess: [],
+    onFailure: [],
+  };
+}
+
+/** Returns instances in groups: each depends on nothing but what is in groups before its own. */
+function inLevels(
+  { clout, instances }: ServiceSnapshot,
+  chosen: readonly Instance[],
+  isReversed: boolean,
+): Instance[][] {
+  const { outgoing } = wire(clout, instances);
+  const byId = new Map(instances.map((each) => [each.id, each]));
+  const needsOf = (id: string) =>
+    (outgoing.get(placeOf(byId.get(id)!)) ?? []).filter(isOrdering).map(({ target }) => target.id);
+  const depths = new Map<string, number>();
+  const wanted = new Set(chosen.map(({ id }) => id));
+  for (const id of topologicalOrder([...byId.keys()], needsOf).order) {
+    const below = Math.max(-1, ...needsOf(id).map((each) => depths.get(each) ?? -1));
+    // What is not meant passes on what it depends on.
+    depths.set(id, below + (wanted.has(id) ? 1 : 0));
+  }
+  const levels = Map.groupBy(chosen, ({ id }) => depths.get(id) ?? 0);
+  const order = [...levels.keys()].sort((a, b) => isReversed ? b - a : a - b);
+  return order.map((each) => levels.get(each)!);
+}
+
+function workflowInputs(
+  { clout }: ServiceSnapshot,
+  { name, inputs, inputTypes }: Workflow,
+  given: Readonly<Record<string, Json>>,
+): ValueMap {
+  const values = new Map<string, Value>([...clout.service.inputs, ...withoutNulls(inputs)]);
+  for (const [input, value] of Object.entries(given)) {
+    if (!inputs.has(input)) {
+      const names = [...inputs.keys()];
+      fail("AGENT_RUN_INPUT", {
+        what: `Workflow "${name}" has no input "${input}"`,
+        why: names.length > 0 ? `Its inputs are ${listed(names)}` : "It has no inputs",
+        fix: didYouMean(input, names),
+      });
+    }
+    values.set(input, typed(input, value, inputTypes?.get(input)));
+  }
+  for (const input of inputs.keys()) {
+    if (values.has(input)) continue;
+    fail("AGENT_RUN_INPUT", {
+      what: `Cannot run workflow "${name}" without its input "${input}"`,
+      fix: `Add: -i ${input}=VALUE`,
+    });
+  }
+  return values;
+}
+
+/** Reads what was typed as what the workflow declares. */
+function typed(input: string, value: Json, type = "string"): Value {
+  if (typeof value !== "string" || !["integer", "float", "boolean"].includes(type)) {
+    return jsonToValue(value);
+  }
+  if (type === "integer" && /^[+-]?\d+$/.test(value)) return BigInt(value);
+  if (type === "boolean" && /^(true|false)$/.test(value)) return value === "true";
+  if (type === "float" && value.trim() !== "" && !Number.isNaN(Number(value))) {
+    return new Float(Number(value));
+  }
+  fail("AGENT_RUN_INPUT", {
+    what: `Cannot take "${value}" as input "${input}": it must be of the type "${type}"`,
+  });
+}
+
+function refuseInstance(
+  { ref }: ServiceSnapshot,
+  id: string,
+  present: readonly Instance[],
+): never {
+  fail("AGENT_INSTANCE_UNKNOWN", {
+    what: `There is no instance "${id}" in service "${formatServiceRef(ref)}"`,
+    fix: didYouMean(id, present.map((each) => each.id)) ??
+      `See: khutulun instance list ${formatServiceRef(ref)}`,
+  });
+}
+
+function refuseName(
+  { ref, clout }: ServiceSnapshot,
+  name: string,
+  instances: readonly Instance[],
+  whose = "",
+): never {
+  const operations = new Set(instances.flatMap(({ vertex }) => {
+    const { interfaces } = clout.vertexes.get(vertex)!;
+    return [...interfaces].flatMap(([each, { operations }]) =>
+      [...operations].filter(([, { implementation }]) => implementation?.primary !== undefined)
+        .map(([operation]) => `${each}.${operation}`)
+    );
+  }));
+  const workflows = whose === "" ? (clout.service.workflows ?? []).map((each) => each.name) : [];
+  const names = [...operations, ...workflows];
+  const kinds = whose === "" ? "operation with a script, or workflow," : "operation with a script";
+  fail("AGENT_RUN_UNKNOWN", {
+    what: `Service "${formatServiceRef(ref)}" has no ${kinds} "${name}"${whose}`,
+    why: names.length > 0 ? `It has ${listed(names)}` : "It has none",
+    fix: names.length > 0
+      ? didYouMean(name, names)
+      : "Write a script in an interface of a node, or a workflow, into the template",
+  });
+}
+
+function listed(names: readonly string[]): string {
+  const named = names.slice(0, namedMax).map((each) => `"${each}"`).join(", ");
+  return names.length > namedMax ? `${named} and ${names.length - namedMax} more` : named;
+}

@@ -1,0 +1,252 @@
+import { fail } from "../../../../base/mod.ts";
+import {
+  type Activity,
+  type Interface,
+  type Value,
+  type ValueMap,
+  valueMapToJson,
+  valueToJson,
+  type Vertex,
+  type Workflow,
+  type WorkflowStep,
+} from "../../../../clout/mod.ts";
+import {
+  endOf,
+  type Instance,
+  type RunActivity,
+  type RunStep,
+  type RunTask,
+} from "../../../../plan/mod.ts";
+import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import type { Language } from "../../../services/packages/language.ts";
+import { placeOf, type Wiring } from "../../../services/state/wiring.ts";
+
+/** How deep workflows may be inside of each other. */
+const depthMax = 16;
+
+/** How many tasks a run may have. */
+const tasksMax = 10_000;
+
+/** What activities are written in. */
+export interface Scope {
+  readonly inputs: ValueMap;
+  /** What is before the names of the service that it is written in. */
+  readonly prefix: string;
+  /** Names the step among all of its run. */
+  readonly path: string;
+  readonly depth: number;
+  /** As people read it: `step "migrate" of workflow "upgrade"`. */
+  readonly label: string;
+}
+
+/** Makes what hosts are to do of the steps that a template has written. */
+export class StepMaker {
+  readonly #snapshot: ServiceSnapshot;
+  readonly #wiring: Wiring;
+  readonly #language: Pick<Language, "bind">;
+  #tasks = 0;
+
+  constructor(snapshot: ServiceSnapshot, wiring: Wiring, language: Pick<Language, "bind">) {
+    this.#snapshot = snapshot;
+    this.#wiring = wiring;
+    this.#language = language;
+  }
+
+  /** Returns the workflow of a name. */
+  workflow(name: string): Workflow | undefined {
+    return this.#snapshot.clout.service.workflows?.find((each) => each.name === name);
+  }
+
+  workflowSteps(workflow: Workflow, inputs: ValueMap, path = "", depth = 0): RunStep[] {
+    const prefix = prefixOf(workflow.name);
+    if (depth > depthMax) {
+      refuse(
+        `workflow "${workflow.name}"`,
+        `Workflows contain each other more than ${depthMax} deep`,
+      );
+    }
+    if (workflow.implementation !== undefined) {
+      refuse(
+        `workflow "${workflow.name}"`,
+        "It has an implementation, and only steps are supported",
+      );
+    }
+    return workflow.steps.map((step) => {
+      const label = `step "${step.name}" of workflow "${workflow.name}"`;
+      const scope = { inputs, prefix, path: `${path}${step.name}`, depth, label };
+      const instances = this.#instancesOf(step.target);
+      return {
+        name: step.name,
+        activities: [
+          ...this.#filter(step, instances, scope),
+          ...this.activities(step.activities, instances, scope, step.requirement),
+        ],
+        onSuccess: step.onSuccess,
+        onFailure: step.onFailure,
+      };
+    });
+  }
+
+  /** Returns what activities do for some instances, or for their relationships by a requirement. */
+  activities(
+    activities: readonly Activity[],
+    instances: readonly Instance[],
+    scope: Scope,
+    requirement?: string,
+  ): RunActivity[] {
+    return activities.flatMap((each, index) => {
+      const at = { ...scope, path: `${scope.path}.${index}` };
+      if (each.kind === "call_operation") {
+        return [{ tasks: this.calls(each, instances, at, requirement) }];
+      }
+      if (each.kind === "set_state") {
+        const tasks = instances.map((instance): RunTask => ({
+          ...this.#task(instance, at),
+          does: "set",
+          name: each.name,
+        }));
+        return [{ tasks }];
+      }
+      return this.#inner(each, instances, at);
+    });
+  }
+
+  /** Returns the tasks that run an operation; instances without a script for it have nothing to do. */
+  calls(
+    { name, inputs }: Pick<Activity, "name" | "inputs">,
+    instances: readonly Instance[],
+    scope: Scope,
+    requirement?: string,
+  ): RunTask[] {
+    return instances.flatMap((instance) => {
+      const vertex = this.#vertex(instance);
+      const task = (more: Partial<RunTask>): RunTask => ({
+        ...this.#task(instance, scope),
+        does: "call",
+        name,
+        ...(inputs.size > 0 && { inputs: valueMapToJson(this.#bindAll(inputs, vertex, scope)) }),
+        ...more,
+      });
+      if (requirement === undefined) return scriptOf(vertex, name) ? [task({})] : [];
+      const links = this.#wiring.outgoing.get(placeOf(instance)) ?? [];
+      return links.filter(({ edge }) => edge.name === requirement).flatMap((link) => {
+        const found = scriptOf(link.edge, name);
+        const { host } = found && endOf(...found) === "target" ? link.target : link.source;
+        return found ? [task({ id: `${scope.path}/${link.id}`, link: link.id, host })] : [];
+      });
+    });
+  }
+
+  /** Returns a value with what its calls mean at a node, or for the service as a whole. */
+  bind(value: Value, self: Vertex | undefined, { inputs, prefix, label }: Scope): Value {
+    const { clout } = this.#snapshot;
+    const bound = this.#language.bind(value, { clout, inputs, prefix, ...(self && { self }) });
+    if ("value" in bound) return bound.value;
+    refuse(label, "problem" in bound ? bound.problem : `A value waits for ${bound.waitsFor}`);
+  }
+
+  #filter({ filter }: WorkflowStep, instances: readonly Instance[], scope: Scope): RunActivity[] {
+    if (filter === undefined) return [];
+    const at = { ...scope, path: `${scope.path}.filter` };
+    const tasks = instances.map((instance): RunTask => ({
+      ...this.#task(instance, at),
+      does: "check",
+      name: "filter",
+      condition: valueToJson(this.bind(filter, this.#vertex(instance), scope)),
+      isFilter: true,
+    }));
+    return [{ tasks }];
+  }
+
+  /** Returns the steps of another workflow, after its precondition. */
+  #inner(
+    { kind, name, inputs }: Activity,
+    instances: readonly Instance[],
+    scope: Scope,
+  ): RunActivity[] {
+    const [first] = instances;
+    if (first === undefined) return [];
+    const self = this.#vertex(first);
+    const workflow = this.workflow(name) ??
+      (kind === "delegate"
+        ? this.workflow(`${self.id}.${name}`) ?? this.workflow(scope.prefix + name)
+        : undefined);
+    if (workflow === undefined) {
+      refuse(
+        scope.label,
+        `It has the workflow "${name}" run, and the service has no such workflow`,
+      );
+    }
+    const given = this.#bindAll(inputs, self, scope);
+    const known = new Map([
+      ...this.#snapshot.clout.service.inputs,
+      ...withoutNulls(workflow.inputs),
+    ]);
+    const inside = {
+      ...scope,
+      inputs: new Map([...known, ...given]),
+      prefix: prefixOf(workflow.name),
+    };
+    const path = `${scope.path}.`;
+    const check: RunTask | undefined = workflow.precondition === undefined ? undefined : {
+      ...this.#task(first, { ...scope, path: `${path}precondition` }),
+      does: "check",
+      name: `precondition of "${workflow.name}"`,
+      condition: valueToJson(this.bind(workflow.precondition, undefined, inside)),
+    };
+    const steps = this.workflowSteps(workflow, inside.inputs, path, scope.depth + 1);
+    return [...(check ? [{ tasks: [check] }] : []), { steps }];
+  }
+
+  #bindAll(values: ValueMap, self: Vertex, scope: Scope): ValueMap {
+    return new Map([...values].map(([name, value]) => [name, this.bind(value, self, scope)]));
+  }
+
+  #task({ id: instance, host }: Instance, { path, label }: Scope) {
+    if (++this.#tasks > tasksMax) refuse(label, `The run would have more than ${tasksMax} tasks`);
+    return { id: `${path}/${instance}`, instance, host };
+  }
+
+  #vertex({ vertex }: Instance): Vertex {
+    return this.#snapshot.clout.vertexes.get(vertex)!;
+  }
+
+  /** Returns the instances of a node template, or of those in a group. */
+  #instancesOf(target: string): Instance[] {
+    const { clout, instances } = this.#snapshot;
+    const group = clout.service.groups.find(({ name }) => name === target);
+    const names = new Set([target, ...group?.members ?? []]);
+    return instances.filter(({ vertex, want }) =>
+      want !== "absent" && names.has(clout.vertexes.get(vertex)?.name ?? "")
+    );
+  }
+}
+
+/** Returns the interface and name of an operation that has a script. */
+export function scriptOf(
+  { interfaces }: Pick<Vertex, "interfaces">,
+  name: string,
+): [Interface, string] | undefined {
+  const dot = name.lastIndexOf(".");
+  const [of, operation] = [interfaces.get(name.slice(0, dot)), name.slice(dot + 1)];
+  const isThere = of?.operations.get(operation)?.implementation?.primary !== undefined;
+  return isThere ? [of, operation] : undefined;
+}
+
+/** Inputs without a value are told apart by being absent. */
+export function withoutNulls(values: ValueMap): ValueMap {
+  return new Map([...values].filter(([, value]) => value !== null));
+}
+
+/** A service that stands in for a node has that one's name before all of its own. */
+export function prefixOf(workflow: string): string {
+  return workflow.slice(0, workflow.lastIndexOf(".") + 1);
+}
+
+function refuse(label: string, why: string): never {
+  fail("AGENT_RUN_REFUSED", {
+    what: `Cannot run ${label}`,
+    why,
+    fix: "Correct the template, then deploy it again",
+  });
+}

@@ -1,0 +1,71 @@
+import { formatDurationMs, problem } from "../../../../base/mod.ts";
+import type { RunTask } from "../../../../plan/mod.ts";
+import type { TaskResult } from "../../../../store/mod.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { RunState } from "./run_state.ts";
+import { tellRuns } from "./tell_runs.ts";
+
+/** How long a task waits for a value that is not known: it may be one that never comes. */
+const valueMsMax = 60_000;
+
+/** What this host does for one run: the results that it has written, and what it is doing at this moment. */
+export class OwnPart {
+  readonly active = new Set<string>();
+  readonly #context: DeployContext;
+  readonly #run: Pick<RunState, "ref" | "id">;
+  readonly #results: Record<string, TaskResult>;
+  /** Since when (monotonic) tasks wait for a value. */
+  readonly #waitingSince = new Map<string, number>();
+  #writing: Promise<void> = Promise.resolve();
+
+  private constructor(
+    context: DeployContext,
+    { ref, id }: RunState,
+    results: Readonly<Record<string, TaskResult>>,
+  ) {
+    this.#context = context;
+    this.#run = { ref, id };
+    this.#results = { ...results };
+  }
+
+  /** Takes up what an earlier life of the agent has written. */
+  static async read(context: DeployContext, run: RunState): Promise<OwnPart> {
+    const known = await context.store.runs.results(run.ref, run.id, context.host).read();
+    return new OwnPart(context, run, known?.tasks ?? {});
+  }
+
+  resultOf({ id }: RunTask): TaskResult | undefined {
+    return this.#results[id];
+  }
+
+  /** Has a task fail that has waited for a value for too long. */
+  unlessLate(task: RunTask, outcome: Omit<TaskResult, "at">): Omit<TaskResult, "at"> {
+    const nowMs = this.#context.clock.monotonicMs();
+    const sinceMs = this.#waitingSince.get(task.id) ?? nowMs;
+    this.#waitingSince.set(task.id, sinceMs);
+    if (outcome.state !== "waiting" || nowMs - sinceMs < valueMsMax) return outcome;
+    const found = problem("AGENT_VALUE_WRONG", {
+      what: `Cannot run "${task.name}" of ${task.instance}`,
+      why: `After ${formatDurationMs(valueMsMax)}, ${outcome.why}`,
+      fix: "Give the value by an input, or run first what sets it",
+    });
+    return { state: "failed", problem: found };
+  }
+
+  /** Writes what came of a task, and tells the others. Returns whether that was news. */
+  async write(task: RunTask, result: TaskResult | undefined): Promise<boolean> {
+    const { host, store } = this.#context;
+    const { ref, id } = this.#run;
+    const before = this.#results[task.id];
+    const isWaiting = result?.state === "waiting" && before?.state === "waiting";
+    if (isWaiting && before.why === result.why || !before && !result) return false;
+    if (result) this.#results[task.id] = result;
+    else delete this.#results[task.id];
+    this.#writing = this.#writing.catch(() => {}).then(() =>
+      store.runs.results(ref, id, host).write({ tasks: { ...this.#results } })
+    );
+    await this.#writing;
+    await tellRuns(this.#context, this.#run);
+    return true;
+  }
+}

@@ -1,0 +1,196 @@
+import {
+  fail,
+  formatServiceRef,
+  type JsonObject,
+  mapAtOnce,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { hasOperations, type RunStep, tasksOf } from "../../../../plan/mod.ts";
+import type { Random } from "../../../../ports/mod.ts";
+import { changeDocument, isConflict, type RunSpec } from "../../../../store/mod.ts";
+import { type Asking, knownAsker, type Progress } from "../../../runtime/context/progress.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import { findHost } from "../../../runtime/members/find_host.ts";
+import {
+  awayAmong,
+  requireService,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import { followRun } from "./follow_run.ts";
+import { makeSteps } from "./make_run.ts";
+import type { RunChange, RunRequest, RunView } from "./requests.ts";
+import { hostNames, refuseOlder } from "./run_hosts.ts";
+import { type RunNotes, runNotes } from "./run_notes.ts";
+import { readRun, RunState } from "./run_state.ts";
+import { snapshotWithLeft } from "./task_runner.ts";
+import { tellRuns } from "./tell_runs.ts";
+
+const idBytes = 4;
+
+/** How many documents are read at the same time. */
+const readsMax = 16;
+
+/** How many runs of a service may be there: they go an hour after their end. */
+const runsMax = 500;
+
+/** Takes requests to carry out something once. The hosts of its instances do it. */
+export class RunDesk {
+  readonly #context: DeployContext;
+  readonly #random: Random;
+
+  constructor(context: DeployContext, random: Random) {
+    this.#context = context;
+    this.#random = random;
+  }
+
+  /** Begins a run, and returns it as it is by then. */
+  async begin(ref: ServiceRef, request: RunRequest & Asking): Promise<RunView> {
+    const { language, membership, store } = this.#context;
+    const state = await requireService(store, ref, membership, "newest");
+    if (state.graph === undefined || state.asked?.spec.deleting) {
+      fail("AGENT_RUN_REFUSED", {
+        what: `Cannot run "${request.name}" of service "${formatServiceRef(ref)}"`,
+        why: state.graph
+          ? "The service is being deleted"
+          : "Nothing of the service has started yet",
+        fix: `See: khutulun why ${formatServiceRef(ref)}`,
+      });
+    }
+    const steps = makeSteps(await snapshotWithLeft(this.#context, state), language, request);
+    const forgotten = await this.#hostsOf(request.forget);
+    const spec = {
+      name: request.name,
+      asked: askedNow(this.#context, request.by),
+      inputs: (request.inputs ?? {}) as JsonObject,
+      steps,
+      ...(forgotten.length > 0 && { forgotten }),
+    };
+    if (request.dryRun) return await this.#plan(ref, spec);
+    await refuseOlder(store, steps, forgotten);
+    const id = this.#random.bytes(idBytes).toHex();
+    await this.write(ref, id, spec, request.by);
+    return await this.get(ref, id);
+  }
+
+  /** Makes a run, unless there is one of this id. Returns whether it did. */
+  async write(
+    ref: ServiceRef,
+    id: string,
+    spec: RunSpec<readonly RunStep[]>,
+    by?: string,
+  ): Promise<boolean> {
+    const { recorder, store } = this.#context;
+    if ((await store.runs.list(ref)).length >= runsMax) {
+      fail("AGENT_RUN_REFUSED", {
+        what: `Cannot run "${spec.name}" of service "${formatServiceRef(ref)}" yet`,
+        why: `${runsMax} runs of it are kept, each for an hour after its end`,
+        fix: "Wait, or run less often",
+      });
+    }
+    const hosts = new Set(tasksOf(spec.steps).map(({ host }) => host));
+    try {
+      await store.runs.prepare(ref, id, [...hosts]);
+      await store.runs.of(ref, id).write(spec as unknown as RunSpec, 0);
+    } catch (error) {
+      if (!isConflict(error)) throw error;
+      return false;
+    }
+    const { name, asked: { why } } = spec;
+    const askedBy = knownAsker(by);
+    await recorder.record({
+      ref,
+      type: "run-begun",
+      by,
+      data: { run: id, name, ...(why !== undefined && { why }), ...(askedBy && { askedBy }) },
+    });
+    await tellRuns(this.#context, { ref, id });
+    return true;
+  }
+
+  /** Returns the runs of a service that are kept, oldest first. */
+  async list(ref: ServiceRef): Promise<RunView[]> {
+    const { membership, store } = this.#context;
+    await requireService(store, ref, membership);
+    const nameOf = await hostNames(this.#context.store);
+    const ids = await store.runs.list(ref);
+    const runs = await mapAtOnce(ids, readsMax, (id) => readRun(store, ref, id));
+    return runs.flatMap((run) => run ? [run.view(nameOf)] : [])
+      .sort((a, b) => a.at < b.at ? -1 : a.at > b.at ? 1 : 0);
+  }
+
+  /** Returns what is to be said of runs for whoever asks how the service is. */
+  async notes({ ref, graph }: ServiceState): Promise<RunNotes> {
+    if (graph === undefined || !hasOperations(graph.spec.clout)) return { lines: [] };
+    const { membership, store } = this.#context;
+    const ids = await store.runs.list(ref);
+    if (ids.length === 0) return { lines: [] };
+    const runs = await mapAtOnce(ids, readsMax, (id) => readRun(store, ref, id));
+    return runNotes(runs.filter((each) => each !== undefined), {
+      nameOf: await hostNames(this.#context.store),
+      isAway: (host) => awayAmong([host], membership).length > 0,
+    });
+  }
+
+  async get(ref: ServiceRef, id: string): Promise<RunView> {
+    return (await this.#read(ref, id)).view(await hostNames(this.#context.store));
+  }
+
+  /** Yields how a run goes, until it is over. */
+  async *follow(ref: ServiceRef, id: string, signal: AbortSignal): AsyncIterable<Progress> {
+    const nameOf = await hostNames(this.#context.store);
+    yield* followRun(
+      this.#context,
+      ref,
+      async () => (await this.#read(ref, id)).view(nameOf),
+      signal,
+    );
+  }
+
+  /** Leaves out hosts that do not come back, or begins nothing more of a run. */
+  async change(ref: ServiceRef, id: string, change: RunChange & Asking): Promise<RunView> {
+    const run = await this.#read(ref, id);
+    if (run.isOver) {
+      fail("AGENT_RUN_REFUSED", {
+        what: `Cannot change run "${id}" of service "${formatServiceRef(ref)}": it is over`,
+        fix: `Run it again: khutulun service run ${formatServiceRef(ref)} ${run.spec.name}`,
+      });
+    }
+    const hosts = await this.#hostsOf(change.forget);
+    const now = askedNow(this.#context, change.by);
+    await changeDocument(this.#context.store.runs.of(ref, id), (before) =>
+      before && {
+        ...before,
+        ...(hosts.length > 0 && {
+          forgotten: [...new Set([...before.forgotten ?? [], ...hosts])],
+        }),
+        ...(change.cancel && { cancelled: now }),
+      });
+    await tellRuns(this.#context, { ref, id });
+    return await this.get(ref, id);
+  }
+
+  async #read(ref: ServiceRef, id: string): Promise<RunState> {
+    const { membership, store } = this.#context;
+    const run = await readRun(store, ref, id);
+    if (run) return run;
+    await requireService(store, ref, membership);
+    fail("AGENT_RUN_UNKNOWN", {
+      what: `Service "${formatServiceRef(ref)}" has no run "${id}"`,
+      why: "The newest 20 and those younger than an hour are kept",
+      fix: `See: khutulun service runs ${formatServiceRef(ref)}`,
+    });
+  }
+
+  async #plan(ref: ServiceRef, spec: RunSpec<readonly RunStep[]>): Promise<RunView> {
+    const { host } = this.#context;
+    const writer = { host, boot: "" };
+    const document = { format: 1, kind: "run", generation: 1, epoch: 1, writer };
+    const run = new RunState(ref, "", { ...document, spec: spec as unknown as RunSpec }, new Map());
+    return { ...run.view(await hostNames(this.#context.store)), state: "planned" };
+  }
+
+  async #hostsOf(names: readonly string[] = []): Promise<string[]> {
+    return await Promise.all(names.map((each) => findHost(this.#context.store, each)));
+  }
+}

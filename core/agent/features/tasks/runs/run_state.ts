@@ -1,0 +1,143 @@
+import { type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  isEnded,
+  progressOf,
+  type RunStep,
+  type RunTask,
+  tasksOf,
+  type TaskState,
+} from "../../../../plan/mod.ts";
+import type {
+  ResultsSpec,
+  RunSpec,
+  StateDocument,
+  Store,
+  TaskResult,
+} from "../../../../store/mod.ts";
+import type { RunTaskView, RunView } from "./requests.ts";
+
+/** A run as the state has it: what is to be done, and what each host has made of it. */
+export class RunState {
+  readonly spec: RunSpec<readonly RunStep[]>;
+  readonly tasks: readonly RunTask[];
+  readonly #results = new Map<string, { readonly host: string; readonly result: TaskResult }>();
+
+  constructor(
+    readonly ref: ServiceRef,
+    readonly id: string,
+    document: StateDocument<RunSpec>,
+    results: ReadonlyMap<string, ResultsSpec>,
+  ) {
+    this.spec = document.spec as unknown as RunSpec<readonly RunStep[]>;
+    this.tasks = tasksOf(this.spec.steps);
+    for (const [host, { tasks }] of results) {
+      for (const [task, result] of Object.entries(tasks)) {
+        if (!isEnded(this.#results.get(task)?.result.state)) {
+          this.#results.set(task, { host, result });
+        }
+      }
+    }
+  }
+
+  /** Returns the host that is to do a task, or does it. */
+  hostOf({ id, host }: RunTask): string {
+    return this.#results.get(id)?.host ?? this.spec.moved?.[id] ?? host;
+  }
+
+  resultOf({ id }: RunTask): TaskResult | undefined {
+    return this.#results.get(id)?.result;
+  }
+
+  stateOf(task: RunTask): TaskState | undefined {
+    const state = this.resultOf(task)?.state;
+    if (isEnded(state)) return state;
+    if (this.spec.forgotten?.includes(this.hostOf(task))) return "skipped";
+    return this.spec.cancelled && state !== "running" ? "skipped" : state;
+  }
+
+  get progress() {
+    return progressOf(this.spec.steps, (task) => this.stateOf(task));
+  }
+
+  /** Whether nothing of it will change any more. */
+  get isOver(): boolean {
+    return this.progress.state !== "running";
+  }
+
+  view(nameOf: (host: string) => string = (host) => host): RunView {
+    const { name, asked, inputs, cancelled } = this.spec;
+    const { state, leftOut } = this.progress;
+    const isStopped = cancelled !== undefined && state !== "running";
+    const found = state === "failed" ? this.#problem(nameOf) : undefined;
+    return {
+      id: this.id,
+      ref: this.ref,
+      name,
+      state: isStopped ? "cancelled" : state,
+      at: asked.at,
+      by: asked.by,
+      ...(asked.why !== undefined && { why: asked.why }),
+      inputs,
+      tasks: this.tasks.map((task) => this.#viewTask(task, leftOut.has(task.id), nameOf)),
+      ...(found && { problem: found }),
+    };
+  }
+
+  #viewTask(task: RunTask, isLeftOut: boolean, nameOf: (host: string) => string): RunTaskView {
+    const result = this.resultOf(task);
+    const host = this.hostOf(task);
+    const state = this.stateOf(task);
+    const isForgotten = state === "skipped" && !isEnded(result?.state) && !this.spec.cancelled;
+    const why = isForgotten
+      ? `host "${nameOf(host)}" is not waited for`
+      : result?.problem?.why ?? result?.problem?.what ?? result?.why;
+    const { at, tookMs, outputs } = result ?? {};
+    return {
+      id: task.id,
+      instance: task.instance,
+      host: nameOf(host),
+      what: whatOf(task),
+      state: isLeftOut ? "skipped" : state ?? "waiting",
+      ...(at !== undefined && { at }),
+      ...(tookMs !== undefined && { tookMs }),
+      ...(why !== undefined && { why }),
+      ...(outputs && { outputs }),
+    };
+  }
+
+  /** Returns why it has failed: the first failure that no step is there for. */
+  #problem(nameOf: (host: string) => string): Problem {
+    const failed = this.tasks.find((task) => this.stateOf(task) === "failed");
+    const result = failed && this.resultOf(failed);
+    const host = failed && nameOf(this.hostOf(failed));
+    return problem("AGENT_RUN_FAILED", {
+      what: failed
+        ? `"${whatOf(failed)}" failed for ${failed.instance} on host "${host}"`
+        : `"${this.spec.name}" failed`,
+      where: { ...(host && { host }), ...(failed && { subject: failed.instance }) },
+      why: result?.problem?.why ?? result?.problem?.what,
+      fix: result?.problem?.fix ?? "Correct the cause, then run it again",
+    });
+  }
+}
+
+/** Says in a few words what a task does. */
+export function whatOf({ does, name }: RunTask): string {
+  return does === "set" ? `state is ${name}` : name;
+}
+
+/** Reads a run; nothing where there is none. */
+export async function readRun(
+  store: Store,
+  ref: ServiceRef,
+  id: string,
+): Promise<RunState | undefined> {
+  const document = await store.runs.of(ref, id).newest();
+  if (document === undefined) return undefined;
+  const steps = document.spec.steps as unknown as readonly RunStep[];
+  const hosts = [
+    ...tasksOf(steps).map(({ host }) => host),
+    ...Object.values(document.spec.moved ?? {}),
+  ];
+  return new RunState(ref, id, document, await store.runs.resultsOf(ref, id, hosts));
+}

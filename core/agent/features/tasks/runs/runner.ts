@@ -1,0 +1,344 @@
+import {
+  formatServiceRef,
+  RecentlyUsed,
+  sameJson,
+  type ServiceRef,
+  toProblem,
+} from "../../../../base/mod.ts";
+import { hasOperations, isEnded, type RunTask } from "../../../../plan/mod.ts";
+import { changeDocument } from "../../../../store/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import { instancesOf, type ServiceState } from "../../../services/state/service_state.ts";
+import { hostsNow } from "./hosts_now.ts";
+import { OwnPart } from "./own_part.ts";
+import { pruneRuns } from "./prune_runs.ts";
+import { readRun, type RunState, whatOf } from "./run_state.ts";
+import type { TaskRunner } from "./task_runner.ts";
+import { runIn } from "./tell_runs.ts";
+
+/** How soon it is looked again for what other hosts have done, where no word of it comes; longer each time. */
+const againMinMs = 5_000;
+const againMaxMs = 60_000;
+
+/** How many scripts run on this host at a time. */
+const tasksAtOnceMax = 16;
+
+/** Of how many runs it is known that they are over. */
+const overMax = 10_000;
+
+/** Of how many services runs are known by name, and how many of each. */
+const heardOfMax = 1_000;
+const namedMax = 20;
+
+interface Look {
+  readonly ref: ServiceRef;
+  isAgain: boolean;
+  waitedMs: number;
+  cancelTimer?: () => void;
+}
+
+/**
+ * Does this host's part of each run: a task of an instance here, as soon as those before it have ended, wherever that was. Nobody
+ * leads; what came of a task is in the state before anything follows from it.
+ */
+export class Runner {
+  readonly #context: DeployContext;
+  readonly #tasks: TaskRunner;
+  readonly #isolation: Pick<Isolation, "problem" | "onLifted">;
+  readonly #looks = new Map<string, Look>();
+  readonly #parts = new Map<string, OwnPart>();
+  /** Since when (monotonic) runs are known to be over. */
+  readonly #over = new RecentlyUsed<number>({ entriesMax: overMax });
+  /** Runs that others have named: a listing may not show them yet. */
+  readonly #heardOf = new RecentlyUsed<readonly string[]>({ entriesMax: heardOfMax });
+  /** Services that have something to run, as far as passes have told. */
+  readonly #concerned = new Map<string, ServiceRef>();
+  /** Instances that a script of a run is busy with. */
+  readonly #busy = new Set<string>();
+  readonly #working = new Set<Promise<void>>();
+  #signal = AbortSignal.abort();
+
+  constructor(
+    context: DeployContext,
+    tasks: TaskRunner,
+    isolation: Pick<Isolation, "problem" | "onLifted">,
+  ) {
+    this.#context = context;
+    this.#tasks = tasks;
+    this.#isolation = isolation;
+  }
+
+  /** Works until the signal is given. A script that runs by then is ended, and begun again by the agent's next life. */
+  async run(signal: AbortSignal): Promise<void> {
+    this.#signal = signal;
+    const stopListening = this.#context.bus.listen((each) => {
+      if (each.kind !== "observed" && each.kind !== "graph") return;
+      if (!this.#concerned.has(formatServiceRef(each.ref))) return;
+      if (each.kind === "graph") void this.#forgetGone(each.ref).catch(() => {});
+      const id = each.kind === "observed" ? runIn(each.host) : undefined;
+      if (id !== undefined) this.#hearOf(each.ref, id);
+      this.look(each.ref);
+    });
+    const stopLifted = this.#isolation.onLifted(() => {
+      for (const ref of this.#concerned.values()) this.look(ref);
+    });
+    for (const ref of this.#concerned.values()) this.look(ref);
+    this.#work(() => this.#tidy().catch(() => {}));
+    await new Promise<void>((resolve) => {
+      if (signal.aborted) resolve();
+      signal.addEventListener("abort", () => resolve(), { once: true });
+    });
+    stopListening();
+    stopLifted();
+    for (const look of this.#looks.values()) look.cancelTimer?.();
+    while (this.#working.size > 0) await Promise.all(this.#working);
+  }
+
+  /** Is told of a service each time that it is gone over. */
+  see({ ref, graph, instances }: ServiceState): void {
+    const key = formatServiceRef(ref);
+    const isHere = instances.some(({ host }) => host === this.#context.host) ||
+      // It has begun something of a run, and says what has come of that.
+      [...this.#parts.keys()].some((each) => each.startsWith(`${key} `));
+    if (!isHere || !graph || !hasOperations(graph.spec.clout)) return void this.#forget(key);
+    this.#concerned.set(key, ref);
+    this.look(ref);
+  }
+
+  #hearOf(ref: ServiceRef, id: string): void {
+    const key = formatServiceRef(ref);
+    const others = (this.#heardOf.get(key) ?? []).filter((each) => each !== id);
+    this.#heardOf.set(key, [...others, id].slice(-namedMax));
+  }
+
+  /** Looks soon whether there is anything to do for a service. */
+  look(ref: ServiceRef): void {
+    const key = formatServiceRef(ref);
+    if (this.#signal.aborted || this.#isolation.problem) return;
+    const known = this.#looks.get(key);
+    if (known) {
+      known.isAgain = true;
+      known.waitedMs = 0;
+      if (known.cancelTimer) this.#begin(ref, known);
+      return;
+    }
+    const look = { ref, isAgain: true, waitedMs: 0 };
+    this.#looks.set(key, look);
+    this.#begin(ref, look);
+  }
+
+  #forget(key: string): void {
+    this.#concerned.delete(key);
+    for (const each of this.#parts.keys()) if (each.startsWith(`${key} `)) this.#parts.delete(each);
+    this.#looks.get(key)?.cancelTimer?.();
+    this.#looks.delete(key);
+  }
+
+  async #forgetGone(ref: ServiceRef): Promise<void> {
+    if (await this.#context.store.graph(ref).listed() === undefined) {
+      this.#forget(formatServiceRef(ref));
+    }
+  }
+
+  /**
+   * Removes what scripts of runs have left here that are no more. Others were cut short with the agent: where their instances have moved
+   * since, those hosts wait for this one to give its tasks up.
+   */
+  async #tidy(): Promise<void> {
+    const { files, options, store } = this.#context;
+    const above = `${options.own}/runs`;
+    if (await files.stat(above) === undefined) return;
+    for (const name of await files.list(above)) {
+      const [namespace, service, id] = name.split(".");
+      const ref = { namespace, service };
+      // A listing may not show it yet.
+      const run = await readRun(store, ref, id);
+      if (run === undefined) await removeFolder(files, `${above}/${name}`);
+      else if (!run.isOver) {
+        await this.#partOf(run);
+        this.#concerned.set(formatServiceRef(ref), ref);
+        this.look(ref);
+      }
+    }
+  }
+
+  #begin(ref: ServiceRef, look: Look): void {
+    look.cancelTimer?.();
+    look.cancelTimer = undefined;
+    this.#work(async () => {
+      let isOpen = false;
+      while (look.isAgain && !this.#signal.aborted) {
+        look.isAgain = false;
+        isOpen = await this.#lookAt(ref).catch((error) => this.#note(error, ref));
+      }
+      if (this.#signal.aborted) return;
+      if (!isOpen) return void this.#looks.delete(formatServiceRef(ref));
+      look.waitedMs = Math.min(Math.max(againMinMs, look.waitedMs * 2), againMaxMs);
+      look.cancelTimer = this.#after(look.waitedMs, () => {
+        look.isAgain = true;
+        this.#begin(ref, look);
+      });
+    });
+  }
+
+  #work(work: () => Promise<void>): void {
+    const working = work().finally(() => this.#working.delete(working));
+    this.#working.add(working);
+  }
+
+  #after(durationMs: number, callback: () => void): () => void {
+    const cancelled = new AbortController();
+    const signal = AbortSignal.any([this.#signal, cancelled.signal]);
+    this.#context.clock.sleep(durationMs, signal).then(callback, () => {});
+    return () => cancelled.abort();
+  }
+
+  /** Goes over the runs of a service. Returns whether any of them is under way. */
+  async #lookAt(ref: ServiceRef): Promise<boolean> {
+    const { clock, store } = this.#context;
+    const listed = await store.runs.list(ref);
+    const ids = new Set([...listed, ...this.#heardOf.get(formatServiceRef(ref)) ?? []]);
+    let isOpen = false;
+    for (const id of ids) {
+      const key = keyOf(ref, id);
+      if (this.#over.get(key) !== undefined) continue;
+      const run = await readRun(store, ref, id);
+      if (run === undefined) continue;
+      if (run.isOver && !this.#parts.get(key)?.active.size) await this.#end(run);
+      else {
+        isOpen = true;
+        await this.#advance(run);
+      }
+    }
+    const known = listed.map((id) => [id, this.#over.get(keyOf(ref, id))] as const);
+    await pruneRuns(store, ref, known, clock.monotonicMs());
+    return isOpen;
+  }
+
+  async #advance(run: RunState): Promise<void> {
+    const { host, store } = this.#context;
+    const { due } = run.progress;
+    if (due.length === 0) return;
+    const part = await this.#partOf(run);
+    const graph = await store.graph(run.ref).listed();
+    const hostOf = graph && hostsNow(graph.spec.clout, instancesOf(graph));
+    const moved: Record<string, string> = {};
+    for (const task of due) {
+      const now = hostOf?.(task);
+      const owner = run.hostOf(task);
+      const hasMoved = now !== undefined && now !== owner;
+      if (hasMoved && now === host && run.resultOf(task) === undefined) moved[task.id] = host;
+      if (owner !== host || hasMoved && part.resultOf(task) === undefined) continue;
+      this.#take(run, task, part);
+    }
+    if (Object.keys(moved).length === 0) return;
+    // Its old host looks for this after it has noted that it begins, and this one for that note: one of them gives way.
+    await changeDocument(store.runs.of(run.ref, run.id), (before) => {
+      const known = { ...before?.moved, ...moved };
+      return before && !sameJson(known, before.moved ?? {})
+        ? { ...before, moved: known }
+        : undefined;
+    });
+    this.look(run.ref);
+  }
+
+  /** Begins a task, unless it is being done, or its instance is busy with another. */
+  #take(run: RunState, task: RunTask, part: OwnPart): void {
+    const instance = `${formatServiceRef(run.ref)}/${task.instance}`;
+    if (part.active.has(task.id) || this.#busy.has(instance)) return;
+    if (this.#busy.size >= tasksAtOnceMax) return;
+    part.active.add(task.id);
+    this.#busy.add(instance);
+    this.#work(async () => {
+      let isNews = false;
+      try {
+        isNews = await this.#do(run, task, part);
+      } catch (error) {
+        this.#note(error, run.ref);
+      }
+      part.active.delete(task.id);
+      this.#busy.delete(instance);
+      // Others may have waited for their turn.
+      if (isNews) { for (const { ref } of [...this.#looks.values()]) this.look(ref); }
+    });
+  }
+
+  /** Does a task. Returns whether anything is otherwise now. */
+  async #do(run: RunState, task: RunTask, part: OwnPart): Promise<boolean> {
+    const { clock, store, host } = this.#context;
+    const at = () => timeText(clock.nowMs());
+    const before = part.resultOf(task);
+    // It has ended, and the state has refused to take that: only this is done again.
+    if (isEnded(before?.state)) return await part.write(task, before);
+    const prepared = await this.#tasks.prepare(run, task);
+    if (prepared === "elsewhere") return await part.write(task, undefined);
+    if ("outcome" in prepared) {
+      const outcome = part.unlessLate(task, prepared.outcome);
+      return await part.write(task, { ...outcome, at: at() });
+    }
+    if (before?.state !== "running") {
+      await part.write(task, { state: "running", at: at() });
+      const now = await store.runs.of(run.ref, run.id).newest();
+      const owner = now?.spec.moved?.[task.id] ?? task.host;
+      if (now === undefined || owner !== host || now.spec.cancelled) {
+        return await part.write(task, undefined);
+      }
+    }
+    const sinceMs = clock.monotonicMs();
+    const outcome = await prepared.begin(this.#signal);
+    // What was cut short with the agent is noted as running: its next life begins it again.
+    if (this.#signal.aborted && outcome.state !== "done") return false;
+    const tookMs = Math.round(clock.monotonicMs() - sinceMs);
+    const { ref, id } = run;
+    const text = `${whatOf(task)} of ${task.instance}: ${outcome.state}`;
+    this.#context.logger.log("info", text, { ...ref, run: id });
+    return await part.write(task, { ...outcome, at: at(), tookMs });
+  }
+
+  async #partOf(run: RunState): Promise<OwnPart> {
+    const key = keyOf(run.ref, run.id);
+    const known = this.#parts.get(key);
+    if (known) return known;
+    const part = await OwnPart.read(this.#context, run);
+    this.#parts.set(key, part);
+    return part;
+  }
+
+  /** Takes note that a run is over; the host that did its last task tells of it. */
+  async #end(run: RunState): Promise<void> {
+    const { clock, files, host, recorder } = this.#context;
+    const key = keyOf(run.ref, run.id);
+    const hadPart = this.#parts.delete(key);
+    this.#over.set(key, clock.monotonicMs());
+    await removeFolder(files, this.#tasks.folderOf(run));
+    const last = run.tasks.filter((task) => run.resultOf(task)).at(-1);
+    if (!hadPart || last === undefined || run.hostOf(last) !== host) return;
+    const { name, state, problem } = run.view();
+    await recorder.record({
+      ref: run.ref,
+      type: "run-ended",
+      data: { run: run.id, name, state, ...(problem && { why: problem.why ?? problem.what }) },
+    });
+  }
+
+  #note(error: unknown, ref: ServiceRef): true {
+    const { what, why } = toProblem(error, "go over the runs of a service");
+    this.#context.logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
+    return true;
+  }
+}
+
+function keyOf(ref: ServiceRef, id: string): string {
+  return `${formatServiceRef(ref)} ${id}`;
+}
+
+/** Removes a folder with the scripts of a run. */
+async function removeFolder(files: DeployContext["files"], path: string): Promise<void> {
+  const info = await files.stat(path);
+  if (info === undefined) return;
+  if (info.kind !== "directory") return await files.remove(path);
+  for (const name of await files.list(path)) await removeFolder(files, `${path}/${name}`);
+  await files.removeDirectory(path);
+}

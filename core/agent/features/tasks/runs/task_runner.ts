@@ -1,0 +1,259 @@
+import {
+  type JsonObject,
+  type Problem,
+  problem,
+  ProblemError,
+  sameJson,
+  toProblem,
+} from "../../../../base/mod.ts";
+import { jsonToValue, type Vertex } from "../../../../clout/mod.ts";
+import type { RunTask, Step } from "../../../../plan/mod.ts";
+import type { HostFacts } from "../../../../plugin/mod.ts";
+import type { LeftOfInstance, TaskResult } from "../../../../store/mod.ts";
+import { runStep } from "../../../engine/execute/effects.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import { ItemValues } from "../../../services/items/item_values.ts";
+import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import { leftOf, readLeft, withLeft } from "../../../services/items/left_values.ts";
+import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
+import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
+import { wire } from "../../../services/state/wiring.ts";
+import { hostsNow } from "./hosts_now.ts";
+import type { Leavings } from "./leavings.ts";
+import { scriptOf } from "./make_steps.ts";
+import type { RunState } from "./run_state.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import { doneFile, readOutputs, scriptSteps } from "./script_steps.ts";
+
+type Outcome = Omit<TaskResult, "at" | "tookMs">;
+
+/** What is known of a task before it begins. */
+export type Prepared =
+  /** There is nothing to do, or not yet. */
+  | { readonly outcome: Outcome }
+  /** Its instance is on another host now: that one does it. */
+  | "elsewhere"
+  | { readonly begin: (signal: AbortSignal) => Promise<Outcome> };
+
+/** Outputs that can be variables of later scripts. */
+const variableName = /^[A-Za-z_]\w*$/;
+
+/** Does the tasks of runs that are this host's. */
+export class TaskRunner {
+  readonly #context: DeployContext;
+  readonly #leavings: Leavings;
+
+  constructor(context: DeployContext, leavings: Leavings) {
+    this.#context = context;
+    this.#leavings = leavings;
+  }
+
+  /** Returns the folder of a run on its host. */
+  folderOf({ ref, id }: Pick<RunState, "ref" | "id">): string {
+    return `${this.#context.options.own}/runs/${ref.namespace}.${ref.service}.${id}`;
+  }
+
+  /** Finds out what a task is to do. Nothing is changed by then. */
+  async prepare(run: RunState, task: RunTask): Promise<Prepared> {
+    try {
+      const { store, membership } = this.#context;
+      const state = await readServiceState(store, run.ref, membership);
+      const snapshot = state.graph && await snapshotWithLeft(this.#context, state);
+      const instance = snapshot?.instances.find(({ id, want }) =>
+        id === task.instance && want !== "absent"
+      );
+      if (snapshot === undefined || instance === undefined) {
+        return { outcome: { state: "skipped", why: `${task.instance} no longer exists` } };
+      }
+      const at = hostsNow(snapshot.clout, snapshot.instances)(task);
+      const isElsewhere = at !== undefined && at !== this.#context.host;
+      if (isElsewhere && !await this.#isDone(run, task)) return "elsewhere";
+      if (task.does === "set") {
+        const set = (before?: LeftOfInstance) => ({ ...before, state: task.name });
+        return {
+          begin: async () => {
+            await this.#leavings.change(run.ref, instance, set);
+            return { state: "done" };
+          },
+        };
+      }
+      const known = new ItemValues(snapshot, this.#hostFacts(snapshot));
+      if (task.does === "check") return { outcome: check(known, instance, task) };
+      return this.#prepareCall(run, task, { known, instance, snapshot });
+    } catch (error) {
+      if (error instanceof ProblemError && error.problem.code.startsWith("STATE_")) throw error;
+      return { outcome: failed(error, task) };
+    }
+  }
+
+  /** Whether a script has succeeded here in an earlier life of the agent. */
+  async #isDone(run: RunState, task: RunTask): Promise<boolean> {
+    const info = await this.#context.files.stat(`${this.#folderOfTask(run, task)}/${doneFile}`);
+    return info !== undefined;
+  }
+
+  #folderOfTask(run: RunState, task: RunTask): string {
+    return `${this.folderOf(run)}/${folderName(task.id)}`;
+  }
+
+  #prepareCall(
+    run: RunState,
+    task: RunTask,
+    { known, instance, snapshot }: {
+      readonly known: ItemValues;
+      readonly instance: ServiceSnapshot["instances"][number];
+      readonly snapshot: ServiceSnapshot;
+    },
+  ): Prepared {
+    const vertex = snapshot.clout.vertexes.get(instance.vertex);
+    const link = task.link === undefined
+      ? undefined
+      : wire(snapshot.clout, snapshot.instances).byId.get(task.link);
+    const owner = task.link === undefined ? vertex : link?.edge;
+    const found = owner && withInputs(owner, task);
+    if (found === undefined) {
+      const why = "the service was changed, and has no script for it now";
+      return { outcome: { state: "skipped", why } };
+    }
+    const ends = link && endsAsInputs(link, snapshot.addresses);
+    const { operations, waitsFor, problem: why } = known.operations(
+      instance,
+      found,
+      () => true,
+      ends,
+    );
+    if (why !== undefined) return { outcome: { state: "failed", problem: wrongValue(task, why) } };
+    if (waitsFor !== undefined) return { outcome: { state: "waiting", why: waitsFor } };
+    const operation = operations![task.name];
+    const given = known.attributes(instance).outputs as JsonObject | undefined;
+    const earlier = Object.entries(given ?? {}).filter(([name]) => variableName.test(name));
+    const inputs = { ...Object.fromEntries(earlier), ...operation.inputs };
+    const folder = this.#folderOfTask(run, task);
+    const steps = scriptSteps(task.link ?? task.instance, task.name, folder, {
+      files: operation.files,
+      inputs,
+    });
+    return {
+      begin: async (signal) => {
+        try {
+          const outputs = await this.#carryOut(steps, folder, signal);
+          if (Object.keys(outputs).length === 0) return { state: "done" };
+          if (link === undefined) await this.#keep(run, instance, outputs, given ?? {});
+          return { state: "done", outputs };
+        } catch (error) {
+          return withoutFolder(failed(error, task), folder);
+        }
+      },
+    };
+  }
+
+  /** Runs a script, and returns what it has given. */
+  async #carryOut(
+    steps: readonly Step[],
+    folder: string,
+    signal: AbortSignal,
+  ): Promise<Record<string, string>> {
+    const { files, options, processes, stateFiles } = this.#context;
+    const ports = { files, processes, host: options.hostName, artifacts: stateFiles };
+    for (const step of steps) await runStep(step, ports, signal);
+    return readOutputs(await files.readText(`${folder}/${doneFile}`));
+  }
+
+  /** Has outputs become attributes of their instance. */
+  #keep(
+    { ref }: RunState,
+    instance: ServiceSnapshot["instances"][number],
+    outputs: Readonly<Record<string, string>>,
+    now: JsonObject,
+  ): Promise<void> {
+    return this.#leavings.change(ref, instance, (before) => {
+      const entries = Object.entries(outputs).map(([name, value]) => {
+        const earlier = before?.outputs?.[name];
+        const isOfRun = earlier !== undefined && sameJson(now[name] ?? null, earlier.value);
+        const over = isOfRun ? earlier.over : now[name];
+        return [name, { value, ...(over !== undefined && { over }) }] as const;
+      });
+      return { ...before, outputs: { ...before?.outputs, ...Object.fromEntries(entries) } };
+    });
+  }
+
+  #hostFacts({ addresses }: ServiceSnapshot): HostFacts {
+    const { host, options: { mode, systemd, paths, facts } } = this.#context;
+    return { id: host, mode, systemd, paths, facts, address: addresses.get(host) ?? "" };
+  }
+}
+
+/** Returns the service as it is, with what runs have left: other hosts may not have observed that yet. */
+export async function snapshotWithLeft(
+  context: DeployContext,
+  state: ServiceState,
+): Promise<ServiceSnapshot> {
+  const snapshot = await currentSnapshot(context, state);
+  const hosts = [...new Set(state.instances.map(({ host }) => host))];
+  const left = await readLeft(context.store, state, hosts);
+  const attributes = new Map(snapshot.attributes);
+  for (const each of left.size > 0 ? state.instances : []) {
+    if (each.want === "absent") continue;
+    const vertex = snapshot.clout.vertexes.get(each.vertex);
+    attributes.set(each.id, withLeft(attributes.get(each.id) ?? {}, vertex, leftOf(left, each)));
+  }
+  return { ...snapshot, attributes };
+}
+
+function check(
+  known: ItemValues,
+  instance: ServiceSnapshot["instances"][number],
+  task: RunTask,
+): Outcome {
+  const condition = new Map([["is", jsonToValue(task.condition ?? true)]]);
+  const { json, waits, problems } = known.evaluate(condition, instance);
+  const waitsFor = waits.get("is");
+  if (waitsFor !== undefined) return { state: "waiting", why: waitsFor };
+  const why = problems.get("is");
+  if (why !== undefined) return { state: "failed", problem: wrongValue(task, why) };
+  if ([json.is].flat().every((each) => each === true)) return { state: "done" };
+  const text = `its ${task.name} is not true`;
+  if (task.isFilter) return { state: "skipped", why: text };
+  const parts = {
+    what: `Cannot continue with ${task.instance}`,
+    why: `The ${task.name} is not true`,
+  };
+  return { state: "failed", problem: problem("AGENT_RUN_REFUSED", parts) };
+}
+
+/** Returns the interface with the operation of a task alone, with the task's inputs in place of its own. */
+function withInputs(
+  owner: Pick<Vertex, "interfaces">,
+  { name, inputs = {} }: RunTask,
+): Pick<Vertex, "interfaces"> | undefined {
+  const [of, operation] = scriptOf(owner, name) ?? [];
+  if (of === undefined) return undefined;
+  const found = of.operations.get(operation!)!;
+  const given = Object.entries(inputs).map(([each, value]) => [each, jsonToValue(value)] as const);
+  const called = { ...found, inputs: new Map([...found.inputs, ...given]) };
+  const interfaceName = name.slice(0, name.lastIndexOf("."));
+  const alone = { ...of, operations: new Map([[operation!, called]]) };
+  return { interfaces: new Map([[interfaceName, alone]]) };
+}
+
+function failed(error: unknown, { name }: RunTask): Outcome {
+  return { state: "failed", problem: toProblem(error, `run "${name}"`) };
+}
+
+/** Has a failure name the script, and not where it was copied to. */
+function withoutFolder({ problem: found, ...outcome }: Outcome, folder: string): Outcome {
+  const why = found?.why?.replace(`${folder}/run ./files/`, "");
+  return { ...outcome, problem: { ...found!, ...(why !== undefined && { why }) } };
+}
+
+function wrongValue({ name, instance }: RunTask, why: string): Problem {
+  return problem("AGENT_VALUE_WRONG", {
+    what: `Cannot run "${name}" of ${instance}`,
+    why,
+    fix: "Correct the template or the input, then run it again",
+  });
+}
+
+function folderName(task: string): string {
+  return task.replaceAll(/[^\w.-]/g, (each) => `%${each.codePointAt(0)!.toString(16)}`);
+}

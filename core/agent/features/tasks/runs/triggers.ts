@@ -1,0 +1,240 @@
+import {
+  formatServiceRef,
+  ProblemError,
+  RecentlyUsed,
+  sameJson,
+  type ServiceRef,
+  stableJson,
+  toProblem,
+} from "../../../../base/mod.ts";
+import { type Policy, type Trigger, vertexToJson } from "../../../../clout/mod.ts";
+import { type Instance, triggerEventOf } from "../../../../plan/mod.ts";
+import { sha256 } from "../../../../store/mod.ts";
+import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import {
+  observedHere,
+  readServiceState,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import { wire } from "../../../services/state/wiring.ts";
+import type { Leavings } from "./leavings.ts";
+import { prefixOf, type Scope, StepMaker } from "./make_steps.ts";
+import type { RunDesk } from "./run_desk.ts";
+import { snapshotWithLeft } from "./task_runner.ts";
+
+/** So often a trigger starts a run for one instance within an hour. After that nothing does before an hour without its event. */
+const firesMax = 5;
+const quietMs = 60 * 60 * 1_000;
+
+/** Of how many triggers and instances it is known when they were set off. */
+const firedMax = 10_000;
+
+const idLength = 8;
+
+interface Fired {
+  readonly timesMs: readonly number[];
+  readonly lastMs: number;
+}
+
+/** What happened to an instance that a trigger waits for. */
+interface Occurrence {
+  readonly policy: Policy;
+  readonly trigger: Trigger;
+  readonly instance: Instance;
+  /** Names the trigger and the instance. */
+  readonly key: string;
+  /** Tells this time from any other. */
+  readonly event: string;
+}
+
+/** Starts runs as the triggers of policies say, each for what happens to instances of this host. */
+export class Triggers {
+  readonly #context: DeployContext;
+  readonly #desk: Pick<RunDesk, "write">;
+  readonly #leavings: Leavings;
+  readonly #fired = new RecentlyUsed<Fired>({ entriesMax: firedMax });
+  /** Services with triggers, as far as passes have told; each with what is being done for it. */
+  readonly #services = new Map<string, { isAgain: boolean; isBusy: boolean }>();
+
+  constructor(context: DeployContext, desk: Pick<RunDesk, "write">, leavings: Leavings) {
+    this.#context = context;
+    this.#desk = desk;
+    this.#leavings = leavings;
+  }
+
+  /** Looks at instances whenever a pass has ended, until the signal is given. */
+  async run(signal: AbortSignal): Promise<void> {
+    const stop = this.#context.bus.listen((each) => {
+      if (each.kind === "progress" && !signal.aborted) this.#look(each.ref);
+    });
+    await new Promise<void>((resolve) => {
+      if (signal.aborted) resolve();
+      signal.addEventListener("abort", () => resolve(), { once: true });
+    });
+    stop();
+  }
+
+  /** Is told of a service each time that it is gone over. */
+  see({ ref, graph }: ServiceState): void {
+    const key = formatServiceRef(ref);
+    const isConcerned = graph?.spec.clout.service.policies.some(({ triggers = [] }) =>
+      triggers.some((each) => triggerEventOf(each) !== undefined)
+    );
+    if (!isConcerned) this.#services.delete(key);
+    else if (!this.#services.has(key)) {
+      this.#services.set(key, { isAgain: false, isBusy: false });
+      this.#look(ref);
+    }
+  }
+
+  #look(ref: ServiceRef): void {
+    const service = this.#services.get(formatServiceRef(ref));
+    if (service === undefined) return;
+    service.isAgain = true;
+    if (service.isBusy) return;
+    service.isBusy = true;
+    void (async () => {
+      while (service.isAgain) {
+        service.isAgain = false;
+        await this.#check(ref).catch((error) => {
+          const { what, why } = toProblem(error, "look for what triggers wait for");
+          this.#context.logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
+        });
+      }
+      service.isBusy = false;
+    })();
+  }
+
+  async #check(ref: ServiceRef): Promise<void> {
+    const { membership, store } = this.#context;
+    const state = await readServiceState(store, ref, membership);
+    if (state.graph === undefined) return void this.#services.delete(formatServiceRef(ref));
+    if (state.asked?.spec.deleting) return;
+    const { seen: before = {} } = await this.#leavings.of(ref);
+    const now = occurrencesIn(state, this.#context.host);
+    const seen: Record<string, string> = { ...before };
+    for (const each of now) {
+      if (seen[each.key] === each.event) continue;
+      // What an instance is like at first is no change of it.
+      const isFirst = triggerEventOf(each.trigger) === "changed" && seen[each.key] === undefined;
+      if (!isFirst) await this.#fire(state, each);
+      seen[each.key] = each.event;
+    }
+    const known = knownKeys(state, this.#context.host);
+    const kept = Object.fromEntries(Object.entries(seen).filter(([key]) => known.has(key)));
+    if (!sameJson(kept, before)) await this.#leavings.see(ref, kept);
+  }
+
+  async #fire(state: ServiceState, occurrence: Occurrence): Promise<void> {
+    const { policy, trigger, instance, key, event } = occurrence;
+    const { ref } = state;
+    const name = `${policy.name}.${trigger.name}`;
+    const tell = (why: string) =>
+      this.#context.recorder.record({
+        ref,
+        item: instance.id,
+        type: "trigger-held",
+        data: { trigger: name, why },
+      });
+    try {
+      const steps = await this.#stepsOf(state, occurrence, name);
+      if (steps === undefined) return;
+      const held = this.#whyHeld(`${formatServiceRef(ref)} ${key}`);
+      if (held !== undefined) return void (held !== "" && await tell(held));
+      const id = sha256(stableJson([key, event])).slice(-idLength);
+      const why = `${instance.id} ${
+        triggerEventOf(trigger) === "changed" ? "has changed" : `is ${triggerEventOf(trigger)}`
+      }`;
+      const asked = { ...askedNow(this.#context, name), why };
+      await this.#desk.write(ref, id, { name, asked, inputs: {}, steps });
+    } catch (error) {
+      if (!(error instanceof ProblemError) || error.problem.code.startsWith("STATE_")) throw error;
+      await tell(error.problem.why ?? error.problem.what);
+    }
+  }
+
+  /** Returns what a trigger does; nothing where its condition is not true. */
+  async #stepsOf(state: ServiceState, { policy, trigger, instance }: Occurrence, name: string) {
+    const snapshot = await snapshotWithLeft(this.#context, state);
+    const { attributes, clout, elsewhere, instances } = snapshot;
+    const wiring = wire(clout, instances);
+    const maker = new StepMaker(snapshot, wiring, this.#context.language);
+    const label = `trigger "${name}"`;
+    const inputs = clout.service.inputs;
+    const scope: Scope = { inputs, prefix: prefixOf(policy.name), path: name, depth: 0, label };
+    if (trigger.condition !== undefined) {
+      const bound = maker.bind(trigger.condition, clout.vertexes.get(instance.vertex), scope);
+      const found = snapshot.evaluate(bound, {
+        ...{ attributes, clout, instance, instances, wiring },
+        ...(elsewhere && { elsewhere }),
+        artifactPath: () => undefined,
+      });
+      if (!("value" in found) || found.value !== true) return undefined;
+    }
+    const activities = maker.activities(trigger.action, [instance], scope);
+    return [{ name, activities, onSuccess: [], onFailure: [] }];
+  }
+
+  /**
+   * Returns why a trigger does nothing for now; an empty text where that was told before. What it runs may be the cause of its own
+   * event: it would never end.
+   */
+  #whyHeld(key: string): string | undefined {
+    const nowMs = this.#context.clock.monotonicMs();
+    const before = this.#fired.get(key);
+    const isQuiet = before === undefined || nowMs - before.lastMs >= quietMs;
+    const timesMs = isQuiet ? [] : before.timesMs;
+    const recent = timesMs.filter((each) => nowMs - each < quietMs);
+    const isHeld = timesMs.length > firesMax || recent.length >= firesMax;
+    const isTold = timesMs.length > firesMax;
+    this.#fired.set(key, { timesMs: isTold ? timesMs : [...recent, nowMs], lastMs: nowMs });
+    if (!isHeld) return undefined;
+    return isTold
+      ? ""
+      : `It has run ${firesMax} times within an hour: it runs again after an hour without its event`;
+  }
+}
+
+/** Returns what triggers wait for and is so now, of instances of a host. */
+function occurrencesIn(state: ServiceState, host: string): Occurrence[] {
+  const { clout } = state.graph!.spec;
+  return targetsIn(state, host).flatMap(({ policy, trigger, instance, key }) => {
+    const kind = triggerEventOf(trigger);
+    const found = observedHere(state, instance);
+    if (found === undefined || found.epoch < instance.epoch || found.outdated) return [];
+    const isNewest = (state.observed.get(host)?.acted ?? 0) >= state.graph!.generation;
+    if (found.phase !== (kind === "failed" ? "failed" : "ready")) return [];
+    if (kind === "changed" && !isNewest) return [];
+    const vertex = clout.vertexes.get(instance.vertex)!;
+    const event = kind === "changed"
+      ? sha256(stableJson(vertexToJson(vertex, { withoutSources: true })))
+      : `${found.epoch}.${found.revision}.${found.since}.${found.attributes.pid ?? ""}`;
+    return [{ policy, trigger, instance, key, event }];
+  });
+}
+
+function knownKeys(state: ServiceState, host: string): ReadonlySet<string> {
+  return new Set(targetsIn(state, host).map(({ key }) => key));
+}
+
+function targetsIn({ graph, instances }: ServiceState, host: string): Omit<Occurrence, "event">[] {
+  const { clout } = graph!.spec;
+  const here = instances.filter((each) => each.host === host && each.want === "running");
+  return clout.service.policies.flatMap((policy) => {
+    const groups = clout.service.groups.filter(({ name }) => policy.targets.includes(name));
+    const names = new Set([...policy.targets, ...groups.flatMap(({ members }) => members)]);
+    const meant = here.filter(({ vertex }) =>
+      names.size === 0 || names.has(clout.vertexes.get(vertex)?.name ?? "")
+    );
+    const triggers = (policy.triggers ?? []).filter((each) => triggerEventOf(each) !== undefined);
+    return triggers.flatMap((trigger) =>
+      meant.map((instance) => ({
+        policy,
+        trigger,
+        instance,
+        key: `${policy.name}.${trigger.name} ${instance.id}`,
+      }))
+    );
+  });
+}

@@ -1,0 +1,26 @@
+import type { Clock } from "../../../ports/mod.ts";
+
+/** For how long this agent has known things to be so, by its own clock: the times of other hosts may be wrong. */
+export class Ages {
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  #sinceMs = new Map<string, number>();
+  #asked = new Set<string>();
+
+  constructor(clock: Pick<Clock, "monotonicMs">) {
+    this.#clock = clock;
+  }
+
+  /** Returns how long ago a key was asked for first. */
+  readonly ageMs = (key: string): number => {
+    const nowMs = this.#clock.monotonicMs();
+    if (!this.#sinceMs.has(key)) this.#sinceMs.set(key, nowMs);
+    this.#asked.add(key);
+    return nowMs - this.#sinceMs.get(key)!;
+  };
+
+  /** Forgets the keys that were not asked for since the last sweep. */
+  sweep(): void {
+    this.#sinceMs = new Map([...this.#sinceMs].filter(([key]) => this.#asked.has(key)));
+    this.#asked = new Set();
+  }
+}

@@ -1,0 +1,245 @@
+import { formatBytes, formatDurationMs, formatServiceRef, lowerFirst } from "../../../base/mod.ts";
+import type {
+  EventType,
+  EventValues,
+  GenerationCause,
+  GenerationValues,
+  Happening,
+  MoveStage,
+  PhaseValues,
+} from "./happenings.ts";
+
+/** What an event is about, as sentences name it; empty where it is about none. */
+interface Subject {
+  readonly item: string;
+  readonly service: string;
+}
+
+/** Returns the sentence that tells people of an event: the only place where one is made. */
+export function eventText({ type, data, ref, item = "" }: Happening): string {
+  const tell = texts[type] as (data: Happening["data"], subject: Subject) => string;
+  return tell(data, { item, service: ref ? `"${formatServiceRef(ref)}"` : "" });
+}
+
+/** Says how an instance is now. */
+export function phaseText(
+  item: string,
+  phase: string,
+  { isAgain = false, host }: { readonly isAgain?: boolean; readonly host?: string } = {},
+): string {
+  const begun = isAgain && phase !== "failed" ? "restarted and " : "";
+  return `${item} ${begun}is ${phase}${host === undefined ? "" : ` on host "${host}"`}`;
+}
+
+/** The types are in the order of `EventValues`. */
+const texts: {
+  readonly [Type in EventType]: (data: EventValues[Type], subject: Subject) => string;
+} = {
+  deployed: generationText,
+  deleting: generationText,
+  "failed-over": generationText,
+  changed: (data, subject) =>
+    "action" in data
+      ? generationText(data, subject)
+      : `${subject.item} changes${because(data.why)}${askedText(data)}`,
+  moved: ({ from, to, why, askedBy }, { item }) =>
+    `${moveText(item, from, to)}${because(why)}${askedText({ askedBy })}`,
+  "rolled-back": ({ why }) => why,
+  stranded: ({ why }) => why,
+
+  pending: phased("pending"),
+  starting: phased("starting"),
+  ready: phased("ready"),
+  degraded: phased("degraded"),
+  // The reason names the item itself.
+  failed: (data, subject) => data.why ?? phased("failed")(data, subject),
+  stopped: phased("stopped"),
+  absent: phased("absent"),
+  restarted: ({ failures }, { item }) =>
+    failures === undefined
+      ? `${item} ended and was restarted`
+      : `${item} was restarted: its health check had failed ${failures} times in a row`,
+  repaired: ({ why }, { item }) => `${item} was not up to date, and is repaired${because(why)}`,
+  underway: ({ step, minutes, said }, { item }) =>
+    `${item} waits for ${minutes} ${minutes === 1 ? "minute" : "minutes"} now to ${step}${
+      said === undefined ? "" : `: ${said}`
+    }`,
+  removed: ({ ejected, host }, { item }) =>
+    ejected ? `Host "${host}" keeps ${item} as it is` : `Removed ${item} from host "${host}"`,
+  deleted: (_, { service }) => `Deleted service ${service}`,
+  cleaned: ({ host, service, items }) =>
+    `Host "${host}" removed leftovers of service "${service}": ${items.join(", ")}`,
+
+  "run-begun": ({ run, name, why, askedBy }, { service }) =>
+    `Running "${name}" of ${service} (run ${run})${because(why)}${askedText({ askedBy })}`,
+  "run-ended": ({ run, name, state, why }, { service }) =>
+    `"${name}" of ${service} ${endText(state)} (run ${run})${because(why)}`,
+  "trigger-held": ({ trigger, why }, { item }) =>
+    `Trigger "${trigger}" is held for ${item}${because(why)}`,
+
+  moving: (data, { item }) => `${moveText(item, undefined, data.to)}: it ${stageText(data)}`,
+  "handed-over": ({ to }, { item }) => `All data of ${item} is on host "${to}"`,
+  "move-failed": ({ why }, { item }) => `${item} stays where it is${because(why)}`,
+
+  "set-aside": ({ path, isDiskBack }, { item }) =>
+    `Set aside the data of ${item}${isDiskBack ? ", as its disk is back" : ""}: "${path}"`,
+  purged: ({ path }, { item }) => `Deleted the data of ${item} that was set aside: "${path}"`,
+  replaced: ({ path }, { item }) => `${item} now uses another directory that was put at "${path}"`,
+  restored: (data, { item }) => {
+    switch (data.source) {
+      case "backup":
+        return `Restored the data of ${item} from "${data.path}"`;
+      case "set-aside":
+        return `Restored the data of ${item} that was set aside on ${data.at}`;
+      case "renamed":
+        return `Renamed the data of ${item} from "${data.path}" to "${data.to}"`;
+      case "nothing":
+        return `${item} starts with an empty directory, as requested`;
+    }
+  },
+  "backed-up": ({ backup, to, tookMs }, { item }) =>
+    `Backed up ${item} to "${to}" as ${backup} in ${formatDurationMs(tookMs)}`,
+  "backup-failed": ({ why }, { item }) => `The backup of ${item} failed${because(why)}`,
+  "backup-tried": ({ backup, tookMs }, { item }) =>
+    `A trial restored backup ${backup} of ${item} in ${formatDurationMs(tookMs)}`,
+
+  certified: ({ node, issuer, until }) =>
+    `Certificate "${node}" was issued by ${issuer}, and is valid until ${until}`,
+  "not-certified": ({ node, why }) => `Certificate "${node}" was not issued${because(why)}`,
+
+  host: ({ host, drained, cordoned, labels }) => {
+    const changes = [
+      ...(drained ? ["is being drained"] : cordoned ? ["is cordoned"] : []),
+      ...(cordoned === false ? ["accepts instances again"] : []),
+      ...Object.entries(labels).map(([label, value]) =>
+        value === null ? `loses label "${label}"` : `gets label "${label}": "${value}"`
+      ),
+    ];
+    return `Host "${host}" ${changes.join(", ")}`;
+  },
+  "host-left": ({ host }) => `Host "${host}" left the cluster`,
+  "host-dead": ({ host }) => `Host "${host}" is down`,
+  "host-back": ({ host }) => `Host "${host}" is back`,
+  "host-rebooting": ({ host }) => `Host "${host}" reboots`,
+  "reboots-ended": ({ state, why }) =>
+    `The round of reboots ${
+      state === "done" ? "is complete" : state === "stopped" ? "has stopped" : "was canceled"
+    }${because(why)}`,
+  "host-joined": ({ host }) => `Host "${host}" joined the cluster`,
+  "host-lost": ({ host }) => `Host "${host}" is marked as lost: its instances move`,
+  "host-removed": ({ host, why }) =>
+    `Host "${host}" is removed${why === undefined ? "" : `; not every host knows yet: ${why}`}`,
+  "state-outage": ({ host, durationMs, stopped }) =>
+    `Host "${host}" could not reach the shared state for ${
+      formatDurationMs(Math.round(durationMs / 1_000) * 1_000)
+    }${stopped.length === 0 ? "" : `, and stopped ${stopped.join(", ")}`}`,
+  "state-restored": ({ host, services }) =>
+    `Host "${host}" uses the restored state${
+      services.length === 0 ? "" : `, and added its changes to ${services.join(", ")}`
+    }`,
+
+  registered: (data) =>
+    "version" in data
+      ? `All hosts run version ${data.version}: registered its ${
+        data.packages.map(({ kind, name }) => `${kind} "${name}"`).join(", ")
+      }`
+      : `${data.kind} "${data.name}" is registered with digest ${data.digest}`,
+  unregistered: ({ kind, name }) => `${kind} "${name}" is removed`,
+};
+
+/** All types that this version records. */
+export const eventTypes = Object.keys(texts) as readonly EventType[];
+
+/** Says how something has ended: "failed", and "is done". */
+export function endText(state: string): string {
+  return state === "failed" ? state : `${state === "cancelled" ? "was" : "is"} ${state}`;
+}
+
+function phased(phase: string): (data: PhaseValues, subject: Subject) => string {
+  return ({ isAgain, why }, { item }) => `${phaseText(item, phase, { isAgain })}${because(why)}`;
+}
+
+function generationText(data: GenerationValues, { service }: Subject): string {
+  const { generation, changes, instances } = data;
+  const isCounted = changes > 0 && data.action !== "delete";
+  const counts = isCounted ? `: changes ${changes} of ${instances} instances` : "";
+  return `${causeText(data, service)} (generation ${generation})${counts}${askedText(data)}`;
+}
+
+function askedText({ askedBy }: { readonly askedBy?: string }): string {
+  return askedBy === undefined ? "" : ` (by ${askedBy})`;
+}
+
+function causeText(cause: GenerationCause, service: string): string {
+  switch (cause.action) {
+    case "deploy":
+      return cause.by === undefined
+        ? `Deployed ${service}`
+        : `${cause.by} deployed child service ${service}${because(cause.why)}`;
+    case "delete":
+      return `Deleting ${service}${because(cause.why)}`;
+    case "restart":
+      return `Restarting ${service}`;
+    case "stop":
+      return `Stopping ${service}`;
+    case "start":
+      return `Starting ${service}`;
+    case "place-again":
+      return `Placed ${service} again`;
+    case "stop-for-export":
+      return `Stopping ${service} for a backup or export`;
+    case "start-after-export":
+      return `Starting ${service} again after a backup or export`;
+    case "propose": {
+      const inputs = cause.inputs.map((each) => `"${each}"`).join(", ");
+      return `${cause.by} changed ${inputs}${because(cause.why)}`;
+    }
+    case "restore-data":
+      return `Restoring data of ${service}${
+        cause.from === undefined ? "" : ` from "${cause.from}"`
+      }`;
+    case "roll-back":
+      return cause.to === undefined
+        ? `Rolling ${service} back after a failure`
+        : `Rolling ${service} back to request ${cause.to}`;
+    case "move":
+      return moveText(`${cause.instance} of ${service}`, cause.from, cause.to);
+    case "finish-move":
+      return `Starting ${cause.instance} of ${service} on its new host, which has its data`;
+    case "cancel-move":
+      return `Cancelled the move of ${cause.instance} of ${service}`;
+    case "fail-over": {
+      const lost = cause.lost.map(({ host, hasLeft }) =>
+        `host "${host}" ${hasLeft ? "has left" : "is down"}`
+      );
+      return `Host "${cause.by}" placed ${service} again, because ${lost.join(", ")}`;
+    }
+  }
+}
+
+function moveText(item: string, from: string | undefined, to: string): string {
+  return from === undefined
+    ? `${item} moves to host "${to}"`
+    : `${item} moves from host "${from}" to "${to}"`;
+}
+
+function stageText(at: MoveStage): string {
+  switch (at.stage) {
+    case "copying":
+      return "copies its data while it runs";
+    case "stopped":
+      return "is stopped, and copies the last changes";
+    case "waiting":
+      return `is not done yet${because(at.why)}`;
+    case "copied":
+    case "compared": {
+      const rate = at.stage === "copied" ? `, ${formatBytes(at.bytesPerSecond)} a second` : "";
+      return `has ${at.stage} ${formatBytes(at.bytesDone)} of ${formatBytes(at.bytes)}${rate}`;
+    }
+  }
+}
+
+/** Returns a reason as the end of a sentence; nothing if there is none. */
+export function because(why: string | undefined): string {
+  return why === undefined ? "" : `: ${lowerFirst(why)}`;
+}

@@ -1,0 +1,20 @@
+import type { Processes } from "../../../ports/mod.ts";
+
+/** A user of the host by number, with the group that is the user's own. */
+export interface HostUser {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** Finds a user of this host by name. */
+export async function findUser(
+  processes: Pick<Processes, "run">,
+  name: string,
+): Promise<HostUser | undefined> {
+  const { stdout, exit } = await processes.run({
+    argv: ["getent", "passwd", name],
+    timeoutMs: 10_000,
+  });
+  const [, , uid, gid] = stdout.split(":").map(Number);
+  return exit === 0 && Number.isInteger(uid) && Number.isInteger(gid) ? { uid, gid } : undefined;
+}

@@ -1,0 +1,216 @@
+import type { ServiceRef, WaitReason } from "../../../base/mod.ts";
+import type { Phase } from "../../../plugin/mod.ts";
+
+/**
+ * The closed list of what an agent records: the `type` of each event, with the values in its `data`. Like the codes of problems,
+ * types are stable: scripts may match on them. Other versions may have recorded other types, and fewer values.
+ *
+ * A `why` is a sentence with the reason. It becomes a part of the event's message, and is not in the data.
+ */
+export interface EventValues extends Record<Phase, PhaseValues> {
+  readonly deployed: GenerationValues;
+  readonly deleting: GenerationValues;
+  readonly "failed-over": GenerationValues;
+  /** Of a service, or, where there is no `action`, of one instance that stays on its host. */
+  readonly changed:
+    | GenerationValues
+    | { readonly generation: number; readonly why?: string } & Asked;
+  readonly moved: Asked & {
+    readonly generation: number;
+    readonly from?: string;
+    readonly to: string;
+    readonly why?: string;
+  };
+  readonly "rolled-back": { readonly generation: number; readonly why: string };
+  /** Instances stay on a host that is down, as no other takes them. */
+  readonly stranded: Reason;
+
+  readonly restarted: {
+    readonly count?: number;
+    /** How often in a row its health check had failed, where that was the reason. */
+    readonly failures?: number;
+  };
+  readonly repaired: { readonly why: string };
+  /** A command takes long: told a few times, however long that is. */
+  readonly underway: { readonly step: string; readonly minutes: number; readonly said?: string };
+  readonly removed: {
+    readonly host: string;
+    /** Its host has forgotten it, and all of it runs on there. */
+    readonly ejected?: true;
+  };
+  readonly deleted: Record<never, never>;
+  readonly cleaned: {
+    readonly host: string;
+    readonly service: string;
+    readonly items: readonly string[];
+  };
+
+  /** Something is carried out once: an operation or a workflow. */
+  readonly "run-begun": Asked & {
+    readonly run: string;
+    readonly name: string;
+    readonly why?: string;
+  };
+  readonly "run-ended": {
+    readonly run: string;
+    readonly name: string;
+    readonly state: string;
+    readonly why?: string;
+  };
+  /** It would set itself off for ever. */
+  readonly "trigger-held": { readonly trigger: string; readonly why: string };
+
+  readonly moving: { readonly move: string; readonly to: string } & MoveStage;
+  readonly "handed-over": {
+    readonly move: string;
+    readonly to: string;
+    /** In which it is on its new host. */
+    readonly generation: number;
+  };
+  readonly "move-failed": { readonly move: string; readonly why: string };
+
+  readonly "set-aside": { readonly path: string; readonly isDiskBack?: true };
+  readonly purged: { readonly path: string };
+  readonly replaced: { readonly path: string };
+  readonly restored: RestoredFrom;
+  readonly "backed-up": { readonly backup: string; readonly to: string; readonly tookMs: number };
+  readonly "backup-failed": { readonly policy: string; readonly why: string };
+  readonly "backup-tried": { readonly backup: string; readonly tookMs: number };
+
+  readonly certified: { readonly node: string; readonly issuer: string; readonly until: string };
+  readonly "not-certified": { readonly node: string; readonly why: string };
+
+  readonly host: {
+    readonly host: string;
+    readonly drained?: true;
+    readonly cordoned?: boolean;
+    /** Null where one was taken away. */
+    readonly labels: Readonly<Record<string, string | null>>;
+  };
+  readonly "host-left": { readonly host: string };
+  /** Other hosts find that its agent does not live. */
+  readonly "host-dead": { readonly host: string };
+  /** Since when it was not there, RFC 3339. */
+  readonly "host-back": { readonly host: string; readonly since?: string };
+  readonly "host-joined": { readonly host: string };
+  readonly "host-rebooting": { readonly host: string };
+  /** A round of reboots is over. */
+  readonly "reboots-ended": { readonly state: string; readonly why?: string };
+  readonly "host-lost": { readonly host: string };
+  /** With a reason where not every host knows yet. */
+  readonly "host-removed": { readonly host: string; readonly why?: string };
+  /** The host could not reach shared storage. `stopped` lists the instances that it stopped for that reason. */
+  readonly "state-outage": {
+    readonly host: string;
+    readonly durationMs: number;
+    readonly stopped: readonly string[];
+  };
+  /** The host has resumed after a restore of the state. `services` lists the services for which it had newer changes than the backup. */
+  readonly "state-restored": { readonly host: string; readonly services: readonly string[] };
+
+  readonly registered:
+    | { readonly kind: string; readonly name: string; readonly digest: string }
+    | { readonly version: string; readonly packages: readonly PackageName[] };
+  readonly unregistered: PackageName;
+}
+
+export type EventType = keyof EventValues;
+
+/** An event to record: its type and values, with the service and item that it concerns. */
+export type Happening =
+  & {
+    readonly ref?: ServiceRef;
+    readonly item?: string;
+    /** The request that was carried out: `why` does not report problems of earlier requests. */
+    readonly request?: number;
+    /** The person who has asked for it, as the audit log names it. Of what a program has asked for, the data tells. */
+    readonly by?: string;
+  }
+  & { [Type in EventType]: { readonly type: Type; readonly data: EventValues[Type] } }[EventType];
+
+/** Why a service gets a new generation. */
+export type GenerationCause =
+  /** Where `by` names an instance, the service is a child of that instance's service. */
+  | { readonly action: "deploy"; readonly by?: string; readonly why?: string }
+  /** A child service goes for a reason: a program has given one, or its parent goes. */
+  | { readonly action: "delete"; readonly why?: string }
+  | {
+    readonly action:
+      | "restart"
+      | "stop"
+      | "start"
+      | "place-again"
+      | "stop-for-export"
+      | "start-after-export";
+  }
+  /** An instance has other inputs for its service. */
+  | {
+    readonly action: "propose";
+    readonly by: string;
+    readonly inputs: readonly string[];
+    readonly why: string;
+  }
+  /** From a backup, or else of data that was set aside. */
+  | { readonly action: "restore-data"; readonly from?: string }
+  /** To an earlier request, or else because the newest has failed. */
+  | { readonly action: "roll-back"; readonly to?: number }
+  | {
+    readonly action: "move";
+    readonly instance: string;
+    readonly from?: string;
+    readonly to: string;
+  }
+  /** The new host has all data of the instance. */
+  | { readonly action: "finish-move"; readonly instance: string }
+  | { readonly action: "cancel-move"; readonly instance: string }
+  | {
+    readonly action: "fail-over";
+    readonly by: string;
+    readonly lost: readonly { readonly host: string; readonly hasLeft: boolean }[];
+  };
+
+export type GenerationValues = GenerationCause & Asked & {
+  readonly generation: number;
+  /** How many instances change … */
+  readonly changes: number;
+  /** … of how many. */
+  readonly instances: number;
+};
+
+interface Asked {
+  /** The user who has asked for it from far away; of a command on a host, the host of the event tells. */
+  readonly askedBy?: string;
+}
+
+type Reason = Partial<Pick<WaitReason, "code">> & { readonly why: string };
+
+/** How an instance is now. */
+export type PhaseValues = Partial<Reason> & {
+  /** Set where it was restarted and has reached the same phase again. */
+  readonly isAgain?: true;
+  /** How its program was killed, as its log cannot say that: `It was ended by signal SIGKILL`. */
+  readonly ended?: string;
+};
+
+/** How far the copying of a move is. */
+export type MoveStage =
+  | { readonly stage: "copying" | "stopped" }
+  | {
+    readonly stage: "copied" | "compared";
+    readonly bytes: number;
+    readonly bytesDone: number;
+    readonly bytesPerSecond: number;
+  }
+  /** It is tried again. */
+  | { readonly stage: "waiting"; readonly why: string };
+
+type RestoredFrom =
+  | { readonly source: "backup"; readonly path: string }
+  | { readonly source: "set-aside"; readonly at: string }
+  | { readonly source: "renamed"; readonly path: string; readonly to: string }
+  | { readonly source: "nothing" };
+
+interface PackageName {
+  readonly kind: string;
+  readonly name: string;
+}

@@ -1,0 +1,67 @@
+import type { Clock } from "../../../ports/mod.ts";
+
+/** How long one request waits for the task to end, before it is told that the task is still running. */
+const answerMs = 5_000;
+/** A task is dropped when no request has asked about it for this long. */
+const silenceMs = 60_000;
+
+export interface LongTask<Result> {
+  /** The signal is given when requests have stopped asking about the task. */
+  readonly run: (signal: AbortSignal) => Promise<Result>;
+  /** Cleans up a result that no request has fetched. */
+  readonly drop?: (result: Result) => Promise<unknown>;
+}
+
+interface Begun<Result> {
+  readonly done: Promise<Result>;
+  readonly over: AbortController;
+  isTold: boolean;
+  askedMs: number;
+}
+
+/** Work that takes longer than an answer may: it is asked for again and again, with the same id. */
+export class LongTasks<Result> {
+  readonly #clock: Clock;
+  readonly #begun = new Map<string, Begun<Result>>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Starts a task unless it was started before. Returns nothing while it is running. */
+  async ask(id: string, task: LongTask<Result>): Promise<Result | undefined> {
+    const clock = this.#clock;
+    let begun = this.#begun.get(id);
+    if (begun === undefined) {
+      const over = new AbortController();
+      const done = task.run(over.signal);
+      done.catch(() => {}); // whoever asks next is told
+      begun = { done, over, isTold: false, askedMs: clock.monotonicMs() };
+      this.#begun.set(id, begun);
+      void this.#watch(id, begun, task);
+    }
+    begun.askedMs = clock.monotonicMs();
+    const waiting = new AbortController();
+    const late = clock.sleep(answerMs, waiting.signal).then(() => undefined, () => undefined);
+    try {
+      const result = await Promise.race([begun.done, late]);
+      begun.isTold ||= result !== undefined;
+      return result;
+    } finally {
+      waiting.abort();
+      begun.askedMs = clock.monotonicMs();
+    }
+  }
+
+  async #watch(id: string, begun: Begun<Result>, { drop }: LongTask<Result>): Promise<void> {
+    const clock = this.#clock;
+    const { signal } = new AbortController();
+    while (clock.monotonicMs() - begun.askedMs < silenceMs) {
+      await clock.sleep(silenceMs / 4, signal);
+    }
+    this.#begun.delete(id);
+    if (begun.isTold) return;
+    begun.over.abort(new Error("The request was cancelled"));
+    await begun.done.then(drop).catch(() => {});
+  }
+}

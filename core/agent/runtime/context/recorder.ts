@@ -1,0 +1,66 @@
+import { type JsonObject, waitAtMost } from "../../../base/mod.ts";
+import type { Clock, Logger } from "../../../ports/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import type { Bus } from "./bus.ts";
+import { eventText } from "./event_text.ts";
+import type { Happening } from "./happenings.ts";
+import type { Tallies } from "./tallies.ts";
+
+/** A slower write continues in the background, so that the event log cannot delay a failover. */
+const writeWaitMs = 1_000;
+
+interface RecorderParts {
+  readonly clock: Clock;
+  readonly store: Pick<Store, "events">;
+  readonly bus: Bus;
+  readonly logger: Logger;
+  readonly tallies?: Tallies;
+}
+
+/** Writes events to the host's event log, and publishes them to watchers. */
+export class Recorder {
+  readonly #parts: RecorderParts;
+  #isLogSlow = false;
+
+  constructor(parts: RecorderParts) {
+    this.#parts = parts;
+  }
+
+  /** Never fails: an event that cannot be written is only logged. */
+  async record(happening: Happening): Promise<void> {
+    let isWritten = false;
+    const writing = this.#write(happening).then(() => {
+      isWritten = true;
+      this.#isLogSlow = false;
+    });
+    if (this.#isLogSlow) return;
+    await waitAtMost(this.#parts.clock, writeWaitMs, writing);
+    this.#isLogSlow = !isWritten;
+  }
+
+  async #write(happening: Happening): Promise<void> {
+    const { bus, logger, store, tallies } = this.#parts;
+    const { ref, item, request, by, type } = happening;
+    tallies?.events.add(type);
+    const message = eventText(happening);
+    // A reason may be the end of a log: once is enough.
+    const { why: _, ...values } = happening.data as JsonObject;
+    const data = {
+      ...(request !== undefined && { request }),
+      ...(by !== undefined && { by }),
+      ...values,
+    };
+    try {
+      const event = await store.events.append({
+        ...(ref && { namespace: ref.namespace, service: ref.service }),
+        ...(item !== undefined && { item }),
+        type,
+        message,
+        ...(Object.keys(data).length > 0 && { data }),
+      });
+      bus.publish({ kind: "event", event });
+    } catch (error) {
+      logger.log("warning", "An event could not be written", { type, message, error });
+    }
+  }
+}

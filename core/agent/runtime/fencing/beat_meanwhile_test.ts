@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { VirtualClock } from "../../../sim/mod.ts";
+import { saysRestart } from "../members/heartbeat_words.ts";
+import { stillMsMin } from "../members/liveness.ts";
+import { beatMeanwhile } from "./beat_meanwhile.ts";
+
+/** Heartbeats in memory, of which every third cannot be written. */
+function heartbeatsOf(clock: VirtualClock, first: string | undefined) {
+  const written: number[] = [];
+  let last = first;
+  let tries = 0;
+  const store = {
+    heartbeat: () => Promise.resolve(last),
+    beat: (host: string, sequence: number, words = "") => {
+      if (++tries % 3 === 0) return Promise.reject(new Error("EIO"));
+      last = `${host} ${sequence} ${words} now`;
+      written.push(clock.monotonicMs());
+      return Promise.resolve();
+    },
+  };
+  return { store, written, last: () => last };
+}
+
+Deno.test("beatMeanwhile() has no host of any version give up one that is upgraded, until it ends", async () => {
+  const clock = new VirtualClock();
+  const { store, written, last } = heartbeatsOf(clock, "boot.life 7 now");
+  const ended = new AbortController();
+  const beating = beatMeanwhile({ clock, store }, "alpha", ended.signal);
+  await clock.advance(60_000);
+  const pauses = written.map((atMs, at) => atMs - (written[at - 1] ?? 0));
+  assert(pauses.length > 10 && Math.max(...pauses) < stillMsMin, pauses.join());
+  assert(saysRestart(last()));
+  ended.abort();
+  await clock.run(beating);
+  const beats = written.length;
+  await clock.advance(10_000);
+  assert.equal(written.length, beats);
+});
+
+Deno.test("beatMeanwhile() writes no heartbeat of a host that has none", async () => {
+  const clock = new VirtualClock();
+  const { store, written } = heartbeatsOf(clock, undefined);
+  await clock.run(beatMeanwhile({ clock, store }, "alpha", new AbortController().signal));
+  assert.deepEqual(written, []);
+});

@@ -1,0 +1,82 @@
+import assert from "node:assert/strict";
+import { VirtualClock } from "../../../sim/mod.ts";
+import { Heartbeat } from "./heartbeat.ts";
+
+Deno.test("Heart beats once at a time, each beat another, and tells the fence when it began", async () => {
+  const clock = new VirtualClock();
+  const written: number[] = [];
+  const told: number[] = [];
+  let atOnce = 0;
+  const beat = async (_host: string, sequence: number) => {
+    assert.equal(++atOnce, 1);
+    await clock.sleep(100);
+    atOnce--;
+    if (sequence === 2) throw new Error("away");
+    written.push(sequence);
+  };
+  const acknowledged = (beganMs: number) => Promise.resolve(void told.push(beganMs));
+  const heartbeat = new Heartbeat({ clock, store: { beat } }, { acknowledged }, "alpha");
+  const beats = Promise.allSettled([heartbeat.beat(), heartbeat.beat(), heartbeat.beat()]);
+  const ends = (await clock.run(beats)).map(({ status }) => status);
+  assert.deepEqual(ends, ["fulfilled", "rejected", "fulfilled"]);
+  assert.deepEqual(written, [1, 3]);
+  assert.deepEqual(told, [0, 200]);
+  assert.equal(heartbeat.problem, undefined);
+});
+
+Deno.test("Heart keeps why its last beat was not written", async () => {
+  const clock = new VirtualClock();
+  let isFull = true;
+  const beat = () => isFull ? Promise.reject(new Error("no room")) : Promise.resolve();
+  const heartbeat = new Heartbeat({ clock, store: { beat } }, {
+    acknowledged: () => Promise.resolve(),
+  }, "alpha");
+  await assert.rejects(heartbeat.beat());
+  assert.match(JSON.stringify(heartbeat.problem), /no room/);
+  isFull = false;
+  await heartbeat.beat();
+  await Promise.resolve();
+  assert.equal(heartbeat.problem, undefined);
+});
+
+Deno.test("Heart tells when so many beats were acknowledged, and at once when the signal is given", async () => {
+  const clock = new VirtualClock();
+  let sequence = 0;
+  const beat = () => ++sequence === 2 ? Promise.reject(new Error("away")) : Promise.resolve();
+  const acknowledged = () => Promise.resolve();
+  const heartbeat = new Heartbeat({ clock, store: { beat } }, { acknowledged }, "alpha");
+  const stop = new AbortController();
+  const passed: string[] = [];
+  const tell = async (name: string, beats: number, { signal }: AbortController) => {
+    await heartbeat.after(beats, signal);
+    passed.push(`${name} after ${sequence}`);
+  };
+  const told = [tell("two", 2, stop), tell("one", 1, stop), tell("many", 100, stop)];
+  for (let beats = 0; beats < 4; beats++) {
+    await heartbeat.beat().catch(() => {});
+    await clock.advance(2_000);
+  }
+  stop.abort();
+  await Promise.all(told);
+  await tell("late", 1, stop);
+  assert.deepEqual(passed, ["one after 1", "two after 3", "many after 4", "late after 4"]);
+});
+
+Deno.test("Heart says with each beat from then on that the agent restarts", async () => {
+  const clock = new VirtualClock();
+  const written: (string | undefined)[] = [];
+  const beat = (_host: string, _sequence: number, words?: string) =>
+    Promise.resolve(void written.push(words));
+  const acknowledged = () => Promise.resolve();
+  const load = { cpu: 0.5, memory: 0.25, disk: 0 };
+  const meter = { now: () => written.length < 2 ? load : undefined };
+  const heartbeat = new Heartbeat({ clock, store: { beat } }, { acknowledged }, "alpha", { meter });
+  await heartbeat.beat();
+  await heartbeat.beatBeforeRestart();
+  await heartbeat.beat();
+  assert.deepEqual(written, [
+    "cpu=0.50 memory=0.25 disk=0.00",
+    "cpu=0.50 memory=0.25 disk=0.00 restarting",
+    "restarting",
+  ]);
+});

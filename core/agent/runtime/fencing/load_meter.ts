@@ -1,0 +1,161 @@
+import { mapAtOnce } from "../../../base/mod.ts";
+import type { Clock, Files, Gauges, Logger, Use } from "../../../ports/mod.ts";
+import {
+  isInMemory,
+  isShared,
+  type Ledger,
+  type Mount,
+  mountOf,
+  type OwnStore,
+  parseMounts,
+} from "../../../store/mod.ts";
+import type { AgentOptions, AgentPorts } from "../context/agent_ports.ts";
+import type { HostLoad } from "../members/host_load.ts";
+
+/** A heartbeat says how busy the host was in the last so many milliseconds: shorter looks cost more and tell less. */
+const measureEveryMs = 10_000;
+
+/** How long it takes until something can be said of the processors after the first look. */
+const firstAfterMs = 1_000;
+
+/** Disks are mounted, and services placed, much less often than disks fill up. */
+const findDisksEveryMs = 5 * 60_000;
+
+/** A service may have a disk of its own. */
+const disksMax = 100;
+
+const readsMax = 16;
+
+export interface LoadMeterParts {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly gauges: Gauges;
+  readonly files: Pick<Files, "readText" | "realPath">;
+  readonly ledger: Pick<Ledger, "services" | "of">;
+  readonly logger: Logger;
+  /** Directories of the agent itself. */
+  readonly directories: readonly string[];
+}
+
+/**
+ * Measures how busy this host is. What asks it is the heartbeat, which must not wait: disks are looked at beside it, and what is
+ * on a network never.
+ */
+export class LoadMeter {
+  readonly #parts: LoadMeterParts;
+  #measuredMs = -Infinity;
+  #foundMs = -Infinity;
+  #processors: Use | undefined;
+  #cpu: number | undefined;
+  #memory = 0;
+  #disks: readonly string[] = [];
+  #disk: number | undefined;
+  #isLooking = false;
+  #hasSaid = false;
+
+  constructor(parts: LoadMeterParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns what is known now; nothing in the first seconds, or where this machine does not tell. */
+  now(): HostLoad | undefined {
+    const nowMs = this.#parts.clock.monotonicMs();
+    const everyMs = this.#cpu === undefined ? firstAfterMs : measureEveryMs;
+    if (nowMs - this.#measuredMs >= everyMs) this.#measure(nowMs);
+    const [cpu, disk] = [this.#cpu, this.#disk];
+    if (cpu === undefined || disk === undefined) return undefined;
+    return { cpu, memory: this.#memory, disk };
+  }
+
+  #measure(nowMs: number): void {
+    this.#measuredMs = nowMs;
+    const { gauges } = this.#parts;
+    try {
+      const [before, now] = [this.#processors, gauges.processors()];
+      this.#processors = now;
+      this.#memory = partOf(gauges.memory());
+      this.#cpu = before &&
+        partOf({ used: now.used - before.used, total: now.total - before.total });
+    } catch (error) {
+      this.#cpu = undefined;
+      this.#say(error);
+    }
+    // A disk that does not answer is not asked twice.
+    if (this.#isLooking) return;
+    this.#isLooking = true;
+    this.#lookAtDisks(nowMs).catch((error) => this.#say(error)).finally(() =>
+      this.#isLooking = false
+    );
+  }
+
+  /** What cannot be measured now may be later; it is said once. */
+  #say(error: unknown): void {
+    if (this.#hasSaid) return;
+    this.#hasSaid = true;
+    this.#parts.logger.log("warning", "Cannot measure how busy this host is", {
+      error: String(error),
+    });
+  }
+
+  async #lookAtDisks(nowMs: number): Promise<void> {
+    if (nowMs - this.#foundMs >= findDisksEveryMs) {
+      this.#disks = await this.#findDisks();
+      this.#foundMs = nowMs;
+    }
+    const uses = await Promise.all(this.#disks.map((at) =>
+      // It may have been unmounted since.
+      this.#parts.gauges.disk(at).then(partOf, () => 0)
+    ));
+    this.#disk = Math.max(0, ...uses);
+  }
+
+  async #findDisks(): Promise<string[]> {
+    const { directories, files } = this.#parts;
+    const mounts = parseMounts(await files.readText("/proc/self/mountinfo"));
+    const real = await Promise.all(
+      directories.map((each) => files.realPath(each).catch(() => each)),
+    );
+    return localDisks(mounts, [...real, ...await this.#directoriesOfServices()])
+      .slice(0, disksMax);
+  }
+
+  async #directoriesOfServices(): Promise<string[]> {
+    const { ledger } = this.#parts;
+    const items = await mapAtOnce(await ledger.services(), readsMax, (ref) => ledger.of(ref));
+    const resources = items.flatMap((each) => [...each.values()].flat());
+    return resources.filter((each) => each.startsWith(directoryPrefix))
+      .map((each) => each.slice(directoryPrefix.length));
+  }
+}
+
+const directoryPrefix = "directory:";
+
+/**
+ * Returns where the local file systems are mounted that some directories are on. What is below a mount of a network is left out:
+ * the way there leads through it.
+ */
+export function localDisks(mounts: readonly Mount[], directories: readonly string[]): string[] {
+  const isLocal = (mount: Mount) =>
+    !isShared(mount) && !mount.type.startsWith("fuse") && mount.type !== "autofs";
+  const leadsTo = (each: Mount, { at }: Mount) =>
+    each.at === "/" ? at === "/" : `${at}/`.startsWith(`${each.at}/`);
+  const isReached = (mount: Mount) =>
+    mounts.every((each) => isLocal(each) || !leadsTo(each, mount));
+  const used = new Set(directories.flatMap((each) => mountOf(mounts, each) ?? []));
+  const local = [...used].filter(isReached);
+  const lasting = local.filter((each) => !isInMemory(each));
+  return [...new Set((lasting.length > 0 ? lasting : local).map(({ at }) => at))];
+}
+
+function partOf({ used, total }: Use): number {
+  return total > 0 ? Math.min(Math.max(used / total, 0), 1) : 0;
+}
+
+/** Returns what measures an agent's host, where the machine has gauges. */
+export function loadMeter(
+  { clock, files, gauges, logger }: AgentPorts,
+  { config, own, paths }: AgentOptions,
+  { ledger }: OwnStore,
+): LoadMeter | undefined {
+  const directories = [own, config, paths.data, paths.logs];
+  return gauges && new LoadMeter({ clock, gauges, files, ledger, logger, directories });
+}

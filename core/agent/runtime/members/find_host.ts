@@ -1,0 +1,22 @@
+import { didYouMean, fail, mapAtOnce } from "../../../base/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+
+/** How many hosts are read at the same time. */
+const hostsAtOnceMax = 16;
+
+/** Returns the id of a host that is called so. */
+export async function findHost(
+  store: Pick<Store, "host" | "hosts">,
+  wanted: string,
+): Promise<string> {
+  const ids = await store.hosts();
+  if (ids.includes(wanted)) return wanted;
+  const specs = await mapAtOnce(ids, hostsAtOnceMax, (id) => store.host(id).read());
+  const names = specs.map((spec) => spec?.name ?? "");
+  const at = names.indexOf(wanted);
+  if (at >= 0) return ids[at];
+  fail("AGENT_NO_SUCH_HOST", {
+    what: `There is no host "${wanted}"`,
+    fix: didYouMean(wanted, names) ?? "See: khutulun host list",
+  });
+}

@@ -1,0 +1,393 @@
+import { formatEndpoint, parseEndpoint, ProblemError } from "../../../base/mod.ts";
+import {
+  Gossip,
+  gossipProfiles,
+  type GossipSettings,
+  type Liveness,
+  type MemberView,
+  type Notification,
+  type Refusal,
+} from "../../../gossip/mod.ts";
+import type { Clock, Endpoint, Logger, Random, Transports } from "../../../ports/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import { DoubtedHosts } from "./doubted_hosts.ts";
+import { decodeHint, encodeHint } from "./hint_text.ts";
+import { judge } from "./liveness.ts";
+import type { Hint, MemberFacts, Membership } from "./membership.ts";
+
+/** How this host takes part in gossip. */
+export interface GossipMembershipOptions {
+  /** The host's id, which is its member name. */
+  readonly host: string;
+  /** Differs for each life of the agent. */
+  readonly life: string;
+  readonly cluster: string;
+  readonly version: string;
+  readonly listen: Endpoint;
+  /** The port of the life before, tried first where any will do: others look there. */
+  readonly portBefore?: number;
+  readonly keys?: readonly Uint8Array[];
+  readonly settings?: Partial<GossipSettings>;
+}
+
+interface MembershipPorts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly transports: Transports;
+  readonly logger: Logger;
+}
+
+/** The hosts in the state are looked for anew so often while one of them is not there, later and later. */
+const seedsEveryMs = 5_000;
+const seedsEveryMsMax = 60_000;
+/** So many of them are joined by at a time: whoever is met tells of the others. */
+const seedsAtOnceMax = 4;
+
+/** How many hints are remembered so as not to pass them on twice. */
+const seenMax = 4_096;
+
+const leaveMsMax = 5_000;
+
+/** The members of a cluster by gossip, and the heartbeats of those that gossip doubts. */
+export class GossipMembership implements Membership {
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #logger: Logger;
+  readonly #store: Store;
+  readonly #options: GossipMembershipOptions;
+  readonly #believed = new Map<string, Liveness>();
+  /** Hosts of the state, or that gossip spoke of, that it does not call alive. */
+  readonly #doubted: DoubtedHosts;
+  readonly #told = new Map<string, Liveness>();
+  readonly #apis = new Map<string, Endpoint>();
+  readonly #onChange = new Set<(hosts: readonly string[]) => void>();
+  readonly #onMoved = new Set<(host: string) => void>();
+  readonly #onHint = new Set<(hint: Hint) => void>();
+  readonly #onRefusal = new Set<(refusal: Refusal) => void>();
+  readonly #seen = new Set<string>();
+  readonly #abort = new AbortController();
+  #hosts: readonly string[] = [];
+  #gossip!: Gossip;
+  #keys: readonly Uint8Array[];
+  #hints = 0;
+  #api: Endpoint | undefined;
+  #departed: (() => void) | undefined;
+
+  private constructor(ports: MembershipPorts, store: Store, options: GossipMembershipOptions) {
+    this.#clock = ports.clock;
+    this.#random = ports.random;
+    this.#logger = ports.logger;
+    this.#store = store;
+    this.#options = options;
+    this.#keys = options.keys ?? [];
+    this.#doubted = new DoubtedHosts(ports.clock, store, (host) => this.#isSlow(host));
+  }
+
+  /** Listens, and announces this host to whoever asks. `run` looks for the others. */
+  static async start(
+    ports: MembershipPorts,
+    store: Store,
+    options: GossipMembershipOptions,
+  ): Promise<GossipMembership> {
+    const membership = new GossipMembership(ports, store, options);
+    const start = (port: number) =>
+      Gossip.start(ports, {
+        name: options.host,
+        listen: { host: options.listen.host, port },
+        settings: {
+          ...gossipProfiles.lan,
+          label: options.cluster.slice(0, 16),
+          // A host that comes back may have another port: its name is its own, as the lock in its directory and the
+          // certificate of its key say.
+          reclaimMs: 1,
+          ...options.settings,
+        },
+        meta: membership.#meta(),
+        keys: options.keys,
+        onNotification: (each) => membership.#take(each),
+        onRefusal: (each) => membership.#refused(each),
+      });
+    const { listen: { port }, portBefore } = options;
+    membership.#gossip = port === 0 && portBefore !== undefined
+      ? await start(portBefore).catch(() => start(0))
+      : await start(port);
+    return membership;
+  }
+
+  /** Where gossip listens. */
+  get local(): Endpoint {
+    return this.#gossip.local;
+  }
+
+  /** Looks for the other hosts, and watches the heartbeats of those in doubt, until the signal is given. */
+  async run(signal: AbortSignal): Promise<void> {
+    const both = AbortSignal.any([signal, this.#abort.signal]);
+    const tell = () => this.#tell(this.#doubted.hosts);
+    await Promise.all([this.#seek(both), this.#doubted.watch(tell, both)]);
+  }
+
+  liveness(host: string): Liveness {
+    if (host === this.#options.host) return "alive";
+    const isRestarting = this.#doubted.saysRestart(host);
+    return judge(this.#believed.get(host), this.#doubted.stillMs(host), isRestarting);
+  }
+
+  isRestarting(host: string): boolean {
+    return this.#doubted.saysRestart(host) && this.liveness(host) === "suspect";
+  }
+
+  list(): readonly MemberFacts[] {
+    const members = new Map(this.#gossip.members().map((each) => [each.name, each]));
+    const ids = new Set([...this.#hosts, ...this.#believed.keys(), this.#options.host]);
+    return [...ids].sort().map((id) => {
+      const gossip = id === this.#options.host ? "alive" : this.#believed.get(id);
+      return {
+        id,
+        liveness: this.liveness(id),
+        ...(gossip && { gossip }),
+        ...factsOf(members.get(id)),
+      };
+    });
+  }
+
+  api(host: string): Endpoint | undefined {
+    return host === this.#options.host ? this.#api : this.#apis.get(host);
+  }
+
+  away(): readonly string[] {
+    return [...this.#doubted.hosts].filter((host) => isAway(this.liveness(host)));
+  }
+
+  stillMs(host: string): number {
+    return this.#doubted.stillMs(host) ?? 0;
+  }
+
+  async look(host: string): Promise<void> {
+    if (this.#doubted.hosts.has(host)) await this.#doubted.read(host);
+  }
+
+  onChange(callback: (hosts: readonly string[]) => void): () => void {
+    this.#onChange.add(callback);
+    return () => this.#onChange.delete(callback);
+  }
+
+  onMoved(callback: (host: string) => void): () => void {
+    this.#onMoved.add(callback);
+    return () => this.#onMoved.delete(callback);
+  }
+
+  onHint(callback: (hint: Hint) => void): () => void {
+    this.#onHint.add(callback);
+    return () => this.#onHint.delete(callback);
+  }
+
+  /** Calls back with gossip that was refused. What came before anybody listened is in the log alone. */
+  onRefusal(callback: (refusal: Refusal) => void): () => void {
+    this.#onRefusal.add(callback);
+    return () => this.#onRefusal.delete(callback);
+  }
+
+  hint(hint: Hint): void {
+    if (this.#believed.size === 0 || this.#abort.signal.aborted) return;
+    const { host, life } = this.#options;
+    const id = `${host}.${life}.${++this.#hints}`;
+    this.#remember(id);
+    this.#spread(id, hint);
+  }
+
+  async leave(): Promise<void> {
+    if ([...this.#believed.values()].every((each) => each !== "alive")) return;
+    const departed = new Promise<void>((resolve) => this.#departed = resolve);
+    this.#gossip.leave();
+    await Promise.race([
+      departed,
+      this.#clock.sleep(leaveMsMax, this.#abort.signal).catch(() => {}),
+    ]);
+  }
+
+  /** Tells the others where our API is. */
+  announce(api: Endpoint): void {
+    this.#api = api;
+    this.#gossip.update(this.#meta());
+  }
+
+  setKeys(keys: readonly Uint8Array[]): void {
+    for (const key of keys) if (!has(this.#keys, key)) this.#gossip.changeKey("add", key);
+    if (keys.length > 0) this.#gossip.changeKey("use", keys[0]);
+    for (const key of this.#keys) if (!has(keys, key)) this.#gossip.changeKey("remove", key);
+    this.#keys = keys;
+  }
+
+  /** Stops without a goodbye: a host whose agent is started again has not left. */
+  async stop(): Promise<void> {
+    this.#abort.abort();
+    await this.#gossip.stop();
+  }
+
+  #meta(): Uint8Array {
+    const { version } = this.#options;
+    const api = this.#api && formatEndpoint(this.#api);
+    return new TextEncoder().encode(JSON.stringify({ version, ...(api && { api }) }));
+  }
+
+  #take(notification: Notification): void {
+    switch (notification.kind) {
+      case "message":
+        return this.#takeHint(notification.payload);
+      case "departed":
+        return this.#departed?.();
+      case "reached":
+      case "announced":
+      case "userState":
+        return;
+      case "unreached":
+        return this.#logger.log("debug", notification.problem.what, {
+          why: notification.problem.why,
+        });
+      default:
+        this.#believe(notification.kind, notification.member);
+    }
+  }
+
+  #refused(refusal: Refusal): void {
+    for (const callback of [...this.#onRefusal]) callback(refusal);
+  }
+
+  #believe(kind: string, member: MemberView): void {
+    const { name, liveness } = member;
+    if (name === this.#options.host) return;
+    // An entry that gossip forgets says nothing new of its host.
+    if (kind !== "forgotten") {
+      this.#believed.set(name, liveness);
+      this.#noteApi(name, factsOf(member).api);
+    }
+    this.#doubt(name);
+    if (kind !== "updated" && kind !== "forgotten") {
+      this.#logger.log("info", `Gossip: host "${name}" is ${liveness}`);
+    }
+    this.#tell([name]);
+    // Whoever is alive is not watched.
+    if (this.#doubted.hosts.has(name)) this.#doubted.wake();
+  }
+
+  /** Takes note of where a host's API is. An agent that has just started has not said so yet. */
+  #noteApi(host: string, api: Endpoint | undefined): void {
+    const before = this.#apis.get(host);
+    if (api === undefined) return;
+    this.#apis.set(host, api);
+    if (before === undefined || formatEndpoint(before) === formatEndpoint(api)) return;
+    for (const callback of [...this.#onMoved]) callback(host);
+  }
+
+  /** Takes note of whether a host is in doubt now. */
+  #doubt(host: string): void {
+    if (host !== this.#options.host && this.#believed.get(host) !== "alive") {
+      this.#doubted.doubt(host);
+    } else this.#doubted.trust(host);
+  }
+
+  #takeHint(payload: Uint8Array): void {
+    const sent = decodeHint(payload);
+    if (sent === undefined || this.#seen.has(sent.id)) return;
+    this.#remember(sent.id);
+    this.#spread(sent.id, sent.hint);
+    for (const callback of [...this.#onHint]) callback(sent.hint);
+  }
+
+  #spread(id: string, hint: Hint): void {
+    const { ref: { namespace, service }, observer = "" } = hint;
+    this.#gossip.broadcast(encodeHint({ id, hint }), `${namespace}/${service}/${observer}`);
+  }
+
+  #remember(id: string): void {
+    if (this.#seen.size >= seenMax) this.#seen.delete(this.#seen.keys().next().value!);
+    this.#seen.add(id);
+  }
+
+  /** Reads where the other hosts are and joins by some that are not members, again and again while one is missing. */
+  async #seek(signal: AbortSignal): Promise<void> {
+    let waitMs = seedsEveryMs;
+    while (!signal.aborted) {
+      try {
+        const missing = await this.#missing();
+        if (missing.length > 0) this.#gossip.join(missing);
+        waitMs = missing.length > 0 ? Math.min(waitMs * 2, seedsEveryMsMax) : seedsEveryMsMax;
+      } catch (error) {
+        if (!(error instanceof ProblemError)) throw error;
+        this.#logger.log("debug", error.problem.what, { why: error.problem.why });
+      }
+      await this.#clock.sleep(waitMs, signal).catch(() => {});
+    }
+  }
+
+  async #missing(): Promise<Endpoint[]> {
+    const before = this.#hosts.join();
+    this.#hosts = await this.#store.hosts();
+    const known = new Set(this.#hosts);
+    this.#forgetAllBut(known);
+    for (const host of known) this.#doubt(host);
+    if (this.#hosts.join() !== before) this.#doubted.wake();
+    const absent = this.#hosts.filter((id) =>
+      id !== this.#options.host && this.#believed.get(id) !== "alive"
+    );
+    const first = Math.floor(this.#random.next() * absent.length);
+    const missing: Endpoint[] = [];
+    for (const id of [...absent.slice(first), ...absent.slice(0, first)]) {
+      if (missing.length >= seedsAtOnceMax) break;
+      const spec = await this.#store.host(id).read();
+      const endpoint = parseEndpoint(spec?.gossip ?? "");
+      if (endpoint) missing.push(endpoint);
+    }
+    return missing;
+  }
+
+  /** Forgets hosts that the state does not have and gossip has let go of: they were removed, and are nobody's business. */
+  #forgetAllBut(known: ReadonlySet<string>): void {
+    const members = new Set(this.#gossip.members().map(({ name }) => name));
+    for (const host of new Set([...this.#believed.keys(), ...this.#doubted.hosts])) {
+      if (known.has(host) || members.has(host)) continue;
+      this.#believed.delete(host);
+      this.#told.delete(host);
+      this.#apis.delete(host);
+      this.#doubted.trust(host);
+    }
+  }
+
+  /** Whether there is no haste: it is dead already, has left, or was never heard of. */
+  #isSlow(host: string): boolean {
+    return this.#believed.get(host) === undefined || isAway(this.liveness(host));
+  }
+
+  /** Calls back where the liveness of any of these hosts is not what was told last. */
+  #tell(hosts: Iterable<string>): void {
+    const changed: string[] = [];
+    for (const id of hosts) {
+      const now = this.liveness(id);
+      if (this.#told.get(id) === now) continue;
+      this.#told.set(id, now);
+      changed.push(id);
+    }
+    if (changed.length > 0) { for (const callback of [...this.#onChange]) callback(changed); }
+  }
+}
+
+function isAway(liveness: Liveness): boolean {
+  return liveness === "dead" || liveness === "left";
+}
+
+function has(keys: readonly Uint8Array[], key: Uint8Array): boolean {
+  return keys.some((each) =>
+    each.length === key.length && each.every((byte, at) => byte === key[at])
+  );
+}
+
+function factsOf(member: MemberView | undefined): Pick<MemberFacts, "api" | "version"> {
+  if (member === undefined) return {};
+  try {
+    const { api, version } = JSON.parse(new TextDecoder().decode(member.meta));
+    const endpoint = typeof api === "string" ? parseEndpoint(api) : undefined;
+    return { ...(endpoint && { api: endpoint }), ...(typeof version === "string" && { version }) };
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,52 @@
+import { mapAtOnce } from "../../../base/mod.ts";
+import type { Clock } from "../../../ports/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import { loadIn, type ToldLoad } from "./host_load.ts";
+import type { Membership } from "./membership.ts";
+
+/** Hosts measure it every ten seconds: a request that comes sooner is told what was read last. */
+const keptMs = 5_000;
+
+const readsMax = 64;
+
+interface Known {
+  readonly readMs: number;
+  readonly load: ToldLoad | undefined;
+}
+
+/** How busy the hosts are, as their heartbeats say. These are read only for a request. */
+export class HostLoads {
+  readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #store: Pick<Store, "heartbeat">;
+  readonly #membership: Pick<Membership, "liveness">;
+  #known: ReadonlyMap<string, Known> = new Map();
+
+  constructor(
+    clock: Pick<Clock, "monotonicMs">,
+    store: Pick<Store, "heartbeat">,
+    membership: Pick<Membership, "liveness">,
+  ) {
+    this.#clock = clock;
+    this.#store = store;
+    this.#membership = membership;
+  }
+
+  /** Returns how busy each of these hosts is. Those that are down, or do not say it, are left out. */
+  async of(hosts: readonly string[]): Promise<ReadonlyMap<string, ToldLoad>> {
+    const nowMs = this.#clock.monotonicMs();
+    const recent = [...this.#known].filter(([, { readMs }]) => nowMs - readMs < keptMs);
+    const known = new Map(recent);
+    const there = hosts.filter((host) =>
+      ["alive", "suspect"].includes(this.#membership.liveness(host))
+    );
+    await mapAtOnce(there.filter((host) => !known.has(host)), readsMax, async (host) => {
+      const load = loadIn(await this.#store.heartbeat(host) ?? "");
+      known.set(host, { readMs: nowMs, load });
+    });
+    this.#known = known;
+    return new Map(there.flatMap((host) => {
+      const load = known.get(host)?.load;
+      return load ? [[host, load]] : [];
+    }));
+  }
+}

@@ -1,0 +1,49 @@
+import { formatEndpoint, parseEndpoint } from "../../../base/mod.ts";
+import type { Endpoint } from "../../../ports/mod.ts";
+import { writtenAt } from "./heartbeat_words.ts";
+import type { MembersContext } from "./members_context.ts";
+
+/** Another host, and where its API is. */
+export interface OtherHost {
+  readonly id: string;
+  readonly api?: Endpoint;
+  readonly liveness: "alive" | "suspect" | "dead" | "left";
+}
+
+/** Returns the other hosts that the state knows, by id. */
+export async function otherHosts(
+  { store, host, membership }: MembersContext,
+): Promise<OtherHost[]> {
+  const found: OtherHost[] = [];
+  for (const id of await store.hosts()) {
+    if (id === host) continue;
+    const spec = await store.host(id).read();
+    if (!spec) continue;
+    const api = parseEndpoint(spec.api);
+    found.push({ id, api, liveness: membership.liveness(id) });
+  }
+  return found;
+}
+
+/** Returns where APIs of the cluster are, this host's first. */
+export async function liveEndpoints(context: MembersContext): Promise<string[]> {
+  const own = (await context.store.host(context.host).read())?.api;
+  const others = (await otherHosts(context)).filter(({ liveness }) =>
+    liveness === "alive" || liveness === "suspect"
+  );
+  return [own, ...others.map(({ api }) => api && formatEndpoint(api))]
+    .filter((api): api is string => !!api);
+}
+
+/** Returns what the clocks of the other live hosts said when those have told last. */
+export async function clocksOfOthers(
+  { store, host, membership }: MembersContext,
+): Promise<{ readonly id: string; readonly atMs: number }[]> {
+  const found: { id: string; atMs: number }[] = [];
+  for (const id of await store.hosts()) {
+    if (id === host || membership.liveness(id) !== "alive") continue;
+    const at = writtenAt(await store.heartbeat(id));
+    if (at !== undefined) found.push({ id, atMs: Date.parse(at) });
+  }
+  return found;
+}

@@ -1,0 +1,76 @@
+import { formatServiceRef, mapAtOnce, parseEndpoint, ProblemError } from "../../../base/mod.ts";
+import type { Clock } from "../../../ports/mod.ts";
+import type { OwnStore } from "../../../store/mod.ts";
+import type { MembersContext } from "./members_context.ts";
+import type { OwnedThere, OwnedWanted } from "./peers.ts";
+
+/** Who has not answered by then is left out, however many hosts are asked: a list of instances is of use without it. */
+const answersMsMax = 2_000;
+const hostsAtOnceMax = 16;
+/** How many ledgers are read at the same time, where they have not been since the start: there may be thousands. */
+const readsMax = 16;
+
+interface OwningContext extends MembersContext {
+  readonly own: Pick<OwnStore, "ledger">;
+  readonly clock: Pick<Clock, "sleep">;
+}
+
+/** Returns what an instance has made on a host, such as units and files. */
+export type OwnedBy = (host: string, service: string, instance: string) => readonly string[];
+
+/** Returns what instances have on this host, by its ledger. */
+export async function ownedHere(
+  { own: { ledger } }: Pick<OwningContext, "own">,
+  { namespace, service }: OwnedWanted,
+): Promise<OwnedThere[]> {
+  const refs = (await ledger.services()).filter((ref) =>
+    ref.namespace === (namespace ?? ref.namespace) && ref.service === (service ?? ref.service)
+  );
+  const found = await mapAtOnce(
+    refs,
+    readsMax,
+    async (ref) =>
+      [...await ledger.of(ref)].map(([instance, owned]) => ({ ref, instance, owned: [...owned] })),
+  );
+  return found.flat();
+}
+
+/** Asks hosts what instances have there. Those that are down, do not answer or are of an older version say nothing. */
+export async function askOwned(
+  context: OwningContext,
+  hosts: Iterable<string>,
+  wanted: OwnedWanted,
+): Promise<OwnedBy> {
+  const known = new Map<string, readonly string[]>();
+  const answered = new AbortController();
+  const late = context.clock.sleep(answersMsMax, answered.signal).then(() => {}, () => {});
+  let isLate = false;
+  late.then(() => isLate = true);
+  const asked = mapAtOnce([...new Set(hosts)], hostsAtOnceMax, async (host) => {
+    if (isLate && host !== context.host) return;
+    for (const { ref, instance, owned } of await askHost(context, host, wanted, late)) {
+      known.set(`${host} ${formatServiceRef(ref)}/${instance}`, owned);
+    }
+  });
+  await asked.finally(() => answered.abort());
+  return (host, service, instance) => known.get(`${host} ${service}/${instance}`) ?? [];
+}
+
+async function askHost(
+  context: OwningContext,
+  host: string,
+  wanted: OwnedWanted,
+  late: Promise<void>,
+): Promise<readonly OwnedThere[]> {
+  if (host === context.host) return await ownedHere(context, wanted);
+  const { membership, peers, store } = context;
+  if (membership.liveness(host) !== "alive") return [];
+  const api = membership.api(host) ?? parseEndpoint((await store.host(host).read())?.api ?? "");
+  if (api === undefined) return [];
+  try {
+    return await Promise.race([peers.of({ id: host, api }).owned(wanted), late.then(() => [])]);
+  } catch (error) {
+    if (error instanceof ProblemError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { models } from "../../../../tests/support/model_plugins.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
+import { uploadOf } from "../../../../tests/support/simulated_host.ts";
+import { deployAndFollow } from "../../../../tests/support/simulated_service.ts";
+import type { PluginModel } from "../../../sim/mod.ts";
+
+const manifest = `
+name: directory
+version: 0.2.0
+contract: 2
+realises: { nodes: ["org.khutulun:1.0::Directory"] }
+commands:
+- change: [ install, "**" ]
+- change: [ mkdir, "**" ]
+- change: [ rm, "**" ]
+reads: [ "{data}/**" ]
+writes: [ "{data}/**" ]
+`;
+
+/** Directories that have a list of the other hosts beside them. */
+const listing: PluginModel = async (request, host) => {
+  const peers = request.host.peers!.map(({ id, address }) => `${id} ${address}`).join();
+  const path = `${request.host.paths.data}/peers`;
+  const isListed = request.verb === "reconcile" &&
+    (await host("read_file", { path })).text === peers;
+  const answers = await models.directory(request, host);
+  if (request.verb === "reconcile" && !isListed) {
+    const step = { key: "list peers", item: request.items[0].id, why: "list the other hosts" };
+    await host("write_file", { step, path, mode: "0644", text: peers });
+  }
+  return answers;
+};
+
+Deno.test("a plugin of contract 2 is asked again when a host joins, and not because one is down", async () => {
+  const cluster = await SimulatedCluster.started(2, { directory: listing });
+  const { useCases } = cluster.agent("alpha");
+  const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "lists" });
+  const where = { namespace: "common" };
+  await cluster.clock.run(useCases.packages.register("plugin", files, where));
+  const there = {
+    name: "there",
+    types: ["org.khutulun:1.0::Placement"],
+    properties: { hosts: ["alpha"] },
+    targets: ["web"],
+  };
+  const { end } = await cluster.clock.run(
+    deployAndFollow(cluster.agent("alpha"), { isAlone: true, policies: [there] }),
+  );
+  assert.equal(end?.kind, "settled");
+  const peers = () => cluster.of("alpha").host.files()["/own/data/peers"];
+  assert.equal(peers(), "bravo 10.0.0.2");
+  await cluster.add({ directory: listing });
+  await cluster.clock.advance(25_000);
+  assert.equal(peers(), "bravo 10.0.0.2,charlie 10.0.0.3");
+  await cluster.powerOff("bravo");
+  await cluster.clock.advance(60_000);
+  assert.equal(peers(), "bravo 10.0.0.2,charlie 10.0.0.3");
+  await cluster.close();
+});

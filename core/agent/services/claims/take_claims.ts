@@ -1,0 +1,46 @@
+import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import type { Instance } from "../../../plan/mod.ts";
+import { type AgentContext, timeText } from "../../runtime/context/agent_context.ts";
+import { claimNames, freeTakenClaims, nameOf, type TakenClaim } from "./free_claims.ts";
+
+/**
+ * Takes every claim of the plan, or none. Returns those that were new.
+ *
+ * `before` are the instances of the graph that the plan starts from: what they have claimed is not taken again. What
+ * another attempt at the same has claimed is taken over, and it is neither's to free: where no graph comes to have it, it is
+ * freed with the forgotten ones.
+ */
+export async function takeClaims(
+  context: AgentContext,
+  ref: ServiceRef,
+  { instances, before }: {
+    readonly instances: readonly Instance[];
+    readonly before: readonly Instance[];
+  },
+): Promise<TakenClaim[]> {
+  const { store, clock } = context;
+  const placed = claimNames(before.filter(({ want }) => want !== "absent"));
+  const taken: TakenClaim[] = [];
+  for (const instance of instances) {
+    if (instance.want === "absent") continue;
+    const { host } = instance;
+    for (const { kind, key } of instance.claims) {
+      const wanted = { ...ref, instance: instance.id, epoch: instance.epoch };
+      const at = timeText(clock.nowMs());
+      const isPlaced = placed.has(nameOf(host, { kind, key }));
+      const result = await store.claims(host).take(kind, key, { ...wanted, at }, { isPlaced });
+      if (result.taken) {
+        if (result.isNew) taken.push({ kind, key, host, holder: result.holder });
+        continue;
+      }
+      await freeTakenClaims(context, ref, taken);
+      fail("AGENT_CLAIM_HELD", {
+        what: `Cannot reserve ${kind} ${key} for "${instance.id}"`,
+        where: { host, subject: instance.id },
+        why: `"${result.by.instance}" of service "${formatServiceRef(result.by)}" holds it`,
+        fix: "Deploy again: another one is chosen, unless the template asks for this one",
+      });
+    }
+  }
+  return taken;
+}

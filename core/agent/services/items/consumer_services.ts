@@ -1,0 +1,32 @@
+import { mapAtOnce, type ServiceRef } from "../../../base/mod.ts";
+import { otherNodesIn } from "../../../plan/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
+
+/** How many graphs are read at the same time. */
+const readsMax = 16;
+
+interface Sources {
+  readonly store: Store;
+  readonly presence: Presence;
+  /** Handles an error in reading one service. If it does not throw, that service is left out. */
+  readonly onError?: (error: unknown) => undefined;
+}
+
+/** Reads the other services that name a node of a service. This reads the graph of every service in the namespace. */
+export async function readConsumerServices(
+  ref: ServiceRef,
+  { store, presence, onError }: Sources,
+): Promise<ServiceState[]> {
+  const others = (await store.services(ref.namespace)).filter(({ service }) =>
+    service !== ref.service
+  );
+  const read = async (other: ServiceRef): Promise<ServiceState | undefined> => {
+    const graph = await store.graph(other).listed();
+    const named = graph ? [...otherNodesIn(graph.spec.clout).values()] : [];
+    const isConsumer = named.some(({ service }) => service === ref.service);
+    return isConsumer ? await readServiceState(store, other, presence) : undefined;
+  };
+  const states = await mapAtOnce(others, readsMax, (other) => read(other).catch(onError));
+  return states.flatMap((state) => state?.graph === undefined ? [] : [state]);
+}

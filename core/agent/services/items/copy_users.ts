@@ -1,0 +1,101 @@
+import type { ServiceRef } from "../../../base/mod.ts";
+import type { Clout, Edge, Vertex } from "../../../clout/mod.ts";
+import { showsCopies } from "../../../mesh/mod.ts";
+import {
+  type Instance,
+  leadsToAll,
+  partsOfInstanceId,
+  standsFor,
+  type Step,
+} from "../../../plan/mod.ts";
+import type { HostFacts } from "../../../plugin/mod.ts";
+import type { ServiceState } from "../state/service_state.ts";
+import { isOrdering } from "../state/wiring.ts";
+import { isRendered } from "./artifact_names.ts";
+
+/** A service as it is placed, to find who uses which copies. */
+export interface PlacedCopies {
+  readonly ref: ServiceRef;
+  readonly clout: Clout;
+  readonly instances: readonly Instance[];
+}
+
+/** Requires a service that has a graph. */
+export function placedCopiesOf({ ref, graph, instances }: ServiceState): PlacedCopies {
+  return { ref, clout: graph!.spec.clout, instances };
+}
+
+/** Whether anything in a service may send work to a copy as one of several: mostly nothing does. */
+export function hasCopyUsers({ vertexes }: Clout): boolean {
+  return [...vertexes.values()].some(({ edges }) => edges.some(leadsToCopies));
+}
+
+function leadsToCopies(edge: Edge): boolean {
+  return leadsToAll(edge) && showsCopies(edge);
+}
+
+/**
+ * Returns the instances of `consumer` that send work to a replica of `owner`, and can switch to the other replicas. The two services
+ * may be the same. The result is empty if there is no other replica.
+ *
+ * Such an instance has a rendered file or variables that list the replicas. Variables change only if a replica is removed, and no
+ * instance is restarted for a replica that only restarts.
+ */
+export function usersOfCopy(
+  copy: Instance,
+  owner: PlacedCopies,
+  consumer: PlacedCopies,
+  { systemd }: Pick<HostFacts, "systemd">,
+): Instance[] {
+  const nodeOf = ({ id }: Instance) => partsOfInstanceId(id).node;
+  const node = nodeOf(copy);
+  const hasOthers = owner.instances.some((each) =>
+    each !== copy && each.want === "running" && nodeOf(each) === node
+  );
+  if (!hasOthers) return [];
+  const { vertexes } = consumer.clout;
+  const isSameService = consumer.ref.service === owner.ref.service;
+  const leadsThere = (edge: Edge) => {
+    const target = vertexes.get(edge.target);
+    const remote = target && standsFor(target);
+    if (remote) return remote.service === owner.ref.service && remote.node === node;
+    return isSameService && (edge.isExact ? edge.target === copy.vertex : target?.name === node);
+  };
+  const isTold = (vertex: Vertex, edge: Edge) => {
+    if (![...vertex.artifacts.values()].some(isRendered)) {
+      return copy.want === "absent" && isOrdering({ edge });
+    }
+    return copy.want !== "running" || systemd !== "none" && vertex.properties.has("reload_signal");
+  };
+  const users = new Set<string>();
+  for (const [id, vertex] of vertexes) {
+    const uses = vertex.edges.some((edge) =>
+      leadsToCopies(edge) && leadsThere(edge) && isTold(vertex, edge)
+    );
+    if (uses) users.add(id);
+  }
+  return consumer.instances.filter((each) =>
+    each.want === "running" && users.has(each.vertex) && !(isSameService && each.id === copy.id)
+  );
+}
+
+/** Returns how `viewer` refers to something of the service `owner`: `web-0` within that service, else `shop/web-0`. */
+export function qualifiedName(name: string, owner: ServiceRef, viewer: ServiceRef): string {
+  return owner.service === viewer.service ? name : `${owner.service}/${name}`;
+}
+
+/** Whether a step ends what runs, to stop it or to start it again. */
+export function endsProgram({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
+  if (gate === undefined) return false;
+  return gate === "stop" || "end" in effect || isCommandOf("restart", effect);
+}
+
+/** Whether a step has a program read its files: it starts it, or tells it to. */
+export function hasFilesRead({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
+  return gate === "start" || isCommandOf("reload", effect);
+}
+
+function isCommandOf(verb: string, effect: Step["do"]): boolean {
+  return "exec" in effect && effect.exec.argv[0] === "systemctl" &&
+    effect.exec.argv.includes(verb);
+}

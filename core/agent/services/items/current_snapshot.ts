@@ -1,0 +1,28 @@
+import type { ServiceState } from "../state/service_state.ts";
+import type { ServiceSnapshot } from "./items.ts";
+import type { ItemsContext } from "./items_context.ts";
+import { observedAttributes } from "./observed_attributes.ts";
+
+/** Returns the snapshot of a service as it is in the state, pinned to the plugins that it was deployed with. */
+export async function currentSnapshot(
+  context: ItemsContext,
+  state: ServiceState,
+): Promise<ServiceSnapshot> {
+  const { catalog, own, snapshots, store } = context;
+  const { ref, asked, graph, instances } = state;
+  const wanted = graph!.spec.serviceGeneration;
+  const then = asked?.generation === wanted ? asked : await store.asked(ref).at(wanted) ?? asked;
+  return await snapshots.make({
+    ref,
+    clout: graph!.spec.clout,
+    instances,
+    state,
+    attributes: observedAttributes(state),
+    owned: await own.ledger.of(ref),
+    realisers: await catalog.pinned(ref.namespace, then?.spec.plugins ?? {}),
+    artifacts: await snapshots.withSubstitutes(
+      then ? await snapshots.artifactsOf(then.spec.template) : new Map(),
+      graph!.spec.clout,
+    ),
+  });
+}

@@ -1,0 +1,96 @@
+import { endOf, type ResourceId } from "../../../plan/mod.ts";
+import type { Item } from "../../../plugin/mod.ts";
+import { endsAsInputs, hasScripts, scriptsItemId } from "../state/edge_scripts.ts";
+import { edgeItemId } from "../state/evaluation.ts";
+import { isOrdering, type Link } from "../state/wiring.ts";
+import { type ItemValues, obstacleOf, withParts } from "./item_values.ts";
+import type { BuiltItem } from "./items.ts";
+import { tellValues } from "./tell_values.ts";
+
+/** Runs the scripts of relationships, whatever their types. */
+const scriptPlugin = "script";
+
+/** Returns what a relationship is at one of its ends, if that is on this host: what its type has a plugin do, and its scripts. */
+export function edgeItems(known: ItemValues, link: Link, side: "source" | "target"): BuiltItem[] {
+  const end = side === "source" ? link.source : link.target;
+  if (end.host !== known.host.id) return [];
+  return [...edgeItem(known, link, side), ...edgeScripts(known, link, side)];
+}
+
+/** Returns the items of a relationship's scripts: its target's side is ready before its source's side. */
+export function scriptsOf(
+  known: ItemValues,
+  { id, edge }: Link,
+  sides: readonly ("source" | "target")[] = ["target", "source"],
+) {
+  if (known.snapshot.realisers.named(scriptPlugin) === undefined) return [];
+  return sides.filter((side) => hasScripts(edge, side)).map((side) => scriptsItemId(id, side));
+}
+
+function edgeScripts(known: ItemValues, link: Link, side: "source" | "target"): BuiltItem[] {
+  const { edge, source, target } = link;
+  const { addresses, owned, realisers } = known.snapshot;
+  const [id] = scriptsOf(known, link, [side]);
+  if (id === undefined) return [];
+  const plugin = realisers.named(scriptPlugin)!;
+  const { operations, ...obstacle } = known.operations(
+    source,
+    edge,
+    (...operation) => endOf(...operation) === side,
+    endsAsInputs(link, addresses),
+  );
+  const want = source.want === "absent" || target.want === "absent" ? "absent" : source.want;
+  const item: Item = {
+    ...known.head(source, id),
+    kind: "edge",
+    side,
+    types: edge.types,
+    want,
+    properties: {},
+    attributes: {},
+    claims: {},
+    capabilities: {},
+    artifacts: {},
+    relations: [known.relation(link, side, plugin, false)],
+    owned: (owned.get(id) ?? []) as ResourceId[],
+    ...(operations && { operations }),
+  };
+  const isFar = source.host !== target.host;
+  const before = side === "source" ? scriptsOf(known, link, ["target"]) : [];
+  return [{
+    item,
+    plugin,
+    needs: isOrdering(link) ? [...known.realised([target.id]), ...before] : [],
+    remoteUsers: side === "target" && isFar && want !== "running" ? [source.id] : [],
+    isAwaitedElsewhere: isFar && isOrdering(link),
+    seen: known.seen,
+    ...(want !== "absent" && obstacle),
+  }];
+}
+
+function edgeItem(known: ItemValues, link: Link, side: "source" | "target"): BuiltItem[] {
+  const { snapshot } = known.parts(link.source);
+  const plugin = snapshot.realisers.forEdge(link.edge.types, side);
+  if (plugin === undefined) return [];
+  const id = edgeItemId(link.id, side);
+  const properties = known.edgeProperties(link);
+  const item: Item = {
+    ...known.head(link.source, id),
+    kind: "edge",
+    side,
+    types: link.edge.types,
+    want: link.source.want === "absent" || link.target.want === "absent"
+      ? "absent"
+      : link.source.want,
+    properties: tellValues(withParts(properties), link.edge, plugin),
+    attributes: known.edgeAttributes(link, plugin),
+    claims: {},
+    capabilities: {},
+    artifacts: {},
+    relations: [known.relation(link, side, plugin, true)],
+    owned: (snapshot.owned.get(id) ?? []) as ResourceId[],
+  };
+  const needs = side === "source" && isOrdering(link) ? known.realised([link.target.id]) : [];
+  const built = { item, plugin, needs, remoteUsers: [], seen: known.seen };
+  return [{ ...built, ...obstacleOf(link.source, properties) }];
+}

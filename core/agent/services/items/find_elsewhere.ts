@@ -1,0 +1,181 @@
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import type { Clout, Edge } from "../../../clout/mod.ts";
+import {
+  type CopiesElsewhere,
+  copiesOfAll,
+  type ObservedService,
+  type ServiceView,
+} from "../../../mesh/mod.ts";
+import { type Instance, type OtherNode, otherNodesIn } from "../../../plan/mod.ts";
+import { isDamaged, type Store } from "../../../store/mod.ts";
+import { copiesLedTo, portOpenedBy } from "../state/open_ports.ts";
+import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
+import { wire } from "../state/wiring.ts";
+import { observedService } from "./known_service.ts";
+import { observedAttributes } from "./observed_attributes.ts";
+
+/** What is needed to find nodes of other services. */
+export interface ElsewhereSources {
+  readonly store: Store;
+  readonly presence: Presence;
+  readonly addressesOf: (instances: readonly Instance[]) => Promise<ReadonlyMap<string, string>>;
+}
+
+/** The nodes of other services that a graph names, by the vertexes that stand for them. */
+export interface FoundElsewhere {
+  readonly copies: ReadonlyMap<string, CopiesElsewhere>;
+  /** The ports there that relationships open to the hosts of their sources, as `SERVICE/INSTANCE`. */
+  readonly openedBy: ReadonlyMap<Edge, readonly string[]>;
+  /** Why nodes cannot be used: they do not exist, or their template lets no other service connect. */
+  readonly problems: readonly Problem[];
+}
+
+/** The other services that a graph names. */
+export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
+  /** The services that exist. */
+  readonly services: readonly RemoteService[];
+  /** The vertexes whose service cannot be read. Such a node may have replicas, unlike a node that is known to be missing. */
+  readonly unreadable: ReadonlySet<string>;
+}
+
+export interface RemoteService {
+  readonly state: ServiceState;
+  readonly observed: ObservedService;
+  /** The names of its nodes that can be connected to, by the vertexes that stand for them. */
+  readonly nodes: ReadonlyMap<string, string>;
+}
+
+/** Finds the nodes of other services that a graph names. Where there are none, nothing is read. */
+export async function findElsewhere(
+  ref: ServiceRef,
+  clout: Clout,
+  { store, presence, addressesOf }: ElsewhereSources,
+): Promise<FoundElsewhere & RemoteServices> {
+  const services: RemoteService[] = [];
+  const unreadable = new Set<string>();
+  const openedBy = new Map<Edge, readonly string[]>();
+  const problems: Problem[] = [];
+  const wanted = Map.groupBy(otherNodesIn(clout), ([, { service }]) => service);
+  for (const [service, nodes] of wanted) {
+    const other = { ...ref, service };
+    const state = await readServiceState(store, other, presence).catch((error) => {
+      // One that is damaged holds back no change of others.
+      if (!isDamaged(error)) throw error;
+      const { what: why, fix } = error.problem;
+      problems.push(...nodes.map((each) => cannotConnect(other, each, { why, fix })));
+    });
+    if (state === undefined) {
+      for (const [vertex] of nodes) unreadable.add(vertex);
+      continue;
+    }
+    const usable = new Map<string, string>();
+    for (const [vertex, { node }] of nodes) {
+      const why = whyNot(state, node);
+      if (why) {
+        problems.push(cannotConnect(other, [vertex, { node }], why));
+        continue;
+      }
+      usable.set(vertex, node);
+      for (const [edge, ports] of portsOpened(state, node, edgesTo(clout, vertex))) {
+        openedBy.set(edge, ports.map((port) => `${service}/${port}`));
+      }
+    }
+    if (usable.size === 0) continue;
+    services.push({ state, observed: await observedOf(state, addressesOf), nodes: usable });
+  }
+  return { copies: remoteReplicas(services), openedBy, problems, services, unreadable };
+}
+
+/** Returns the replicas of the nodes of other services, by the vertexes that stand for those nodes. */
+export function remoteReplicas(
+  services: readonly RemoteService[],
+  dampingOf?: (state: ServiceState) => ObservedService["steadiness"],
+): ReadonlyMap<string, CopiesElsewhere> {
+  return new Map(services.flatMap(({ state, observed, nodes }) => {
+    const { to, all } = copiesOfAll({ ...observed, steadiness: dampingOf?.(state) });
+    return [...nodes].map(([vertex, node]) =>
+      [vertex, { to: to[node] ?? [], all: all[node] ?? [] }] as const
+    );
+  }));
+}
+
+function edgesTo({ vertexes }: Clout, target: string): readonly Edge[] {
+  return [...vertexes.values()].flatMap(({ edges }) =>
+    edges.filter((each) => each.target === target)
+  );
+}
+
+/** Returns which ports of a service are opened by relationships of another one that lead to a node. */
+function portsOpened(
+  { graph, instances }: ServiceState,
+  node: string,
+  edges: readonly Edge[],
+): readonly [Edge, readonly string[]][] {
+  const { clout } = graph!.spec;
+  const service = { clout, instances, wiring: wire(clout, instances) };
+  return edges.map((edge) => [
+    edge,
+    copiesLedTo(service, node, edge)
+      .flatMap((target) => portOpenedBy(service, { edge, target })?.id ?? []),
+  ]);
+}
+
+function cannotConnect(
+  other: ServiceRef,
+  [vertex, { node }]: readonly [string, Pick<OtherNode, "node">],
+  why: Pick<Problem, "why" | "fix">,
+): Problem {
+  return problem("AGENT_ELSEWHERE", {
+    severity: "warning",
+    what: `Cannot connect "${vertex}" to "${node}" of service "${formatServiceRef(other)}"`,
+    where: { subject: vertex },
+    ...why,
+  });
+}
+
+/** Returns the copies of a service's nodes, by what its graph and its hosts say. */
+export async function copiesOf(
+  state: ServiceState,
+  addressesOf: ElsewhereSources["addressesOf"],
+): Promise<Pick<ServiceView, "to" | "all">> {
+  if (state.graph === undefined) return { to: {}, all: {} };
+  return copiesOfAll(await observedOf(state, addressesOf));
+}
+
+async function observedOf(
+  state: ServiceState,
+  addressesOf: ElsewhereSources["addressesOf"],
+): Promise<ObservedService> {
+  const { graph, instances } = state;
+  const attributes = observedAttributes(state);
+  // The port is taken from the claim: this host is not told when the other host has observed it.
+  for (const { id, want, claims } of instances) {
+    const port = claims.find(({ name }) => name === "port")?.key;
+    if (port === undefined || want === "absent") continue;
+    attributes.set(id, { ...attributes.get(id), port: Number(port) });
+  }
+  const addresses = await addressesOf(instances);
+  return observedService({ clout: graph!.spec.clout, instances, addresses, attributes }, state);
+}
+
+function whyNot(
+  { graph }: ServiceState,
+  name: string,
+): { readonly why: string; readonly fix: string } | undefined {
+  if (graph === undefined) {
+    return {
+      why: "There is no such service",
+      fix: "Deploy that service, or remove the connection from this template",
+    };
+  }
+  const found = [...graph.spec.clout.vertexes.values()].find((each) => each.name === name);
+  if (found === undefined) {
+    return { why: "It has no such node", fix: "Correct the name of the node in the template" };
+  }
+  if ([...found.capabilities.values()].some(({ isExternal }) => isExternal)) return undefined;
+  return {
+    why: "Its template does not let other services connect to it",
+    fix: `Add this to "${name}" there, and deploy that service again: ` +
+      "capabilities: { connectable: { directives: [ internal, external ] } }",
+  };
+}

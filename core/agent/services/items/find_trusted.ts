@@ -1,0 +1,110 @@
+import { isDnsLabel, type JsonObject } from "../../../base/mod.ts";
+import { labelOf } from "../../../mesh/mod.ts";
+import { edgeKey, type Vertex } from "../../../clout/mod.ts";
+import { certificateWishOf, type Instance, isCertificate, standsFor } from "../../../plan/mod.ts";
+import {
+  type CertificateNeed,
+  hasFiles,
+  isTrusted,
+  ownPaths,
+  pathFor,
+  trustedEndsOf,
+  type TrustedNeeds,
+  whyNoFiles,
+} from "../state/trusted_ends.ts";
+import type { BuiltItem, ServiceSnapshot } from "./items.ts";
+import type { ItemValues } from "./item_values.ts";
+
+/** Returns what an instance needs for its connections over TLS; nothing where it has none. */
+export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds | undefined {
+  const { snapshot, vertex } = known.parts(instance);
+  if (vertex === undefined) return undefined;
+  const { addresses, clout, elsewhere, ref, zone } = snapshot;
+  const barred = new Set(
+    vertex.edges.filter(({ target }) => {
+      const node = clout.vertexes.get(target);
+      return node && standsFor(node) && !elsewhere?.has(target);
+    }).map(edgeKey),
+  );
+  const ends = trustedEndsOf({ clout, service: ref.service }, vertex).map((each) =>
+    barred.has(each.folder) ? { ...each, isBarred: true as const } : each
+  );
+  const certificates = certificatesOf(snapshot, vertex);
+  if (ends.length === 0 && certificates.length === 0) return undefined;
+  const node = labelOf(vertex.name);
+  const place = known.trustedPlace(instance);
+  const labels = [node, `${node}-${instance.index}`].filter(isDnsLabel);
+  const address = addresses.get(instance.host);
+  return {
+    ends,
+    certificates,
+    names: [
+      ...zone ? labels.map((label) => zone.nameOf(label, ref)) : [],
+      ...address ? [address] : [],
+    ],
+    shown: {
+      ...(ends.some(({ side }) => side === "target") && {
+        own: Object.fromEntries(ownPaths(place)),
+      }),
+      to: Object.fromEntries(
+        vertex.edges.filter(hasFiles).map((edge) => {
+          const target = clout.vertexes.get(edge.target);
+          const other = target && standsFor(target);
+          const name = target && isTrusted(edge) &&
+            zone?.nameOf(labelOf(other?.node ?? target.name), {
+              ...ref,
+              ...(other && { service: other.service }),
+            });
+          const paths = ["certificate", "key", "authority"].map((each) =>
+            [each, pathFor(edge, each, place)!] as const
+          );
+          return [target?.name ?? edge.target, {
+            ...Object.fromEntries(paths),
+            ...(name && { name }),
+          }];
+        }),
+      ),
+    },
+  };
+}
+
+function certificatesOf(
+  { clout, artifact }: ServiceSnapshot,
+  { edges }: Vertex,
+): CertificateNeed[] {
+  return edges.filter(hasFiles).flatMap((edge) => {
+    const target = clout.vertexes.get(edge.target);
+    if (target === undefined || !isCertificate(target)) return [];
+    const { acme, ...wish } = certificateWishOf(target);
+    const [first, ...rest] = acme?.dnsCommand ?? [];
+    const script = artifact(target.artifacts.get(first)?.file ?? "")?.path;
+    const whole = acme && { ...acme, ...(script && { dnsCommand: [script, ...rest] }) };
+    return [{
+      folder: edgeKey(edge),
+      node: target.name,
+      wish: { ...wish, ...whole && { acme: whole } },
+    }];
+  });
+}
+
+/** Returns why an instance cannot have what it needs for them, or not yet. */
+export function trustedObstacle(
+  known: ItemValues,
+  instance: Instance,
+  { ends }: TrustedNeeds,
+): Pick<BuiltItem, "problem" | "waitsFor"> {
+  const { vertex } = known.parts(instance);
+  if (vertex === undefined || instance.want === "absent") return {};
+  const problem = whyNoFiles(vertex);
+  if (problem) return { problem };
+  const barred = ends.find(({ isBarred }) => isBarred)?.target;
+  if (barred === undefined) return {};
+  const { node, service } = barred;
+  return { waitsFor: `its certificate waits for node "${node}" of service "${service}"` };
+}
+
+/** Returns what a plugin is told of where the files are: a container has the directory mounted. */
+export function toldOfTrusted(known: ItemValues, instance: Instance): JsonObject {
+  const { directory, seenAt } = known.trustedPlace(instance);
+  return directory === seenAt ? {} : { trusted_directory: directory, trusted_seen_at: seenAt };
+}

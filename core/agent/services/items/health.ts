@@ -1,0 +1,205 @@
+import { assert, type Json, type JsonObject, toProblem } from "../../../base/mod.ts";
+import type { Clout, Policy, Value } from "../../../clout/mod.ts";
+import { durationMs } from "../../../plan/mod.ts";
+import type { Item } from "../../../plugin/mod.ts";
+import type { Command, Probes, Processes } from "../../../ports/mod.ts";
+import { describeFailure } from "../../engine/execute/effects.ts";
+import type { BuiltItem } from "./items.ts";
+
+/** A health check as a policy of type `HealthCheck` gives it. */
+export interface HealthCheck {
+  /** Where it looks: evaluated for each instance, as a port is another for each. */
+  readonly properties: ReadonlyMap<string, Value>;
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  /** How long an instance may take to pass it for the first time. */
+  readonly startMs: number;
+  /** An instance is restarted after so many failures in a row; it runs on where absent. */
+  readonly restartAfter?: number;
+}
+
+/** Where a check looks: a command, else a URL, else a path on the port by HTTP, else a connection to the port. */
+interface Target {
+  readonly command?: readonly string[];
+  /** Whether the command begins with what enters the instance: its user and environment are then those in there. */
+  readonly isInside?: boolean;
+  readonly url?: string;
+  readonly path?: string;
+  /** The name of a Port node that the instance reserves, or a number; its first port where absent. */
+  readonly port?: string;
+}
+
+/** What runs checks. */
+export interface CheckPorts {
+  readonly probes: Probes;
+  readonly processes: Pick<Processes, "run">;
+  /** Returns a command as the instance itself would run it: with its user, environment and directory. */
+  readonly enter: (
+    built: BuiltItem,
+    argv: readonly string[],
+  ) => Promise<Omit<Command, "timeoutMs">>;
+}
+
+const healthCheckType = "org.khutulun:1.0::HealthCheck";
+const intervalDefaultMs = 10_000;
+const timeoutDefaultMs = 2_000;
+const startDefaultMs = 60_000;
+const targetProperties: ReadonlySet<string> = new Set([
+  ...["command", "inside", "url", "path", "port"],
+]);
+
+/** Returns the health checks of a service by node template name. */
+export function readHealthChecks(clout: Clout): ReadonlyMap<string, HealthCheck> {
+  const checks = new Map<string, HealthCheck>();
+  for (const policy of clout.service.policies) {
+    if (!policy.types.includes(healthCheckType)) continue;
+    const check = readCheck(policy);
+    for (const target of policy.targets) {
+      const group = clout.service.groups.find((each) => each.name === target);
+      for (const name of group?.members ?? [target]) checks.set(name, check);
+    }
+  }
+  return checks;
+}
+
+function readCheck({ properties }: Policy): HealthCheck {
+  const restartAfter = properties.get("restart_after");
+  return {
+    properties: new Map([...properties].filter(([name]) => targetProperties.has(name))),
+    intervalMs: durationMs(properties.get("interval")) ?? intervalDefaultMs,
+    timeoutMs: durationMs(properties.get("timeout")) ?? timeoutDefaultMs,
+    startMs: durationMs(properties.get("start")) ?? startDefaultMs,
+    ...(typeof restartAfter === "bigint" && { restartAfter: Number(restartAfter) }),
+  };
+}
+
+/** What one run of a health check saw. */
+export interface CheckResult {
+  readonly ok: boolean;
+  readonly detail: string;
+}
+
+/** Runs a health check of an instance once. */
+export async function runCheck(
+  check: HealthCheck,
+  built: BuiltItem,
+  ports: CheckPorts,
+  signal?: AbortSignal,
+): Promise<CheckResult> {
+  const found = targetOf(check, built);
+  if (typeof found === "string") return { ok: false, detail: found };
+  const { command, isInside } = found;
+  const { timeoutMs } = check;
+  if (command !== undefined) {
+    try {
+      const entered = isInside ? { argv: command } : await ports.enter(built, command);
+      const result = await ports.processes.run({ ...entered, timeoutMs }, signal);
+      return result.exit === 0
+        ? { ok: true, detail: `"${command.join(" ")}" ended with 0` }
+        : { ok: false, detail: describeFailure(command, result, timeoutMs) };
+    } catch (error) {
+      const { what, why } = toProblem(error, `run "${command.join(" ")}"`);
+      return { ok: false, detail: why === undefined ? what : `${what}: ${why}` };
+    }
+  }
+  const asked = urlOf(found, built.item);
+  if (asked !== undefined) return at(asked, await ports.probes.http(asked, timeoutMs, signal));
+  const place = addressOf(found.port, built.item);
+  if (place === undefined) return { ok: false, detail: "it names no port that the instance has" };
+  const { address, port } = place;
+  return at(`${hostIn(address)}:${port}`, await ports.probes.tcp(address, port, timeoutMs, signal));
+}
+
+/**
+ * Returns a command that ends with 0 where an instance passes its check, for when there is no agent to ask; nothing where the
+ * check is of no use on this instance.
+ */
+export async function commandOf(
+  check: HealthCheck,
+  built: BuiltItem,
+  enter: CheckPorts["enter"],
+): Promise<readonly string[] | undefined> {
+  const found = targetOf(check, built);
+  if (typeof found === "string") return undefined;
+  if (found.command !== undefined) {
+    if (found.isInside) return found.command;
+    const { argv, env = {}, cwd = "/" } = await enter(built, found.command);
+    const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
+    return ["env", `--chdir=${cwd}`, ...variables, ...argv];
+  }
+  const url = urlOf(found, built.item);
+  if (url !== undefined) return ["curl", "-fsS", "--output", "/dev/null", url];
+  const place = addressOf(found.port, built.item);
+  // The shell that connects to what is written so (bash(1), "Redirection").
+  return place && ["bash", "-c", ': < "/dev/tcp/$0/$1"', place.address, String(place.port)];
+}
+
+/** Returns what is asked by HTTP; nothing where a connection is enough. */
+function urlOf({ url, path, port }: Target, item: Item): string | undefined {
+  if (url !== undefined) return url;
+  const place = path === undefined ? undefined : addressOf(port, item);
+  return place && `http://${hostIn(place.address)}:${place.port}${path}`;
+}
+
+function hostIn(address: string): string {
+  return address.includes(":") ? `[${address}]` : address;
+}
+
+/** Returns where a check looks for one instance, or why that is not known. */
+function targetOf({ properties }: HealthCheck, { item, evaluate }: BuiltItem): Target | string {
+  assert(evaluate !== undefined, "only instances have health checks");
+  const { json, waits, problems } = evaluate(properties);
+  for (const [name, why] of waits) return `property "${name}" waits for ${why}`;
+  for (const [name, why] of problems) return `property "${name}": ${why}`;
+  const { command, inside: isInside = false } = json;
+  const { enter = [] } = isInside === true ? item.attributes : {};
+  if (isInside === true && (!Array.isArray(enter) || enter.length === 0)) {
+    return "its command is to run inside it, but its plugin does not say how to enter it";
+  }
+  return {
+    ...(Array.isArray(command) && {
+      command: [...enter as Json[], ...command].map((word) => text(word) ?? ""),
+    }),
+    isInside: isInside === true,
+    url: text(json.url),
+    path: text(json.path),
+    port: text(json.port),
+  };
+}
+
+/** Says what was looked at, beside what it answered. */
+function at(place: string, { ok, detail }: CheckResult): CheckResult {
+  return { ok, detail: `${place}: ${detail}` };
+}
+
+/** Finds the port to look at: by number, or among those that the instance reserves; the first where none is named. */
+function addressOf(
+  wanted: string | undefined,
+  item: Item,
+): { readonly address: string; readonly port: number } | undefined {
+  const reserved = item.relations.filter((each) =>
+    each.side === "source" && each.other.attributes.port !== undefined
+  );
+  const number = wanted === undefined ? NaN : Number(wanted);
+  const found = reserved.find(({ other }) =>
+    wanted === undefined || nodeOf(other.id) === wanted || Number(other.attributes.port) === number
+  );
+  if (found) return placeOf(found.other.attributes, found.other.address);
+  return Number.isInteger(number) ? { address: "127.0.0.1", port: number } : undefined;
+}
+
+function placeOf(attributes: JsonObject, hostAddress: string) {
+  const bound: Json | undefined = attributes.address;
+  return {
+    address: typeof bound === "string" && bound !== "" ? bound : hostAddress,
+    port: Number(attributes.port),
+  };
+}
+
+function nodeOf(instance: string): string {
+  return instance.slice(0, instance.lastIndexOf("-"));
+}
+
+function text(value: Json | undefined): string | undefined {
+  return typeof value === "number" ? String(value) : typeof value === "string" ? value : undefined;
+}

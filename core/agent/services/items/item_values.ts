@@ -1,0 +1,287 @@
+import type { JsonObject } from "../../../base/mod.ts";
+import { type Artifact, type Value, type Vertex, whole } from "../../../clout/mod.ts";
+import { labelOf } from "../../../mesh/mod.ts";
+import { type Instance, isInside, isWorkload, leadsToAll } from "../../../plan/mod.ts";
+import type { HostFacts, Item, ItemArtifact, Relation, SeenInstance } from "../../../plugin/mod.ts";
+import type { PinnedPlugin } from "../packages/realisers.ts";
+import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
+import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
+import { evaluateAll, type KnownValues } from "../state/values.ts";
+import { type Link, placeOf, wire, type Wiring } from "../state/wiring.ts";
+import { fileNameOf, folderNameOf, isUnpacked } from "./artifact_names.ts";
+import type { BuiltItem, ServiceSnapshot } from "./items.ts";
+import { type OperationOwner, tellOperations } from "./operations.ts";
+import { tellValues } from "./tell_values.ts";
+
+/** What is known of the nodes and relationships of a service, as plugins of one host are told of it. */
+export class ItemValues {
+  readonly wiring: Wiring;
+  readonly instances: ReadonlyMap<string, Instance>;
+  readonly #known = new Map<string, KnownValues>();
+
+  constructor(readonly snapshot: ServiceSnapshot, readonly host: HostFacts) {
+    this.wiring = wire(snapshot.clout, snapshot.instances);
+    this.instances = new Map(snapshot.instances.map((each) => [each.id, each]));
+  }
+
+  /** Returns instances of the service, on whichever host, as others see them. */
+  see(instances: readonly Instance[]): readonly SeenInstance[] {
+    return instances.map((each) => this.#see(each));
+  }
+
+  readonly seen = () => this.see(this.snapshot.instances);
+
+  #see(instance: Instance): SeenInstance {
+    const { snapshot, vertex } = this.parts(instance);
+    return {
+      service: snapshot.ref.service,
+      node: instance.id.slice(0, instance.id.lastIndexOf("-")),
+      id: instance.id,
+      host: instance.host,
+      address: snapshot.addresses.get(instance.host) ?? "",
+      want: instance.want,
+      types: vertex?.types ?? [],
+      properties: this.properties(instance).json,
+      attributes: this.attributes(instance),
+    };
+  }
+
+  /** Returns the scripts of a node or of a relationship, with what keeps them from being run. */
+  operations(
+    instance: Instance,
+    of: Pick<Vertex, "interfaces"> | undefined,
+    isRun: OperationOwner["isRun"],
+    inputs?: JsonObject,
+  ): ReturnType<typeof tellOperations> {
+    const { snapshot, vertex } = this.parts(instance);
+    if (of === undefined || of.interfaces.size === 0) return {};
+    const { interfaces } = of;
+    const brings = of === vertex && !isWorkload(vertex!) && { bringsFor: vertex!.id };
+    return tellOperations({ interfaces, artifacts: vertex!.artifacts, isRun, inputs, ...brings }, {
+      evaluate: (values) => this.evaluate(values, instance),
+      artifact: snapshot.artifact,
+    });
+  }
+
+  /** Whether an instance is to go from here because another host has it now, or has had it since. */
+  isMoved({ epoch, id, want }: Instance): boolean {
+    return want === "absent" &&
+      this.snapshot.instances.some((each) =>
+        each.id === id && (each.want !== "absent" || each.epoch > epoch)
+      );
+  }
+
+  /** Returns what items of an instance and of its relationships have in common. */
+  head(instance: Instance, id: string) {
+    const { ref, nameOf } = this.snapshot;
+    return {
+      id,
+      name: nameOf(id),
+      namespace: ref.namespace,
+      service: ref.service,
+      epoch: instance.epoch,
+      revision: instance.revision,
+    };
+  }
+
+  /** Returns those that a plugin makes something of. There is nothing to wait for in the others. */
+  realised(items: readonly string[]): string[] {
+    const { snapshot } = this.parts();
+    return [...new Set(items)].filter((id) => {
+      const instance = this.instances.get(id);
+      const vertex = instance && snapshot.clout.vertexes.get(instance.vertex);
+      return vertex
+        ? snapshot.realisers.forNode(vertex.types) !== undefined
+        : this.wiring.byId.has(id);
+    });
+  }
+
+  /** Returns a relationship as the item at one side is told of it; `deep` with those that the other end has. */
+  relation(
+    link: Link,
+    side: "source" | "target",
+    plugin: PinnedPlugin,
+    deep: boolean,
+  ): Relation {
+    const other = side === "source" ? link.target : link.source;
+    const { vertex } = this.parts(other);
+    // Where many lead to many, an item would be told of all pairs: only what runs inside it matters so much.
+    const isToldAll = side === "target" && isInside(link.edge);
+    const relations = deep
+      ? this.outgoing(other).filter(({ edge }) => isToldAll || !leadsToAll(edge))
+        .map((each) => this.relation(each, "source", plugin, false))
+      : undefined;
+    return {
+      side,
+      requirement: link.edge.name,
+      index: link.edge.index,
+      types: link.edge.types,
+      other: {
+        id: other.id,
+        host: other.host,
+        address: this.snapshot.addresses.get(other.host) ?? "",
+        types: vertex?.types ?? [],
+        properties: tellValues(this.properties(other).json, vertex, plugin),
+        attributes: this.attributes(other, plugin),
+        ...(relations && { relations }),
+      },
+      properties: tellValues(this.edgeProperties(link).json, link.edge, plugin),
+      attributes: this.edgeAttributes(link, plugin),
+    };
+  }
+
+  properties(instance: Instance): KnownValues {
+    const { vertex } = this.parts(instance);
+    return this.#memo(
+      `p ${placeOf(instance)}`,
+      () => this.evaluate(vertex && whole(vertex).properties, instance),
+    );
+  }
+
+  edgeProperties(link: Link): KnownValues {
+    return this.#memo(
+      `p ${link.id} ${placeOf(link.source)}`,
+      () => this.evaluate(whole(link.edge).properties, link.source),
+    );
+  }
+
+  /** Declared first values, then what follows from the place, then what was observed. */
+  attributes(instance: Instance, plugin?: PinnedPlugin): JsonObject {
+    const { vertex, snapshot } = this.parts(instance);
+    const declared = this.#memo(
+      `a ${placeOf(instance)}`,
+      () => this.evaluate(vertex && whole(vertex).attributes, instance),
+    );
+    return {
+      ...tellValues(declared.json, vertex, plugin),
+      ...snapshot.attributes.get(instance.id),
+    };
+  }
+
+  edgeAttributes(link: Link, plugin: PinnedPlugin): JsonObject {
+    const declared = this.#memo(
+      `a ${link.id} ${placeOf(link.source)}`,
+      () => this.evaluate(whole(link.edge).attributes, link.source),
+    );
+    const { attributes } = this.snapshot;
+    return {
+      ...tellValues(declared.json, link.edge, plugin),
+      ...attributes.get(edgeItemId(link.id, "target")),
+      ...attributes.get(edgeItemId(link.id, "source")),
+    };
+  }
+
+  capabilities(instance: Instance): Item["capabilities"] {
+    const { vertex } = this.parts(instance);
+    const result: Record<string, { properties: JsonObject; attributes: JsonObject }> = {};
+    for (const [name, capability] of vertex?.capabilities ?? []) {
+      result[name] = {
+        properties: this.evaluate(capability.properties, instance).json,
+        attributes: this.evaluate(capability.attributes, instance).json,
+      };
+    }
+    return result;
+  }
+
+  artifacts(instance: Instance): Record<string, ItemArtifact> {
+    const { vertex, snapshot } = this.parts(instance);
+    const result: Record<string, ItemArtifact> = {};
+    for (const [name, artifact] of vertex?.artifacts ?? []) {
+      const stored = snapshot.artifact(artifact.file);
+      if (stored === undefined) continue;
+      result[name] = {
+        types: artifact.types,
+        ...stored,
+        fileName: fileNameOf(artifact),
+        hostPath: this.#hostPath(instance, artifact),
+        properties: this.evaluate(artifact.properties, instance).json,
+      };
+    }
+    return result;
+  }
+
+  /** Evaluates values as seen from where an instance is. */
+  evaluate(values: ReadonlyMap<string, Value> | undefined, instance: Instance): KnownValues {
+    const { vertex, snapshot } = this.parts(instance);
+    if (values === undefined || vertex === undefined) {
+      return { json: {}, parts: {}, waits: new Map(), problems: new Map() };
+    }
+    const place: EvaluationPlace = {
+      clout: snapshot.clout,
+      wiring: this.wiring,
+      instances: snapshot.instances,
+      instance,
+      attributes: snapshot.attributes,
+      elsewhere: snapshot.elsewhere,
+      artifactPath: (owner, name) => {
+        const artifact = this.parts(owner).vertex?.artifacts.get(name);
+        return artifact && this.#hostPath(owner, artifact);
+      },
+      trustedPlace: (owner) => this.trustedPlace(owner),
+      ...(snapshot.zone && {
+        certifiedName: (node, service = snapshot.ref.service) =>
+          snapshot.zone!.nameOf(labelOf(node), { ...snapshot.ref, service }),
+      }),
+    };
+    return evaluateAll(values, (value) => snapshot.evaluate(value, place));
+  }
+
+  /** Returns where an instance has the files of its trusted connections. */
+  trustedPlace(instance: Instance): TrustedPlace {
+    const { snapshot, vertex } = this.parts(instance);
+    const named = { name: snapshot.nameOf(instance.id), types: vertex?.types ?? [] };
+    return trustedPlaceOf(this.host.paths.data, named);
+  }
+
+  #hostPath(instance: Instance, artifact: Artifact): string {
+    const folder = `${this.host.paths.data}/${this.snapshot.nameOf(instance.id)}`;
+    const stored = isUnpacked(artifact) ? this.snapshot.artifact(artifact.file) : undefined;
+    if (stored === undefined) return `${folder}/${fileNameOf(artifact)}`;
+    const { strip } = this.evaluate(artifact.properties, instance).json;
+    return `${folder}/${folderNameOf(artifact, stored.digest, Number(strip ?? 0))}`;
+  }
+
+  #memo(key: string, make: () => KnownValues): KnownValues {
+    let known = this.#known.get(key);
+    if (known === undefined) this.#known.set(key, known = make());
+    return known;
+  }
+
+  /** Returns what an instance is made from. */
+  parts(instance?: Instance) {
+    const snapshot = this.snapshot;
+    const vertex = instance && snapshot.clout.vertexes.get(instance.vertex);
+    const plugin = vertex ? snapshot.realisers.forNode(vertex.types) : undefined;
+    return {
+      snapshot,
+      vertex,
+      plugin: plugin ?? (instance && snapshot.realisers.named(instance.plugin)),
+    };
+  }
+
+  outgoing(instance: Instance): readonly Link[] {
+    return this.wiring.outgoing.get(placeOf(instance)) ?? [];
+  }
+
+  incoming(instance: Instance): readonly Link[] {
+    return this.wiring.incoming.get(placeOf(instance)) ?? [];
+  }
+}
+
+/** A plugin can tell much of an item while a part of it is not known yet. */
+export function withParts({ json, parts }: KnownValues): JsonObject {
+  return { ...json, ...parts };
+}
+
+/** An instance that is to go needs no values: its host knows what to remove from its ledger. */
+export function obstacleOf(
+  instance: Instance,
+  values: KnownValues,
+): Pick<BuiltItem, "waitsFor" | "problem"> {
+  if (instance.want === "absent") return {};
+  for (const [key, why] of values.problems) return { problem: `property "${key}": ${why}` };
+  for (const [key, why] of values.waits) {
+    return { waitsFor: `property "${key}" waits for ${why}` };
+  }
+  return {};
+}

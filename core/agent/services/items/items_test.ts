@@ -1,0 +1,78 @@
+import assert from "node:assert/strict";
+import { modelLanguage } from "../../../../tests/support/simulated_host.ts";
+import { jsonToClout } from "../../../clout/mod.ts";
+import type { Instance } from "../../../plan/mod.ts";
+import type { HostFacts } from "../../../plugin/mod.ts";
+import { type PinnedPlugin, Realisers } from "../packages/realisers.ts";
+import { buildItems, type ServiceSnapshot } from "./items.ts";
+
+const type = (name: string) => `org.khutulun:1.0::${name}`;
+
+/** A node whose instance may ask the agent, inside another one. */
+function node(id: string, kind: string, target = "", mesh = true) {
+  const edge = {
+    ...{ name: "inside", index: 0, target, capability: "enterable" },
+    ...{ types: [type("Inside"), type("Dependency")], metadata: { "khutulun.follows": "target" } },
+  };
+  const parts = { types: [type(kind)], properties: { mesh }, edges: target ? [edge] : [] };
+  return { id, name: id, index: 0, count: 1, ...parts };
+}
+
+function snapshotOf(
+  vertexes: readonly ReturnType<typeof node>[],
+  instances: readonly Partial<Instance>[],
+): ServiceSnapshot {
+  return {
+    ref: { namespace: "default", service: "shop" },
+    clout: jsonToClout({ format: 1, vertexes }),
+    instances: instances.map((each) => ({ index: 0, want: "running", claims: [], ...each })),
+    ...{ addresses: new Map(), attributes: new Map(), owned: new Map() },
+    realisers: new Realisers([{
+      manifest: {
+        name: "all",
+        realises: { nodes: vertexes.flatMap(({ types }) => types), edges: [] },
+      },
+    } as unknown as PinnedPlugin]),
+    evaluate: modelLanguage.evaluate,
+    nameOf: (id: string) => id,
+  } as unknown as ServiceSnapshot;
+}
+
+const host = { id: "alpha", paths: { runtime: "/run/khutulun" } } as HostFacts;
+
+Deno.test("buildItems() has a program ask the agent where it runs: on its host, or in a container that may ask too", () => {
+  const vertexes = [
+    node("alone", "Process"),
+    node("box", "Container", "pod"),
+    node("job", "Process", "box"),
+    node("pod", "Pod"),
+    node("quiet", "Container", "", false),
+    node("visitor", "Process", "quiet"),
+  ];
+  const instances = vertexes.map(({ id }) => ({ id: `${id}-0`, vertex: id, host: "alpha" }));
+  const built = buildItems(snapshotOf(vertexes, instances), host);
+  const sockets = built.map(({ item, socket }) => [item.id, socket?.path, socket?.seenAt]);
+  assert.deepEqual(sockets.filter(([, path]) => path !== undefined), [
+    ["alone-0", "/run/khutulun/mesh/alone-0/socket", "/run/khutulun/mesh/alone-0/socket"],
+    ["box-0", "/run/khutulun/mesh/box-0/inside/socket", "/run/khutulun/socket"],
+    ["job-0", "/run/khutulun/mesh/box-0/inside/job-0", "/run/khutulun/job-0"],
+  ]);
+  assert.deepEqual(built.find(({ item }) => item.id === "box-0")!.item.properties, {
+    environment: { KHUTULUN_MESH: "/run/khutulun/socket" },
+    mesh: true,
+    mesh_directory: "/run/khutulun/mesh/box-0/inside",
+  });
+});
+
+Deno.test("buildItems() tells an instance that has moved from one that is deleted, also where both are to go", () => {
+  const left = { id: "db-0", vertex: "db", host: "alpha", epoch: 1, want: "absent" } as const;
+  const moved = (other: Partial<Instance>) =>
+    buildItems(
+      snapshotOf([node("db", "Software")], [left, { ...left, host: "beta", ...other }]),
+      host,
+    )
+      .map(({ item }) => item.isMoved);
+  assert.deepEqual(moved({ epoch: 2, want: "running" }), [true]);
+  assert.deepEqual(moved({ epoch: 2 }), [true]);
+  assert.deepEqual(moved({ epoch: 0 }), [undefined]);
+});

@@ -1,0 +1,82 @@
+import { type Json, type JsonObject, sameJson } from "../../../base/mod.ts";
+import type { OutputTarget, Vertex } from "../../../clout/mod.ts";
+import { hasOperations, type Instance } from "../../../plan/mod.ts";
+import { type LeftOfInstance, type LeftSpec, skipDamaged, type Store } from "../../../store/mod.ts";
+import type { ServiceState } from "../state/service_state.ts";
+
+/** What runs have left on the hosts of a service, by host. */
+export type LeftOnHosts = ReadonlyMap<string, LeftSpec>;
+
+/** Reads what runs have left on some hosts. Where a service has nothing that could be run, nothing is read. */
+export async function readLeft(
+  store: Store,
+  { ref, graph }: Pick<ServiceState, "ref" | "graph">,
+  hosts: readonly string[],
+): Promise<LeftOnHosts> {
+  if (graph === undefined || !hasOperations(graph.spec.clout)) return new Map();
+  const specs = await Promise.all(
+    hosts.map(async (host) =>
+      [host, await store.runs.left(ref, host).read().catch(skipDamaged)] as const
+    ),
+  );
+  return new Map(specs.flatMap(([host, spec]) => spec ? [[host, spec] as const] : []));
+}
+
+/**
+ * Returns the attributes of an instance with those that its operations set: outputs of runs are among its outputs, and outputs that the
+ * template maps to an attribute are that attribute.
+ */
+export function withLeft(
+  attributes: JsonObject,
+  vertex: Pick<Vertex, "interfaces"> | undefined,
+  left: LeftOfInstance | undefined,
+): JsonObject {
+  const own = (attributes.outputs ?? {}) as JsonObject;
+  const later = Object.entries(left?.outputs ?? {})
+    .filter(([name, { over }]) => sameJson(own[name] ?? null, over ?? null))
+    .map(([name, { value }]) => [name, value] as const);
+  const outputs = later.length > 0 ? { ...own, ...Object.fromEntries(later) } : own;
+  let all: JsonObject = {
+    ...attributes,
+    ...(later.length > 0 && { outputs }),
+    ...(left?.state !== undefined && { state: left.state }),
+  };
+  for (const { operations } of vertex?.interfaces.values() ?? []) {
+    for (const { sets } of operations.values()) {
+      for (const [output, target] of sets ?? []) {
+        const value = outputs[output];
+        if (value !== undefined) all = withValue(all, target.path, typed(value, target));
+      }
+    }
+  }
+  return all;
+}
+
+/** Returns what has been left for an instance by its own host, in its newest epoch. */
+export function leftOf(
+  left: LeftOnHosts,
+  { id, host, epoch }: Pick<Instance, "id" | "host" | "epoch">,
+): LeftOfInstance | undefined {
+  const found = left.get(host)?.instances[id];
+  return found?.epoch === epoch ? found : undefined;
+}
+
+function withValue(
+  json: Json | undefined,
+  [key, ...keys]: readonly string[],
+  value: Json,
+): JsonObject {
+  const map = typeof json === "object" && json !== null && !Array.isArray(json) ? json : {};
+  const found: Json = keys.length === 0 ? value : withValue((map as JsonObject)[key], keys, value);
+  return { ...map as JsonObject, [key]: found };
+}
+
+/** A script gives text. What is no text in the graph becomes what it says, as far as it says that. */
+function typed(value: Json, { type }: OutputTarget): Json {
+  if (type === "string" || typeof value !== "string") return value;
+  try {
+    return JSON.parse(value);
+  } catch {
+    return value;
+  }
+}

@@ -1,0 +1,25 @@
+import type { WaitReason } from "../../../base/mod.ts";
+import { askedBy, type Instance, stoppedBy } from "../../../plan/mod.ts";
+import type { BuiltItem } from "./items.ts";
+
+/** Returns which instances are wanted and need others that are stopped, wherever these are, and says so of each. */
+export function needingStopped(
+  items: readonly Pick<BuiltItem, "item" | "needs">[],
+  instances: readonly Instance[],
+): ReadonlyMap<string, WaitReason> {
+  const stopped = new Map(instances.flatMap((each) => {
+    const by = stoppedBy(each);
+    return by ? [[each.id, by] as const] : [];
+  }));
+  const waiting = new Map<string, WaitReason>();
+  for (const { item: { id, want, kind }, needs } of items) {
+    const need = needs.find((each) => stopped.has(each));
+    if (need === undefined || want !== "running" || kind !== "instance") continue;
+    const by = stopped.get(need)!;
+    // What nobody has asked for by name is stopped while its data is copied.
+    const isBrief = by.hold !== undefined || by.by === "";
+    const why = isBrief ? "is stopped for a moment" : `was stopped${askedBy(by)}`;
+    waiting.set(id, { code: "WAIT_STOPPED", why: `it waits for ${need}, which ${why}` });
+  }
+  return waiting;
+}

@@ -1,0 +1,171 @@
+import {
+  fetchedPath,
+  formatEndpoint,
+  type JsonObject,
+  RecentlyUsed,
+  type ServiceRef,
+} from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { type ServiceView, Zone } from "../../../mesh/mod.ts";
+import { type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
+import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../../store/mod.ts";
+import type { Membership } from "../../runtime/members/membership.ts";
+import type { Language } from "../packages/language.ts";
+import { profilesWithFilesIn } from "../packages/profile_files.ts";
+import type { Realisers } from "../packages/realisers.ts";
+import { substitutesIn } from "../packages/substitutes.ts";
+import type { PackageFiles } from "../packages/upload.ts";
+import type { ServiceState } from "../state/service_state.ts";
+import { readConsumerServices } from "./consumer_services.ts";
+import { findCallers } from "./find_callers.ts";
+import {
+  copiesOf,
+  findElsewhere,
+  type FoundElsewhere,
+  type RemoteServices,
+} from "./find_elsewhere.ts";
+import type { ServiceSnapshot } from "./items.ts";
+
+/** Files of a package with where they are in the state. */
+export type ArtifactIndex = ReadonlyMap<string, { readonly path: string; readonly digest: string }>;
+
+/** What a snapshot is made of, beside what is in the state. */
+export interface SnapshotParts {
+  readonly ref: ServiceRef;
+  readonly clout: Clout;
+  readonly instances: readonly Instance[];
+  readonly attributes: ReadonlyMap<string, JsonObject>;
+  readonly owned: ReadonlyMap<string, readonly string[]>;
+  readonly realisers: Realisers;
+  readonly artifacts: ArtifactIndex;
+  readonly state?: ServiceState;
+  readonly unstored?: ServiceSnapshot["unstored"];
+}
+
+/** How many packages' indexes are kept. */
+const indexesMax = 256;
+
+/** Of how many hosts the addresses are kept. */
+const addressesMax = 4_096;
+
+/** Makes snapshots: a graph with what has to be known to make items of it. */
+export class SnapshotMaker {
+  readonly #zone: Zone;
+  readonly #store: Store;
+  readonly #language: Language;
+  readonly #indexes = new RecentlyUsed<ArtifactIndex>({ entriesMax: indexesMax });
+
+  readonly #membership: Pick<Membership, "api" | "liveness">;
+  readonly #addresses = new RecentlyUsed<{ readonly address: string; readonly said: string }>({
+    entriesMax: addressesMax,
+  });
+
+  /** @param cluster Its name, which DNS names end in. */
+  constructor(
+    store: Store,
+    language: Language,
+    membership: Pick<Membership, "api" | "liveness">,
+    cluster: string,
+  ) {
+    this.#zone = new Zone(cluster);
+    this.#store = store;
+    this.#language = language;
+    this.#membership = membership;
+  }
+
+  async make(parts: SnapshotParts): Promise<ServiceSnapshot> {
+    const { artifacts, ...rest } = parts;
+    await this.#language.load();
+    const { copies, openedBy, ...remote } = await this.elsewhere(parts);
+    return {
+      ...rest,
+      zone: this.#zone,
+      addresses: await this.#addressesOf(parts.instances),
+      elsewhere: copies,
+      remote,
+      consumers: this.#consumersOf(parts),
+      openedBy,
+      callers: await findCallers(parts.ref, parts.clout, {
+        store: this.#store,
+        presence: this.#membership,
+      }),
+      artifact: (file) => artifacts.get(file) ?? artifacts.get(fetchedPath(file)),
+      evaluate: (value, place) => this.#language.evaluate(value, place),
+      nameOf: (item) => resourceName(parts.ref, item),
+    };
+  }
+
+  #consumersOf({ ref, clout }: SnapshotParts): ServiceSnapshot["consumers"] {
+    if (![...clout.vertexes.values()].some(isOpenToServices)) return undefined;
+    // A damaged service must not block the updates of this one.
+    const sources = { store: this.#store, presence: this.#membership, onError: skipDamaged };
+    let consumers: Promise<readonly ServiceState[]> | undefined;
+    return () => consumers ??= readConsumerServices(ref, sources);
+  }
+
+  /** Finds the nodes of other services that a graph names. */
+  elsewhere(
+    { ref, clout }: Pick<SnapshotParts, "ref" | "clout">,
+  ): Promise<FoundElsewhere & RemoteServices> {
+    return findElsewhere(ref, clout, {
+      store: this.#store,
+      presence: this.#membership,
+      addressesOf: (instances) => this.#addressesOf(instances),
+    });
+  }
+
+  /** Returns the copies of a service's nodes, for whoever answers without knowing who asks. */
+  copiesOf(state: ServiceState): Promise<Pick<ServiceView, "to" | "all">> {
+    return copiesOf(state, (instances) => this.#addressesOf(instances));
+  }
+
+  /** Returns the files of a registered package by path; each package is read once. */
+  async artifactsOf(ref: PackageRef): Promise<ArtifactIndex> {
+    const known = this.#indexes.get(ref.digest);
+    if (known) return known;
+    const index = this.indexOf(ref, await this.#store.packages.files(ref));
+    this.#indexes.set(ref.digest, index);
+    return index;
+  }
+
+  /** Adds the files of the profiles that a graph uses, and of the templates that stand in for its nodes. */
+  async withSubstitutes(own: ArtifactIndex, clout: Clout): Promise<ArtifactIndex> {
+    const others = [...substitutesIn(clout), ...profilesWithFilesIn(clout)];
+    if (others.length === 0) return own;
+    const all = new Map(own);
+    for (const { prefix, ref } of others) {
+      for (const [path, file] of await this.artifactsOf(ref)) all.set(prefix + path, file);
+    }
+    return all;
+  }
+
+  /** Returns the files of a package as they are, or would be, in the state. */
+  indexOf(ref: PackageRef, files: PackageFiles): ArtifactIndex {
+    return new Map(
+      [...files].map(([path, file]) => [path, {
+        path: this.#store.packages.path(ref, path),
+        digest: digestOfFile(file),
+      }]),
+    );
+  }
+
+  async #addressesOf(instances: readonly Instance[]): Promise<Map<string, string>> {
+    const addresses = new Map<string, string>();
+    for (const host of new Set(instances.map((each) => each.host))) {
+      const address = await this.#addressOf(host);
+      if (address !== undefined) addresses.set(host, address);
+    }
+    return addresses;
+  }
+
+  /** Reads a host's address, once until the host says that it is to be found elsewhere: a network may give it another. */
+  async #addressOf(host: string): Promise<string | undefined> {
+    const api = this.#membership.api(host);
+    const said = api ? formatEndpoint(api) : "";
+    const known = this.#addresses.get(host);
+    if (known?.said === said) return known.address;
+    const spec = await this.#store.host(host).read();
+    if (spec) this.#addresses.set(host, { address: spec.address, said });
+    return spec?.address ?? known?.address;
+  }
+}

@@ -1,0 +1,64 @@
+import type { Instance } from "../../../plan/mod.ts";
+import { portOpenedBy } from "../state/open_ports.ts";
+import { awaitedLinks, isOrdering, type Link } from "../state/wiring.ts";
+import { scriptsOf } from "./edge_items.ts";
+import type { ItemValues } from "./item_values.ts";
+
+/** Returns the items that have to be ready before an instance starts, or that stop after it. */
+export function needsOf(known: ItemValues, instance: Instance): string[] {
+  const { realisers } = known.snapshot;
+  const awaited = awaitedBy(known, instance);
+  const needs = awaited.flatMap((link) => [
+    link.target.id,
+    ...(realisers.forEdge(link.edge.types, "source") ? [link.id] : []),
+    ...openedFirst(known, link),
+  ]);
+  return [
+    ...known.realised(needs),
+    ...awaited.flatMap((link) => scriptsOf(known, link)),
+    ...openedElsewhere(known, instance),
+  ];
+}
+
+/** Returns the port that has to be open to an instance's host before the instance starts. */
+function openedFirst(known: ItemValues, link: Link): string[] {
+  if (link.source.want !== "running") return [];
+  const port = portOpenedBy({ clout: known.snapshot.clout, wiring: known.wiring }, link);
+  return port ? [port.id] : [];
+}
+
+/** Returns the same of other services. */
+function openedElsewhere(known: ItemValues, instance: Instance): string[] {
+  const { openedBy } = known.snapshot;
+  if (!openedBy?.size || instance.want !== "running") return [];
+  const edges = known.parts(instance).vertex?.edges.filter((edge) => isOrdering({ edge })) ?? [];
+  return edges.flatMap((edge) => openedBy.get(edge) ?? []);
+}
+
+/** Returns what orders an instance's start and stop. */
+function awaitedBy(known: ItemValues, instance: Instance): readonly Link[] {
+  const links = known.outgoing(instance);
+  if (instance.want !== "running") return links.filter(isOrdering);
+  return awaitedLinks(links, ({ id }) => known.snapshot.failed?.().has(id) ?? false);
+}
+
+/** Returns who stops before it on other hosts. What only moves away is no user that goes: its successor uses another. */
+export function remoteUsersOf(known: ItemValues, instance: Instance): string[] {
+  if (instance.want === "running") return [];
+  const { instances } = known.snapshot;
+  const users = known.incoming(instance).filter(isOrdering).map(({ source }) => source)
+    .filter(({ id, host }) =>
+      host !== instance.host &&
+      !instances.some((each) => each.id === id && each.want === "running")
+    );
+  return [...new Set(users.map(({ id }) => id))];
+}
+
+/** Whether instances on other hosts start after it, or stop after it. */
+export function isAwaitedElsewhere(known: ItemValues, instance: Instance): boolean {
+  const isFar = (other: Instance) =>
+    other.host !== instance.host && (other.want === "running") === (instance.want === "running");
+  return instance.want === "running"
+    ? known.incoming(instance).some((link) => isOrdering(link) && isFar(link.source))
+    : known.outgoing(instance).some((link) => isOrdering(link) && isFar(link.target));
+}

@@ -1,0 +1,213 @@
+import {
+  commonNamespace,
+  compareStrings,
+  fail,
+  type JsonObject,
+  toProblem,
+} from "../../../base/mod.ts";
+import { contractVersions, type Manifest } from "../../../plugin/mod.ts";
+import {
+  type CurrentPackage,
+  type HostSpec,
+  packageDigest,
+  type PackageRef,
+  sha256,
+  type Store,
+} from "../../../store/mod.ts";
+import type { Embedded } from "../../runtime/context/agent_ports.ts";
+import { eventText } from "../../runtime/context/event_text.ts";
+import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import type { PackagesContext } from "./packages_context.ts";
+import { manifestOf } from "./plugin_catalog.ts";
+import type { PackageFiles } from "./upload.ts";
+
+/** How often an agent looks for what others have brought, and for hosts that were upgraded. */
+const lookEveryMs = 5 * 60 * 1_000;
+
+/** What clusters had from the first on, before it was written down who had registered what. */
+const firstPackages: ReadonlySet<string> = new Set([
+  "profile org.khutulun:1.0",
+  "plugin directory",
+  "plugin process",
+  "plugin systemd",
+  "plugin tcp",
+]);
+
+interface BuiltInPackage {
+  readonly where: Omit<PackageRef, "digest">;
+  readonly files: PackageFiles;
+  readonly facts: JsonObject;
+}
+
+/** Returns one digest of all that an executable brings: two that say the same bring the same. */
+export function builtInDigest(embedded: Embedded): string {
+  const lines = packagesOf(embedded).map(({ where: { kind, name }, files }) =>
+    `${kind} ${name} ${packageDigest(files)}`
+  );
+  return sha256(new TextEncoder().encode(lines.sort(compareStrings).join("\n")));
+}
+
+/** Registers what is built in, where no person has registered something else. Storing the same again changes nothing. */
+export async function registerBuiltIn(
+  store: Pick<Store, "packages">,
+  embedded: Embedded,
+): Promise<readonly PackageRef[]> {
+  const changed: PackageRef[] = [];
+  const known = new Map<string, CurrentPackage>();
+  for (const kind of ["profile", "plugin"] as const) {
+    for (const each of await store.packages.currents(commonNamespace, kind)) {
+      known.set(`${kind} ${each.name}`, each);
+    }
+  }
+  for (const { where, files, facts } of packagesOf(embedded)) {
+    const now = known.get(`${where.kind} ${where.name}`);
+    if (now && (now.digest === packageDigest(files) || !isBuiltIn(now))) continue;
+    changed.push(await store.packages.put(where, files, facts, "agent"));
+  }
+  return changed;
+}
+
+/**
+ * Keeps the cluster's own plugins and profiles as this agent brings them: an upgrade mends services that run. It waits until
+ * every host that may return runs an executable that brings the same, and leaves what people have registered.
+ */
+export async function keepBuiltIn(
+  context: PackagesContext,
+  isolation: Pick<Isolation, "problem">,
+  signal: AbortSignal,
+): Promise<void> {
+  const { bus, catalog, clock, logger, options } = context;
+  while (!signal.aborted) {
+    try {
+      if (!isolation.problem && options.builtIn) await bring(context);
+      // Whoever brought them: services have them from now on.
+      if (!isolation.problem && await catalog.refresh()) {
+        bus.publish({ kind: "unit", unit: undefined });
+      }
+    } catch (error) {
+      const { what, why } = toProblem(error, "register the plugins and profiles of this version");
+      logger.log("warning", what, { why });
+    }
+    await clock.sleep(lookEveryMs, signal).catch(() => {});
+  }
+}
+
+/** Returns the names of hosts that bring other plugins and profiles than this one: until there are none, nobody's are used. */
+export async function hostsOfOtherVersions(
+  context: Pick<PackagesContext, "membership" | "options" | "store">,
+): Promise<string[]> {
+  const { builtIn } = context.options;
+  return builtIn ? await hostsThat(({ brings }) => brings !== builtIn.digest, context) : [];
+}
+
+/** Refuses a plugin that not every host of the cluster could call: the agent there could use no service any more. */
+export async function refuseUnknownContract(
+  { name, contract }: Pick<Manifest, "name" | "contract">,
+  context: Pick<PackagesContext, "membership" | "store">,
+): Promise<void> {
+  const older = await hostsThat((spec) => !knowsContract(spec, contract), context);
+  if (older.length === 0) return;
+  const hosts = older.map((each) => `"${each}"`).join(", ");
+  fail("AGENT_HOST_OLDER", {
+    what: `Cannot register plugin "${name}" yet`,
+    where: { host: older[0] },
+    why: `It needs version ${contract} of the contract with plugins, which ${
+      older.length === 1 ? `host ${hosts} does` : `hosts ${hosts} do`
+    } not know yet: an older agent runs there`,
+    fix: `Run khutulun install on host "${older[0]}" with this version; ` +
+      `if it will not return: khutulun host lost ${older[0]} --confirm`,
+  });
+}
+
+/** Refuses a host that wants to join and could not call one of the cluster's plugins: its agent could use no service. */
+export async function refuseOlderHost(
+  { name, contracts }: Pick<HostSpec, "name" | "contracts">,
+  { catalog, host, store }: Pick<PackagesContext, "catalog" | "host" | "store">,
+): Promise<void> {
+  // Nothing is registered that this agent does not know itself.
+  if (contractVersions.every((each) => knowsContract({ contracts }, each))) return;
+  for (const namespace of new Set([commonNamespace, ...await store.namespaces()])) {
+    for (const plugin of await store.packages.currents(namespace, "plugin")) {
+      const { contract } = (await catalog.read(plugin)).manifest;
+      if (knowsContract({ contracts }, contract)) continue;
+      fail("AGENT_HOST_OLDER", {
+        what: `Cannot let "${name}" join: its version of Khutulun is too old for this cluster`,
+        why: `Plugin "${plugin.name}" needs version ${contract} of the contract with plugins, ` +
+          "which that version does not know",
+        fix: `Copy the khutulun executable of host "${host}" to "${name}", then join again with it`,
+      });
+    }
+  }
+}
+
+/** Whether a host's agent can call plugins of a version of the contract. */
+export function knowsContract(
+  { contracts = [1] }: Pick<HostSpec, "contracts">,
+  contract: number,
+): boolean {
+  return contracts.includes(contract);
+}
+
+/** Returns the names of hosts of which this is so, without those that have left or were given up and are dead. */
+async function hostsThat(
+  isSo: (spec: HostSpec) => boolean,
+  { membership, store }: Pick<PackagesContext, "membership" | "store">,
+): Promise<string[]> {
+  const names: string[] = [];
+  for (const host of await store.hosts()) {
+    const liveness = membership.liveness(host);
+    if (liveness === "left") continue;
+    const [spec, wanted] = await Promise.all([
+      store.host(host).read(),
+      store.wanted(host).listed(),
+    ]);
+    const isLost = wanted?.spec.lost && liveness === "dead";
+    if (spec && isSo(spec) && !isLost) names.push(spec.name);
+  }
+  return names.sort(compareStrings);
+}
+
+/** Says what hosts of another version mean for the cluster. */
+export function otherVersionsText(names: readonly string[]): string {
+  const hosts = names.map((name) => `"${name}"`).join(", ");
+  return `${names.length === 1 ? `Host ${hosts} runs` : `Hosts ${hosts} run`} another version: ` +
+    "new plugins and profiles are used once all hosts have them";
+}
+
+async function bring(context: PackagesContext): Promise<void> {
+  const { logger, options, recorder, store } = context;
+  if ((await hostsOfOtherVersions(context)).length > 0) return;
+  const changed = await registerBuiltIn(store, await options.builtIn!.read());
+  if (changed.length === 0) return;
+  const packages = changed.map(({ kind, name }) => ({ kind, name }));
+  const happening = { type: "registered", data: { version: options.version, packages } } as const;
+  logger.log("info", eventText(happening));
+  await recorder.record(happening);
+}
+
+function isBuiltIn({ by, isFirst, kind, name }: CurrentPackage): boolean {
+  return by === "agent" || (by === undefined && isFirst && firstPackages.has(`${kind} ${name}`));
+}
+
+function packagesOf({ profiles, plugins }: Embedded): BuiltInPackage[] {
+  return [
+    ...[...profiles].map(([name, files]) => ({
+      where: { namespace: commonNamespace, kind: "profile", name } as const,
+      files: packageOf(files),
+      facts: { entry: "profile.yaml" },
+    })),
+    ...[...plugins].map(([name, files]) => {
+      const contents = packageOf(files);
+      const { version, description } = manifestOf(contents, name);
+      return {
+        where: { namespace: commonNamespace, kind: "plugin", name } as const,
+        files: contents,
+        facts: { version, ...(description !== undefined && { description }) },
+      };
+    }),
+  ];
+}
+
+function packageOf(files: ReadonlyMap<string, Uint8Array>): PackageFiles {
+  return new Map([...files].map(([path, bytes]) => [path, { bytes, executable: false }]));
+}

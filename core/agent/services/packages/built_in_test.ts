@@ -1,0 +1,263 @@
+import assert from "node:assert/strict";
+import { modelPackages, models } from "../../../../tests/support/model_plugins.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
+import { SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
+import { deployAndFollow, helloRef } from "../../../../tests/support/simulated_service.ts";
+import { ProblemError } from "../../../base/mod.ts";
+import { readEmbedded } from "../../../platform/embedded/mod.ts";
+import type { PluginModel } from "../../../sim/mod.ts";
+import type { Embedded } from "../../runtime/context/agent_ports.ts";
+import { builtInDigest } from "./built_in.ts";
+import { toscaLanguage } from "./tosca_language.ts";
+
+/** The plugins of another version: one is mended, and one is new. */
+function brought(version: string): Embedded {
+  const text = (name: string) =>
+    new TextDecoder().decode(modelPackages.get(name)!.get("plugin.yaml")).replace("0.1.0", version);
+  const plugin = (name: string) =>
+    new Map([
+      ["plugin.yaml", new TextEncoder().encode(text(name))],
+      ["plugin.wasm", modelPackages.get(name)!.get("plugin.wasm")!],
+    ]);
+  const plugins = [...modelPackages.keys()].map((name) => [name, plugin(name)] as const);
+  return { profiles: new Map(), plugins: new Map(plugins) };
+}
+
+async function upgrade(cluster: SimulatedCluster, name: string, embedded: Embedded) {
+  const entry = cluster.of(name);
+  await cluster.stopAgent(name);
+  entry.host.builtIn = { digest: builtInDigest(embedded), read: () => Promise.resolve(embedded) };
+  entry.life = await entry.host.start();
+  await cluster.clock.advance(2_000);
+}
+
+async function versions(cluster: SimulatedCluster): Promise<Record<string, string>> {
+  const { plugins } = await cluster.clock.run(cluster.agent("alpha").useCases.status());
+  return Object.fromEntries(plugins.map(({ name, version }) => [name, version]));
+}
+
+async function noteOnVersions(cluster: SimulatedCluster): Promise<string> {
+  const { notes } = await cluster.clock.run(cluster.agent("alpha").useCases.cluster());
+  return notes.filter((note) => note.includes("version")).join();
+}
+
+async function findingOnVersions(cluster: SimulatedCluster): Promise<string | undefined> {
+  const findings = await cluster.clock.run(cluster.agent("alpha").useCases.doctor());
+  return findings.find(({ check }) => check === "versions")?.status;
+}
+
+const old = { directory: "0.1.0", process: "0.1.0", tcp: "0.1.0" };
+
+Deno.test("an upgrade brings its plugins once every host has it, and changes no service", async () => {
+  const cluster = await SimulatedCluster.started(2);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha")));
+  // As the first version has registered them: without a word on who did.
+  for (const [path, text] of Object.entries(cluster.shared.texts())) {
+    if (/\/current\.1$/.test(path) && text.includes("by: agent")) {
+      const without = text.replace(/^ *by: agent\n/m, "").replace(/^digest: .*\n/m, "");
+      cluster.shared.remove(path);
+      cluster.shared.writeNew(path, new TextEncoder().encode(without), 0o644);
+    }
+  }
+  const pids = () =>
+    cluster.hosts.flatMap(({ host }) => host.machine.running().map((it) => it.pid));
+  const before = pids();
+  await upgrade(cluster, "alpha", brought("0.2.0"));
+  assert.deepEqual(await versions(cluster), old, "bravo cannot use them yet");
+  assert.match(await noteOnVersions(cluster), /^Host "bravo" runs another version/);
+  assert.equal(await findingOnVersions(cluster), "warning");
+  await upgrade(cluster, "bravo", brought("0.2.0"));
+  assert.equal(await noteOnVersions(cluster), "");
+  assert.equal(await findingOnVersions(cluster), "ok");
+  await cluster.clock.advance(10 * 60_000);
+  assert.deepEqual(await versions(cluster), { directory: "0.2.0", process: "0.2.0", tcp: "0.2.0" });
+  assert.deepEqual(pids(), before, "nothing was restarted");
+  const { useCases } = cluster.agent("bravo");
+  const [{ usedBy }] = await cluster.clock.run(useCases.packages.list("plugin", "common"));
+  assert.deepEqual(usedBy, ["hello"]);
+  const plan = await cluster.clock.run(useCases.services.plan({ ref: helloRef }));
+  assert.deepEqual(plan.service.changes.map(({ change }) => change), [
+    "unchanged",
+    "unchanged",
+    "unchanged",
+    "unchanged",
+  ]);
+  const again = await cluster.clock.run(useCases.services.deploy({ ref: helloRef }));
+  assert.equal(again.changed, false);
+  await cluster.close();
+});
+
+Deno.test("an upgrade waits for a host that was given up and is back", async () => {
+  const cluster = await SimulatedCluster.started(2);
+  await cluster.powerOff("bravo");
+  await cluster.clock.advance(60_000);
+  await cluster.clock.run(cluster.agent("alpha").useCases.hosts.lose("bravo"));
+  assert.equal(await noteOnVersions(cluster), "");
+  await cluster.boot("bravo");
+  await cluster.clock.advance(15_000);
+  await upgrade(cluster, "alpha", brought("0.2.0"));
+  await cluster.clock.advance(10 * 60_000);
+  assert.deepEqual(await versions(cluster), old);
+  assert.match(await noteOnVersions(cluster), /^Host "bravo" runs another version/);
+  await cluster.close();
+});
+
+Deno.test("a host is not drained while its agent is of a version that would delete directories", async () => {
+  const cluster = await SimulatedCluster.started(2);
+  await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true }));
+  const [home] = cluster.running("web");
+  const other = home === "alpha" ? "bravo" : "alpha";
+  await upgrade(cluster, other, brought("0.2.0"));
+  const drain = () =>
+    cluster.clock.run(cluster.agent(other).useCases.hosts.change(home, { drained: true }));
+  await assert.rejects(
+    drain(),
+    (error) => error instanceof ProblemError && error.problem.code === "AGENT_HOST_OLDER",
+  );
+  await upgrade(cluster, home, brought("0.2.0"));
+  assert.equal((await drain()).changed, true);
+  await cluster.close();
+});
+
+Deno.test("an upgrade leaves a plugin that a person has registered", async () => {
+  const cluster = await SimulatedCluster.started(1);
+  const own = brought("9.9.9").plugins.get("tcp")!;
+  const texts = Object.fromEntries(
+    [...own].map(([path, bytes]) => [path, new TextDecoder().decode(bytes)]),
+  );
+  await cluster.clock.run(
+    cluster.agent("alpha").useCases.packages.register("plugin", uploadOf(texts), {
+      namespace: "common",
+    }),
+  );
+  await upgrade(cluster, "alpha", brought("0.2.0"));
+  await cluster.clock.advance(60_000);
+  assert.deepEqual(await versions(cluster), { directory: "0.2.0", process: "0.2.0", tcp: "9.9.9" });
+  await cluster.close();
+});
+
+const profileName = "org.khutulun:1.0";
+
+/** Brings the profile, with a property that all processes have by default where that is wanted. */
+async function withProfile(embedded: Embedded, gained = ""): Promise<Embedded> {
+  const { profiles } = await readEmbedded(new URL("../../../../", import.meta.url));
+  const files = new Map(profiles.get(profileName));
+  const nodes = new TextDecoder().decode(files.get("nodes.yaml"));
+  const more = nodes.replace(
+    /( +)working_directory:/,
+    `${gained && `$1${gained}\n`}$1working_directory:`,
+  );
+  files.set("nodes.yaml", new TextEncoder().encode(more));
+  return { ...embedded, profiles: new Map([[profileName, files]]) };
+}
+
+/** Starts nothing anew for a property that it does not know, as the included plugin. */
+const withoutGain: PluginModel = (request, host) => {
+  const items = request.items.map((item) => {
+    const { drain: _, ...properties } = item.properties;
+    return { ...item, properties };
+  });
+  return models.process({ ...request, items }, host);
+};
+
+const template = (greeting: string) => `
+tosca_definitions_version: tosca_2_0
+imports: [ { profile: ${profileName} } ]
+service_template:
+  node_templates:
+    web:
+      type: Process
+      properties: { command: [ web, ${greeting} ] }
+`;
+
+Deno.test("what a profile gains by an upgrade is no change of a service, and comes with the next one", async () => {
+  const { profiles } = await withProfile(brought("0.1.0"));
+  const host = await SimulatedHost.seeded({}, { process: withoutGain }, profiles);
+  host.language = toscaLanguage();
+  const request = (greeting: string) => ({
+    ref: helloRef,
+    template: { upload: uploadOf({ "service.yaml": template(greeting) }) },
+  });
+  const first = await host.start();
+  await host.clock.run(first.agent.useCases.services.deploy(request("hello")));
+  await host.clock.advance(5_000);
+  await first.stop();
+  const gained = "drain: { type: integer, default: 10 }";
+  const embedded = await withProfile(brought("0.2.0"), gained);
+  host.builtIn = { digest: builtInDigest(embedded), read: () => Promise.resolve(embedded) };
+  const { agent: { useCases }, stop } = await host.start();
+  await host.clock.advance(5_000);
+  const same = await host.clock.run(useCases.services.deploy(request("hello")));
+  assert.deepEqual(same.plan?.service.changes.map(({ reasons }) => reasons), [[]]);
+  assert.equal(same.changed, false);
+  const other = await host.clock.run(useCases.services.deploy(request("goodbye")));
+  assert.deepEqual(other.plan?.service.changes.map(({ reasons }) => reasons), [
+    [`property "command" changes from ["web","hello"] to ["web","goodbye"]`],
+  ]);
+  await host.clock.advance(5_000);
+  const again = await host.clock.run(useCases.services.deploy(request("goodbye")));
+  assert.equal(again.changed, false);
+  await stop();
+});
+
+const guarded = (content: string) => `
+tosca_definitions_version: tosca_2_0
+imports: [ { profile: ${profileName} } ]
+node_types:
+  Server:
+    derived_from: Process
+    properties:
+      command: [ web ]
+      # Names that the profile has gained since, with another meaning.
+      cpu_limit: { type: integer, default: 2 }
+      secret_values: { type: map, entry_schema: string, default: { tone: low } }
+service_template:
+  node_templates:
+    disk: { type: Directory${content} }
+    web: { type: Server, requirements: [ { directory: disk } ] }
+    client: { type: Process, properties: { command: [ client ], exclusive: true } }
+  policies:
+  - calm: { type: Restart, targets: [ web ], properties: { limit: 3 } }
+  - near: { type: Isolation, targets: [ web ], properties: { on_isolation: stop } }
+`;
+
+Deno.test("a service of the released profile runs on through an upgrade, and its next deploy has nothing to do", async () => {
+  const released = new URL("../../../../tests/golden/released_nodes.yaml", import.meta.url);
+  const { profiles } = await readEmbedded(new URL("../../../../", import.meta.url));
+  const files = new Map(profiles.get(profileName)).set("nodes.yaml", await Deno.readFile(released));
+  // These files have come since, and derive from what has come with them.
+  for (const name of ["workloads.yaml", "machines.yaml"]) {
+    const entry = new TextDecoder().decode(files.get("profile.yaml")).replace(`- ${name}\n`, "");
+    files.set("profile.yaml", new TextEncoder().encode(entry)).delete(name);
+  }
+  const host = await SimulatedHost.seeded({}, {}, new Map([[profileName, files]]));
+  host.language = toscaLanguage();
+  const request = (content = "") => ({
+    ref: helloRef,
+    template: { upload: uploadOf({ "service.yaml": guarded(content) }) },
+  });
+  const first = await host.start();
+  await host.clock.run(first.agent.useCases.services.deploy(request()));
+  await host.clock.advance(5_000);
+  await first.stop();
+  const embedded = { ...brought("0.2.0"), profiles };
+  host.builtIn = { digest: builtInDigest(embedded), read: () => Promise.resolve(embedded) };
+  const { agent: { useCases }, stop } = await host.start();
+  await host.clock.advance(60_000);
+  const { changed, plan } = await host.clock.run(useCases.services.deploy(request()));
+  assert.equal(changed, false);
+  assert.deepEqual(plan?.service.changes.map(({ reasons }) => reasons), [[], [], []]);
+  // The released profile does not know this property, so that the graph is compared as it is compiled now.
+  const other = await host.clock.run(
+    useCases.services.deploy(request(", properties: { content: scratch }")),
+  );
+  assert.deepEqual(other.plan?.service.changes.map(({ id, reasons }) => [id, ...reasons]), [
+    ["client-0"],
+    ["disk-0", `property "content" is new: "scratch"`],
+    ["web-0"],
+  ]);
+  await host.clock.advance(60_000);
+  const started = host.machine.started.map(({ argv: [program] }) => program);
+  assert.deepEqual(started.filter((each) => each !== "/bin/sh").sort(), ["client", "web"]);
+  await stop();
+});

@@ -1,0 +1,116 @@
+import assert from "node:assert/strict";
+import { ProblemError } from "../../../base/mod.ts";
+import { helloGraph } from "../../../../tests/support/hello_graph.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
+import { helloRef, helloRequest } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
+
+async function codeOf(work: Promise<unknown>): Promise<string> {
+  const error = await work.then(() => undefined, (error) => error);
+  return error instanceof ProblemError ? error.problem.code : String(error);
+}
+
+const template = uploadOf({ "service.yaml": helloGraph(), "serve.sh": "#!/bin/sh\n" });
+const where = { namespace: "default", name: "hello" };
+
+Deno.test("register() takes a template that services are then deployed from, and keeps it while they are", async () => {
+  const host = await SimulatedHost.seeded();
+  const life = await host.start();
+  const { useCases } = life.agent;
+  const run = <T>(work: Promise<T>) => host.clock.run(work);
+  assert.equal((await run(useCases.packages.register("template", template, where))).changed, true);
+  assert.equal((await run(useCases.packages.register("template", template, where))).changed, false);
+  await run(useCases.services.deploy({ ref: helloRef, template: { name: "hello" } }));
+  const [view] = await run(useCases.packages.list("template", "default"));
+  assert.deepEqual([view.name, view.usedBy], ["hello", ["hello"]]);
+  const removal = () => codeOf(run(useCases.packages.remove("template", "hello", "default")));
+  assert.equal(await removal(), "AGENT_PACKAGE_USED");
+  await run(useCases.services.delete(helloRef, {}));
+  await host.clock.advance(10_000);
+  assert.equal(await removal(), "undefined");
+  assert.equal(await removal(), "AGENT_PACKAGE_UNKNOWN");
+  await life.stop();
+});
+
+function plugin(version: string, ...commands: string[]): string {
+  const rules = commands.map((command) => `- change: [ ${command} ]\n`).join("");
+  return `name: extra\nversion: ${version}\ncontract: 1\ncommands:\n${rules}`;
+}
+
+Deno.test("register() says what a plugin may do beyond what it might before", async () => {
+  const host = await SimulatedHost.seeded();
+  const life = await host.start();
+  const register = (manifest: string) => {
+    const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "code" });
+    return host.clock.run(
+      life.agent.useCases.packages.register("plugin", files, { namespace: "common" }),
+    );
+  };
+  const first = await register(plugin("1.0.0", "lvs"));
+  assert.deepEqual([first.package.name, first.reach], ["extra", ["may run (change): lvs"]]);
+  const second = await register(plugin("1.1.0", "lvs", "lvremove"));
+  assert.deepEqual(second.reach, ["may run (change): lvremove"]);
+  assert.equal(await codeOf(register("name: extra\n")), "PLUGIN_MANIFEST");
+  const bare = uploadOf({ "plugin.yaml": plugin("1.0.0", "lvs") });
+  const work = life.agent.useCases.packages.register("plugin", bare, { namespace: "common" });
+  assert.equal(await codeOf(host.clock.run(work)), "AGENT_UPLOAD_INVALID");
+  await life.stop();
+});
+
+Deno.test("register() warns of a plugin that fails when it is called", async () => {
+  const answers = () => ({ items: [] });
+  const broken = () => Promise.reject(new Error("the moon is full"));
+  for (const [model, why] of [[answers, undefined], [broken, /the moon is full/]] as const) {
+    const host = await SimulatedHost.seeded({}, { extra: model });
+    const life = await host.start();
+    const files = uploadOf({ "plugin.yaml": plugin("1.0.0", "lvs"), "plugin.wasm": "code" });
+    const { changed, problems } = await host.clock.run(
+      life.agent.useCases.packages.register("plugin", files, { namespace: "common" }),
+    );
+    assert.equal(changed, true);
+    assert.deepEqual(problems.map(({ severity }) => severity), why ? ["warning"] : []);
+    if (why) assert.match(problems[0].why!, why);
+    await life.stop();
+  }
+});
+
+/** Has a host's document say what an agent writes that knows the first contract alone. */
+function makeOlder({ shared }: SimulatedCluster, name: string): void {
+  const isOld = ([, text]: [string, string]) =>
+    text.includes("contracts:") && text.includes(`name: ${name}\n`);
+  const [path, text] = Object.entries(shared.texts()).find(isOld)!;
+  const without = text.replace(/^ *contracts:.*\n( *- \d+\n)*/m, "").replace(/^digest: .*\n/m, "");
+  shared.remove(path);
+  shared.writeNew(path, new TextEncoder().encode(without), 0o644);
+}
+
+Deno.test("register() refuses a plugin of contract 2 while a host knows the first alone, which takes nothing that needs one", async () => {
+  const cluster = await SimulatedCluster.started(2);
+  const { clock } = cluster;
+  const { useCases } = cluster.agent("alpha");
+  const files = uploadOf({
+    "plugin.yaml": plugin("1.0.0", "lvs").replace("contract: 1", "contract: 2"),
+    "plugin.wasm": "code",
+  });
+  const register = () =>
+    clock.run(useCases.packages.register("plugin", files, { namespace: "common" }));
+  makeOlder(cluster, "bravo");
+  const refused = await register().then(() => undefined, (error) => error.problem);
+  assert.equal(refused.code, "AGENT_HOST_OLDER");
+  assert.match(refused.fix, /^Run khutulun install on host "bravo"/);
+  await cluster.stopAgent("bravo");
+  await cluster.boot("bravo");
+  assert.equal((await register()).changed, true);
+  makeOlder(cluster, "bravo");
+  const there = {
+    name: "there",
+    types: ["org.khutulun:1.0::Placement"],
+    properties: { hosts: ["bravo"] },
+    targets: ["web"],
+  };
+  const request = helloRequest({ isAlone: true, policies: [there] });
+  const { problems } = await clock.run(useCases.services.plan(request));
+  assert.match(problems[0].why!, /older version, which cannot use plugin "extra"/);
+  assert.match(problems[0].fix!, /^Run khutulun install on host "bravo" with this version/);
+  await cluster.close();
+});

@@ -1,0 +1,81 @@
+import { didYouMean, fail, formatServiceRef } from "../../../base/mod.ts";
+import { isDirectoryNode } from "../../../plan/mod.ts";
+import type { Manifest } from "../../../plugin/mod.ts";
+import type { Files } from "../../../ports/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import { instancesOf } from "../state/service_state.ts";
+
+type Server = NonNullable<Manifest["servedBy"]>;
+
+/** Where the program listens, in the first directory of its node. */
+const socketName = "plugin.sock";
+
+/** Finds the programs on this host that serve plugins. */
+export class PluginServers {
+  readonly #parts: { readonly store: Store; readonly files: Files; readonly host: string };
+
+  constructor(parts: { readonly store: Store; readonly files: Files; readonly host: string }) {
+    this.#parts = parts;
+  }
+
+  /** Returns the path of a plugin's socket. Only the owner of its directory can have made it. */
+  async socketOf({ ref, node }: Server): Promise<string> {
+    const { files, host, store } = this.#parts;
+    const service = formatServiceRef(ref);
+    const graph = await store.graph(ref).listed();
+    const vertexes = graph?.spec.clout.vertexes;
+    const here = instancesOf(graph).filter((each) => each.host === host && each.want === "running");
+    const server = here.map(({ vertex }) => vertexes!.get(vertex)).find((it) => it?.name === node);
+    const used = server?.edges.find(({ name }) => name === "directory")?.target;
+    const id = here.find(({ vertex }) => vertex === used)?.id;
+    const observed = id === undefined ? undefined : await store.observed(ref, host).read();
+    const path = observed?.items.find((each) => each.id === id)?.attributes.path;
+    if (typeof path !== "string") {
+      const why = `"${node}" of service "${service}", which serves it, does not run on this host`;
+      fail("PLUGIN_AWAY", { what: "", why, fix: `See: khutulun why ${service}` });
+    }
+    if (((await files.stat(path))?.mode ?? 0) & 0o022) {
+      fail("PLUGIN_PERMISSION", {
+        what: "",
+        why: `Other users may write to "${path}", and so could answer in its place`,
+        fix: `Give that Directory of service "${service}" the mode "0700"`,
+      });
+    }
+    return `${path}/${socketName}`;
+  }
+
+  /** Refuses a plugin whose program could never be asked, or would wait for another one. */
+  async check(
+    name: string,
+    { ref, node }: Server,
+    manifestOf: (plugin: string, digest: string) => Promise<Manifest>,
+  ): Promise<void> {
+    const refuse = (why: string, fix: string): never =>
+      fail("PLUGIN_MANIFEST", { what: `Cannot register plugin "${name}"`, why, fix });
+    const service = formatServiceRef(ref);
+    const graph = await this.#parts.store.graph(ref).listed() ??
+      refuse(`There is no service "${service}" that could serve it`, "Deploy that first");
+    const { vertexes } = graph.spec.clout;
+    const all = [...vertexes.values()];
+    const server = all.find((each) => each.name === node) ?? refuse(
+      `Service "${service}" has no node "${node}"`,
+      didYouMean(node, all.map((each) => each.name)) ?? 'Correct "served_by" in its manifest',
+    );
+    const used = vertexes.get(server.edges.find(({ name }) => name === "directory")?.target ?? "");
+    if (used === undefined || !isDirectoryNode(used)) {
+      refuse(
+        `"${node}" has no Directory for its socket`,
+        `Give it one, and listen at ${socketName} in that`,
+      );
+    }
+    for (const { plugin, pluginDigest } of instancesOf(graph)) {
+      if (plugin !== name && (await manifestOf(plugin, pluginDigest)).servedBy === undefined) {
+        continue;
+      }
+      refuse(
+        `Service "${service}" needs plugin "${plugin}" itself, so the two could wait for each other`,
+        "Serve the plugin by a service of included types alone",
+      );
+    }
+  }
+}

@@ -1,0 +1,237 @@
+import { assert, fetchedPath, type Json } from "../../../base/mod.ts";
+import {
+  type Edge,
+  edgeKey,
+  type GraphCall,
+  ownNames,
+  type Value,
+  type Vertex,
+  whole,
+} from "../../../clout/mod.ts";
+import { endpointsOf, readElsewhere, tellsPlace } from "../../../mesh/mod.ts";
+import { type Instance, standsFor } from "../../../plan/mod.ts";
+import type { ArtifactFile, ProfileSource } from "../../../tosca/mod.ts";
+import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
+import { hasFiles, ownPaths, pathFor, tellsOwnFiles } from "../state/trusted_ends.ts";
+import { jsonToValue } from "../state/values.ts";
+import { placeOf } from "../state/wiring.ts";
+import type { Language, ProfileFiles } from "./language.ts";
+import type { PackageFiles } from "./upload.ts";
+
+type Tosca = typeof import("../../../tosca/mod.ts");
+
+/** Returns TOSCA 2.0 as the language of services. The processor is loaded when it is first needed; files once read are kept. */
+export function toscaLanguage(): Language {
+  let loading: Promise<Tosca> | undefined;
+  let tosca: Tosca | undefined;
+  let cache: InstanceType<Tosca["ToscaFileCache"]> | undefined;
+  const load = async () => {
+    tosca = await (loading ??= import("../../../tosca/mod.ts"));
+    cache ??= new tosca.ToscaFileCache();
+    return { tosca, cache };
+  };
+  return {
+    async compile({ files, entry, inputs, profiles, substitutes = [] }) {
+      const { tosca, cache } = await load();
+      const source = { ...sourcesOf(tosca, files, profiles), entry, cache };
+      const others = tosca.otherDefinitions(bytesOf(files)).map((each) => ({
+        files: source.files,
+        entry: each,
+      }));
+      const registered = substitutes.map((each) => ({
+        files: tosca.memoryFiles(bytesOf(each.files), {
+          prefix: each.prefix,
+          artifactPrefix: each.prefix,
+        }),
+        entry: each.entry,
+      }));
+      const all = [{ prefix: "", files }, ...substitutes, ...profiles];
+      return await tosca.compile({
+        ...source,
+        inputs,
+        substitutes: [...others, ...registered],
+        findArtifact: (path) => Promise.resolve(findArtifact(all, path)),
+      });
+    },
+    async validate({ files, entry, profiles }) {
+      const { tosca, cache } = await load();
+      return await tosca.validate({
+        ...sourcesOf(tosca, files, profiles),
+        entry,
+        cache,
+        findArtifact: (path) =>
+          Promise.resolve(findArtifact([{ prefix: "", files }, ...profiles], path)),
+      });
+    },
+    async describeInputs({ files, entry, profiles }) {
+      const { tosca, cache } = await load();
+      return await tosca.describeInputs({ ...sourcesOf(tosca, files, profiles), entry, cache });
+    },
+    async listTypes(profiles) {
+      const { tosca, cache } = await load();
+      return await tosca.listTypes({ profiles: profileSources(tosca, profiles), cache });
+    },
+    async describeTypes(profiles, name, kind) {
+      const { tosca, cache } = await load();
+      const sources = { profiles: profileSources(tosca, profiles), cache };
+      return await tosca.describeTypes(sources, name, kind);
+    },
+    async load() {
+      await load();
+    },
+    bind(value, place) {
+      assert(tosca, "the language is loaded before a value is bound");
+      return tosca.bindWritten(value, place);
+    },
+    evaluate(value, place) {
+      assert(tosca, "the language is loaded before a value is evaluated");
+      return tosca.evaluateValue(value, { read: (call) => read(call, place) });
+    },
+  };
+}
+
+/** Finds the file of an artifact in the template's package, in a profile, or in a template that may stand in for a node. */
+function findArtifact(
+  packages: readonly Pick<ProfileFiles, "prefix" | "files">[],
+  path: string,
+): ArtifactFile | undefined {
+  for (const { prefix, files } of packages) {
+    if (prefix === undefined || !path.startsWith(prefix)) continue;
+    const inside = path.slice(prefix.length);
+    const found = files.get(inside) ?? files.get(fetchedPath(inside));
+    if (found) return { pieces: found.large?.pieces ?? (() => [found.bytes]) };
+  }
+  return undefined;
+}
+
+function sourcesOf(tosca: Tosca, files: PackageFiles, profiles: readonly ProfileFiles[]) {
+  return {
+    files: tosca.memoryFiles(bytesOf(files)),
+    profiles: profileSources(tosca, profiles),
+  };
+}
+
+function profileSources(tosca: Tosca, profiles: readonly ProfileFiles[]): ProfileSource[] {
+  return profiles.flatMap((each) =>
+    tosca.findProfiles(bytesOf(each.files), {
+      prefix: `${each.package}/`,
+      artifactPrefix: each.prefix,
+    })
+  );
+}
+
+function bytesOf(files: PackageFiles): Map<string, Uint8Array> {
+  return new Map([...files].map(([path, { bytes }]) => [path, bytes]));
+}
+
+/** Returns what a call names as it is at this moment; nothing where it is not known yet. */
+function read(call: GraphCall, place: EvaluationPlace): Value | undefined {
+  const { path, name } = call;
+  const found = place.clout.vertexes.get(path.vertex);
+  const vertex = found && whole(found);
+  const instance = instanceOf(path.vertex, place);
+  if (instance === undefined) return vertex?.substitution && readSubstituted(call, vertex);
+  if (call.function === "get_artifact") return place.artifactPath(instance, name);
+  if (path.edge) return readRelationship(path.edge, name, { place, vertex, instance });
+  const capability = path.capability === undefined
+    ? undefined
+    : vertex?.capabilities.get(path.capability);
+  if (path.capability !== undefined) {
+    return capability?.attributes.get(name) ?? capability?.properties.get(name);
+  }
+  const isProperty = call.function === "get_property";
+  if (!isProperty && found && place.trustedPlace && tellsOwnFiles(found, name)) {
+    return ownPaths(place.trustedPlace(instance));
+  }
+  return (isProperty ? undefined : observed(place, instance.id, name)) ??
+    (isProperty ? undefined : vertex?.attributes.get(name)) ?? vertex?.properties.get(name);
+}
+
+/** Of several that a relationship leads to, the first is meant. */
+function readRelationship(
+  wanted: NonNullable<GraphCall["path"]["edge"]>,
+  name: string,
+  { place, vertex, instance }: {
+    readonly place: EvaluationPlace;
+    readonly vertex?: Vertex;
+    readonly instance: Instance;
+  },
+): Value | undefined {
+  const key = edgeKey(wanted);
+  const found = vertex?.edges.find((each) => edgeKey(each) === key);
+  const target = found && place.clout.vertexes.get(found.target);
+  const trusted = found && target && readTrusted(found, name, { place, instance, target });
+  if (trusted !== undefined) return trusted;
+  const isPlace = found !== undefined && tellsPlace(found, name);
+  if (isPlace && target && standsFor(target)) {
+    const copies = place.elsewhere?.get(found.target);
+    const read = copies && readElsewhere(found, name, copies);
+    return read === undefined ? undefined : jsonToValue(read);
+  }
+  const relatedTo = (each: Instance) => place.wiring.outgoing.get(placeOf(each)) ?? [];
+  const links = relatedTo(instance).filter(({ edge }) => edgeKey(edge) === key);
+  if (isPlace && name === "endpoints") {
+    return endpointsOf({ ...place, relatedTo }, links);
+  }
+  const link = links[0]?.id ?? `${instance.id}.${key}`;
+  const edge = found && whole(found);
+  return observed(place, edgeItemId(link, "source"), name) ??
+    observed(place, edgeItemId(link, "target"), name) ??
+    edge?.attributes.get(name) ?? edge?.properties.get(name);
+}
+
+/** Returns what a relationship over TLS says of its source's files, and of whom that is to find at the other end. */
+function readTrusted(
+  edge: Edge,
+  name: string,
+  { place, instance, target }: {
+    readonly place: EvaluationPlace;
+    readonly instance: Instance;
+    readonly target: Vertex;
+  },
+): Value | undefined {
+  if (!hasFiles(edge) || ownNames(edge).has(name)) return undefined;
+  if (name === "name") {
+    const other = standsFor(target);
+    return place.certifiedName?.(other?.node ?? target.name, other?.service);
+  }
+  return place.trustedPlace && pathFor(edge, name, place.trustedPlace(instance));
+}
+
+/** A substituted node has no instances: its attributes are what the nodes that stand in for it give out. */
+function readSubstituted({ path, name, function: what }: GraphCall, vertex: Vertex) {
+  if (what === "get_artifact") return undefined;
+  const { edge: wanted } = path;
+  const holder = wanted
+    ? vertex.edges.find((each) => each.name === wanted.name && each.index === wanted.index)
+    : path.capability === undefined
+    ? vertex
+    : vertex.capabilities.get(path.capability);
+  const { attributes, properties } = holder ? whole(holder) : {};
+  return (what === "get_property" ? undefined : attributes?.get(name)) ?? properties?.get(name);
+}
+
+function observed(place: EvaluationPlace, item: string, name: string): Value | undefined {
+  const json: Json | undefined = place.attributes.get(item)?.[name];
+  return json === undefined || json === null ? undefined : jsonToValue(json);
+}
+
+/**
+ * Returns which instance of a vertex is meant: the one that the value stands in, else the one that it is related to, over as
+ * few relationships as can be, else the first.
+ */
+function instanceOf(vertex: string, place: EvaluationPlace): Instance | undefined {
+  const { instance: start, wiring, instances } = place;
+  const seen = new Set<string>();
+  let ring = start ? [start] : [];
+  while (ring.length > 0) {
+    const found = ring.find((each) => each.vertex === vertex);
+    if (found) return found;
+    for (const each of ring) seen.add(placeOf(each));
+    ring = ring.flatMap((each) => [
+      ...(wiring.outgoing.get(placeOf(each)) ?? []).map((link) => link.target),
+      ...(wiring.incoming.get(placeOf(each)) ?? []).map((link) => link.source),
+    ]).filter((each) => !seen.has(placeOf(each)));
+  }
+  return instances.find((each) => each.vertex === vertex && each.want !== "absent");
+}

@@ -1,0 +1,62 @@
+import { defaultNamespace, didYouMean, fail } from "../../../base/mod.ts";
+import type { TypeDetail, TypeSummary } from "../../../tosca/mod.ts";
+import type { PackagesContext } from "./packages_context.ts";
+import type { TypeFilter } from "./views.ts";
+
+type Context = Pick<PackagesContext, "profiles" | "language">;
+
+/** It is included for templates that import it, and has names of other profiles: these are meant where only a name is given. */
+const simpleProfile = "org.oasis-open.simple:2.0";
+
+/** Returns the types that templates of a namespace may use. */
+export async function listTypes(
+  { profiles, language }: Context,
+  { namespace = defaultNamespace, kind }: TypeFilter,
+): Promise<TypeSummary[]> {
+  const all = await language.listTypes(await profiles.of(namespace));
+  return all.filter((each) => kind === undefined || each.kind === kind);
+}
+
+/** Returns the one type that a name means. */
+export async function showType(
+  context: Context,
+  name: string,
+  filter: TypeFilter,
+): Promise<TypeDetail> {
+  const { profiles, language } = context;
+  const { namespace = defaultNamespace, kind } = filter;
+  const all = await language.describeTypes(await profiles.of(namespace), name, kind);
+  const others = all.filter(({ profile }) => profile !== simpleProfile);
+  const found = others.length > 0 ? others : all;
+  const nodes = found.filter((each) => each.kind === "node");
+  const meant = nodes.length > 0 ? nodes : found;
+  if (meant.length === 1) return meant[0];
+  if (meant.length === 0) return await refuseUnknown(context, name, filter);
+  const [first, second] = meant;
+  return fail("AGENT_NAME_AMBIGUOUS", {
+    what: `Cannot tell which type "${name}" is`,
+    why: first.profile === second.profile
+      ? `There is a ${meant.map((each) => `${each.kind} type`).join(" and a ")} of that name`
+      : `The profiles ${meant.map((each) => `"${each.profile}"`).join(" and ")} have one each`,
+    fix: first.profile === second.profile
+      ? `Say its kind: khutulun type show ${name} --kind ${first.kind}`
+      : `Write its full name: khutulun type show ${first.profile}::${first.name}`,
+  });
+}
+
+async function refuseUnknown(
+  context: Context,
+  name: string,
+  { namespace, kind }: TypeFilter,
+): Promise<never> {
+  const all = await listTypes(context, { namespace });
+  const other = all.find((each) => each.name === name);
+  const among = all.filter((each) => kind === undefined || each.kind === kind);
+  return fail("AGENT_TYPE_UNKNOWN", {
+    what: `There is no ${kind ? `${kind} ` : ""}type "${name}" in the registered profiles`,
+    ...(other && { why: `"${name}" is a ${other.kind} type` }),
+    fix: other
+      ? `See it: khutulun type show ${name}`
+      : didYouMean(name, among.map((each) => each.name)) ?? "See: khutulun type list",
+  });
+}

@@ -1,0 +1,298 @@
+import {
+  fail,
+  lowerFirst,
+  type Problem,
+  ProblemError,
+  sameJson,
+  type ServiceRef,
+  stableJson,
+} from "../../../base/mod.ts";
+import type { Logger, PluginRuntime } from "../../../ports/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import { FileDigests } from "../../../store/mod.ts";
+import {
+  type HostFunctionInputs,
+  type HostFunctionName,
+  type HostFunctionOutputs,
+  type Item,
+  type Manifest,
+  type PeerHost,
+  readResponse,
+  type Request,
+  type Response,
+  type SeenInstance,
+  ShapeError,
+  type Verb,
+} from "../../../plugin/mod.ts";
+import { HostFunctions, ItemProblemError } from "./host_functions.ts";
+import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
+import { Permissions } from "./permissions.ts";
+import type { LoadedPlugin, PluginSource } from "./plugin_source.ts";
+
+/** How large an answer may be. */
+const outputBytesMax = 16 * 1024 * 1024;
+
+/** How many plugins may wait for one another. */
+const depthMax = 4;
+
+/** What cannot be done where a plugin refuses an item. */
+const refusals: Partial<Record<Verb, (item: string) => string>> = {
+  place: (item) => `Cannot make instance ${item} from its template`,
+  reconcile: (item) => `Cannot make instance ${item} from its template`,
+  interact: (item) => `Cannot run a command in ${item}`,
+};
+
+/** Which plugin to call. */
+export interface PluginRef {
+  readonly name: string;
+  /** The package's digest that the service is pinned to; the newest where absent. */
+  readonly digest?: string;
+}
+
+export type PluginRequest = Omit<Request, "contract">;
+
+export interface PluginCallOptions {
+  /** Digests to which the service is pinned, by plugin, for the plugins that this one calls. */
+  readonly pinned?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal;
+  /** The instances of the items' own service, as they are planned. */
+  readonly seen?: () => readonly SeenInstance[];
+}
+
+/** What a plugin answered, and the steps that it and the plugins it called appended, in their order. */
+export interface PluginAnswer {
+  readonly response: Response;
+  readonly steps: readonly Step[];
+}
+
+/** Host functions that need more than files and processes; one that is absent is refused with a problem. */
+export interface HostServices {
+  /** Returns the instances of one service of a namespace; with `*`, of all but the one that asks. */
+  lookup?(
+    where: { readonly namespace: string; readonly service: string; readonly but: string },
+  ): Promise<readonly SeenInstance[]>;
+  /** Returns where the items of a service keep files on the share. */
+  kept?(ref: ServiceRef): string;
+  /** Returns the hosts of the cluster but one. */
+  peers?(but: string): Promise<readonly PeerHost[]>;
+  http?(input: HostFunctionInputs["http"]): Promise<HostFunctionOutputs["http"]>;
+  /** Makes a call, and takes note of how it went. */
+  measure?<T>(plugin: string, call: () => Promise<T>): Promise<T>;
+  /** Tells the time by the clock that a file is dated by. */
+  fileNowMs?(path: string): Promise<number | undefined>;
+}
+
+/** One call on the way: what its host functions must know. */
+export interface Invocation {
+  readonly plugin: LoadedPlugin;
+  readonly request: PluginRequest;
+  readonly options: PluginCallOptions;
+  /** Names of the plugins that wait for this call, outermost first, itself last. */
+  readonly chain: readonly string[];
+  /** Where the steps of the whole call go. */
+  readonly steps: Step[];
+}
+
+/**
+ * Calls plugins: serves their host functions through the ports, holds them to their manifests, collects their steps.
+ *
+ * Nothing on the host changes by a call: what a plugin wants changed is in the returned steps, the same for plan and
+ * apply. Whatever goes wrong is a `ProblemError` that names plugin and item; no step of such a call is returned.
+ */
+export class PluginInvoker {
+  readonly #filesAt: (path: string) => ObservedFiles;
+  readonly #digests: FileDigests;
+  readonly #processes: ObservedProcesses;
+  readonly #runtime: PluginRuntime;
+  readonly #logger: Logger;
+  readonly #source: PluginSource;
+  readonly #services: HostServices;
+
+  constructor(
+    files: ObservedFiles | ((path: string) => ObservedFiles),
+    processes: ObservedProcesses,
+    runtime: PluginRuntime,
+    logger: Logger,
+    source: PluginSource,
+    services: HostServices = {},
+  ) {
+    this.#filesAt = typeof files === "function" ? files : () => files;
+    this.#digests = new FileDigests({
+      readPart: (path, ...part) => this.#filesAt(path).readPart(path, ...part),
+    }, async (path) => await services.fileNowMs?.(path));
+    this.#processes = processes;
+    this.#runtime = runtime;
+    this.#logger = logger;
+    this.#source = source;
+    this.#services = services;
+  }
+
+  async call(
+    plugin: PluginRef,
+    request: PluginRequest,
+    options: PluginCallOptions = {},
+  ): Promise<PluginAnswer> {
+    const steps: Step[] = [];
+    const response = await this.#invoke(plugin, request, options, [], steps);
+    return { response, steps };
+  }
+
+  async #invoke(
+    ref: PluginRef,
+    request: PluginRequest,
+    options: PluginCallOptions,
+    callers: readonly string[],
+    steps: Step[],
+  ): Promise<Response> {
+    checkChain(ref.name, callers);
+    const plugin = await this.#source.resolve(ref.name, ref.digest);
+    const invocation = { plugin, request, options, chain: [...callers, ref.name], steps };
+    try {
+      const call = () => this.#run(invocation);
+      return await (this.#services.measure?.(ref.name, call) ?? call());
+    } catch (error) {
+      throw located(error, invocation);
+    }
+  }
+
+  async #run(invocation: Invocation): Promise<Response> {
+    const { plugin, request } = invocation;
+    const { limits } = plugin.manifest;
+    const told = await this.#toldTo(request, plugin.manifest);
+    const permissions = new Permissions(plugin.manifest, this.#filesAt, told.host, request.items);
+    const called: Response[] = [];
+    const host = new HostFunctions(invocation, permissions, {
+      filesAt: this.#filesAt,
+      digests: this.#digests,
+      processes: this.#processes,
+      logger: this.#logger,
+      services: this.#services,
+      callPlugin: async (ref, nested) => {
+        const { options, chain, steps } = invocation;
+        const answer = await this.#invoke(ref, nested, options, chain, steps);
+        called.push(answer);
+        return answer;
+      },
+    });
+    const output = await this.#runtime.call(
+      plugin.module,
+      new TextEncoder().encode(stableJson(told)),
+      (function_, input) => host.serve(function_ as HostFunctionName, input),
+      { ...limits, outputBytesMax },
+    );
+    const response = sayHowToRead(decodeResponse(output, told), called);
+    for (const item of response.items) if (item.command) permissions.checkAttach(item.command.argv);
+    return response;
+  }
+
+  /** Returns what a plugin is told: no more than its version of the contract has. */
+  async #toldTo(request: PluginRequest, { contract, calls }: Manifest): Promise<Request> {
+    const { host, items: [item] } = request;
+    if (contract === 1) {
+      const { quadlets: _, ...paths } = host.paths;
+      // Who has another plugin run scripts has to know whether there are any.
+      const items = calls.includes("script") ? request.items : request.items.map(itemOfFirst);
+      return { contract, ...request, items, host: { ...host, paths }, ...optionsOfFirst(request) };
+    }
+    const peers = await this.#services.peers?.(host.id) ?? [];
+    const kept = item && this.#services.kept?.(item);
+    const paths = { ...host.paths, ...(kept !== undefined && { kept }) };
+    return { contract, ...request, host: { ...host, paths, peers } };
+  }
+}
+
+/** Returns an item as far as the first version of the contract has it. */
+function itemOfFirst(item: Item): Item {
+  if (item.operations === undefined && item.isMoved === undefined) return item;
+  const { operations: _, isMoved: __, ...known } = item;
+  return known;
+}
+
+/** Returns a request's options as far as the first version of the contract has them. */
+function optionsOfFirst({ options }: PluginRequest): Pick<PluginRequest, "options"> {
+  if (options?.terminal === undefined) return {};
+  const { terminal: _, ...known } = options;
+  return { options: known };
+}
+
+/** Says how the lines of a command are to be read that a plugin hands on: it need not know what the other one has answered. */
+function sayHowToRead(response: Response, called: readonly Response[]): Response {
+  const known = called.flatMap(({ items }) => items)
+    .flatMap(({ command }) => command?.lines ? [command] : []);
+  if (known.length === 0) return response;
+  const items = response.items.map((item) => {
+    const { command } = item;
+    const lines = command?.lines ??
+      known.find(({ argv }) => sameJson(argv, command?.argv))?.lines;
+    return command === undefined || lines === undefined
+      ? item
+      : { ...item, command: { ...command, lines } };
+  });
+  return { items };
+}
+
+function checkChain(name: string, callers: readonly string[]): void {
+  const chain = [...callers, name].map((each) => `"${each}"`).join(" → ");
+  if (callers.includes(name)) {
+    fail("PLUGIN_CYCLE", {
+      what: `Cannot call plugin "${name}"`,
+      where: { subject: `plugin ${callers.at(-1)}` },
+      why: `It waits for this very call: ${chain}`,
+      fix: "Report it to the author of the plugin that calls",
+    });
+  }
+  if (callers.length >= depthMax) {
+    fail("PLUGIN_DEPTH", {
+      what: `Cannot call plugin "${name}"`,
+      where: { subject: `plugin ${callers.at(-1)}` },
+      why: `At most ${depthMax} plugins may wait for one another: ${chain}`,
+      fix: "Report it to the author of the plugin that calls",
+    });
+  }
+}
+
+function decodeResponse(output: Uint8Array, request: Request): Response {
+  try {
+    const text = new TextDecoder("utf-8", { fatal: true }).decode(output);
+    const ids = request.items.map((item) => item.id);
+    return readResponse(JSON.parse(text), request.verb, ids, request.contract);
+  } catch (error) {
+    if (
+      !(error instanceof ShapeError || error instanceof SyntaxError || error instanceof TypeError)
+    ) {
+      throw error;
+    }
+    fail("PLUGIN_ANSWER", {
+      what: "Its answer cannot be read",
+      why: output.length === 0 ? "It is empty" : error.message,
+      fix: "Report it to the author of the plugin",
+    });
+  }
+}
+
+/** Returns the error with plugin, verb and items said: whoever found it knew only the cause. */
+function located(error: unknown, { plugin, request }: Invocation): unknown {
+  if (!(error instanceof ProblemError)) return error;
+  const { problem } = error;
+  if (problem.where?.path !== undefined) return error;
+  const { name } = plugin.manifest;
+  const items = error instanceof ItemProblemError ? `"${error.item}"` : listItems(request);
+  const refusal = problem.code === "PLUGIN_REFUSED" ? refusals[request.verb] : undefined;
+  const what = refusal?.(items) ?? `Plugin "${name}" cannot ${request.verb} ${items}`;
+  const complete: Problem = {
+    ...problem,
+    what: problem.what === "" ? what : `${what}: ${lowerFirst(problem.what)}`,
+    where: {
+      ...problem.where,
+      host: request.host.id,
+      subject: `plugin ${name}`,
+      path: `${request.verb} ${items}`,
+    },
+  };
+  return new ProblemError(complete);
+}
+
+function listItems({ items }: PluginRequest): string {
+  const ids = items.slice(0, 3).map((item) => `"${item.id}"`).join(", ");
+  return items.length > 3 ? `${ids} and ${items.length - 3} more` : ids || "anything";
+}

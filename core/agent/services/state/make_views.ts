@@ -1,0 +1,137 @@
+import {
+  askedBy,
+  type Instance,
+  isProgram,
+  nodesOnEachHost,
+  type Stopped,
+  stoppedBy,
+} from "../../../plan/mod.ts";
+import { failurePartsOf } from "./failure_parts.ts";
+import {
+  isRemoved,
+  observedHere,
+  observedItem,
+  phaseOf,
+  type ServiceState,
+  settlementOf,
+} from "./service_state.ts";
+import { stateOf } from "./state_of.ts";
+import type { EachHostView, InstanceView, ServiceView } from "./views.ts";
+import { whyNotReady, whyServiceWaits } from "./why_not_ready.ts";
+
+/** Returns a service as one row. */
+export function viewService(state: ServiceState): ServiceView {
+  const { done } = settlementOf(state);
+  const asked = state.asked?.spec;
+  const stopped = state.instances.flatMap((each) => {
+    const { at, by } = stoppedBy(each) ?? {};
+    return at === undefined || by === undefined ? [] : [{ instance: each.id, at, by }];
+  });
+  const eachHost = viewEachHost(state);
+  const why = whyServiceWaits(state);
+  const { parent } = asked?.asked ?? {};
+  return {
+    ref: state.ref,
+    template: asked ? asked.template.name : "",
+    generation: state.graph?.generation ?? 0,
+    phase: serviceStatus(state),
+    ready:
+      state.instances.filter((each) => each.want !== "absent" && phaseOf(state, each) === "ready")
+        .length,
+    wanted: asked?.deleting
+      ? done
+      : state.instances.filter((each) => each.want !== "absent").length,
+    changed: asked?.asked.at ?? "",
+    ...(parent && { parent: { service: parent.service, by: parent.by } }),
+    ...(stopped.length > 0 && { stopped }),
+    ...(eachHost.length > 0 && { eachHost }),
+    ...(why !== undefined && { why }),
+  };
+}
+
+/** Returns the nodes of a service that have one instance on each host, in the order of its policies. */
+export function viewEachHost(state: ServiceState): EachHostView[] {
+  const { graph, instances } = state;
+  if (graph === undefined) return [];
+  const { clout } = graph.spec;
+  return nodesOnEachHost(clout).map((node) => {
+    const copies = instances.filter(({ vertex, want }) =>
+      want !== "absent" && clout.vertexes.get(vertex)?.name === node
+    );
+    const ready = copies.filter((each) => phaseOf(state, each) === "ready").length;
+    return { node, ready, wanted: copies.length };
+  });
+}
+
+/** Returns how a service is as a whole: `stopped` where somebody has stopped all that it runs. */
+export function serviceStatus(state: ServiceState): string {
+  const { phase } = settlementOf(state);
+  const programs = state.instances.filter(({ want, vertex }) =>
+    want !== "absent" && isProgram(state.graph?.spec.clout.vertexes.get(vertex))
+  );
+  const isStopped = programs.length > 0 && programs.every(({ want }) => want === "stopped");
+  return phase === "ready" && isStopped ? "stopped" : phase;
+}
+
+/** Returns the instances of a service as rows, in id order; those that are gone are left out. */
+export function viewInstances(
+  state: ServiceState,
+  owned: (host: string, item: string) => readonly string[],
+): InstanceView[] {
+  return state.instances.filter((each) => !isRemoved(state, each) || each.want !== "absent").map(
+    (each) => viewInstance(state, each, owned(each.host, each.id)),
+  );
+}
+
+function viewInstance(
+  state: ServiceState,
+  instance: Instance,
+  owned: readonly string[],
+): InstanceView {
+  // Of what is to go, its own host knows: another one may run it by the same id.
+  const seen = instance.want === "absent"
+    ? observedHere(state, instance)
+    : observedItem(state, instance.id);
+  const stopped = stoppedBy(instance);
+  const why = whyNotReady(state, instance) ?? (stopped && whyStopped(stopped));
+  const code = phaseOf(state, instance) === "lost" ? undefined : seen?.code;
+  const vertex = state.graph?.spec.clout.vertexes.get(instance.vertex);
+  return {
+    ref: state.ref,
+    id: instance.id,
+    ...(vertex && { node: vertex.name }),
+    ...(isProgram(vertex) && { runs: true }),
+    type: shortType(vertex?.types[0]),
+    host: instance.host,
+    want: instance.want,
+    phase: shownPhase(state, instance),
+    state: stateOf(state, instance),
+    ...(why !== undefined && { why }),
+    ...failurePartsOf(state, instance),
+    ...(seen?.restarts && { restarts: seen.restarts }),
+    ...(code !== undefined && { code }),
+    ...(seen !== undefined && { since: seen.failedSince ?? seen.since }),
+    plugin: instance.plugin,
+    claims: instance.claims.map(({ kind, key }) => `${kind}/${key}`),
+    owned,
+    attributes: seen?.attributes ?? {},
+  };
+}
+
+/** Says who has stopped an instance. */
+export function whyStopped(stopped: Stopped): string {
+  return stopped.hold === undefined
+    ? `it was stopped${askedBy(stopped)}`
+    : `its data is exported${askedBy(stopped)}; then it starts again`;
+}
+
+/** What is to go is not shown as ready, though its host has not removed it yet. */
+function shownPhase(state: ServiceState, instance: Instance): string {
+  const phase = phaseOf(state, instance);
+  return instance.want === "absent" && phase !== "failed" ? "removing" : phase;
+}
+
+/** `org.khutulun:1.0::Process` is `Process` for people. */
+export function shortType(type: string | undefined): string {
+  return type?.split("::").at(-1) ?? "";
+}

@@ -1,0 +1,94 @@
+/**
+ * Finds the instances that still run with an earlier value of a secret.
+ *
+ * `secret set` records the process of each instance that reads the secret. An instance is outdated until its process is replaced, by
+ * a restart or otherwise. No clocks are compared.
+ */
+import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import type { Instance } from "../../../plan/mod.ts";
+import type { SecretRef, SecretSpec, Store } from "../../../store/mod.ts";
+import { secretsNamedIn, secretsOf, usersOfSecret } from "./secrets_read.ts";
+import { observedHere, readServiceStates, type ServiceState } from "./service_state.ts";
+import { valueToJson } from "./values.ts";
+
+type Readers = NonNullable<SecretSpec["readers"]>;
+
+/** Instances of one service that have an earlier value of a secret. */
+export interface OutdatedInstances {
+  readonly service: string;
+  readonly instances: readonly string[];
+}
+
+/** Returns the processes that read a secret now. */
+export async function runningReaders(secret: SecretRef, store: Store): Promise<Readers> {
+  const states = await readServiceStates(store, await usersOfSecret(secret, store));
+  return Object.fromEntries(
+    states.map((state) => [state.ref.service, processesOf(state, secret.name)] as const)
+      .filter(([, processes]) => processes.length > 0),
+  );
+}
+
+export async function outdatedInstances(
+  secret: SecretRef,
+  { readers = {} }: SecretSpec,
+  store: Store,
+): Promise<OutdatedInstances[]> {
+  const refs = Object.keys(readers).map((service) => ({ namespace: secret.namespace, service }));
+  return (await readServiceStates(store, refs)).map((state) => ({
+    service: state.ref.service,
+    instances: outdatedIn(state, secret.name, readers),
+  })).filter(({ instances }) => instances.length > 0);
+}
+
+/** Explains which instances of a service, or whether one instance, has an earlier value of a secret. */
+export async function explainOutdatedSecrets(
+  state: ServiceState,
+  store: Pick<Store, "secret">,
+  only?: string,
+): Promise<{ readonly lines: readonly string[]; readonly fix?: string }> {
+  const lines: string[] = [];
+  const all = new Set<string>();
+  for (const name of state.graph ? secretsNamedIn(state.graph.spec.clout).keys() : []) {
+    const secret = await store.secret({ namespace: state.ref.namespace, name }).listed();
+    const ids = outdatedIn(state, name, secret?.spec.readers ?? {})
+      .filter((id) => only === undefined || id === only);
+    if (ids.length === 0) continue;
+    for (const id of ids) all.add(id);
+    lines.push(
+      `${ids.join(", ")} started with an earlier value of secret "${name}". ` +
+        `To use the new value: ${restartCommand(state.ref, ids)}`,
+    );
+  }
+  return { lines, ...(all.size > 0 && { fix: restartCommand(state.ref, [...all]) }) };
+}
+
+function restartCommand(ref: ServiceRef, ids: readonly string[]): string {
+  return `khutulun service restart ${formatServiceRef(ref)} ${ids.join(" ")}`;
+}
+
+function outdatedIn(state: ServiceState, secret: string, readers: Readers): string[] {
+  const { service } = state.ref;
+  const recorded = new Set(Object.hasOwn(readers, service) ? readers[service] : []);
+  return processesOf(state, secret).filter((each) => recorded.has(each))
+    .map((each) => each.split(" ")[0]);
+}
+
+/** Returns `INSTANCE HOST REVISION PID` for each running process that reads a secret. A job reads it at each run. */
+function processesOf(state: ServiceState, secret: string): string[] {
+  return state.instances.flatMap((instance) => {
+    const observed = instance.want === "running" ? observedHere(state, instance) : undefined;
+    const pid = observed?.attributes.pid;
+    const isRunning = observed !== undefined && !["stopped", "absent"].includes(observed.phase);
+    return isRunning && pid && reads(state, instance, secret)
+      ? [`${instance.id} ${instance.host} ${observed.revision} ${pid}`]
+      : [];
+  });
+}
+
+function reads({ graph }: ServiceState, { vertex }: Instance, secret: string): boolean {
+  const node = graph?.spec.clout.vertexes.get(vertex);
+  return node !== undefined && (["secrets", "secret_values"] as const).some((property) => {
+    const properties = { [property]: valueToJson(node.properties.get(property) ?? null) };
+    return secretsOf({ types: node.types, properties }, property).some(([, it]) => it === secret);
+  });
+}

@@ -1,0 +1,55 @@
+import { type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import type { Edge } from "../../../clout/mod.ts";
+import type { Store } from "../../../store/mod.ts";
+import { whyClosed } from "./open_ports.ts";
+import { type Presence, readServiceState, type ServiceState } from "./service_state.ts";
+
+interface Sources {
+  readonly store: Store;
+  readonly membership: Presence;
+}
+
+/**
+ * Looks whether a host can reach a port of another service, by its name there (`warehouse/sql-0`), and says why not; nothing where there
+ * is no such port.
+ */
+export async function lookElsewhere(
+  { store, membership }: Sources,
+  { ref, name, host }: {
+    /** The service that asks. */
+    readonly ref: ServiceRef;
+    readonly name: string;
+    readonly host: string;
+  },
+): Promise<{ readonly why?: string } | undefined> {
+  const [service, id] = name.split("/");
+  const state = await readServiceState(store, { ...ref, service }, membership);
+  const port = state.instances.find((each) => each.id === id && each.want !== "absent");
+  return port && { why: whyClosed(state, port, host) };
+}
+
+/** Returns a problem for each port of another service that is not open yet to the host of a program that connects to it. */
+export async function closedElsewhere(
+  sources: Sources,
+  { ref, graph, instances }: ServiceState,
+  openedBy: ReadonlyMap<Edge, readonly string[]>,
+): Promise<Problem[]> {
+  const closed: Problem[] = [];
+  for (const { id, host, vertex, want } of openedBy.size > 0 ? instances : []) {
+    const edges = want === "running" ? graph?.spec.clout.vertexes.get(vertex)?.edges ?? [] : [];
+    for (const edge of edges) {
+      for (const name of openedBy.get(edge) ?? []) {
+        const { why } = await lookElsewhere(sources, { ref, name, host }) ?? {};
+        if (why === undefined) continue;
+        closed.push(problem("AGENT_ELSEWHERE", {
+          severity: "warning",
+          what: `${id} waits for "${name}"`,
+          where: { subject: edge.target },
+          why,
+          fix: "Wait a moment. If it stays so, check that the agent runs on that host",
+        }));
+      }
+    }
+  }
+  return closed;
+}

@@ -1,0 +1,100 @@
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import type { Instance, InstanceChange } from "../../../plan/mod.ts";
+import type { GraphSpec, ServiceSpec } from "../../../store/mod.ts";
+import {
+  isOnTrial,
+  observedHere,
+  phaseOf,
+  type ServiceState,
+  trialOf,
+  whyOutdated,
+} from "./service_state.ts";
+
+/**
+ * Returns the request that is taken up again where the next one fails: the newest that all had become which runs and is to change.
+ * There is none where nothing that runs changes, and of a service that goes on as it was asked once that has been reached: a
+ * restart or a move that fails takes nobody back to an older version. An update that is under way continues beneath what a program
+ * changes meanwhile.
+ */
+export function previousOf(
+  state: ServiceState,
+  next: number,
+  { changes, isProposed }: {
+    readonly changes: readonly InstanceChange[];
+    readonly isProposed?: boolean;
+  },
+): Pick<GraphSpec, "previous" | "trial"> {
+  if (state.graph === undefined) return {};
+  const { serviceGeneration: current, previous } = state.graph.spec;
+  const wanted = state.instances.filter((each) => each.want === "running");
+  const isUnderway = previous !== undefined && !wanted.every((each) => isAsAsked(state, each));
+  if (isUnderway && (isProposed || next === current)) {
+    const trial = trialOf(state.graph.spec);
+    return { previous, ...(trial !== next && { trial }) };
+  }
+  if (next === current) return {};
+  const changing = new Set(
+    changes.filter(({ change }) => change !== "unchanged" && change !== "create")
+      .map(({ id }) => id),
+  );
+  const replaced = wanted.filter((each) => changing.has(each.id) && isServing(state, each));
+  if (replaced.length === 0) return {};
+  // A rollback whose graph was never written has restored nothing.
+  const isRestored = state.asked?.generation === current &&
+    state.asked.spec.rolledBack !== undefined;
+  const isGood = isRestored || replaced.every((each) => isAsAsked(state, each));
+  const good = isGood ? current : previous;
+  return good === undefined || good === next ? {} : { previous: good };
+}
+
+function isServing(state: ServiceState, instance: Instance): boolean {
+  const phase = phaseOf(state, instance);
+  return phase === "ready" || phase === "degraded";
+}
+
+/** Whether an instance has become what is asked, by what its host wrote last, and has stayed so for a while. */
+function isAsAsked(state: ServiceState, instance: Instance): boolean {
+  const acted = state.observed.get(instance.host)?.acted ?? 0;
+  return acted >= state.graph!.generation && whyOutdated(state, instance) === undefined &&
+    !isOnTrial(state, instance);
+}
+
+/** Returns the revisions in which instances run on that were to be restarted, and whose turn has not come. */
+export function notRestarted(state: ServiceState): ReadonlyMap<string, number> {
+  return new Map(state.instances.flatMap((each) => {
+    const revision = observedHere(state, each)?.revision;
+    const isWaiting = each.want === "running" && whyOutdated(state, each) !== undefined;
+    return isWaiting && revision !== undefined && revision < each.revision
+      ? [[each.id, revision] as const]
+      : [];
+  }));
+}
+
+/** Returns the problem for a command whose change is rolled back. The command ends before the rollback is complete. */
+export function rollingBackProblem(...facts: Parameters<typeof rolledBackProblem>): Problem {
+  const [ref, { isRestart }] = facts;
+  const found = rolledBackProblem(...facts);
+  if (isRestart) return found;
+  const watch = `khutulun why ${formatServiceRef(ref)}`;
+  return { ...found, fix: `${found.fix}. The previous version is being restored; see: ${watch}` };
+}
+
+/** Returns the problem of a change that was taken back. */
+export function rolledBackProblem(
+  ref: ServiceRef,
+  { from, item, why, isRestart }: NonNullable<ServiceSpec["rolledBack"]>,
+  cause?: Problem,
+): Problem {
+  const service = formatServiceRef(ref);
+  return problem("AGENT_ROLLED_BACK", {
+    what: isRestart
+      ? `The restart of "${service}" failed and was stopped`
+      : `The update of "${service}" failed and was rolled back`,
+    where: { subject: item },
+    why: `In generation ${from}: ${why}`,
+    fix: isRestart
+      ? "Fix the problem above, then restart again; the other instances keep running"
+      : "Fix the problem above, then update again",
+    ...(cause && { cause }),
+  });
+}

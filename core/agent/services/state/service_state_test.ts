@@ -1,0 +1,20 @@
+import { deepEqual } from "node:assert/strict";
+import type { Store } from "../../../store/mod.ts";
+import { readServiceState } from "./service_state.ts";
+
+Deno.test("readServiceState() asks for what an instance's host has observed, also where a stale listing lacks that", async () => {
+  const graph = { generation: 1, spec: { serviceGeneration: 1, instances: [{ host: "a" }] } };
+  const document = (found: unknown) => () => ({
+    listed: () => Promise.resolve(found),
+    newest: () => Promise.resolve(found),
+  });
+  const store = {
+    asked: document({ generation: 1, spec: {} }),
+    graph: document(graph),
+    observers: () => Promise.resolve([]),
+    observed: (_: unknown, host: string) => ({ read: () => Promise.resolve({ holds: [host] }) }),
+  } as unknown as Store;
+  const ref = { namespace: "default", service: "shop" };
+  const { observed } = await readServiceState(store, ref, undefined, "newest");
+  deepEqual([...observed.keys()], ["a"]);
+});

@@ -1,0 +1,154 @@
+import { lowerFirst, type Problem } from "../../../base/mod.ts";
+import type { Vertex } from "../../../clout/mod.ts";
+import {
+  type Instance,
+  isProgram,
+  nodesOnEachHost,
+  otherNodesIn,
+  partsOfInstanceId,
+  scheduleOf,
+} from "../../../plan/mod.ts";
+import { failurePartsOf } from "./failure_parts.ts";
+import { rolledBackProblem } from "./rolled_back.ts";
+import {
+  isRemoved,
+  isStranded,
+  observedHere,
+  phaseOf,
+  type ServiceState,
+} from "./service_state.ts";
+import { stateOf } from "./state_of.ts";
+import { tellingLines } from "./telling_lines.ts";
+import type { FailureParts, State } from "./views.ts";
+import { dataDirectories, hasData } from "./why_not_ready.ts";
+import { templateFix, viewConnection } from "./view_connections.ts";
+import { awaitedLinks, type Link, placeOf, wire, type Wiring } from "./wiring.ts";
+
+/** What is known of a service without its graph: where its programs are, how they are, and what is wrong with them. */
+export interface Standing {
+  /** For each state and node the hosts of its programs. */
+  readonly copies: Readonly<Partial<Record<State, Readonly<Record<string, readonly string[]>>>>>;
+  readonly troubles: readonly Trouble[];
+  /** The last change was taken back as it failed: why, and what to do. */
+  readonly takenBack?: Pick<Problem, "what" | "why" | "fix"> & { readonly at: string };
+}
+
+/** An instance that is not as it should be, or a port or directory of one. */
+export interface Trouble extends FailureParts {
+  readonly id: string;
+  readonly host: string;
+  /** `lost` is on a host that is down; `held` waits for what will not come as its template is. */
+  readonly how: "failed" | "held" | "job" | "lost" | "waits";
+  readonly since?: string;
+  readonly code?: string;
+  readonly restarts?: number;
+  readonly isProgram?: true;
+  /** Its host, which is down, has its data. */
+  readonly hasData?: true;
+  /** The directories with that data. */
+  readonly directories?: readonly string[];
+  /** No other host takes it from the one that is down. */
+  readonly isStranded?: true;
+  /** It is on each host, so that no other is to take it. */
+  readonly isOnEach?: true;
+  /** What it waits for: instances of this service, or `service/node` of another one. */
+  readonly needs?: readonly string[];
+}
+
+export function standingOf(state: ServiceState): Standing {
+  const { graph, instances } = state;
+  const vertexes = graph?.spec.clout.vertexes;
+  const there = instances.filter((each) => each.want !== "absent" || !isRemoved(state, each));
+  const copies: Partial<Record<State, Record<string, string[]>>> = {};
+  for (const each of there) {
+    if (!isProgram(vertexes?.get(each.vertex))) continue;
+    const nodes = copies[stateOf(state, each)] ??= {};
+    (nodes[partsOfInstanceId(each.id).node] ??= []).push(each.host);
+  }
+  const wrong = there.filter((each) => {
+    const found = stateOf(state, each);
+    return found === "failed" || found === "waits";
+  });
+  const takenBack = takenBackIn(state);
+  return {
+    copies,
+    troubles: wrong.length === 0 ? [] : troublesOf(state, wrong),
+    ...(takenBack && { takenBack }),
+  };
+}
+
+function takenBackIn({ ref, asked }: ServiceState): Standing["takenBack"] {
+  if (asked?.spec.rolledBack === undefined) return undefined;
+  const { what, why, fix } = rolledBackProblem(ref, asked.spec.rolledBack);
+  return { what, why, fix, at: asked.spec.asked.at };
+}
+
+function troublesOf(state: ServiceState, wrong: readonly Instance[]): Trouble[] {
+  if (state.graph === undefined) return [];
+  const { clout } = state.graph.spec;
+  const wiring = wire(clout, state.instances);
+  const others = otherNodesIn(clout);
+  const onEach = nodesOnEachHost(clout);
+  return wrong.map((each) => {
+    const vertex = clout.vertexes.get(each.vertex);
+    const phase = phaseOf(state, each);
+    const how = phase === "lost" ? "lost" : stateOf(state, each) === "waits" ? "waits" : "failed";
+    const links = how === "waits" ? wiring.outgoing.get(placeOf(each)) ?? [] : [];
+    const needs = [
+      ...awaitedLinks(links, () => false).map(({ target }) => target)
+        .filter((target) => phaseOf(state, target) !== "ready").map(({ id }) => id),
+      ...(how === "waits" ? vertex?.edges ?? [] : []).flatMap(({ target }) => {
+        const other = others.get(target);
+        return other === undefined ? [] : [`${other.service}/${other.node}`];
+      }),
+    ];
+    const held = needs.length === 0 ? whyHeld(state, wiring, links) : undefined;
+    return {
+      id: each.id,
+      host: each.host,
+      how: held ? "held" : how === "failed" && isJob(vertex) ? "job" : how,
+      ...held,
+      ...(held && { since: observedHere(state, each)?.since }),
+      ...(isProgram(vertex) && { isProgram: true }),
+      ...(how === "lost" && hasData(state, each) &&
+        { hasData: true, directories: dataDirectories(state, each) }),
+      ...(how === "lost" && isStranded(state, each) && { isStranded: true }),
+      ...(onEach.includes(partsOfInstanceId(each.id).node) && { isOnEach: true }),
+      ...(needs.length > 0 && { needs: [...new Set(needs)] }),
+      ...(how === "failed" && failureOf(state, each)),
+    };
+  });
+}
+
+/** Returns why a relationship has failed though its target is ready: who needs a value of it cannot start. */
+function whyHeld(
+  state: ServiceState,
+  wiring: Wiring,
+  links: readonly Link[],
+): Pick<Trouble, "reason" | "fix"> | undefined {
+  for (const link of links) {
+    const { phase, why } = viewConnection(state, wiring, link);
+    if (phase !== "failed" || !why || phaseOf(state, link.target) !== "ready") continue;
+    const reason = `Its requirement "${link.edge.name}" leads to ${link.target.id}: ${
+      lowerFirst(why)
+    }`;
+    return { reason, fix: templateFix };
+  }
+}
+
+function isJob(vertex: Vertex | undefined): boolean {
+  return scheduleOf(vertex) !== undefined;
+}
+
+function failureOf(state: ServiceState, instance: Instance): Partial<Trouble> {
+  const { since, failedSince = since, code, restarts } = observedHere(state, instance) ?? {};
+  const { log, ...parts } = failurePartsOf(state, instance);
+  const lines = tellingLines(log ?? []);
+  return {
+    ...(failedSince !== undefined && { since: failedSince }),
+    ...(code !== undefined && { code }),
+    ...parts,
+    ...(lines.length > 0 && { log: lines }),
+    ...(restarts && { restarts }),
+  };
+}

@@ -1,0 +1,79 @@
+import assert from "node:assert/strict";
+import { helloGraph } from "../../../../tests/support/hello_graph.ts";
+import { jsonToClout } from "../../../clout/mod.ts";
+import type { Instance } from "../../../plan/mod.ts";
+import type { ObservedItem } from "../../../store/mod.ts";
+import type { ServiceState } from "./service_state.ts";
+import { standingOf } from "./standing.ts";
+
+function instance(id: string, host: string, parts: Partial<Instance> = {}): Instance {
+  const vertex = id.slice(0, id.lastIndexOf("-"));
+  const plugin = { plugin: "process", pluginDigest: "sha256:00" };
+  const rest = { index: 0, epoch: 1, want: "running", revision: 1, claims: [] } as const;
+  return { id, vertex, host, ...plugin, ...rest, ...parts };
+}
+
+/** A web server on host `b` and a client of it on host `a`, each as its host has seen it. */
+function standing(
+  web: Partial<ObservedItem>,
+  client: Partial<ObservedItem>,
+  { away = [] as string[], others = [] as Instance[] } = {},
+) {
+  const item = (id: string, parts: Partial<ObservedItem>) => ({
+    ...{ id, epoch: 1, revision: 1, since: "noon", phase: "ready", attributes: {} },
+    ...parts,
+  });
+  const instances = [instance("client-0", "a"), instance("web-0", "b"), ...others];
+  const clout = jsonToClout(JSON.parse(helloGraph()));
+  return standingOf({
+    ref: { namespace: "default", service: "hello" },
+    asked: { generation: 1, spec: {} },
+    graph: { generation: 2, spec: { clout, serviceGeneration: 1, instances } },
+    instances,
+    observed: new Map([
+      ["a", { acted: 2, items: [item("client-0", client)], removed: [] }],
+      ["b", { acted: 2, items: [item("web-0", web)], removed: [] }],
+    ]),
+    away: new Set(away),
+  } as unknown as ServiceState);
+}
+
+Deno.test("standingOf() has where programs are, and no trouble where all are ready", () => {
+  const left = instance("web-0", "c", { want: "absent" });
+  assert.deepEqual(standing({}, {}, { others: [left] }), {
+    copies: { ready: { client: ["a"], web: ["b"] }, moved: { web: ["c"] } },
+    troubles: [],
+  });
+});
+
+Deno.test("standingOf() says in parts why something has failed, and what waits for it", () => {
+  const log = ["reading", "try 1", "refused", "    at connect (a.js:3:4)", "Node.js v22.1.0"];
+  const web = {
+    phase: "failed",
+    failedSince: "morning",
+    code: "AGENT_PROCESS_DIED",
+    end: { how: "It ended with exit code 3", exitCode: 3, log },
+    fix: "Mend it",
+    restarts: 2,
+  } as const;
+  assert.deepEqual(standing(web, { phase: "pending" }), {
+    copies: { waits: { client: ["a"] }, failed: { web: ["b"] } },
+    troubles: [
+      { id: "client-0", host: "a", how: "waits", isProgram: true, needs: ["web-0"] },
+      {
+        ...{ id: "web-0", host: "b", how: "failed", isProgram: true, since: "morning" },
+        ...{ code: "AGENT_PROCESS_DIED", reason: "It ended with exit code 3", exitCode: 3 },
+        ...{ fix: "Mend it", log: ["try 1", "refused"], restarts: 2 },
+      },
+    ],
+  });
+});
+
+Deno.test("standingOf() tells what is on a host that is down", () => {
+  const { copies, troubles } = standing({}, { phase: "pending" }, { away: ["b"] });
+  assert.deepEqual(copies, { waits: { client: ["a"], web: ["b"] } });
+  assert.deepEqual(troubles.map(({ id, how, needs }) => [id, how, needs]), [
+    ["client-0", "waits", ["web-0"]],
+    ["web-0", "lost", undefined],
+  ]);
+});

@@ -1,0 +1,176 @@
+import { formatServiceRef, mapAtOnce, type ServiceRef } from "../../../base/mod.ts";
+import {
+  certificatesIn,
+  type HostShare,
+  type NamedCertificate,
+  sharesOf,
+} from "../../../plan/mod.ts";
+import type { Clock } from "../../../ports/mod.ts";
+import { isSure, type Store } from "../../../store/mod.ts";
+import { concernedHosts } from "./concerned_hosts.ts";
+import type { KeptSummaries, KnownSummary } from "./kept_summaries.ts";
+import { viewService } from "./make_views.ts";
+import { type MetricsPort, metricsPorts } from "./metrics_ports.ts";
+import {
+  awayAmong,
+  isRemoved,
+  type Presence,
+  readServiceStates,
+  type ServiceState,
+} from "./service_state.ts";
+import { type Standing, standingOf } from "./standing.ts";
+import type { ServiceView } from "./views.ts";
+
+/** The facts about a service that lists and sums over all services need. */
+export interface ServiceSummary {
+  readonly view: ServiceView;
+  readonly hosts: readonly HostShare[];
+  readonly standing: Standing;
+  /** Absent where it has none. */
+  readonly metrics?: readonly MetricsPort[];
+  readonly certificates?: readonly NamedCertificate[];
+}
+
+/** How many services are read at the same time: far more than are reconciled, so that a list after a restart does not wait long. */
+const readsMax = 128;
+
+/** How long after its start an agent reads all services: its first passes come before that. */
+const prepareAfterMs = 60_000;
+
+/** How often it reads what has changed since, so that its next start finds summaries of nearly all. */
+const prepareEveryMs = 3_600_000;
+
+/** Summaries are written to disk once this part of all is new: a write then saves more reads than it costs. */
+const newPart = 0.1;
+
+/**
+ * Summaries of all services. Only services that have changed are read again: for the others, the stamps of two directories each are
+ * compared, for all services together. In memory there is a summary of each service, not its graph.
+ */
+export class ServiceSummaries {
+  readonly #store: Store;
+  readonly #presence: Presence;
+  readonly #kept: Pick<KeptSummaries, "read" | "write">;
+  #known: Promise<Map<string, KnownSummary>> | undefined;
+  /** How many were read since they were kept last. */
+  #new = 0;
+
+  constructor(store: Store, presence: Presence, kept: Pick<KeptSummaries, "read" | "write">) {
+    this.#store = store;
+    this.#presence = presence;
+    this.#kept = kept;
+  }
+
+  /** Returns the summaries of a namespace's services, or of all, by name. */
+  async all(namespace?: string): Promise<ServiceSummary[]> {
+    const known = await (this.#known ??= this.#kept.read());
+    const refs = await this.#store.services(namespace);
+    // Stamps are taken before documents are read: a write in between makes another stamp.
+    const stamps = await this.#store.stamps(refs);
+    const found = refs.map((ref, index) => {
+      const before = known.get(formatServiceRef(ref));
+      const summary = this.#isSame(before, stamps[index]) ? before?.summary : undefined;
+      return { ref, stamp: stamps[index], summary };
+    });
+    const changed = found.filter(({ summary }) => summary === undefined);
+    // Each is summed up as soon as it is read: the graphs of all would not fit into the memory.
+    const read = await mapAtOnce(changed, readsMax, async ({ ref, stamp }) => {
+      const [state] = await readServiceStates(this.#store, [ref], this.#presence);
+      return state && this.#note(known, state, stamp);
+    });
+    if (namespace === undefined) forgetAllBut(known, refs);
+    await this.#keep(known);
+    const news = read.values();
+    return found.flatMap(({ summary }) => summary ?? news.next().value ?? []);
+  }
+
+  /**
+   * Returns the services that a host has nothing to do with, as far as that is known for sure without reading any, with the
+   * generations of their graphs. What is missing may be of any host.
+   */
+  async elsewhere(host: string): Promise<Map<string, number>> {
+    const known = await (this.#known ??= this.#kept.read());
+    const refs = (await this.#store.services()).filter((ref) => known.has(formatServiceRef(ref)));
+    const stamps = await this.#store.stamps(refs);
+    const found = new Map<string, number>();
+    refs.forEach((ref, index) => {
+      const key = formatServiceRef(ref);
+      const before = known.get(key); // a list that was asked for meanwhile may have let go of it
+      if (before === undefined || before.stamp !== stamps[index] || !isSure(before.stamp)) return;
+      const { concerned, summary } = before;
+      if (concerned && !concerned.includes(host)) found.set(key, summary.view.generation);
+    });
+    return found;
+  }
+
+  /**
+   * Reads all services some time after the start, and now and then what has changed: later lists, also after the next start, wait
+   * only for services that have changed, and the next start goes over those alone that it has to.
+   */
+  async prepare(clock: Pick<Clock, "sleep">, signal: AbortSignal): Promise<void> {
+    const ended = new Promise<void>((resolve) =>
+      signal.addEventListener("abort", () => resolve(), { once: true })
+    );
+    for (let waitMs = prepareAfterMs; !signal.aborted; waitMs = prepareEveryMs) {
+      await clock.sleep(waitMs, signal).catch(() => {});
+      if (signal.aborted) return;
+      // Each later call of `all()` reports the same error to its caller.
+      await Promise.race([this.all().then(() => {}, () => {}), ended]);
+    }
+  }
+
+  #isSame(before: KnownSummary | undefined, stamp: string | undefined): boolean {
+    return before !== undefined && before.stamp === stamp && before.away === this.#awayOf(before);
+  }
+
+  #awayOf({ summary }: Pick<KnownSummary, "summary">): string {
+    return awayAmong(summary.hosts.map(({ host }) => host), this.#presence).join();
+  }
+
+  #note(
+    known: Map<string, KnownSummary>,
+    state: ServiceState,
+    stamp: string | undefined,
+  ): ServiceSummary {
+    const summary = summaryOf(state);
+    const key = formatServiceRef(state.ref);
+    if (stamp === undefined) known.delete(key);
+    else {
+      const away = summary.hosts.filter(({ host }) => state.away.has(host));
+      const concerned = concernedHosts(state);
+      known.set(key, {
+        stamp,
+        away: away.map(({ host }) => host).join(),
+        ...(concerned && { concerned }),
+        summary,
+      });
+      this.#new++;
+    }
+    return summary;
+  }
+
+  async #keep(known: ReadonlyMap<string, KnownSummary>): Promise<void> {
+    if (this.#new === 0 || this.#new < known.size * newPart) return;
+    this.#new = 0;
+    await this.#kept.write(known);
+  }
+}
+
+function summaryOf(state: ServiceState): ServiceSummary {
+  const { graph, instances } = state;
+  const hosts = sharesOf(graph?.spec.clout, instances, (each) => isRemoved(state, each));
+  const metrics = metricsPorts(state);
+  const certificates = certificatesIn(graph?.spec.clout);
+  return {
+    view: viewService(state),
+    hosts,
+    standing: standingOf(state),
+    ...(metrics.length > 0 && { metrics }),
+    ...(certificates.length > 0 && { certificates }),
+  };
+}
+
+function forgetAllBut(known: Map<string, KnownSummary>, refs: readonly ServiceRef[]): void {
+  const keys = new Set(refs.map(formatServiceRef));
+  for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
+}

@@ -1,0 +1,29 @@
+import { type JsonObject, type Problem, problem } from "../../../base/mod.ts";
+
+/**
+ * Returns a warning for each node whose containers lose what they write at each restart: their images declare volumes that no
+ * Directory keeps. The podman plugin tells of them in the attribute `unkept`.
+ */
+export function unkeptVolumes(
+  found: Iterable<readonly [instance: string, attributes: JsonObject | undefined]>,
+): Problem[] {
+  const pathsOf = new Map<string, Set<string>>();
+  for (const [instance, attributes] of found) {
+    const unkept = attributes?.unkept;
+    if (!Array.isArray(unkept) || unkept.length === 0) continue;
+    const node = instance.slice(0, instance.lastIndexOf("-"));
+    const paths = pathsOf.get(node) ?? new Set();
+    for (const each of unkept) paths.add(String(each));
+    pathsOf.set(node, paths);
+  }
+  return [...pathsOf].map(([node, paths]) => {
+    const named = [...paths].map((each) => `"${each}"`);
+    return problem("AGENT_DATA_UNKEPT", {
+      severity: "warning",
+      what: `What "${node}" writes to ${named.join(", ")} is lost at each restart`,
+      why: "Its image keeps data there, but no Directory does",
+      fix: `Add a node of type Directory, and to the requirements of "${node}": ` +
+        `directory: { node: NAME, relationship: { properties: { inside: ${named[0]} } } }`,
+    });
+  });
+}

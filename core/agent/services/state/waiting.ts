@@ -1,0 +1,49 @@
+import { type Instance, stoppedBy } from "../../../plan/mod.ts";
+import {
+  haveActed,
+  isAsWanted,
+  isLacking,
+  isOut,
+  isStranded,
+  phaseOf,
+  runningPhases,
+  type ServiceState,
+  whyOutdated,
+} from "./service_state.ts";
+import { awaitedLinks, placeOf, wire } from "./wiring.ts";
+
+/**
+ * Returns the instances that wait for a host which does not live, for one that somebody has stopped, or for a person, where nothing
+ * else keeps the service from being as it is wanted: those that no other host takes, and what does not start without them. None where
+ * there is more to come.
+ */
+export function waitingForOthers(state: ServiceState): string[] {
+  const { asked, graph, instances, away } = state;
+  if (graph === undefined || asked?.spec.deleting || !haveActed(state, graph.generation)) return [];
+  const isCause = (each: Instance) =>
+    isStranded(state, each) || stoppedBy(each) !== undefined ||
+    isLacking(state, each, phaseOf(state, each));
+  if (!instances.some(isCause)) return [];
+  const { outgoing } = wire(graph.spec.clout, instances);
+  const known = new Map<Instance, boolean>();
+  const waits = (instance: Instance): boolean => {
+    const before = known.get(instance);
+    if (before !== undefined) return before;
+    known.set(instance, false); // on the way: what needs itself waits for no host
+    const isHeld = phaseOf(state, instance) === "pending" ||
+      whyOutdated(state, instance) !== undefined;
+    const links = isHeld ? outgoing.get(placeOf(instance)) ?? [] : [];
+    const needs = awaitedLinks(links, (each) => isOut(state, each));
+    const found = isCause(instance) || needs.some(({ target }) => waits(target));
+    known.set(instance, found);
+    return found;
+  };
+  const missing = instances.filter((each) =>
+    !isAsWanted(state, each) && !(each.want === "absent" && away.has(each.host))
+  );
+  const isStopping = (each: Instance) =>
+    each.want === "stopped" && runningPhases.has(phaseOf(state, each));
+  return missing.every((each) => each.want !== "absent" && !isStopping(each) && waits(each))
+    ? missing.map(({ id }) => id)
+    : [];
+}

@@ -1,0 +1,51 @@
+import type { AgentOptions } from "../agent/mod.ts";
+import type { AgentPaths } from "../api/mod.ts";
+import type { HostWorld } from "../platform/world/mod.ts";
+import { version } from "./version.ts";
+
+/** Where hosts of a cluster reach each other. */
+const gossipPort = 7946;
+const apiPort = 7947;
+
+/** Where the host's own resolver asks for names of the cluster. */
+const names = { host: "127.0.0.1", port: 7953 };
+
+/**
+ * Returns what the agent is told of itself. Where it listens is filled in once its address is known; relocated, it takes
+ * free ports, so that any number of agents live on one machine.
+ */
+export function agentOptions(
+  world: HostWorld,
+  mode: "system" | "user",
+  paths: AgentPaths,
+  isRelocated: boolean,
+): AgentOptions {
+  const { systemd, machine, boot, facts, problems } = world;
+  const hostName = Deno.env.get("KHUTULUN_HOST") || world.hostName;
+  return {
+    version,
+    listen: {
+      gossip: { host: "", port: isRelocated ? 0 : gossipPort },
+      api: { host: "", port: isRelocated ? 0 : apiPort },
+      ...(!isRelocated && { names }),
+    },
+    state: paths.state,
+    own: paths.own,
+    config: paths.config,
+    mode,
+    systemd,
+    hostName,
+    ...(machine !== undefined && { machine }),
+    boot,
+    facts,
+    paths: {
+      units: paths.units,
+      unitsLinked: !paths.areUnitsSearched,
+      ...(paths.quadlets !== undefined && { quadlets: paths.quadlets }),
+      data: paths.data,
+      runtime: paths.runtime,
+      logs: paths.logs,
+    },
+    machineProblems: problems,
+  };
+}

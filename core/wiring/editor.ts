@@ -1,0 +1,45 @@
+import { homeDirectory } from "./places.ts";
+
+/**
+ * Writes the files of a profile to the user's cache, where an editor can open them, and returns their folder; nothing where
+ * that cannot be written. They are read-only: a change would have no effect.
+ */
+export async function placeProfile(
+  name: string,
+  files: ReadonlyMap<string, Uint8Array>,
+): Promise<string | undefined> {
+  const cache = Deno.env.get("XDG_CACHE_HOME");
+  const caches = cache?.startsWith("/") ? cache : `${homeDirectory()}/.cache`;
+  const folder = `${caches}/khutulun/profiles/${name.replaceAll("/", "_")}`;
+  const isInside = (path: string) => !path.split("/").includes("..");
+  try {
+    for (const [path, bytes] of files) {
+      if (isInside(path)) await placeFile(`${folder}/${path}`, bytes);
+    }
+    return folder;
+  } catch {
+    return undefined;
+  }
+}
+
+async function placeFile(path: string, bytes: Uint8Array): Promise<void> {
+  const known = await Deno.readFile(path).catch(() => undefined);
+  if (known?.length === bytes.length && known.every((each, at) => each === bytes[at])) return;
+  await Deno.mkdir(path.slice(0, path.lastIndexOf("/")), { recursive: true });
+  const begun = `${path}.${crypto.randomUUID()}`;
+  await Deno.writeFile(begun, bytes, { mode: 0o444 });
+  await Deno.rename(begun, path);
+}
+
+/** Starts the thread that checks templates. */
+export function startChecker(hear: (message: unknown) => void, onEnd: () => void): Worker {
+  const script = new URL("../lsp/check_worker.ts", import.meta.url);
+  const worker = new Worker(script, { type: "module" });
+  worker.onmessage = ({ data }) => hear(data);
+  worker.onerror = (event) => {
+    event.preventDefault();
+    worker.terminate();
+    onEnd();
+  };
+  return worker;
+}

@@ -1,0 +1,215 @@
+import { homedir } from "node:os";
+import { resolve } from "node:path";
+import {
+  asksHost,
+  chooseResolver,
+  executeInstall,
+  installedPaths,
+  type InstallFacts,
+  isUnitStarting,
+  namesPaths,
+  packagedExecutable,
+  planInstall,
+  programOf,
+  type UnitWatchOptions,
+  watchAgentUnit,
+} from "../agent/features/hosts/install/mod.ts";
+import { checkShare } from "../agent/mod.ts";
+import { type Problem, ProblemError } from "../base/mod.ts";
+import type { InstalledAgent, SeedOptions } from "../cli/mod.ts";
+import type { Step } from "../plan/mod.ts";
+import { readBuildFacts } from "../platform/embedded/mod.ts";
+import {
+  IsolatedFiles,
+  LocalFiles,
+  LocalLocks,
+  systemClock,
+  SystemProcesses,
+  systemRandom,
+} from "../platform/mod.ts";
+import { chooseManager, readSystemdFacts, systemdPlaces } from "../platform/systemd/mod.ts";
+import { connectToSocket } from "../platform/http/mod.ts";
+import { isShared, mountOf, openOwnStore, parseMounts } from "../store/mod.ts";
+import { exists, pathsOf, programName, startCommand, usualMode } from "./places.ts";
+
+type Kind = "install" | "upgrade" | "uninstall";
+
+/**
+ * Installs, upgrades or removes the agent of this host, by steps on its files and its systemd manager.
+ *
+ * @param source The folder of `main.ts`.
+ */
+export async function install(
+  source: URL,
+  kind: Kind,
+  options: SeedOptions,
+  say: (why: string) => void,
+): Promise<void> {
+  const steps = await planHere(source, kind, options);
+  if (kind === "install") await checkNewState(source, options, say);
+  await execute(steps, say);
+}
+
+/** Checks the share of a host that belongs to no cluster yet, so that no unit is installed if the share is unsafe. */
+async function checkNewState(
+  source: URL,
+  { mode = usualMode(), state }: SeedOptions,
+  say: (line: string) => void,
+): Promise<void> {
+  const { knownState, usualState } = await factsHere(source, mode);
+  if (knownState !== undefined) return;
+  const share = new IsolatedFiles();
+  try {
+    await checkShare(
+      {
+        ...{ clock: systemClock, random: systemRandom, files: new LocalFiles() },
+        ...{ stateFiles: share.files, stateLocks: share.locks },
+        processes: new SystemProcesses(systemClock, {}),
+      },
+      { state: resolve(state ?? usualState), uid: Deno.uid()! },
+      (line) => say(`warning: ${line}`),
+    );
+  } finally {
+    share.close();
+  }
+}
+
+/** Has this host resolve names of a cluster's services, or no longer where none is told; returns whether there was anything to do. */
+export async function installNames(
+  source: URL,
+  names: { readonly cluster: string; readonly host: string } | undefined,
+  { mode = usualMode() }: SeedOptions,
+  say: (step: Step) => void,
+): Promise<boolean> {
+  const request = names ? { kind: "names", ...names } as const : { kind: "no-names" } as const;
+  const steps = planInstall(request, await factsHere(source, mode));
+  await execute(steps, (_, step) => say(step));
+  return steps.length > 0;
+}
+
+async function execute(steps: Step[], say: (why: string, step: Step) => void): Promise<void> {
+  const processes = new SystemProcesses(systemClock, {});
+  await executeInstall(steps, { files: new LocalFiles(), processes, host: Deno.hostname() }, say);
+}
+
+/** Returns why an agent cannot be installed here; nothing where it can. */
+export async function whyNotInstalled(
+  source: URL,
+  options: SeedOptions,
+  foreground: string,
+): Promise<Problem | undefined> {
+  try {
+    await planHere(source, "install", options, foreground);
+  } catch (error) {
+    if (error instanceof ProblemError && error.problem.code === "AGENT_INSTALL") {
+      return error.problem;
+    }
+    throw error;
+  }
+}
+
+async function planHere(
+  source: URL,
+  kind: Kind,
+  { mode = usualMode(), state, name, address }: SeedOptions,
+  foreground?: string,
+): Promise<Step[]> {
+  const asked = state === undefined ? undefined : resolve(state);
+  return planInstall(
+    kind === "install" ? { kind, state: asked, name, address, foreground } : { kind },
+    await factsHere(source, mode),
+  );
+}
+
+async function factsHere(source: URL, mode: "system" | "user"): Promise<InstallFacts> {
+  const env = Deno.env.toObject();
+  const facts = await readSystemdFacts(systemdPlaces(env));
+  const { executable } = await readBuildFacts(source, env);
+  const home = homedir();
+  const paths = pathsOf(undefined, mode);
+  const known = await openOwnStore({
+    clock: systemClock,
+    random: systemRandom,
+    files: new LocalFiles(),
+    locks: new LocalLocks(),
+    configDirectory: paths.config,
+    directory: paths.own,
+    writer: { host: Deno.hostname(), boot: "" },
+  }).agent.read();
+  const textOf = (path: string) => Deno.readTextFile(path).catch(() => undefined);
+  return {
+    mode,
+    home,
+    usualState: paths.state,
+    knownState: known?.state,
+    places: paths,
+    isClusterIn: (state) => exists(`${state}/cluster.yaml`),
+    program: programName(),
+    executable: executable && await placeOf(executable),
+    installedUnit: await textOf(installedPaths(mode, home).unit),
+    isLingering: facts.isLingering,
+    resolver: chooseResolver({
+      resolvConf: await textOf("/etc/resolv.conf") ?? "",
+      nsswitch: await textOf("/etc/nsswitch.conf") ?? "",
+      hasResolved: exists("/run/systemd/resolve/stub-resolv.conf"),
+      hasDnsmasq: exists("/etc/dnsmasq.d"),
+    }),
+    isOpenToContainers: !/^ENABLED=yes/m.test(await textOf("/etc/ufw/ufw.conf") ?? ""),
+    isAskedByContainers: await anyAsksHost([paths.units, paths.quadlets ?? ""]),
+    named: (["resolved", "dnsmasq"] as const).filter((each) => exists(namesPaths[each])),
+    userName: facts.userName,
+    manager: chooseManager(mode, facts),
+  };
+}
+
+/** A package's file keeps its name, by whatever link it was started: `/bin` is one to `/usr/bin`. */
+async function placeOf(executable: string): Promise<string> {
+  const real = await Deno.realPath(executable).catch(() => executable);
+  return real === packagedExecutable ? real : executable;
+}
+
+/** Whether a container of a service, by its unit in one of these folders, asks this host for names. */
+async function anyAsksHost(folders: readonly string[]): Promise<boolean> {
+  for (const folder of folders.filter(exists)) {
+    for await (const { isFile, name } of Deno.readDir(folder)) {
+      if (!isFile || !name.startsWith("khutulun.")) continue;
+      if (asksHost(await Deno.readTextFile(`${folder}/${name}`).catch(() => ""))) return true;
+    }
+  }
+  return false;
+}
+
+/** Tells whether systemd has the agent run that does not answer yet, or is about to. */
+export async function isAgentStarting(mode: "system" | "user"): Promise<boolean> {
+  if (!exists(installedPaths(mode, homedir()).unit)) return false;
+  return await isUnitStarting(await unitOf(mode));
+}
+
+/** Returns the agent that was installed and started just now. */
+export async function installedAgent({ mode = usualMode() }: SeedOptions): Promise<InstalledAgent> {
+  const { socket } = pathsOf(undefined, mode);
+  const home = homedir();
+  const unit = await Deno.readTextFile(installedPaths(mode, home).unit).catch(() => "");
+  const program = installedPaths(mode, home, programOf(unit, mode, home)).executable;
+  return {
+    program,
+    isPackaged: program === packagedExecutable,
+    async sharedFrom(directory) {
+      const mounts = parseMounts(await Deno.readTextFile("/proc/self/mountinfo"));
+      const mount = mountOf(mounts, await Deno.realPath(directory));
+      return mount && isShared(mount) ? `${mount.type} from "${mount.source}"` : undefined;
+    },
+    connect: () => connectToSocket(socket, { startCommand: startCommand(undefined) }),
+    trouble: watchAgentUnit(await unitOf(mode)),
+  };
+}
+
+async function unitOf(mode: "system" | "user"): Promise<UnitWatchOptions> {
+  const manager = chooseManager(mode, await readSystemdFacts(systemdPlaces(Deno.env.toObject())));
+  return {
+    processes: new SystemProcesses(systemClock, {}),
+    host: Deno.hostname(),
+    mode,
+    environment: manager.kind === "none" ? {} : manager.environment,
+  };
+}

@@ -1,0 +1,126 @@
+import {
+  type Agent,
+  builtInDigest,
+  createAgent,
+  type HostTrust,
+  type MakeDoors,
+  openTrust,
+  toscaLanguage,
+} from "../agent/mod.ts";
+import { ApiServer, callerOnHost, MeshApp, type ReadPage } from "../api/server/mod.ts";
+import type { SeedOptions } from "../cli/mod.ts";
+import { readDashboardFile, readEmbedded } from "../platform/embedded/mod.ts";
+import { serveOnSocket, SocketDoors, upgradeToWebSocket } from "../platform/http/mod.ts";
+import { lineLogger } from "../platform/mod.ts";
+import { upgradeTlsRequest } from "../platform/tls/mod.ts";
+import { type HostWorld, openWorld } from "../platform/world/mod.ts";
+import type { Endpoint } from "../ports/mod.ts";
+import { agentOptions } from "./agent_options.ts";
+import { lockWhereKnown, ownerOf, seedWhereNew } from "./own_host.ts";
+import { pathsOf, rootOf, usualMode } from "./places.ts";
+import { serveTlsApi, tlsPeers } from "./tls.ts";
+import { version } from "./version.ts";
+
+/**
+ * Runs the agent until it is told to end (SIGTERM, SIGINT), seeding its cluster first where the host has none. What it has
+ * started runs on.
+ *
+ * @param source The folder of `main.ts`.
+ */
+export async function runAgent(source: URL, asked: SeedOptions): Promise<number> {
+  const stop = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM"] as const) {
+    Deno.addSignalListener(signal, () => stop.abort());
+  }
+  const mode = asked.mode ?? usualMode();
+  const paths = pathsOf(asked.root, mode);
+  const logger = lineLogger({ form: Deno.env.has("JOURNAL_STREAM") ? "journal" : "text" });
+  const embedded = await readEmbedded(source);
+  const world = await openWorld({ mode, runtime: paths.runtime, logger });
+  try {
+    const isRelocated = rootOf(asked.root) !== undefined;
+    const usual = agentOptions(world, mode, paths, isRelocated);
+    const lock = await lockWhereKnown(world, usual); // the kernel frees it where the start fails
+    const options = await seedWhereNew(asked, world, usual, embedded, stop.signal);
+    const owner = await ownerOf(world, options);
+    const trust = await openTrust(world.ports, owner);
+    const ports = { ...world.ports, peers: tlsPeers(trust, owner.cluster) };
+    const builtIn = { digest: builtInDigest(embedded), read: () => readEmbedded(source) };
+    const sockets = new SocketDoors();
+    const whole = { ...options, trust, builtIn, doors: meshDoors(sockets) };
+    const agent = await createAgent(ports, whole, toscaLanguage(), lock);
+    try {
+      const readPage = (name: string) => readDashboardFile(source, name);
+      const { socket } = paths;
+      const { hostName, listen: { api: at } } = options;
+      await serve(agent, { world, trust, socket, at, hostName, readPage }, stop);
+    } finally {
+      await sockets.closeAll();
+      await agent.close();
+    }
+    return 0;
+  } finally {
+    await world.close();
+  }
+}
+
+/** Serves instances that ask the agent of their host, each at a socket of its own. */
+function meshDoors(sockets: SocketDoors): MakeDoors {
+  return (mesh) => {
+    const app = new MeshApp(mesh);
+    return {
+      open(path, who, owner) {
+        const key = [who.namespace, who.service, who.instance].join("/");
+        return sockets.open(path, key, (request) => app.fetch(request, who), owner);
+      },
+      close: (path) => sockets.close(path),
+    };
+  };
+}
+
+/** Serves the API while the agent runs. */
+async function serve(
+  agent: Agent,
+  { world, trust, socket, at, hostName, readPage }: {
+    readonly world: HostWorld;
+    readonly trust: HostTrust;
+    readonly socket: string;
+    readonly at: Endpoint;
+    readonly hostName: string;
+    readonly readPage: ReadPage;
+  },
+  { signal }: AbortController,
+): Promise<void> {
+  const { logger, locks, clock } = world.ports;
+  const api = new ApiServer({
+    agent: agent.useCases,
+    peer: agent.peer,
+    attach: (command, terminal) => agent.attach(command, terminal),
+    upgrade: (request) => upgradeTlsRequest(request) ?? upgradeToWebSocket(request),
+    readPage,
+    version,
+    logger,
+  });
+  const server = await serveOnSocket(
+    socket,
+    (request) => api.fetch(request, callerOnHost(request, hostName)),
+    locks,
+  );
+  logger.log("info", "The agent answers", { socket });
+  for (const { what, why, fix } of world.problems) {
+    logger.log("warning", why === undefined ? what : `${what}: ${why}`, { ...(fix && { fix }) });
+  }
+  try {
+    const tls = await serveTlsApi({ agent, api, trust, at, clock, logger });
+    try {
+      await agent.run(signal);
+    } finally {
+      api.close();
+      await tls.close();
+    }
+  } finally {
+    api.close();
+    await server.close();
+    logger.log("info", "The agent stops; services keep running");
+  }
+}

@@ -1,0 +1,47 @@
+import { beatMeanwhile, bootCharacters } from "../agent/mod.ts";
+import type { SeedOptions } from "../cli/mod.ts";
+import {
+  IsolatedFiles,
+  LocalFiles,
+  LocalLocks,
+  systemClock,
+  systemRandom,
+} from "../platform/mod.ts";
+import { openHeartbeats, openOwnStore } from "../store/mod.ts";
+import { pathsOf, usualMode } from "./places.ts";
+
+/** Does some work during which the agent of this host restarts. Other hosts do not take the host for dead meanwhile. */
+export async function whileUpgrading(
+  { mode = usualMode() }: SeedOptions,
+  work: () => Promise<void>,
+): Promise<void> {
+  const ended = new AbortController();
+  const state = new IsolatedFiles();
+  // An upgrade does not fail by it: at worst some programs move.
+  const beating = beatHere(mode, state, ended.signal).catch(() => {});
+  try {
+    await work();
+  } finally {
+    ended.abort();
+    state.close();
+    await beating;
+  }
+}
+
+async function beatHere(
+  mode: "system" | "user",
+  { files, locks }: IsolatedFiles,
+  signal: AbortSignal,
+): Promise<void> {
+  const { config, own } = pathsOf(undefined, mode);
+  const id = (await Deno.readTextFile("/proc/sys/kernel/random/boot_id")).slice(0, bootCharacters);
+  const [clock, random, boot] = [systemClock, systemRandom, `${id}.upgrade`];
+  const agent = await openOwnStore({
+    ...{ clock, random, files: new LocalFiles(), locks: new LocalLocks() },
+    ...{ configDirectory: config, directory: own, writer: { host: Deno.hostname(), boot } },
+  }).agent.read();
+  if (agent === undefined) return;
+  const { cluster, host, state: root } = agent;
+  const options = { clock, random, files, locks, root, writer: { host, boot } };
+  await beatMeanwhile({ clock, store: openHeartbeats(options, cluster) }, host, signal);
+}
