@@ -5,7 +5,7 @@
  * draft and is written (`deploy/`), and a pass over the service (`reconcile/`) makes the host so. A plan that is printed and
  * one that is carried out come from the same questions to plugins (`host_plan/`) about the same items (`items/`).
  *
- * `docs/architecture.md` has a row for each room, and `scripts/rooms.ts` what each may import.
+ * `docs/architecture.md` has a row for each room, and `scripts/checks/import_rules.ts` what each may import.
  *
  *     await seedCluster(ports, options, { name: "home", address: "127.0.0.1" }, embedded);
  *     const agent = await createAgent(ports, options, toscaLanguage());

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { walkFiles } from "./walk.ts";
+import { walkFiles } from "../walk.ts";
 
-const root = new URL("..", import.meta.url).pathname;
+const root = new URL("../..", import.meta.url).pathname;
 
 /** A search in what is written for people: `/is lost/.test(why)`, `fix.match(/…/)`, `what.includes(id)`. */
 const overSentence =

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { walkFiles } from "./walk.ts";
+import { walkFiles } from "../walk.ts";
 import { readsWallTime, wallTimeUses } from "./wall_time.ts";
 
-const root = new URL("..", import.meta.url).pathname;
+const root = new URL("../..", import.meta.url).pathname;
 const folders = ["core", "main.ts", "plugin-pdk", "plugins-wasm"];
 
-Deno.test("every file that reads wall time is in scripts/wall_time.ts, with the reason why it may", () => {
+Deno.test("every file that reads wall time is in scripts/checks/wall_time.ts, with the reason why it may", () => {
   const found: string[] = [];
   for (const path of walkFiles(root, folders, ".ts")) {
     // The simulator has clocks of its own.

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
-import { walkFiles } from "./walk.ts";
+import { walkFiles } from "../walk.ts";
 
-const root = new URL("..", import.meta.url).pathname;
+const root = new URL("../..", import.meta.url).pathname;
 /** A file or a folder of ours, as text names it. */
 const ownPath = /`((?:core|docs|plugins-wasm|profiles|scripts|tests)\/[\w./-]+)`/g;
 /** `[words](path#heading)`; what has a scheme is somewhere else. */
