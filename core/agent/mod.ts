@@ -81,7 +81,7 @@ export type {
   CertificateUseCases,
   CertificateView,
 } from "./features/security/certificates/tell_certificates.ts";
-export type * from "./features/status/overview/views.ts";
+export type * from "./services/overview/views.ts";
 export { type RestoredState, restoreState } from "./features/recovery/restore_state.ts";
 export type * from "./features/recovery/state_backup_use_cases.ts";
 export type * from "./features/hosts/admin/views.ts";
@@ -93,7 +93,7 @@ export type {
   UpkeepAnswer,
   UpkeepRequest,
 } from "./runtime/members/upkeep_requests.ts";
-export type { MetricFamily } from "./features/status/metrics/family.ts";
+export type { MetricFamily } from "./runtime/context/metric_family.ts";
 export type { MetricsTargets } from "./features/status/metrics/targets.ts";
 export type { InstanceDoors, MakeDoors } from "./features/mesh/mesh_sockets.ts";
 export type * from "./features/mesh/mesh_use_cases.ts";

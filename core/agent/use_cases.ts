@@ -1,7 +1,7 @@
 import type { StateEvent } from "../store/mod.ts";
 import type { AlertUseCases } from "./features/status/alerts/alert_use_cases.ts";
 import type { BackupUseCases } from "./features/data/backups/backup_use_cases.ts";
-import type { BoardView } from "./features/status/overview/views.ts";
+import type { BoardView } from "./services/overview/views.ts";
 import type { CertificateUseCases } from "./features/security/certificates/tell_certificates.ts";
 import type { FolderUseCases } from "./engine/deploy/folders.ts";
 import type { HostUseCases } from "./features/hosts/admin/host_use_cases.ts";
@@ -14,7 +14,7 @@ import type {
   FoundService,
   NamespaceView,
 } from "./features/status/inspect/views.ts";
-import type { MetricFamily } from "./features/status/metrics/family.ts";
+import type { MetricFamily } from "./runtime/context/metric_family.ts";
 import type { MetricsOptions } from "./features/status/metrics/metrics_desk.ts";
 import type { MetricsTargets, TargetKind } from "./features/status/metrics/targets.ts";
 import type { JobUseCases } from "./features/tasks/jobs/job_use_cases.ts";

@@ -28,7 +28,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
     files: [
       "core/agent/features/status/alerts/alert_book.ts",
       "core/agent/features/data/backups/read_backup.ts",
-      "core/agent/features/status/overview/failures.ts",
+      "core/agent/services/overview/failures.ts",
       "core/cli/commands/alerts.ts",
       "core/cli/commands/backups.ts",
       "core/cli/commands/state_backups.ts",

@@ -1,6 +1,6 @@
 /** What a host with a service manager starts at a boot, and when: real guests on a machine in memory. */
 import assert from "node:assert/strict";
-import { bootChecks } from "../../core/agent/features/hosts/boot/boot_gate.ts";
+import { bootChecks } from "../../core/agent/engine/reconcile/boot_gate.ts";
 import { gateUnit, gateUnitName } from "../../core/agent/features/hosts/boot/gate_unit.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { unitDirectory } from "../support/service_story.ts";

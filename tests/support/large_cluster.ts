@@ -1,4 +1,4 @@
-import type { BoardHost } from "../../core/agent/features/status/overview/views.ts";
+import type { BoardHost } from "../../core/agent/services/overview/views.ts";
 import type { ServiceSummary } from "../../core/agent/services/state/summaries.ts";
 
 const words = ["ad", "pay", "price", "page", "image", "chat", "user", "log", "file", "tax"];

@@ -1,6 +1,6 @@
 import { type JsonObject, sameJson } from "../../../base/mod.ts";
 import { planService } from "../../../plan/mod.ts";
-import { heldData } from "../../features/data/directories/held_data.ts";
+import { heldData } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { announce } from "./announce.ts";
 import type { DeployContext } from "./deploy_context.ts";

@@ -25,7 +25,7 @@ import {
   type PackageRef,
   type ServiceSpec,
 } from "../../../store/mod.ts";
-import { earlierData } from "../../features/data/directories/earlier_data.ts";
+import { earlierData } from "../../services/data/earlier_data.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import { askPeer } from "../../runtime/members/ask_peer.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";

@@ -2,7 +2,7 @@
 import { formatServiceRef, type Problem, problem, sameJson } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { type Instance, isDirectoryNode, mayHoldData, mountedType } from "../../../plan/mod.ts";
-import { heldData, usersOf } from "../../features/data/directories/held_data.ts";
+import { heldData, usersOf } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 

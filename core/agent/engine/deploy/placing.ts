@@ -1,7 +1,7 @@
 import type { Problem } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { type HostInventory, requestsOf, type ServicePlanInput } from "../../../plan/mod.ts";
-import { heldData } from "../../features/data/directories/held_data.ts";
+import { heldData } from "../../services/data/held_data.ts";
 import { askNeeds } from "../host_plan/placement_needs.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";

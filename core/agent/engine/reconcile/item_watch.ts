@@ -28,7 +28,7 @@ import { wire } from "../../services/state/wiring.ts";
 import type { ItemLogs } from "./item_logs.ts";
 import { failedProblem, type Observation, type ReadinessOptions, waitFor } from "./readiness.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
-import type { Runs } from "./runs.ts";
+import type { Runs } from "./restarts/runs.ts";
 import { isPartOf } from "./tombstones.ts";
 
 /** How long an item without a health check may take to become ready, or to stop. */

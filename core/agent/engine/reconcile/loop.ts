@@ -6,7 +6,7 @@ import {
   toProblem,
 } from "../../../base/mod.ts";
 import type { Random } from "../../../ports/mod.ts";
-import { BootGate } from "../../features/hosts/boot/boot_gate.ts";
+import { BootGate } from "./boot_gate.ts";
 import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import type { Hint } from "../../runtime/members/membership.ts";
 import type { IncomingMoves } from "../../features/data/moves/incoming_moves.ts";

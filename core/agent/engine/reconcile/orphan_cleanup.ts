@@ -3,7 +3,7 @@ import type { Item } from "../../../plugin/mod.ts";
 import type { PlacementsSpec } from "../../../store/mod.ts";
 import { freeOrphanedClaims } from "../../services/claims/free_claims.ts";
 import { dataAtRest } from "../../features/data/directories/data_marks.ts";
-import { leavingRecorder } from "../../features/data/directories/leaving_recorder.ts";
+import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import type { BuiltItem } from "../../services/items/items.ts";

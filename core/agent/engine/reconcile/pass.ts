@@ -18,7 +18,7 @@ import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
 import { PlanRun } from "./plan_run.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
-import { Restarts } from "./restarts.ts";
+import { Restarts } from "./restarts/restarts.ts";
 import { withoutVainStarts } from "./starts_in_vain.ts";
 import { StartNotes } from "./start_notes.ts";
 

@@ -1,5 +1,5 @@
 import type { HostPlan } from "../../../plan/mod.ts";
-import { findHolding } from "./find_holding.ts";
+import { findHolding } from "../../features/security/trust/find_holding.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 

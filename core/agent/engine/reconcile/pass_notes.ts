@@ -2,7 +2,7 @@ import type { JsonObject, WaitReason } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { HoldSpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
-import type { Endings } from "./endings.ts";
+import type { Endings } from "./draining/endings.ts";
 import type { ItemWatch } from "./item_watch.ts";
 import { notifyStatus } from "./notify_status.ts";
 import { isFailing } from "./observations.ts";

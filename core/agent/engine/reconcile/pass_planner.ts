@@ -4,7 +4,7 @@ import type { ServiceSnapshot } from "../../services/items/items.ts";
 import { needingStopped } from "../../services/items/needing_stopped.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
-import type { Restarts } from "./restarts.ts";
+import type { Restarts } from "./restarts/restarts.ts";
 
 /**
  * How soon it is looked again whether what must not run twice is gone from elsewhere: its host tells when it has stopped it, and

@@ -14,7 +14,7 @@ import type { PassState } from "./pass_state.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
 import { rememberPass } from "./remember_pass.ts";
 import { notifyStatus } from "./notify_status.ts";
-import { Setbacks } from "./setbacks.ts";
+import { Setbacks } from "./rolling_update/setbacks.ts";
 import { staleConfiguration } from "./stale_configuration.ts";
 import { runningReplaced, stillThere } from "./still_there.ts";
 import { finishTombstones } from "./tombstones.ts";

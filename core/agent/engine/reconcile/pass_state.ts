@@ -12,14 +12,14 @@ import {
   runningPhases,
   type ServiceState,
 } from "../../services/state/service_state.ts";
-import { Endings } from "./endings.ts";
+import { Endings } from "./draining/endings.ts";
 import { FencedInstances } from "./fenced_instances.ts";
 import { Foreseen } from "./foreseen.ts";
 import { ItemRecords } from "./item_records.ts";
 import { ItemWatch } from "./item_watch.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
-import { Turns } from "./turns.ts";
+import { Turns } from "./rolling_update/turns.ts";
 
 /** What the parts of one pass over a service share. */
 export class PassState {

@@ -8,10 +8,10 @@ import type { JobKeeper } from "../../features/tasks/jobs/job_keeper.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { CheckHistory } from "./check_history.ts";
 import type { ItemLogs } from "./item_logs.ts";
-import type { EndingMemory } from "./endings.ts";
-import type { RestartBackoff } from "./restart_backoff.ts";
-import type { Runs } from "./runs.ts";
-import type { TurnMemory } from "./turns.ts";
+import type { EndingMemory } from "./draining/endings.ts";
+import type { RestartBackoff } from "./restarts/restart_backoff.ts";
+import type { Runs } from "./restarts/runs.ts";
+import type { TurnMemory } from "./rolling_update/turns.ts";
 
 /** How a pass ended. */
 export interface PassResult {

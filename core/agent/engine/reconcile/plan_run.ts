@@ -1,8 +1,8 @@
 import { type Problem, ProblemError, toProblem } from "../../../base/mod.ts";
 import { type HostPlan, isLasting, type Step, stepText } from "../../../plan/mod.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
-import { leavingRecorder } from "../../features/data/directories/leaving_recorder.ts";
-import { hasNewestData } from "../../features/data/directories/newest_data.ts";
+import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
+import { hasNewestData } from "../../services/data/newest_data.ts";
 import type { ExecutionResult, StepOutcome } from "../execute/execute.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { isUnderWay } from "../execute/execution.ts";
@@ -12,9 +12,9 @@ import { reasonOf } from "./item_records.ts";
 import type { PassNotes } from "./pass_notes.ts";
 import { wasReady } from "./pass_report.ts";
 import type { PassState } from "./pass_state.ts";
-import type { Restarts } from "./restarts.ts";
+import type { Restarts } from "./restarts/restarts.ts";
 import type { StartFacts, StartNotes } from "./start_notes.ts";
-import { busyEveryMs } from "./turns.ts";
+import { busyEveryMs } from "./rolling_update/turns.ts";
 
 /** Carries out the plans of a pass, tells of it, and waits until what was started is ready or has failed. */
 export class PlanRun {

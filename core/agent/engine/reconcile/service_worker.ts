@@ -1,6 +1,6 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import { followsOf, type Instance, otherNodesIn } from "../../../plan/mod.ts";
-import { bootChecks } from "../../features/hosts/boot/boot_gate.ts";
+import { bootChecks } from "./boot_gate.ts";
 import { dataAtRest, DataMarks } from "../../features/data/directories/data_marks.ts";
 import type { Deployer } from "../deploy/deployer.ts";
 import { rollBackFailedUpdate } from "../deploy/rollbacks.ts";
@@ -28,10 +28,10 @@ import type { PassMemory, PassResult } from "./pass_types.ts";
 import { ParentWatch } from "./parent_watch.ts";
 import { soonest } from "./pass_report.ts";
 import type { ReconcileContext } from "./reconcile_context.ts";
-import { RestartBackoff } from "./restart_backoff.ts";
-import { Runs } from "./runs.ts";
+import { RestartBackoff } from "./restarts/restart_backoff.ts";
+import { Runs } from "./restarts/runs.ts";
 import { isWantedOn } from "./tombstones.ts";
-import { Trials } from "./trials.ts";
+import { Trials } from "./rolling_update/trials.ts";
 
 /** What passes ask of the part of the agent that writes new generations. */
 export type WorkersDeployer = Pick<

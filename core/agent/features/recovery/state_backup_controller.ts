@@ -3,7 +3,7 @@ import { didYouMean, fail, toProblem } from "../../../base/mod.ts";
 import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
 import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
 import { dueMs } from "../data/backups/series.ts";
-import { noteFailure } from "../status/overview/failures.ts";
+import { noteFailure } from "../../services/overview/failures.ts";
 import { type AgentContext, timeText } from "../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../runtime/context/long_tasks.ts";
 import { Nudge } from "../../runtime/context/nudge.ts";

@@ -1,6 +1,6 @@
 /** Records failed backups and repository warnings: in the series' record, and as causes, which become alerts. */
 import { formatServiceRef, type ProblemParts, toProblem } from "../../../../base/mod.ts";
-import { noteFailure } from "../../status/overview/failures.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { withoutLogin } from "./repository.ts";
 import { changeSeries, readRecord, type Series, wholeKeyOf } from "./series.ts";

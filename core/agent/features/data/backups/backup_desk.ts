@@ -8,7 +8,7 @@ import {
 import { changeDocument } from "../../../../store/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { emptyKey, restoreKey } from "../directories/restore_keys.ts";
+import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";

@@ -1,5 +1,5 @@
 import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
-import { noteFailure } from "../../status/overview/failures.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import { findShared, sharedId } from "../directories/moved_data.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";

@@ -1,7 +1,7 @@
 import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
-import { listOf } from "../../status/overview/cause_text.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
-import type { BackupAge } from "../../status/metrics/backup_metrics.ts";
+import type { BackupAge } from "./backup_metrics.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import type { BackupView } from "./backup_use_cases.ts";

@@ -9,8 +9,8 @@ import { LocalDirectories } from "./local_directories.ts";
 import { MarkEnds } from "./mark_ends.ts";
 import { MarkRecords, withMark } from "./mark_records.ts";
 import { missingData } from "./missing_data.ts";
-import { supersedeRelocation } from "./relocation_guard.ts";
-import { isEmptyKey, needsDisk } from "./restore_keys.ts";
+import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
+import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
 
 type Parts = Pick<
   DataContext,

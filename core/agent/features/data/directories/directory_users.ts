@@ -2,7 +2,7 @@ import { type Instance, mayHoldData, mountedType } from "../../../../plan/mod.ts
 import type { MarkSpec } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
-import { usersOf } from "./held_data.ts";
+import { usersOf } from "../../../services/data/held_data.ts";
 
 /** What the graph of a service says of its directories on one host: which there are, and which instances use them. */
 export class DirectoryUsers {

@@ -9,7 +9,7 @@ import { sha256 } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
 import { wire } from "../../../services/state/wiring.ts";
-import { heldData } from "./held_data.ts";
+import { heldData } from "../../../services/data/held_data.ts";
 import { readMounts } from "./read_mounts.ts";
 
 /** Instances that go together, and the directories that they take along. */

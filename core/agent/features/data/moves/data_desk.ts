@@ -11,10 +11,10 @@ import {
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { takeBackup } from "../directories/backups.ts";
-import { copiesOf, type Copy } from "../directories/earlier_data.ts";
+import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
 import { hourMs } from "../directories/kept_hours.ts";
 import { hostsReportingMissing } from "../directories/missing_data.ts";
-import { emptyKey, restoreKey } from "../directories/restore_keys.ts";
+import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";

@@ -1,6 +1,6 @@
 import { compareStrings, formatServiceRef } from "../../../../base/mod.ts";
 import type { HoldSpec } from "../../../../store/mod.ts";
-import type { Copy } from "../directories/earlier_data.ts";
+import type { Copy } from "../../../services/data/earlier_data.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import {
   isDirectory,

@@ -10,7 +10,7 @@ import { followsOf, type Instance, mountedType } from "../../../../plan/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
 import type { GenerationCause } from "../../../runtime/context/happenings.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { copiesOf, type Copy } from "../directories/earlier_data.ts";
+import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
 import { movedWith, restoredBy } from "../directories/moved_data.ts";
 import type { MoveRef } from "../directories/outgoing_moves.ts";
 import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";

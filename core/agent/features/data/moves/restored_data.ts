@@ -8,7 +8,7 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { type Instance, mayHoldData, type RestoredData } from "../../../../plan/mod.ts";
-import type { Copy } from "../directories/earlier_data.ts";
+import type { Copy } from "../../../services/data/earlier_data.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import { isDirectory, type ServiceState } from "../../../services/state/service_state.ts";
 import type { RestoreDataOptions } from "./requests.ts";

@@ -1,6 +1,6 @@
 import { deepEqual, throws } from "node:assert/strict";
 import type { ProblemError } from "../../../../base/mod.ts";
-import type { Copy } from "../directories/earlier_data.ts";
+import type { Copy } from "../../../services/data/earlier_data.ts";
 import { choose, tellChosen } from "./restored_data.ts";
 
 const ref = { namespace: "default", service: "shop" };

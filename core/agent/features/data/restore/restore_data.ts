@@ -9,7 +9,7 @@ import { copyOf, pathOf } from "../directories/copy_of.ts";
 import type { DataMarks } from "../directories/data_marks.ts";
 import { LocalDirectories } from "../directories/local_directories.ts";
 import { movedKey, moveOf } from "../directories/moved_data.ts";
-import { isEmptyKey, restoreKey } from "../directories/restore_keys.ts";
+import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import { executePlan } from "../../../engine/execute/execute_plan.ts";
 import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/items.ts";

@@ -1,6 +1,6 @@
 import { formatServiceRef, livenessText } from "../../../../base/mod.ts";
 import { askedBy } from "../../../../plan/mod.ts";
-import type { CauseView } from "../../status/overview/views.ts";
+import type { CauseView } from "../../../services/overview/views.ts";
 import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
 import type { ServiceView } from "../../../services/state/views.ts";
 import type { HostsContext } from "./hosts_context.ts";

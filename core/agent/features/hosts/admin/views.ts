@@ -1,6 +1,6 @@
 import type { Problem, ServiceRef } from "../../../../base/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
-import type { CauseView } from "../../status/overview/views.ts";
+import type { CauseView } from "../../../services/overview/views.ts";
 import type { PlanView, SavedPlan } from "../../../engine/deploy/requests.ts";
 import type { ToldLoad } from "../../../runtime/members/host_load.ts";
 import type { InstanceView, ServiceView } from "../../../services/state/views.ts";

@@ -1,4 +1,4 @@
-import { wordName } from "./boot_gate.ts";
+import { wordName } from "../../../engine/reconcile/boot_gate.ts";
 
 /** The unit that programs with data or secrets start after. */
 export const gateUnitName = "khutulun-boot.service";

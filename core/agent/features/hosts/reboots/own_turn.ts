@@ -1,6 +1,6 @@
 import { formatDurationMs, formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
-import { listOf } from "../../status/overview/cause_text.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { servicesOn } from "../admin/drain.ts";

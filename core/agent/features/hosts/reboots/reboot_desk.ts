@@ -1,7 +1,7 @@
 import { compareStrings, fail, mapAtOnce } from "../../../../base/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
-import { noteFailure } from "../../status/overview/failures.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";

@@ -1,6 +1,6 @@
 import { formatDurationMs, sameJson, toProblem } from "../../../../base/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
-import { noteFailure } from "../../status/overview/failures.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import { Ages } from "../../../runtime/context/ages.ts";
 import { Nudge } from "../../../runtime/context/nudge.ts";
 import type { Isolation } from "../../../runtime/fencing/isolation.ts";

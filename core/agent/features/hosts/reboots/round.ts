@@ -1,6 +1,6 @@
 import { formatServiceRef } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
-import type { CauseView } from "../../status/overview/views.ts";
+import type { CauseView } from "../../../services/overview/views.ts";
 import type { HostsContext } from "../admin/hosts_context.ts";
 import type { RebootView } from "./reboot_use_cases.ts";
 

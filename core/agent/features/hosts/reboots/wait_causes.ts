@@ -1,7 +1,7 @@
 /** Describes why a round of reboots waits. Each text continues a sentence about the host: `waits for …`. */
 import { formatServiceRef, lowerFirst } from "../../../../base/mod.ts";
 import { type Instance, isProgram } from "../../../../plan/mod.ts";
-import { listOf } from "../../status/overview/cause_text.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
 import type { HostsContext } from "../admin/hosts_context.ts";
 import {
   isAsWanted,

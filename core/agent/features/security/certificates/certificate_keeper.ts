@@ -14,7 +14,7 @@ import {
   issueForEdge,
   readCertificate,
 } from "../../../../trust/mod.ts";
-import { noteFailure } from "../../status/overview/failures.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import type { NodeCertificate } from "../trust/mod.ts";
 import { phaseOf, readServiceState } from "../../../services/state/service_state.ts";

@@ -1,8 +1,8 @@
 import { defaultNamespace, type Problem, toProblem } from "../../../../base/mod.ts";
 import type { HttpClient } from "../../../../ports/mod.ts";
 import { changeDocument, type ReceiverSpec, type SecretRef } from "../../../../store/mod.ts";
-import { nodePaths } from "../overview/cause_text.ts";
-import type { CauseView } from "../overview/views.ts";
+import { nodePaths } from "../../../services/overview/cause_text.ts";
+import type { CauseView } from "../../../services/overview/views.ts";
 import { Nudge } from "../../../runtime/context/nudge.ts";
 import type { FencingContext } from "../../../runtime/fencing/fencing_context.ts";
 import type { Isolation } from "../../../runtime/fencing/isolation.ts";

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../../base/mod.ts";
 import { takeoverOrder } from "../../../../plan/mod.ts";
-import { listOf } from "../overview/cause_text.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import { askUpkeep } from "../../../runtime/members/upkeep_requests.ts";
 import type { AlertCause } from "./find_news.ts";

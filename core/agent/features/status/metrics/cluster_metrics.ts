@@ -1,7 +1,7 @@
 import { compareStrings, defaultNamespace } from "../../../../base/mod.ts";
-import type { BoardService, BoardView } from "../overview/views.ts";
+import type { BoardService, BoardView } from "../../../services/overview/views.ts";
 import type { State } from "../../../services/state/views.ts";
-import { gauge, gaugeBy, type MetricFamily } from "./family.ts";
+import { gauge, gaugeBy, type MetricFamily } from "../../../runtime/context/metric_family.ts";
 
 export type Board = Pick<BoardView, "hosts" | "services" | "causes">;
 

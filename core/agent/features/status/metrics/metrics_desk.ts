@@ -2,9 +2,9 @@ import { toProblem } from "../../../../base/mod.ts";
 import type { Gauges } from "../../../../ports/mod.ts";
 import type { FencingContext } from "../../../runtime/fencing/fencing_context.ts";
 import type { Isolation } from "../../../runtime/fencing/isolation.ts";
-import { type BackupAge, backupMetrics } from "./backup_metrics.ts";
+import { type BackupAge, backupMetrics } from "../../data/backups/backup_metrics.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
-import type { MetricFamily } from "./family.ts";
+import type { MetricFamily } from "../../../runtime/context/metric_family.ts";
 import { ownMetrics } from "./own_metrics.ts";
 
 /** Whoever asks gives up after ten seconds by default, and would know nothing: the rest is told without what takes longer. */

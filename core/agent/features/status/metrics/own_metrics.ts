@@ -1,7 +1,7 @@
 import type { Gauges } from "../../../../ports/mod.ts";
 import type { Durations, Tallies } from "../../../runtime/context/tallies.ts";
 import type { HostLoad } from "../../../runtime/members/host_load.ts";
-import { counter, counterBy, gauge, type MetricFamily, type MetricSample } from "./family.ts";
+import { counter, counterBy, gauge, type MetricFamily, type MetricSample } from "../../../runtime/context/metric_family.ts";
 
 /** What an agent knows of itself and its host without asking the shared state. */
 export interface OwnFacts {

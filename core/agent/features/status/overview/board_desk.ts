@@ -10,11 +10,11 @@ import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 import type { ServiceSummaries, ServiceSummary } from "../../../services/state/summaries.ts";
-import { failuresAsCauses } from "./failures.ts";
-import { findCauses, type HostFacts } from "./find_causes.ts";
+import { failuresAsCauses } from "../../../services/overview/failures.ts";
+import { findCauses, type HostFacts } from "../../../services/overview/find_causes.ts";
 import { makeBoard } from "./make_board.ts";
 import { Refusals, type RefusalsOf } from "./refusals.ts";
-import type { BoardHost, BoardView, CauseView } from "./views.ts";
+import type { BoardHost, BoardView, CauseView } from "../../../services/overview/views.ts";
 
 interface BoardContext extends AgentContext {
   readonly summaries: Pick<ServiceSummaries, "all">;

@@ -1,0 +1,41 @@
+import { partsOfInstanceId } from "../../../../plan/mod.ts";
+import type { HostFacts } from "../../../../plugin/mod.ts";
+import { placedCopiesOf, qualifiedName, usersOfCopy } from "../../../services/items/copy_users.ts";
+import { copyOfEnding, type ServiceState } from "../../../services/state/service_state.ts";
+
+/** The state of the clients on this host at the end of a pass. */
+export interface LocalClients {
+  /** Whether a client has loaded the configuration that this pass has rendered for it. */
+  readonly isUpToDate: (item: string) => boolean;
+  /** Whether a client waits for its turn in a rolling update, and loads no configuration until then. */
+  readonly isOutdated: (item: string) => boolean;
+}
+
+/**
+ * Returns the draining replicas that no client of `consumer` on this host uses any more, as entries of `ObservedSpec.letGo`.
+ * `owners` must be the states from which this pass has rendered the clients' files.
+ */
+export function drainAcknowledgements(
+  consumer: ServiceState,
+  owners: readonly ServiceState[],
+  host: HostFacts,
+  { isUpToDate, isOutdated }: LocalClients,
+): string[] {
+  const isReleased = (owner: ServiceState, id: string, replicaHost: string): boolean => {
+    const replica = owner.instances.find((each) => each.id === id && each.host === replicaHost);
+    if (replica === undefined) return false;
+    const clients = usersOfCopy(replica, placedCopiesOf(owner), placedCopiesOf(consumer), host)
+      .filter((each) => each.host === host.id);
+    // A peer whose turn comes after the replica's would wait for the replica, and the replica for the peer.
+    const isLaterPeer = (client: string) =>
+      owner === consumer && isOutdated(client) &&
+      partsOfInstanceId(client).node === partsOfInstanceId(id).node;
+    return clients.length > 0 && clients.every(({ id }) => isUpToDate(id) || isLaterPeer(id));
+  };
+  return owners.flatMap((owner) =>
+    [...owner.observed].flatMap(([replicaHost, { ending = [] }]) =>
+      ending.filter((entry) => isReleased(owner, copyOfEnding(entry), replicaHost))
+        .map((entry) => qualifiedName(entry, owner.ref, consumer.ref))
+    )
+  );
+}

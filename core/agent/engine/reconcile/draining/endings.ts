@@ -1,0 +1,287 @@
+import {
+  awaitedNames,
+  formatDurationMs,
+  problem,
+  ProblemError,
+  type WaitReason,
+} from "../../../../base/mod.ts";
+import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
+import type { ObservedSpec } from "../../../../store/mod.ts";
+import { abortedProblem } from "../../execute/execution.ts";
+import {
+  endsProgram,
+  hasCopyUsers,
+  hasFilesRead,
+  placedCopiesOf,
+  qualifiedName,
+  usersOfCopy,
+} from "../../../services/items/copy_users.ts";
+import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import { isEnding, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
+import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
+import { fallQuiet } from "./fall_quiet.ts";
+import type { ReconcileContext } from "../reconcile_context.ts";
+
+/** How long a copy waits for those who use it, where its node does not say (`drain_timeout`). */
+const drainUsualMs = 10_000;
+
+/** How soon it is looked again whether others have let go of a copy: they tell, and only that may get lost. */
+const lookEveryMs = 1_000;
+
+/**
+ * How long a pass waits for connections to end, and how soon the next one does: all else of the service waits for a pass, and other
+ * services may.
+ */
+const quietMaxMs = 10_000;
+const quietAgainMs = 5_000;
+
+/** What is remembered from one pass to the next of copies that are about to end. */
+export interface EndingMemory {
+  /** Those of this host, by id, with their entry in `ObservedSpec.ending`. */
+  readonly ending: Map<string, { readonly entry: string; readonly sinceMs: number }>;
+  /** See `ObservedSpec.letGo`. */
+  letGo: readonly string[];
+  /** Items with rendered files that their programs have not read yet. */
+  readonly unread: Set<string>;
+}
+
+/** An instance that sends work to a replica, and the service to which the instance belongs. */
+interface Client {
+  readonly instance: Instance;
+  readonly service: ServiceState;
+}
+
+/**
+ * Connection draining: delays stopping a replica until its clients, in this service and in others, have switched to other replicas.
+ *
+ * 1. The replica's host lists the replica as draining in its status file (`ObservedSpec.ending`).
+ * 2. Each client's host removes the replica from the client's configuration and acknowledges (`ObservedSpec.letGo`).
+ * 3. After the last acknowledgement, the replica's host waits for open connections to close, then stops the replica.
+ *
+ * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
+ */
+export class Endings {
+  readonly #context: ReconcileContext;
+  readonly #state: ServiceState;
+  readonly #memory: EndingMemory;
+  /** Copies that this pass leaves as they are. */
+  readonly #waiting = new Set<string>();
+  /** Copies that all have let go of, and that this pass ends once nobody connects to them. */
+  readonly #free = new Set<string>();
+  readonly #quiet = new Map<string, Promise<boolean>>();
+  readonly #related: Pick<ServiceSnapshot, "consumers" | "remote">;
+  /** The other services that connect to this one. They are read only if a replica is to stop. */
+  #consumers: readonly ServiceState[] = [];
+  #isNews = false;
+
+  constructor(
+    context: ReconcileContext,
+    state: ServiceState,
+    memory: EndingMemory,
+    related: Pick<ServiceSnapshot, "consumers" | "remote"> = {},
+  ) {
+    this.#related = related;
+    this.#context = context;
+    this.#state = state;
+    this.#memory = memory;
+  }
+
+  /** Whether anything has been added to what is about to end since this was asked last. */
+  isNews(): boolean {
+    const isNews = this.#isNews;
+    this.#isNews = false;
+    return isNews;
+  }
+
+  /** The entries of this host's copies that are about to end. */
+  get entries(): readonly string[] {
+    return [...this.#memory.ending.values()].map(({ entry }) => entry);
+  }
+
+  /** The service as its hosts have observed it, with what is about to end here by now. */
+  get seen(): ServiceState {
+    const { host } = this.#context;
+    const before = this.#state.observed.get(host) ?? { acted: 0, items: [], removed: [] };
+    const { entries } = this;
+    if (entries.length === 0 && before.ending === undefined) return this.#state;
+    const observed = new Map([...this.#state.observed, [host, { ...before, ending: entries }]]);
+    return { ...this.#state, observed };
+  }
+
+  /** Returns which copies these steps would end though others send work to them, and why they are left as they are for now. */
+  async stillUsed(
+    steps: readonly Step[],
+    isReady: (id: string) => boolean,
+  ): Promise<ReadonlyMap<string, WaitReason>> {
+    const found = new Map<string, WaitReason>();
+    const stopping = new Set(steps.filter(endsProgram).map(({ item }) => item));
+    if (stopping.size === 0) return found;
+    this.#consumers = await this.#related.consumers?.() ?? [];
+    if (this.#consumers.length === 0 && !hasCopyUsers(this.#state.graph!.spec.clout)) return found;
+    for (const id of stopping) {
+      const copy = this.#here(id);
+      if (copy === undefined || copy.want === "running" && !isReady(id)) continue;
+      const why = this.#whyNotYet(copy);
+      if (why !== undefined) found.set(id, why);
+    }
+    return found;
+  }
+
+  /** How soon it is to be looked again whether those that wait are still used. */
+  get againMs(): number {
+    const left = [...this.#waiting].map((id) => this.#leftMs(this.#here(id)!));
+    return Math.min(lookEveryMs, ...left);
+  }
+
+  /**
+   * Before a step that ends a copy: waits until nobody connects to that any more, though nobody is led to it. Where that takes long, the
+   * copy is left to a later pass.
+   */
+  async quiet(step: Step, signal: AbortSignal): Promise<void> {
+    const copy = this.#free.has(step.item) ? this.#here(step.item) : undefined;
+    if (copy === undefined || !endsProgram(step)) return;
+    const quiet = this.#quiet.get(copy.id) ?? this.#fallQuiet(copy, signal);
+    this.#quiet.set(copy.id, quiet);
+    try {
+      if (await quiet || this.#leftMs(copy) <= 0) return;
+    } catch (error) {
+      if (!signal.aborted) throw error;
+      throw new ProblemError(abortedProblem({ host: this.#context.options.hostName }, step));
+    }
+    this.#waiting.add(copy.id);
+    const most = formatDurationMs(this.#drainMs(copy));
+    throw new ProblemError(problem("AGENT_STEP_LASTS", {
+      severity: "warning",
+      what: `It keeps running until connections to it are closed, for ${most} at most`,
+      where: { host: this.#context.options.hostName, subject: copy.id },
+    }));
+  }
+
+  /** Notes what a step has done for the files of its item. */
+  noteStep(step: Step, isRendered: boolean): void {
+    if (isRendered) this.#memory.unread.add(step.item);
+    else if (hasFilesRead(step)) this.#memory.unread.delete(step.item);
+  }
+
+  /** Returns the draining part of this host's status, and how soon a replica that no client uses any more may be stopped. */
+  settle(
+    clients: LocalClients,
+  ): Pick<ObservedSpec, "ending" | "letGo"> & { readonly againMs?: number } {
+    const memory = this.#memory;
+    for (const id of memory.ending.keys()) if (!this.#waiting.has(id)) memory.ending.delete(id);
+    const { seen } = this;
+    const owners = [seen, ...this.#related.remote?.services.map(({ state }) => state) ?? []];
+    memory.letGo = drainAcknowledgements(seen, owners, this.#context.planner.host, clients);
+    const { entries } = this;
+    const free = [...memory.ending.keys()].map((id) => this.#here(id)!)
+      .filter((copy) => this.#using(copy).length === 0);
+    return {
+      ...(entries.length > 0 && { ending: entries }),
+      ...(memory.letGo.length > 0 && { letGo: memory.letGo }),
+      ...(free.length > 0 && { againMs: Math.min(...free.map((copy) => this.#againMs(copy))) }),
+    };
+  }
+
+  #whyNotYet(copy: Instance): WaitReason | undefined {
+    const { clock, logger } = this.#context;
+    const { ending } = this.#memory;
+    const users = this.#usersOf(copy);
+    const drainMs = this.#drainMs(copy);
+    if (users.length === 0 || drainMs === 0 || !this.#hasOthersServing(copy)) return undefined;
+    if (!ending.has(copy.id)) {
+      const sinceMs = clock.monotonicMs();
+      ending.set(copy.id, { entry: `${copy.id}@${Math.floor(sinceMs)}`, sinceMs });
+      this.#isNews = true;
+    }
+    const using = this.#using(copy);
+    if (using.length === 0) {
+      this.#free.add(copy.id);
+      return undefined;
+    }
+    const names = awaitedNames(
+      using.map(({ instance, service }) =>
+        qualifiedName(instance.id, service.ref, this.#state.ref)
+      ),
+    ).join(", ");
+    if (this.#leftMs(copy) <= 0) {
+      const hosts = [...new Set(using.map(({ instance }) => instance.host))].join(", ");
+      logger.log("warning", `${copy.id} ends though ${names} may still use it`, { hosts });
+      return undefined;
+    }
+    this.#waiting.add(copy.id);
+    return {
+      code: "WAIT_USED",
+      why: `it keeps running until ${names} no longer ${
+        using.length === 1 ? "uses" : "use"
+      } it, for ${formatDurationMs(drainMs)} at most`,
+    };
+  }
+
+  #fallQuiet(copy: Instance, signal: AbortSignal): Promise<boolean> {
+    const withinMs = Math.min(this.#leftMs(copy), quietMaxMs);
+    return fallQuiet(this.#portsOf(copy), this.#context, withinMs, signal);
+  }
+
+  /** How soon it is looked again at a copy that all have let go of: at once, unless this pass has waited in vain. */
+  #againMs(copy: Instance): number {
+    return this.#free.has(copy.id) ? Math.max(0, Math.min(this.#leftMs(copy), quietAgainMs)) : 0;
+  }
+
+  /** Returns the clients of a draining replica whose hosts have not acknowledged the drain. */
+  #using(copy: Instance): Client[] {
+    const { entry } = this.#memory.ending.get(copy.id)!;
+    return this.#usersOf(copy).filter(({ instance: { host }, service }) => {
+      const letGo = service === this.#state && host === this.#context.host
+        ? this.#memory.letGo
+        : service.observed.get(host)?.letGo;
+      return !letGo?.includes(qualifiedName(entry, this.#state.ref, service.ref));
+    });
+  }
+
+  #usersOf(copy: Instance): Client[] {
+    const owner = placedCopiesOf(this.#state);
+    return [this.#state, ...this.#consumers].flatMap((service) =>
+      usersOfCopy(copy, owner, placedCopiesOf(service), this.#context.planner.host)
+        .filter(({ host }) => !service.away.has(host))
+        .map((instance) => ({ instance, service }))
+    );
+  }
+
+  /** Whether there is another copy to send work to. */
+  #hasOthersServing(copy: Instance): boolean {
+    const { seen } = this;
+    return seen.instances.some((each) =>
+      each !== copy && each.want === "running" && nodeOf(each) === nodeOf(copy) &&
+      phaseOf(seen, each) === "ready" && !isEnding(seen, each)
+    );
+  }
+
+  #leftMs(copy: Instance): number {
+    const { sinceMs } = this.#memory.ending.get(copy.id)!;
+    return sinceMs + this.#drainMs(copy) - this.#context.clock.monotonicMs();
+  }
+
+  #drainMs({ vertex }: Instance): number {
+    const node = this.#state.graph!.spec.clout.vertexes.get(vertex);
+    return durationMs(node?.properties.get("drain_timeout")) ?? drainUsualMs;
+  }
+
+  /** Returns the ports that are claimed for a copy. */
+  #portsOf({ host, index, vertex }: Instance): ReadonlySet<number> {
+    const { graph, instances } = this.#state;
+    const edges = graph!.spec.clout.vertexes.get(vertex)?.edges ?? [];
+    const targets = new Set(edges.map(({ target }) => target));
+    const claims = instances.filter((each) =>
+      each.host === host && each.index === index && targets.has(each.vertex)
+    ).flatMap((each) => each.claims);
+    return new Set(claims.filter(({ kind }) => kind === "tcp").map(({ key }) => Number(key)));
+  }
+
+  #here(id: string): Instance | undefined {
+    return this.#state.instances.find((each) => each.id === id && each.host === this.#context.host);
+  }
+}
+
+function nodeOf({ id }: Pick<Instance, "id">): string {
+  return partsOfInstanceId(id).node;
+}

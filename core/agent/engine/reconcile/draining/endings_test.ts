@@ -1,0 +1,120 @@
+import { deepEqual, equal } from "node:assert/strict";
+import type { ProblemError } from "../../../../base/mod.ts";
+import { jsonToClout } from "../../../../clout/mod.ts";
+import type { Step } from "../../../../plan/mod.ts";
+import { VirtualClock } from "../../../../sim/mod.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { type EndingMemory, Endings } from "./endings.ts";
+import type { ReconcileContext } from "../reconcile_context.ts";
+
+const type = (name: string) => `org.khutulun:1.0::${name}`;
+
+/** Copies of a node that have files which name each other, and ports. */
+const clout = jsonToClout({
+  format: 1,
+  vertexes: [{
+    ...{ id: "web", name: "web", index: 0, count: 1, types: [type("Process")] },
+    properties: { reload_signal: "USR2", drain_timeout: "1 h" },
+    artifacts: { config: { types: [type("RenderedFile")], file: "web.j2" } },
+    edges: [{
+      ...{ name: "watch", index: 0, target: "web", capability: "feature", types: [type("Watch")] },
+      metadata: { "khutulun.leads_to": "all" },
+    }, {
+      ...{ name: "port", index: 0, target: "http", capability: "feature" },
+      types: [type("Reserves")],
+    }],
+  }, { id: "http", name: "http", index: 0, count: 1, types: [type("Port")] }],
+});
+
+const ids = ["web-0", "web-1", "web-2"];
+
+function stateOf(wants: readonly string[]): ServiceState {
+  return {
+    ref: { namespace: "default", service: "shop" },
+    graph: { generation: 1, spec: { clout } },
+    instances: [
+      ...ids.map((id, index) => ({
+        ...{ id, index, vertex: "web", host: "a", claims: [] },
+        ...{ want: wants[index], epoch: 1 },
+      })),
+      { id: "http-1", index: 1, vertex: "http", host: "a", claims: [{ kind: "tcp", key: "80" }] },
+    ],
+    observed: new Map([["a", { items: ids.map((id) => ({ id, phase: "ready", epoch: 1 })) }]]),
+    away: new Set(),
+  } as unknown as ServiceState;
+}
+
+/** Ends a copy, to start it again or for good. */
+function ending(item: string, verb: "restart" | "stop"): Step {
+  const gate = verb === "stop" ? "stop" : "start";
+  return { item, gate, do: { exec: { argv: ["systemctl", verb] } } } as unknown as Step;
+}
+
+function endingsOf(
+  state: ServiceState,
+  memory: EndingMemory,
+  clock = new VirtualClock(),
+  connections = "",
+) {
+  const planner = { host: { id: "a", systemd: "system" } };
+  const files = { readText: () => Promise.resolve(connections) };
+  const context = { host: "a", clock, files, planner, options: { hostName: "a" } };
+  return new Endings(context as unknown as ReconcileContext, state, memory);
+}
+
+Deno.test("a copy does not wait for copies of its own node whose turn to restart comes after it", async () => {
+  const memory: EndingMemory = { ending: new Map(), letGo: [], unread: new Set() };
+  const endings = endingsOf(stateOf(["running", "running", "running"]), memory);
+  const used = await endings.stillUsed([ending("web-1", "restart")], () => true);
+  deepEqual([...used.keys()], ["web-1"]);
+  const againMs = (upToDate: string, outdated: string) =>
+    endings.settle({ isUpToDate: (id) => id === upToDate, isOutdated: (id) => id === outdated })
+      .againMs;
+  equal(againMs("web-0", "none"), undefined);
+  equal(againMs("web-0", "web-2"), 0);
+});
+
+/** Ends `web-1`, which all have let go of; returns after how long that may be done, and how soon it is tried again. */
+async function endFreed(wants: readonly string[], connections?: string) {
+  const clock = new VirtualClock();
+  const begunMs = clock.monotonicMs();
+  const entry = "web-1@0";
+  const memory: EndingMemory = {
+    ending: new Map([["web-1", { entry, sinceMs: begunMs }]]),
+    letGo: [entry],
+    unread: new Set(),
+  };
+  const endings = endingsOf(stateOf(wants), memory, clock, connections);
+  const step = ending("web-1", "stop");
+  equal((await endings.stillUsed([step], () => true)).size, 0);
+  const code = await clock.run(
+    endings.quiet(step, new AbortController().signal).then(() => "", toCode),
+  );
+  const afterMs = clock.monotonicMs() - begunMs;
+  return {
+    afterMs,
+    code,
+    againMs: endings.settle({ isUpToDate: () => true, isOutdated: () => false }).againMs,
+  };
+}
+
+function toCode(error: unknown): string {
+  return (error as ProblemError).problem.code;
+}
+
+const others = ["running", "absent", "running"];
+
+Deno.test("a copy that others have let go of ends at once where its service is deleted meanwhile", async () => {
+  deepEqual(await endFreed(others), { afterMs: 1_200, code: "", againMs: undefined });
+  const deleted = await endFreed(["absent", "absent", "absent"]);
+  deepEqual(deleted, { afterMs: 0, code: "", againMs: undefined });
+});
+
+Deno.test("a connection that stays open holds up its copy for a later pass, and not the pass", async () => {
+  const open = "\n0: 0:0050 0:C001 01 0";
+  deepEqual(await endFreed(others, open), {
+    afterMs: 10_000,
+    code: "AGENT_STEP_LASTS",
+    againMs: 5_000,
+  });
+});

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { VirtualClock } from "../../../../sim/mod.ts";
+import { fallQuiet } from "./fall_quiet.ts";
+
+const quietMs = 1_200;
+const never = new AbortController().signal;
+
+/** Returns how long it takes until a port is quiet to which connections come and go as told, within ten seconds. */
+async function quietAfter(connections: (nowMs: number) => readonly string[]): Promise<number> {
+  const clock = new VirtualClock();
+  const begunMs = clock.monotonicMs();
+  const files = {
+    readText: (path: string) => {
+      const now = path === "/proc/net/tcp" ? connections(clock.monotonicMs() - begunMs) : [];
+      return Promise.resolve(["", ...now.map((each) => `0: ${each} 0 0`)].join("\n"));
+    },
+  };
+  await clock.run(fallQuiet(new Set([80]), { clock, files }, 10_000, never));
+  return clock.monotonicMs() - begunMs;
+}
+
+Deno.test("fallQuiet() waits until no connection is open and none has come for a moment, and not for ever", async () => {
+  assert.equal(await quietAfter(() => []), quietMs);
+  const old = "0:0050 0:0001 01";
+  assert.equal(await quietAfter((nowMs) => nowMs < 3_000 ? [old] : []), 3_000);
+  // Each is over by the next look, and the kernel still knows it.
+  const each = (nowMs: number) => `0:0050 0:${Math.min(Math.floor(nowMs / 500), 8)} 06`;
+  assert.equal(await quietAfter((nowMs) => [each(nowMs)]), 4_000 + quietMs);
+  assert.equal(await quietAfter(() => [old]), 10_000);
+  assert.equal(await quietAfter((nowMs) => [`0:0050 0:${nowMs} 06`]), 10_000);
+});

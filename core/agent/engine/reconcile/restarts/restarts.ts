@@ -1,0 +1,95 @@
+import { formatServiceRef, type Problem, problem } from "../../../../base/mod.ts";
+import type { PassState } from "../pass_state.ts";
+import type { RestartPace } from "./restart_backoff.ts";
+import { restartPace } from "./restart_pace.ts";
+import type { StartNotes } from "../start_notes.ts";
+
+/**
+ * Decides about restarts: of what has ended by itself, and of what runs and fails its health check. Both come later and later, and
+ * no more often than a Restart policy allows.
+ */
+export class Restarts {
+  readonly #state: PassState;
+  readonly #starts: StartNotes;
+
+  constructor(state: PassState, starts: StartNotes) {
+    this.#state = state;
+    this.#starts = starts;
+  }
+
+  /** Leaves an item that ended by itself as it is for now. Returns false where it is time to start it again. */
+  holdBack(id: string): boolean {
+    const nowMs = this.#state.context.clock.monotonicMs();
+    const hold = this.#state.memory.backoff.failed(
+      id,
+      this.#state.generation,
+      nowMs,
+      this.#paceOf(id),
+    );
+    if (hold === undefined) {
+      this.#state.records.of(id).isRestarting = true;
+      return false;
+    }
+    this.#state.records.of(id).held = hold;
+    if (hold.waitMs === undefined) this.#state.records.of(id).givenUp = hold;
+    else this.#state.again(hold.waitMs);
+    return true;
+  }
+
+  /** Finds what is to be restarted though it runs: later and later, and no more often than its Restart policy allows. */
+  findUnwell(): void {
+    const { backoff, checked } = this.#state.memory;
+    for (const { item: { id, want } } of this.#state.items) {
+      const restartAfter = this.#state.watch.checkOf(id)?.restartAfter ?? Infinity;
+      const failures = checked.failures(id, this.#state.generation);
+      if (want !== "running" || failures < restartAfter || this.#state.records.has(id, "held")) {
+        continue;
+      }
+      const { limit, ...pace } = this.#paceOf(id);
+      const hold = backoff.failed(
+        id,
+        this.#state.generation,
+        this.#state.context.clock.monotonicMs(),
+        {
+          ...pace,
+          // A service manager counts only what ends by itself.
+          ...(limit && { limit: { ...limit, isCounted: false } }),
+        },
+      );
+      if (hold === undefined) this.#state.records.of(id).unwell = failures;
+      else if (hold.waitMs !== undefined) this.#state.again(hold.waitMs);
+    }
+  }
+
+  noteStart(id: string): void {
+    this.#state.memory.jobs.started(id);
+    this.#starts.started(id, this.#state.isAgain(id));
+    this.#state.records.of(id).hasBegun = true;
+    this.#state.memory.checked.forget(id);
+    const failures = this.#state.records.of(id).unwell;
+    if (failures !== undefined) this.#state.records.of(id).cured = failures;
+    this.#state.records.of(id).unwell = undefined;
+  }
+
+  #paceOf(id: string): RestartPace {
+    const { instances, graph } = this.#state.subject.state;
+    const item = this.#state.items.find((each) => each.item.id === id)?.item;
+    const instance = instances.find((each) => each.id === id);
+    const isManaged = this.#state.context.options.systemd !== "none";
+    return restartPace(graph!.spec.clout, instance, item, isManaged);
+  }
+
+  /** Notes why an item failed; where it is not started again, that too. */
+  fail(id: string, found: Problem): void {
+    const givenUp = this.#state.records.of(id).givenUp;
+    this.#state.records.of(id).problem = givenUp === undefined
+      ? found
+      : problem("AGENT_RESTART_LIMIT", {
+        what: `Instance "${id}" has failed and is not started again: ${givenUp.why}`,
+        where: found.where,
+        why: found.why,
+        fix: "Fix what its log reports, then: khutulun service restart " +
+          `${formatServiceRef(this.#state.subject.state.ref)} ${id}`,
+      });
+  }
+}

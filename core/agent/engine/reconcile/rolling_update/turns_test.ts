@@ -1,0 +1,37 @@
+import { deepEqual, equal } from "node:assert/strict";
+import { graph } from "../../../../plan/_shop.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { busyEveryMs, Turns } from "./turns.ts";
+
+/** Returns when a host looks again that has nothing to do, after so many looks in vain. */
+function againMs(liveness: string, vainLooks = 1): number {
+  const items = [{ id: "web-1", busy: "podman pull web" }];
+  const state = {
+    graph: { generation: 1, spec: { clout: graph({ web: {} }) } },
+    instances: [],
+    observed: new Map([["b", { acted: 1, items, removed: [] }]]),
+  } as unknown as ServiceState;
+  const context = { host: "a", membership: { liveness: () => liveness } };
+  const turns = new Turns(
+    context as unknown as ConstructorParameters<typeof Turns>[0],
+    state,
+    { vainLooks } as ConstructorParameters<typeof Turns>[2],
+  );
+  return turns.againMs({ hasActed: false, isBusy: false });
+}
+
+Deno.test("againMs() is long while another host is busy, and not for one that died meanwhile", () => {
+  equal(againMs("alive"), busyEveryMs);
+  equal(againMs("dead") < 1_000, true);
+  equal(againMs("left") < 1_000, true);
+});
+
+Deno.test("againMs() becomes longer the more looks were in vain", () => {
+  deepEqual([1, 2, 3, 4, 40].map((looks) => againMs("dead", looks)), [
+    500,
+    1_000,
+    2_000,
+    4_000,
+    4_000,
+  ]);
+});

@@ -1,0 +1,38 @@
+import { formatServiceRef } from "../../../../base/mod.ts";
+import { isOpenToServices } from "../../../../plan/mod.ts";
+import { isDamaged } from "../../../../store/mod.ts";
+import type { FindHolding } from "./issue_ends.ts";
+import type { TargetNode } from "./target_authorities.ts";
+import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
+import { holdingOf } from "../../../services/state/trusted_holders.ts";
+import type { ReconcileContext } from "../../../engine/reconcile/reconcile_context.ts";
+
+/** Returns what says of the certificates for nodes of a service whether their holders, of this service or another, still connect. */
+export function findHolding(
+  { store, membership }: Pick<ReconcileContext, "store" | "membership">,
+  own: ServiceState,
+): (target: TargetNode) => FindHolding {
+  const read = new Map<string, Promise<ServiceState | "damaged">>();
+  const stateOf = (service: string) => {
+    if (service === own.ref.service) return own;
+    const ref = { ...own.ref, service };
+    const key = formatServiceRef(ref);
+    const known = read.get(key) ??
+      readServiceState(store, ref, membership).catch((error): "damaged" => {
+        if (!isDamaged(error)) throw error;
+        return "damaged";
+      });
+    read.set(key, known);
+    return known;
+  };
+  const nodes = [...own.graph?.spec.clout.vertexes.values() ?? []];
+  const openTo = new Set(nodes.filter(isOpenToServices).map(({ name }) => name));
+  return (target) => async (issued) => {
+    // Its template may have let other services connect before.
+    const isOther = issued.service !== target.service;
+    if (isOther && target.service === own.ref.service && !openTo.has(target.node)) return "gone";
+    const state = await stateOf(issued.service);
+    // Of a service that cannot be read nobody knows that it has gone.
+    return state === "damaged" ? "there" : holdingOf(state, issued, target);
+  };
+}

@@ -1,0 +1,73 @@
+import type { Clout } from "../../../clout/mod.ts";
+import { type HeldData, type Instance, instanceId, mayHoldData } from "../../../plan/mod.ts";
+import type { ServiceState } from "../state/service_state.ts";
+import { placeOf, wire, type Wiring } from "../state/wiring.ts";
+import { isEmptyKey } from "./restore_keys.ts";
+
+/** Returns which instances may have written to directories, and on which hosts. */
+export function heldData(state: ServiceState): HeldData[] {
+  const told = [...state.observed].flatMap(([host, { holds }]): readonly HeldData[] =>
+    holds ? holds.map((each) => ({ ...each, host })) : usedSoFar(state, host)
+  );
+  return [...told, ...broughtSoFar(state)];
+}
+
+/** Returns what was moved to hosts, or is to be restored there, and they have not told yet: they may be down since. */
+function broughtSoFar(state: ServiceState): HeldData[] {
+  const brought = state.instances.filter(({ id, host, want, rests, restores }) =>
+    (want !== "absent" || rests) && restores !== undefined && !isEmptyKey(restores) &&
+    !state.observed.get(host)?.holds?.some(({ directory, restored }) =>
+      directory.id === id && restored === restores
+    )
+  );
+  return brought.map((directory) => ({
+    directory,
+    host: directory.host,
+    users: usersIn(state, directory),
+  }));
+}
+
+function usersIn({ graph, instances }: ServiceState, directory: Instance): readonly string[] {
+  const { clout } = graph!.spec;
+  return usersOf(clout, wire(clout, instances), directory);
+}
+
+/**
+ * Returns who uses a directory, or comes back to it where it waits. An instance that is to go may lead to another one than its
+ * own, which waits for it: it uses nothing any more.
+ */
+export function usersOf(clout: Clout, wiring: Wiring, directory: Instance): readonly string[] {
+  if (directory.rests) return usersAtRest(clout, directory);
+  const users = (wiring.incoming.get(placeOf(directory)) ?? []).map(({ source }) => source)
+    .filter(({ host, want }) => host === directory.host && want !== "absent");
+  return [...new Set(users.map(({ id }) => id))];
+}
+
+/** Returns who comes back to a directory that nothing uses now: each copy has one of its own. */
+function usersAtRest(
+  { vertexes }: Clout,
+  { vertex, index }: Pick<Instance, "vertex" | "index">,
+): readonly string[] {
+  const users = [...vertexes.values()].filter(({ edges }) =>
+    edges.some(({ target }) => target === vertex)
+  );
+  return users.map(({ name }) => instanceId(name, index));
+}
+
+/**
+ * Returns the same for a host that does not tell, as its agent is of an earlier version: whatever is there may have been written
+ * to.
+ */
+function usedSoFar(state: ServiceState, host: string): HeldData[] {
+  const clout = state.graph?.spec.clout;
+  if (clout === undefined) return [];
+  const seen = new Set(state.observed.get(host)?.items.map(({ id }) => id));
+  const here = state.instances.filter((each) =>
+    each.host === host && each.want !== "absent" && seen.has(each.id)
+  );
+  return here.flatMap((directory: Instance) => {
+    const node = clout.vertexes.get(directory.vertex);
+    const users = usersIn(state, directory);
+    return node && mayHoldData(node) && users.length > 0 ? [{ directory, host, users }] : [];
+  });
+}

@@ -1,0 +1,29 @@
+import type { ServiceRef } from "../../../base/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import type { OwnStore } from "../../../store/mod.ts";
+
+/**
+ * Returns a hook to call before each step of a plan. The hook marks a data directory that the step removes: if the agent is killed
+ * after the step, the next agent must not report the missing directory as lost data.
+ */
+export function leavingRecorder(
+  own: Pick<OwnStore, "marks">,
+  ref: ServiceRef,
+): (step: Step) => Promise<void> {
+  // Steps run concurrently, and all of them change the same document.
+  let previous: Promise<void> = Promise.resolve();
+  return ({ do: effect }) => {
+    if (!("remove" in effect)) return Promise.resolve();
+    return previous = previous.catch(() => {}).then(() =>
+      markLeaving(own.marks(ref), effect.remove.path)
+    );
+  };
+}
+
+async function markLeaving(document: ReturnType<OwnStore["marks"]>, path: string): Promise<void> {
+  const { marks = [] } = await document.read() ?? {};
+  if (!marks.some((each) => each.path === path && !each.leaves)) return;
+  await document.write({
+    marks: marks.map((each) => each.path === path ? { ...each, leaves: true } : each),
+  });
+}

@@ -1,0 +1,64 @@
+import { formatServiceRef, sameJson } from "../../../base/mod.ts";
+import { changeDocument, type FailureSpec, sha256, type Store } from "../../../store/mod.ts";
+import { type AgentContext, timeText } from "../../runtime/context/agent_context.ts";
+import { instancesOf } from "../state/service_state.ts";
+import type { CauseView } from "./views.ts";
+
+const idLength = 12;
+
+/** Notes that something in the upkeep has failed, or no longer does: it is among the causes meanwhile. */
+export async function noteFailure(
+  { store, clock }: Pick<AgentContext, "store" | "clock">,
+  key: string,
+  failure: Omit<FailureSpec, "since"> | undefined,
+): Promise<void> {
+  await changeDocument(store.upkeep.failures(), async (before) => {
+    const { [key]: known, ...others } = before?.failures ?? {};
+    const since = known?.since ?? timeText(clock.nowMs());
+    const own = failure && JSON.parse(JSON.stringify({ ...failure, since }));
+    if (sameJson(own, known)) return undefined;
+    return { failures: { ...Object.fromEntries(await counting(store, others)), [key]: own } };
+  });
+}
+
+/** Returns what has failed in the upkeep, as causes. */
+export async function failuresAsCauses(store: Store): Promise<CauseView[]> {
+  const { failures = {} } = (await store.upkeep.failures().listed())?.spec ?? {};
+  return (await counting(store, failures)).map(([key, { kind, of, title, why, fix, since }]) => ({
+    id: `${kind}-${sha256(key).slice(-idLength)}`,
+    kind,
+    title,
+    since,
+    reason: why,
+    ...(fix !== undefined && { fix }),
+    log: [],
+    failed: [],
+    count: 0,
+    waiting: [],
+    ...(of && { command: `khutulun why ${formatServiceRef(of.ref)}` }),
+  }));
+}
+
+/** Leaves out failures of what their services no longer have. */
+async function counting(
+  store: Store,
+  failures: Readonly<Record<string, FailureSpec>>,
+): Promise<[string, FailureSpec][]> {
+  const found: [string, FailureSpec][] = [];
+  for (const [key, failure] of Object.entries(failures)) {
+    if (failure.of === undefined || await isThere(store, failure.of)) found.push([key, failure]);
+  }
+  return found;
+}
+
+async function isThere(
+  store: Store,
+  { ref, name, instance }: NonNullable<FailureSpec["of"]>,
+): Promise<boolean> {
+  const graph = await store.graph(ref).listed();
+  if (graph === undefined) return false;
+  const { service, vertexes } = graph.spec.clout;
+  const wanted = instancesOf(graph).filter(({ want }) => want !== "absent");
+  return [...service.policies, ...vertexes.values()].some((each) => each.name === name) &&
+    wanted.some(({ id }) => instance === undefined || id === instance);
+}

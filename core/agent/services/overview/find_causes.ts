@@ -1,0 +1,178 @@
+import type { Problem, ServiceRef } from "../../../base/mod.ts";
+import { partsOfInstanceId } from "../../../plan/mod.ts";
+import type { Standing, Trouble } from "../state/standing.ts";
+import type { CauseView } from "./views.ts";
+import { viewCause } from "./view_cause.ts";
+import { withoutNumbers } from "../state/telling_lines.ts";
+import { wordsOf } from "./words_of.ts";
+
+/** What is wrong in a cluster, before it is known what of it is the same. */
+export interface Symptoms {
+  readonly services: readonly ({ readonly ref: ServiceRef } & Standing)[];
+  readonly hosts: readonly HostFacts[];
+  /** Why instances of some services find no place but the one that they have. */
+  readonly refusals?: readonly Refusal[];
+  /** The directories on hosts that are down which have a backup, as `SERVICE DIRECTORY`. */
+  readonly backedUp?: ReadonlySet<string>;
+  /** Why nothing can be changed in the cluster. */
+  readonly unwritten?: Problem;
+}
+
+export interface HostFacts {
+  readonly id: string;
+  readonly name: string;
+  readonly liveness: "alive" | "suspect" | "dead" | "left";
+  /** A person has said that it will not return. */
+  readonly isLost?: boolean;
+  /** Since when it is down. */
+  readonly since?: string;
+}
+
+export interface Refusal {
+  readonly ref: ServiceRef;
+  readonly why: string;
+  readonly fix?: string;
+  readonly instances: readonly string[];
+  /** The host that they are to leave; absent where they have none. */
+  readonly host?: string;
+}
+
+/** A trouble with the service that has it. */
+export interface Found extends Trouble {
+  readonly ref: ServiceRef;
+}
+
+/** What a person has to fix, with all that it is the cause of. */
+export interface Cause {
+  readonly kind: CauseView["kind"];
+  /** Tells it from others of its kind. */
+  readonly words: string;
+  readonly failed: (Pick<Found, "ref" | "id"> & Partial<Trouble>)[];
+  readonly waiting: Found[];
+  /** Of a host that is down: why no other takes what was on it. */
+  readonly refused: string[];
+  /** Of a host. */
+  readonly host?: HostFacts;
+  /** How much of what it ran runs elsewhere now. */
+  readonly moved?: number;
+  /** Of a change, a place or the cluster. */
+  readonly told?: { readonly title?: string; readonly why: string; readonly fix?: string };
+  readonly since?: string;
+}
+
+/**
+ * Returns what a person has to fix, worst and newest first: all that failed with the same words is one cause, a host that is down is the
+ * cause of what is stranded on it, and whoever waits belongs to what it waits for, through other services too.
+ */
+export function findCauses(symptoms: Symptoms): CauseView[] {
+  const causes = new Map<string, Cause>();
+  const open = (cause: Omit<Cause, "failed" | "waiting" | "refused">): Cause => {
+    const key = `${cause.kind} ${cause.words}`;
+    const known = causes.get(key) ?? { ...cause, failed: [], waiting: [], refused: [] };
+    causes.set(key, known);
+    return known;
+  };
+  const { services, refusals = [], unwritten } = symptoms;
+  if (unwritten) {
+    const { what, why = what, fix } = unwritten;
+    open({ kind: "cluster", words: "", told: { title: "Nothing can be changed", why, fix } });
+  }
+  const hosts = hostsWith(symptoms);
+  for (const { host, moved } of hosts.values()) {
+    if (host.liveness === "dead" && !host.isLost) {
+      open({ kind: "host", words: host.id, host, moved, since: host.since });
+    }
+  }
+  const all = services.flatMap(({ ref, troubles }) =>
+    troubles.map((each): Found => ({ ...each, ref }))
+  );
+  const causeOf = new Map<Found, Cause>();
+  for (const each of all) {
+    if (each.how === "waits") continue;
+    const { host, moved } = hosts.get(each.host) ?? {};
+    const cause = each.how === "lost"
+      ? open({ kind: "host", words: each.host, host: host ?? gone(each.host), moved })
+      : open({ kind: each.how === "job" ? "job" : "instances", words: wordsOf(each) });
+    cause.failed.push(each);
+    causeOf.set(each, cause);
+  }
+  for (const { ref, why, fix, host, instances } of refusals) {
+    const down = causes.get(`host ${host}`);
+    if (down) down.refused.push(why);
+    else {
+      const { failed } = open({ kind: "place", words: withoutNumbers(why), told: { why, fix } });
+      failed.push(...instances.map((id) => ({ ref, id, host })));
+    }
+  }
+  for (const { ref, takenBack } of services) {
+    if (takenBack === undefined) continue;
+    const { what: title, why = title, fix, at: since } = takenBack;
+    const words = `${ref.namespace}/${ref.service}`;
+    open({ kind: "change", words, told: { title, why, fix }, since });
+  }
+  lead(all, causeOf);
+  return [...causes.values()].map((each) => viewCause(each, symptoms.backedUp)).sort(byUrgency);
+}
+
+/** Leads whoever waits to what has failed. */
+function lead(all: readonly Found[], causeOf: ReadonlyMap<Found, Cause>): void {
+  const named = byName(all);
+  for (const first of all) {
+    if (first.how !== "waits" || !first.isProgram) continue;
+    const behind = new Set([first]);
+    for (const { ref: { namespace, service }, needs = [] } of behind) {
+      for (const need of needs) {
+        const name = need.includes("/") ? need : `${service}/${need}`;
+        for (const found of named.get(`${namespace}/${name}`) ?? []) behind.add(found);
+      }
+    }
+    const causes = new Set([...behind].flatMap((each) => causeOf.get(each) ?? []));
+    for (const { waiting } of causes) waiting.push(first);
+  }
+}
+
+/** Returns troubles by the names that others have for them: that of the instance, and of its node. */
+function byName(all: readonly Found[]): ReadonlyMap<string, readonly Found[]> {
+  const found = new Map<string, Found[]>();
+  for (const each of all) {
+    const { namespace, service } = each.ref;
+    for (const name of [each.id, partsOfInstanceId(each.id).node]) {
+      const key = `${namespace}/${service}/${name}`;
+      const known = found.get(key);
+      if (known) known.push(each);
+      else found.set(key, [each]);
+    }
+  }
+  return found;
+}
+
+/** Returns each host with how many programs have moved away from it. */
+function hostsWith({ hosts, services }: Symptoms) {
+  const found = new Map(hosts.map((host) => [host.id, { host, moved: 0 }]));
+  for (const { copies: { moved = {} } } of services) {
+    for (const id of Object.values(moved).flat()) {
+      const from = found.get(id);
+      if (from) from.moved++;
+    }
+  }
+  return found;
+}
+
+/** A host that was removed while something was on it. */
+function gone(id: string): HostFacts {
+  return { id, name: id, liveness: "left" };
+}
+
+const urgency: readonly CauseView["kind"][] = [
+  ...["cluster", "instances", "host", "place", "change", "job"] as const,
+];
+
+/** A host that took instances down with it ranks above failed instances, because it is the likely cause of their failures. */
+function rankOf({ kind, count }: CauseView): number {
+  return kind === "host" && count > 0 ? urgency.indexOf("instances") - 0.5 : urgency.indexOf(kind);
+}
+
+function byUrgency(a: CauseView, b: CauseView): number {
+  return rankOf(a) - rankOf(b) ||
+    (b.since ?? "").localeCompare(a.since ?? "") || a.id.localeCompare(b.id);
+}

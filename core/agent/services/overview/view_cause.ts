@@ -1,0 +1,90 @@
+import { formatServiceRef } from "../../../base/mod.ts";
+import { partsOfInstanceId } from "../../../plan/mod.ts";
+import { sha256 } from "../../../store/mod.ts";
+import { listOf, nodePaths, nodesOf, tellHost } from "./cause_text.ts";
+import type { Cause } from "./find_causes.ts";
+import type { CauseView } from "./views.ts";
+
+/** How many instances and nodes are named of each cause. */
+const namedMax = 24;
+
+/** How many hosts a title names, until it counts them. */
+const hostsNamedMax = 3;
+
+const idLength = 12;
+
+/** Returns a cause as people see it. */
+export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set()): CauseView {
+  const { kind, words, failed, waiting, host } = cause;
+  const { title, reason, fix, since, log = [] } = tell(cause, backedUp);
+  const nodes = new Map(waiting.map(({ ref, id }) => {
+    const { node } = partsOfInstanceId(id);
+    return [`${ref.namespace}/${ref.service}/${node}`, { ref, node }];
+  }));
+  const command = commandOf(cause);
+  return {
+    id: `${kind}-${sha256(words).slice(-idLength)}`,
+    kind,
+    title,
+    ...(since !== undefined && { since }),
+    reason,
+    ...(fix !== undefined && { fix }),
+    log,
+    failed: failed.slice(0, namedMax).map(({ ref, id, host }) => ({ ref, id, host })),
+    count: failed.length,
+    ...(failed.length > namedMax && { nodes: nodePaths(failed) }),
+    waiting: [...nodes.values()].slice(0, namedMax),
+    ...(host && { host: host.name }),
+    ...(command !== undefined && { command }),
+  };
+}
+
+type Told = Pick<CauseView, "title" | "reason" | "fix" | "since"> & Partial<Pick<CauseView, "log">>;
+
+function tell(cause: Cause, backedUp: ReadonlySet<string>): Told {
+  const { kind, host, told, since } = cause;
+  if (host) return { ...tellHost(host, cause, backedUp), since };
+  const { failed } = cause;
+  if (told) {
+    const who = failed.some((each) => each.host) ? "No other host" : "No host";
+    const title = told.title ?? `${who} takes ${listOf(nodesOf(failed))}`;
+    return { title, reason: told.why, fix: told.fix, since };
+  }
+  const nodes = nodesOf(failed);
+  const hosts = [...new Set(failed.map((each) => each.host ?? "no host"))].sort();
+  const where = hosts.length > hostsNamedMax ? `${hosts.length} hosts` : listOf(hosts);
+  const what = kind === "job"
+    ? `The last ${nodes.length === 1 ? "run" : "runs"} of ${listOf(nodes)}`
+    : listOf(nodes);
+  const newest = failed.toSorted((a, b) => (b.since ?? "").localeCompare(a.since ?? ""))[0];
+  return {
+    title: failed.every((each) => each.how === "held")
+      ? `${what} cannot start on ${where}`
+      : `${what} ${nodes.length === 1 ? "has" : "have"} failed on ${where}`,
+    reason: reasonOf(failed, newest),
+    fix: failed.find((each) => each.fix !== undefined)?.fix,
+    since: newest.since,
+    log: newest.log,
+  };
+}
+
+function reasonOf(
+  failed: Cause["failed"],
+  { reason = "", restarts = 0 }: Cause["failed"][number],
+): string {
+  if (failed.length === 1) {
+    const isGivenUp = failed[0].code === "AGENT_RESTART_LIMIT";
+    if (restarts === 0 || isGivenUp) return reason;
+    return `${reason}. It was restarted ${restarts === 1 ? "once" : `${restarts} times`}`;
+  }
+  const isSame = failed.every((each) => each.reason === reason);
+  return isSame ? reason.replace(/^It /, "Each ") : reason.replace(/^It /, "The last one ");
+}
+
+function commandOf({ kind, host, words, failed: [first] }: Cause): string | undefined {
+  if (host) return `khutulun host show ${host.name}`;
+  if (first) return `khutulun why ${formatServiceRef(first.ref)}/${first.id}`;
+  if (kind === "cluster") return "khutulun doctor";
+  const [namespace, service] = words.split("/");
+  return `khutulun why ${formatServiceRef({ namespace, service })}`;
+}
