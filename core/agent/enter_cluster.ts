@@ -6,21 +6,32 @@ import {
   ProblemError,
 } from "../base/mod.ts";
 import { contractVersions } from "../plugin/mod.ts";
+import type { Endpoint } from "../ports/mod.ts";
 import { type HostSpec, openOwnStore, openStore, stateFormat } from "../store/mod.ts";
 import { ringKeys } from "../trust/mod.ts";
-import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
-import { forget } from "./runtime/context/forget.ts";
 import { checkMode } from "./features/hosts/admin/check_mode.ts";
 import { checkMachine } from "./features/hosts/admin/own_machine.ts";
 import { underOwnName } from "./features/hosts/admin/own_name.ts";
 import { hostIdOf } from "./features/hosts/admin/seed.ts";
 import { bootCharacters } from "./features/hosts/admin/tell_absence.ts";
+import type { HostTrust } from "./features/security/trust/host_trust.ts";
+import type { AgentContext } from "./runtime/context/agent_context.ts";
+import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
+import { Bus } from "./runtime/context/bus.ts";
+import { forget } from "./runtime/context/forget.ts";
+import { Recorder } from "./runtime/context/recorder.ts";
+import { Tallies } from "./runtime/context/tallies.ts";
+import { Fence } from "./runtime/fencing/fence.ts";
+import { Heartbeat } from "./runtime/fencing/heartbeat.ts";
+import { Isolation } from "./runtime/fencing/isolation.ts";
+import { loadMeter } from "./runtime/fencing/load_meter.ts";
+import { recordOutages } from "./runtime/fencing/outage_events.ts";
 import { GossipMembership } from "./runtime/members/gossip_membership.ts";
-import type { HostTrust } from "./features/security/trust/mod.ts";
+import { HostLoads } from "./runtime/members/host_loads.ts";
 
 /**
  * Opens the host's own files and the state, starts the gossip, and writes the host's document: what an agent does before it has parts.
- * `before` and `heartbeatBefore` are what its last life left.
+ * `apiBefore` and `heartbeatBefore` come from the previous agent process.
  */
 export async function enterCluster(
   ports: AgentPorts,
@@ -99,18 +110,31 @@ export async function enterCluster(
     await membership.stop();
     throw error;
   });
-  return {
+  const context = createContext(ports, {
     options,
-    self,
-    writer,
-    own,
-    store,
+    host: self.host,
     cluster,
+    store,
+    own,
     membership,
-    hostDocument,
-    spec,
-    before,
+  });
+  if (before === undefined && (await store.hosts()).some((each) => each !== self.host)) {
+    await context.recorder.record({ type: "host-joined", data: { host: options.hostName } });
+  }
+  const { mode, systemd, paths, facts } = options;
+  let published = spec;
+  return {
+    context,
+    membership,
+    writer,
+    facts: { id: self.host, mode, systemd, address: self.address, paths, facts },
     heartbeatBefore,
+    apiBefore: parseEndpoint(before?.api ?? ""),
+    /** Writes the host's document again, with the API's endpoint if one is given. */
+    publishHost: (api?: Endpoint): Promise<void> => {
+      if (api) published = { ...spec, api: formatEndpoint(api) };
+      return hostDocument.write(published);
+    },
   };
 }
 
@@ -139,4 +163,27 @@ function lifeOf({ random }: AgentPorts, { boot }: AgentOptions): string {
   const bytes = random.bytes(4);
   const life = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
   return `${boot.slice(0, bootCharacters)}.${life}`;
+}
+
+function createContext(
+  ports: AgentPorts,
+  opened: Pick<AgentContext, "options" | "host" | "cluster" | "store" | "own" | "membership">,
+): AgentContext {
+  const { clock, files, logger, peers, probes, processes, random, stateFiles } = ports;
+  const { host, membership, options, own, store } = opened;
+  const bus = new Bus();
+  const tallies = new Tallies();
+  const fence = new Fence(ports, options);
+  const meter = loadMeter(ports, options, own);
+  const context = {
+    ...opened,
+    ...{ clock, files, logger, peers, probes, processes, random, stateFiles, bus, tallies, fence },
+    recorder: new Recorder({ clock, store, bus, logger, tallies }),
+    heartbeat: new Heartbeat({ clock, store }, fence, host, { meter, tallies }),
+    isolation: new Isolation(logger),
+    loads: new HostLoads(clock, store, membership),
+    shutdown: new AbortController(),
+  };
+  recordOutages(context, context.isolation);
+  return context;
 }

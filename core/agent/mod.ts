@@ -37,12 +37,11 @@ export {
   type BackupRequest,
   type HostPlanRequest,
   type MoveStep,
-  type PeerAddress,
   type Peers,
   type PeerUseCases,
   unreachablePeers,
 } from "./runtime/members/peers.ts";
-export type { Hint, MemberFacts, Membership } from "./runtime/members/membership.ts";
+export type { Hint, MemberFacts, Membership, PeerAddress } from "./runtime/members/membership.ts";
 export type {
   HostServices,
   LoadedPlugin,
@@ -53,7 +52,8 @@ export type {
   PluginRequest,
   PluginSource,
 } from "./services/plugins/mod.ts";
-export { HostTrust, openTrust, type TrustOwner } from "./features/security/trust/mod.ts";
+export { HostTrust, openTrust } from "./features/security/trust/host_trust.ts";
+export type { TrustOwner } from "./features/security/trust/trust_files.ts";
 export {
   joinByToken,
   type JoinDoor,

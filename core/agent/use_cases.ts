@@ -1,30 +1,29 @@
 import type { StateEvent } from "../store/mod.ts";
-import type { AlertUseCases } from "./features/status/alerts/alert_use_cases.ts";
-import type { BackupUseCases } from "./features/data/backups/backup_use_cases.ts";
-import type { BoardView } from "./services/overview/views.ts";
-import type { CertificateUseCases } from "./features/security/certificates/tell_certificates.ts";
 import type { FolderUseCases } from "./engine/deploy/folders.ts";
+import type { BackupUseCases } from "./features/data/backups/backup_use_cases.ts";
+import type { DataUseCases } from "./features/data/moves/data_use_cases.ts";
 import type { HostUseCases } from "./features/hosts/admin/host_use_cases.ts";
 import type { ClusterStatus } from "./features/hosts/admin/views.ts";
+import type { RebootUseCases } from "./features/hosts/reboots/reboot_use_cases.ts";
+import type { StateBackupUseCases } from "./features/recovery/state_backup_use_cases.ts";
+import type { CertificateUseCases } from "./features/security/certificates/tell_certificates.ts";
+import type { TrustUseCases } from "./features/security/trust/trust_use_cases.ts";
+import type { AlertUseCases } from "./features/status/alerts/alert_use_cases.ts";
+import type { StoryFilter, StoryView } from "./features/status/event_summaries/views.ts";
 import type {
   AgentStatus,
-  DoctorFinding,
   EventFilter,
   Explanation,
   FoundService,
   NamespaceView,
 } from "./features/status/inspect/views.ts";
-import type { MetricFamily } from "./runtime/context/metric_family.ts";
 import type { MetricsOptions } from "./features/status/metrics/metrics_desk.ts";
 import type { MetricsTargets, TargetKind } from "./features/status/metrics/targets.ts";
 import type { JobUseCases } from "./features/tasks/jobs/job_use_cases.ts";
-import type { DataUseCases } from "./features/data/moves/data_use_cases.ts";
-import type { PackageUseCases } from "./services/packages/package_use_cases.ts";
-import type { RebootUseCases } from "./features/hosts/reboots/reboot_use_cases.ts";
-import type { StateBackupUseCases } from "./features/recovery/state_backup_use_cases.ts";
-import type { TrustUseCases } from "./features/security/trust/trust_use_cases.ts";
+import type { MetricFamily } from "./runtime/context/metric_family.ts";
 import type { ServiceUseCases } from "./service_use_cases.ts";
-import type { StoryFilter, StoryView } from "./features/status/event_summaries/views.ts";
+import type { BoardView, DoctorFinding } from "./services/overview/views.ts";
+import type { PackageUseCases } from "./services/packages/package_use_cases.ts";
 
 /**
  * What an agent does for people: the API calls these and nothing else.

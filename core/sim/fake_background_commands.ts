@@ -8,15 +8,7 @@ import type {
 import type { FakeMachine } from "./fake_machine.ts";
 import type { FakeProcesses } from "./fake_processes.ts";
 import type { Faults } from "./faults.ts";
-
-/** A background command of a simulated machine. It survives the agent, but not a power loss. */
-export interface FakeBackgroundRun {
-  readonly note: string;
-  readonly startedMs: number;
-  readonly stop: AbortController;
-  readonly result: Promise<CommandResult>;
-  readonly output: { line?: string; onLine?: (line: string) => void };
-}
+import type { FakeBackgroundRun } from "./machine_core.ts";
 
 /** The background commands of one machine, as one run of the agent sees them. They use the command models of `FakeProcesses`. */
 export class FakeBackgroundCommands implements BackgroundCommands {

@@ -1,4 +1,4 @@
-import type { FakeMachine, FakeProcess } from "./fake_machine.ts";
+import type { FakeProcess, MachineCore } from "./machine_core.ts";
 
 /** The name under which a guard is started: the word after its script. */
 export const guardName = "khutulun-fence";
@@ -7,7 +7,7 @@ export const guardName = "khutulun-fence";
  * Does what the shell script of a fence's guard does (`agent/fencing/fence.ts`): looks every so often whether its feed has changed, and
  * ends the processes on its list once it has not. `argv` ends with the feed, the list, and both times in seconds.
  */
-export function guardLikeShell(machine: FakeMachine, guard: FakeProcess): void {
+export function guardLikeShell(machine: MachineCore, guard: FakeProcess): void {
   const [feed, list, everySeconds, graceSeconds] = guard.argv.slice(-4);
   let last: string | undefined = "";
   const look = () => {
@@ -30,7 +30,7 @@ export function guardLikeShell(machine: FakeMachine, guard: FakeProcess): void {
 }
 
 /** The processes that a list's pid files name, as far as they run. */
-function listed(machine: FakeMachine, list: string): FakeProcess[] {
+function listed(machine: MachineCore, list: string): FakeProcess[] {
   const lines = (textOf(machine, list) ?? "").split("\n").filter(Boolean);
   return lines.flatMap((line) => {
     const pidFile = line.split(" ")[2];
@@ -39,7 +39,7 @@ function listed(machine: FakeMachine, list: string): FakeProcess[] {
   });
 }
 
-function textOf({ disk }: FakeMachine, path: string): string | undefined {
+function textOf({ disk }: MachineCore, path: string): string | undefined {
   const node = disk.find(path);
   return node?.kind === "file" ? new TextDecoder().decode(node.bytes) : undefined;
 }

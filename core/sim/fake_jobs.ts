@@ -1,18 +1,18 @@
-import type { FakeMachine, FakeProcess } from "./fake_machine.ts";
 import { cancelRestart, countStart, isRestarted, scheduleRestart } from "./fake_restarts.ts";
 import { gateLikeShell, startLikeShell } from "./fake_scripts.ts";
 import { type FakeUnits, type LoadedUnit, uptimeMs } from "./fake_units.ts";
+import type { FakeProcess, MachineCore } from "./machine_core.ts";
 import { parseEnvironmentFile, splitCommand } from "./unit_file.ts";
 
 /** Starts and stops units, in the order that they ask for, and restarts them by their policies. */
 export class FakeJobs {
-  readonly #machine: FakeMachine;
+  readonly #machine: MachineCore;
   readonly #units: FakeUnits;
   readonly #version: number;
   readonly #onJobEnd = new Set<() => void>();
   #isBooting = false;
 
-  constructor(machine: FakeMachine, units: FakeUnits, version: number) {
+  constructor(machine: MachineCore, units: FakeUnits, version: number) {
     this.#machine = machine;
     this.#units = units;
     this.#version = version;

@@ -1,38 +1,20 @@
 import type { ProcessIdentity } from "../ports/mod.ts";
 import { DataDisk } from "./data_disk.ts";
-import type { FakeBackgroundRun } from "./fake_background_commands.ts";
 import { FakeSystemd } from "./fake_systemd.ts";
+import type {
+  FakeBackgroundRun,
+  FakeProcess,
+  MachineCore,
+  ProgramBehaviour,
+} from "./machine_core.ts";
 import { MemoryDisk } from "./memory_disk.ts";
 import type { Timers } from "./virtual_clock.ts";
-
-/** How a program behaves, told once it starts. It runs on until told otherwise. */
-export interface ProgramBehaviour {
-  /** Ends by itself after so long, with `exitCode` (0 unless told). */
-  readonly exitsAfterMs?: number;
-  readonly exitCode?: number;
-  /** How long it takes to end after TERM; never where `Infinity`. */
-  readonly endsAfterTermMs?: number;
-  /** Sockets that it listens on: `tcp/9001`. */
-  readonly listens?: readonly string[];
-  /** Written to its log at the start. */
-  readonly output?: string;
-}
 
 /** A model of every program that a machine may run. */
 export type Program = (
   argv: readonly string[],
   env: Readonly<Record<string, string>>,
 ) => ProgramBehaviour;
-
-/** A process that runs, or ran. */
-export interface FakeProcess extends ProcessIdentity {
-  readonly argv: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
-  readonly cwd?: string;
-  readonly behaviour: ProgramBehaviour;
-  /** The unit it runs for. */
-  readonly unit?: string;
-}
 
 export interface FakeMachineOptions {
   readonly clock: Timers;
@@ -52,7 +34,7 @@ const firstPid = 1_000;
 /**
  * One host as the agent does not see it: its disk, its processes and its service manager, which outlive the agent.
  */
-export class FakeMachine {
+export class FakeMachine implements MachineCore {
   readonly disk: MemoryDisk;
   readonly clock: Timers;
   readonly systemd?: FakeSystemd;

@@ -1,4 +1,4 @@
-import type { FakeMachine, FakeProcess } from "./fake_machine.ts";
+import type { FakeProcess, MachineCore } from "./machine_core.ts";
 
 /** How often the gate's script looks for its file, and how long at most. */
 const lookEveryMs = 100;
@@ -11,7 +11,7 @@ const retryMs = 10_000;
  * Does what the gate at a boot does (`agent/boot/gate_unit.ts`): ends once its file is there, or after a minute. Returns whether
  * the process is one.
  */
-export function gateLikeShell(machine: FakeMachine, gate: FakeProcess): boolean {
+export function gateLikeShell(machine: MachineCore, gate: FakeProcess): boolean {
   const path = gate.argv.at(-1)?.match(/until test -e ([^;]+);/)?.[1].replace("%t", "/run");
   if (path === undefined) return false;
   const sinceMs = machine.clock.monotonicMs();
@@ -30,7 +30,7 @@ export function gateLikeShell(machine: FakeMachine, gate: FakeProcess): boolean 
  * ports that are to be open before. Calls back with whether the program may start.
  */
 export function startLikeShell(
-  machine: FakeMachine,
+  machine: MachineCore,
   path: string,
   { isBooting }: { readonly isBooting: boolean },
   callback: (isOk: boolean) => void,

@@ -1,13 +1,12 @@
-import { FileError } from "../ports/mod.ts";
-import type { CommandResult } from "../ports/mod.ts";
+import { type CommandResult, FileError } from "../ports/mod.ts";
 import { FakeJobs } from "./fake_jobs.ts";
-import type { FakeMachine } from "./fake_machine.ts";
 import { FakeMounts, mountUnitOf } from "./fake_mounts.ts";
 import { FakeQuadlets, generated } from "./fake_quadlets.ts";
 import { FakeTimers } from "./fake_timers.ts";
 import { FakeUnitLinks } from "./fake_unit_links.ts";
 import { unitProperties } from "./fake_unit_properties.ts";
 import { FakeUnits, type LoadedUnit, uptimeMs } from "./fake_units.ts";
+import type { MachineCore } from "./machine_core.ts";
 import { parseUnit } from "./unit_file.ts";
 
 export interface FakeSystemdOptions {
@@ -24,7 +23,7 @@ export interface FakeSystemdOptions {
  * that start together. A changed unit file is not seen before `daemon-reload`, as with the real one.
  */
 export class FakeSystemd {
-  readonly #machine: FakeMachine;
+  readonly #machine: MachineCore;
   readonly #options: FakeSystemdOptions;
   readonly #version: number;
   readonly #units: FakeUnits;
@@ -38,7 +37,7 @@ export class FakeSystemd {
   /** How often the manager was told to reload: once for any number of units, if all goes well. */
   reloads = 0;
 
-  constructor(machine: FakeMachine, options: FakeSystemdOptions) {
+  constructor(machine: MachineCore, options: FakeSystemdOptions) {
     this.#machine = machine;
     this.#options = options;
     this.#version = options.version ?? 252;

@@ -1,6 +1,6 @@
 import { hostZone, nextTime, parseCalendar } from "../plan/mod.ts";
-import type { FakeMachine } from "./fake_machine.ts";
 import type { FakeUnits, LoadedUnit } from "./fake_units.ts";
+import type { MachineCore } from "./machine_core.ts";
 
 const stamps = "/var/lib/systemd/timers";
 
@@ -9,14 +9,14 @@ const stamps = "/var/lib/systemd/timers";
  * When that was last is the date of a file; here it is what the file says.
  */
 export class FakeTimers {
-  readonly #machine: FakeMachine;
+  readonly #machine: MachineCore;
   readonly #units: FakeUnits;
   readonly #start: (service: string) => void;
   readonly #cancels = new Map<string, () => void>();
   /** When each that waits has fired last. */
   readonly #lastMs = new Map<LoadedUnit, number>();
 
-  constructor(machine: FakeMachine, units: FakeUnits, start: (service: string) => void) {
+  constructor(machine: MachineCore, units: FakeUnits, start: (service: string) => void) {
     this.#machine = machine;
     this.#units = units;
     this.#start = start;
@@ -85,7 +85,7 @@ export class FakeTimers {
 }
 
 /** Dates a file as `touch --date=@SECONDS` does. */
-export function writeStamp({ disk }: FakeMachine, path: string, timeMs: number): void {
+export function writeStamp({ disk }: MachineCore, path: string, timeMs: number): void {
   disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755, true);
   disk.removeAll(path);
   disk.writeNew(path, new TextEncoder().encode(String(timeMs)), 0o644);

@@ -1,5 +1,5 @@
 import type { Clock } from "../ports/mod.ts";
-import type { FakeMachine, FakeProcess } from "./fake_machine.ts";
+import type { FakeProcess, MachineCore } from "./machine_core.ts";
 import { parseUnit, type UnitFile } from "./unit_file.ts";
 
 /** A unit that the manager has in memory. */
@@ -44,12 +44,12 @@ export interface LoadedUnit {
 
 /** The units that a service manager has in memory, as read from their files, and their states. */
 export class FakeUnits {
-  readonly #machine: FakeMachine;
+  readonly #machine: MachineCore;
   readonly #directories: readonly string[];
   readonly #units = new Map<string, LoadedUnit>();
   readonly #watchers = new Set<(unit: string) => void>();
 
-  constructor(machine: FakeMachine, directories: readonly string[]) {
+  constructor(machine: MachineCore, directories: readonly string[]) {
     this.#machine = machine;
     this.#directories = directories;
   }

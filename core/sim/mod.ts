@@ -14,13 +14,8 @@
 export { FakeBorg } from "./fake_borg.ts";
 export { FakeBackgroundCommands } from "./fake_background_commands.ts";
 export { guardName } from "./fake_fence.ts";
-export {
-  FakeMachine,
-  type FakeMachineOptions,
-  type FakeProcess,
-  type Program,
-  type ProgramBehaviour,
-} from "./fake_machine.ts";
+export { FakeMachine, type FakeMachineOptions, type Program } from "./fake_machine.ts";
+export type { FakeProcess, ProgramBehaviour } from "./machine_core.ts";
 export { type FakeCommand, FakeProcesses, FakeUnitWatch, type FakeWork } from "./fake_processes.ts";
 export { FakeSystemd, type FakeSystemdOptions } from "./fake_systemd.ts";
 export {

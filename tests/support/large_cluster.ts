@@ -1,5 +1,5 @@
 import type { BoardHost } from "../../core/agent/services/overview/views.ts";
-import type { ServiceSummary } from "../../core/agent/services/state/summaries.ts";
+import type { ServiceSummary } from "../../core/agent/services/state/kept_summaries.ts";
 
 const words = ["ad", "pay", "price", "page", "image", "chat", "user", "log", "file", "tax"];
 const parts = ["gate", "web", "sync", "store", "cache", "hook", "queue", "index", "feed", "job"];

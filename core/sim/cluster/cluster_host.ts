@@ -1,4 +1,3 @@
-import { ProblemError } from "../../base/mod.ts";
 import {
   type Agent,
   type AgentOptions,
@@ -6,11 +5,13 @@ import {
   createAgent,
   type Language,
 } from "../../agent/mod.ts";
+import { ProblemError } from "../../base/mod.ts";
 import type { Transport } from "../../ports/mod.ts";
-import { FakeMachine, type FakeProcess, type Program } from "../fake_machine.ts";
 import { FakeBackgroundCommands } from "../fake_background_commands.ts";
+import { FakeMachine, type Program } from "../fake_machine.ts";
 import { type FakeCommand, FakeProcesses, FakeUnitWatch } from "../fake_processes.ts";
 import { type FaultRule, Faults } from "../faults.ts";
+import type { FakeProcess } from "../machine_core.ts";
 import { MemoryDisk } from "../memory_disk.ts";
 import { MemoryFiles, MemoryLocks } from "../memory_files.ts";
 import { MemoryTrees } from "../memory_trees.ts";
@@ -22,8 +23,9 @@ import { RecordingLogger } from "../recording_logger.ts";
 import type { SeededRandom } from "../seeded_random.ts";
 import type { VirtualClock } from "../virtual_clock.ts";
 import { HostClock, ProcessClock } from "./host_clock.ts";
-import type { NetworkHost, SimNetwork } from "./sim_network.ts";
+import type { SimNetwork } from "./sim_network.ts";
 import { servePeer, simPeers } from "./sim_peers.ts";
+import type { NetworkHost } from "./sim_stream.ts";
 
 /** What the hosts of a simulation run, and what stands in for the rest of the product. */
 export interface ClusterParts {

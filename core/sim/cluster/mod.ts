@@ -13,11 +13,7 @@ export {
   type ClusterPlaces,
 } from "./cluster_host.ts";
 export { HostClock, ProcessClock } from "./host_clock.ts";
-export {
-  type NetworkHost,
-  type NetworkProcess,
-  SimNetwork,
-  type SimNetworkOptions,
-} from "./sim_network.ts";
+export { SimNetwork, type SimNetworkOptions } from "./sim_network.ts";
+export type { NetworkHost, NetworkProcess } from "./sim_stream.ts";
 export { SimulatedCluster, type SimulatedClusterOptions } from "./simulated_cluster.ts";
 export { type NameChange, WatchedDisk } from "./watched_disk.ts";

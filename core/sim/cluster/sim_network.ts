@@ -9,23 +9,7 @@ import type {
 import { calmNetwork, type Cut, type NetworkFaults } from "../gossip/network_faults.ts";
 import type { SeededRandom } from "../seeded_random.ts";
 import type { Timers } from "../virtual_clock.ts";
-import type { HostClock } from "./host_clock.ts";
-import { SimStream } from "./sim_stream.ts";
-
-/** One process that may listen and dial: what it opened goes with it. */
-export interface NetworkProcess {
-  readonly isStopped: boolean;
-  onStop(callback: () => void): void;
-}
-
-/** A machine on the network. */
-export interface NetworkHost {
-  readonly name: string;
-  readonly address: string;
-  readonly clock: HostClock;
-  /** Without power nothing answers, not even to say that nobody listens. */
-  isPowered: boolean;
-}
+import { type NetworkHost, type NetworkProcess, SimStream } from "./sim_stream.ts";
 
 export interface SimNetworkOptions {
   readonly clock: Timers;

@@ -7,7 +7,8 @@ import { RecordingLogger } from "../recording_logger.ts";
 import { SeededRandom } from "../seeded_random.ts";
 import { VirtualClock } from "../virtual_clock.ts";
 import { HostClock, ProcessClock } from "./host_clock.ts";
-import { type NetworkHost, SimNetwork } from "./sim_network.ts";
+import { SimNetwork } from "./sim_network.ts";
+import type { NetworkHost } from "./sim_stream.ts";
 
 /** Hosts `h1`, `h2`, … with one process each. */
 function world(seed: number | string = 1) {

@@ -1,11 +1,15 @@
 import type { Connection, Endpoint } from "../../ports/mod.ts";
 import type { Timers } from "../virtual_clock.ts";
-import type { NetworkHost, NetworkProcess, SimNetwork } from "./sim_network.ts";
+import type { HostClock } from "./host_clock.ts";
 
 type Side = "dialler" | "acceptor";
 
 export interface SimStreamOptions {
-  readonly network: Pick<SimNetwork, "isCutEitherWay" | "delayMs" | "traffic">;
+  readonly network: {
+    readonly traffic: { streamBytes: number };
+    isCutEitherWay(a: NetworkHost, b: NetworkHost): boolean;
+    delayMs(): number;
+  };
   readonly clock: Timers;
   /** How long until what could not pass is tried again. */
   readonly resendMs: number;
@@ -131,4 +135,19 @@ export class SimStream {
 
 function otherOf(side: Side): Side {
   return side === "dialler" ? "acceptor" : "dialler";
+}
+
+/** A machine on the network. */
+export interface NetworkHost {
+  readonly name: string;
+  readonly address: string;
+  readonly clock: HostClock;
+  /** Without power nothing answers, not even to say that nobody listens. */
+  isPowered: boolean;
+}
+
+/** One process that may listen and dial: what it opened goes with it. */
+export interface NetworkProcess {
+  readonly isStopped: boolean;
+  onStop(callback: () => void): void;
 }

@@ -2,7 +2,7 @@ import type { InstanceChange } from "../../../plan/mod.ts";
 import type { GenerationCause } from "../../runtime/context/happenings.ts";
 import { type Asking, knownAsker } from "../../runtime/context/progress.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** Of how many instances that stay where they are an event tells why they change. */
 const toldMax = 100;
@@ -16,7 +16,7 @@ interface Written extends Asking {
 
 /** Tells this host and the others of a new generation of a service, and records what it changes. */
 export async function announce(
-  { bus, membership, recorder }: Pick<DeployContext, "bus" | "membership" | "recorder">,
+  { bus, membership, recorder }: Pick<EngineContext, "bus" | "membership" | "recorder">,
   { ref, instances: before }: ServiceState,
   { generation, cause, changes, by }: Written,
 ): Promise<void> {

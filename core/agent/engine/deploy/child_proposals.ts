@@ -18,10 +18,10 @@ import {
 import { readControls } from "../../../plan/mod.ts";
 import type { ChildWish, InputChange, ParentSpec } from "../../../store/mod.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { ChangeAges } from "./change_ages.ts";
 import { childrenOf, servicesAbove, whyWithParent } from "./child_services.ts";
 import { fromTo, isSameWish, withChange } from "./child_wish.ts";
-import type { DeployContext } from "./deploy_context.ts";
 import type { Deployer } from "./deployer.ts";
 import { findTemplate, readTemplate } from "./find_template.ts";
 import { ProposalRefused } from "./proposal_refused.ts";
@@ -44,11 +44,11 @@ interface Options {
 
 /** Deploys and deletes child services, as instances of their parents propose. */
 export class ChildProposals {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #deployer: Deployer;
   readonly #ages: ChangeAges;
 
-  constructor(context: DeployContext, deployer: Deployer) {
+  constructor(context: EngineContext, deployer: Deployer) {
     this.#context = context;
     this.#deployer = deployer;
     this.#ages = new ChangeAges(context.clock);

@@ -10,14 +10,14 @@ import { readControls } from "../../../plan/mod.ts";
 import { isDamaged, skipDamaged, type Store } from "../../../store/mod.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** How many services are read at the same time. */
 const readsMax = 16;
 
 /** Returns the child services of a service, by name. */
 export async function childrenOf(
-  context: Pick<DeployContext, "store" | "summaries">,
+  context: Pick<EngineContext, "store" | "summaries">,
   { namespace, service }: ServiceRef,
 ): Promise<ServiceRef[]> {
   const { store, summaries } = context;
@@ -43,7 +43,7 @@ const deletionsMax = 8;
  * purged. Returns them. Throws the first problem once all have been tried: until each of them knows, their parent is to stay.
  */
 export async function deleteChildren(
-  context: Pick<DeployContext, "store" | "summaries">,
+  context: Pick<EngineContext, "store" | "summaries">,
   parent: Pick<ServiceState, "ref" | "asked" | "graph">,
   { forget, remove }: {
     /** Hosts that do not come back. */

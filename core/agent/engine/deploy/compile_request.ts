@@ -4,7 +4,7 @@ import { withStorage } from "../../../plan/mod.ts";
 import type { GraphSpec } from "../../../store/mod.ts";
 import type { ProfileFiles } from "../../services/packages/language.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { withPrivateArtifacts } from "./private_artifacts.ts";
 
 /** What is compiled: a template with its inputs. */
@@ -30,7 +30,7 @@ export interface Compiled {
 
 /** Compiles a template for a namespace, to take the place of a graph where there is one. */
 export async function compileRequest(
-  { language, profiles: catalog, substitutes }: DeployContext,
+  { language, profiles: catalog, substitutes }: EngineContext,
   namespace: string,
   request: TemplateRequest,
   there: GraphSpec | undefined,

@@ -1,7 +1,7 @@
 import type { HostPlan } from "../../../plan/mod.ts";
 import { FileError, type Files } from "../../../ports/mod.ts";
 import { filesAt } from "../../runtime/context/files_at.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** A file that has more is written without what it says now being shown. */
 const fileBytesMax = 64 * 1024;
@@ -18,7 +18,7 @@ const readableByAll = 0o004;
  */
 export async function currentFiles(
   { files, stateFiles, options: { state, paths } }: Pick<
-    DeployContext,
+    EngineContext,
     "files" | "stateFiles" | "options"
   >,
   steps: HostPlan["steps"],

@@ -2,8 +2,8 @@ import { type JsonObject, sameJson } from "../../../base/mod.ts";
 import { planService } from "../../../plan/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { announce } from "./announce.ts";
-import type { DeployContext } from "./deploy_context.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placing.ts";
@@ -22,7 +22,7 @@ export interface Deletion extends DeleteOptions, RequestOrigin {
 
 /** Writes the graph in which nothing of a service is wanted any more: its hosts make it so, and the last one removes the service. */
 export async function deleteOnce(
-  context: DeployContext,
+  context: EngineContext,
   drafter: Drafter,
   state: ServiceState,
   {

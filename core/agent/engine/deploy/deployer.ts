@@ -18,11 +18,11 @@ import {
   requireService,
   type ServiceState,
 } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { announce } from "./announce.ts";
-import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
 import { toRestart, toStart, toStop } from "./change_programs.ts";
+import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
-import type { DeployContext } from "./deploy_context.ts";
 import { besideIn, Drafter, type Drafting, type Redraft } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
 import { refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
@@ -70,12 +70,12 @@ const redone: ReadonlySet<string | undefined> = new Set([
  * and the next deploy uses what it has written.
  */
 export class Deployer {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #drafter: Drafter;
   /** Services with a deploy under way here: their claims may be ahead of their graphs. */
   readonly #underway = new Map<string, number>();
 
-  constructor(context: DeployContext) {
+  constructor(context: EngineContext) {
     this.#context = context;
     this.#drafter = new Drafter(context);
   }

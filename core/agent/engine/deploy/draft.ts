@@ -25,18 +25,18 @@ import {
   type PackageRef,
   type ServiceSpec,
 } from "../../../store/mod.ts";
-import { earlierData } from "../../services/data/earlier_data.ts";
-import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import { askPeer } from "../../runtime/members/ask_peer.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
+import { earlierData } from "../../services/data/earlier_data.ts";
+import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { changedSources } from "./changed_sources.ts";
 import { warnOfParent } from "./child_services.ts";
 import { type Compiled, compileRequest } from "./compile_request.ts";
-import type { DeployContext } from "./deploy_context.ts";
 import { emptiedData } from "./emptied_data.ts";
 import { findTemplate, readTemplate, type TemplateSource } from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
@@ -115,11 +115,11 @@ export interface Drafting {
  * Problems of the template, of the placement and of the host are all in the draft; what cannot even be begun is thrown.
  */
 export class Drafter {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #isFresh: boolean;
 
   /** With `isFresh`, hosts are asked as if nothing of the service were there yet. */
-  constructor(context: DeployContext, options: { readonly isFresh?: boolean } = {}) {
+  constructor(context: EngineContext, options: { readonly isFresh?: boolean } = {}) {
     this.#context = context;
     this.#isFresh = options.isFresh ?? false;
   }

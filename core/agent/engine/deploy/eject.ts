@@ -1,8 +1,8 @@
 import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { isExclusive, readControls, resourceName, stoppedByPolicy } from "../../../plan/mod.ts";
-import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import type { Asking } from "../../runtime/context/progress.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import { requireService, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import type { Deployer } from "./deployer.ts";
 import type { EjectAnswer, EjectOptions, LeftView } from "./requests.ts";
 
@@ -11,7 +11,7 @@ import type { EjectAnswer, EjectOptions, LeftView } from "./requests.ts";
  * has made before it says that this is gone.
  */
 export async function ejectService(
-  context: DeployContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "delete">,
   ref: ServiceRef,
   { dryRun = false, confirm, by }: EjectOptions & Asking,
@@ -31,7 +31,7 @@ export async function ejectService(
 }
 
 /** Refuses what would not run on without Khutulun. */
-async function refuse(context: DeployContext, state: ServiceState): Promise<void> {
+async function refuse(context: EngineContext, state: ServiceState): Promise<void> {
   const { asked, graph, instances, ref } = state;
   const name = formatServiceRef(ref);
   const what = `Cannot eject service "${name}"`;
@@ -87,7 +87,7 @@ async function refuse(context: DeployContext, state: ServiceState): Promise<void
 
 /** Returns what each host has of a service, and its administrator sees to from then on. */
 async function leftOf(
-  { store }: Pick<DeployContext, "store">,
+  { store }: Pick<EngineContext, "store">,
   { away, graph, instances, observed, ref }: ServiceState,
 ): Promise<readonly LeftView[]> {
   const here = instances.filter(({ ejected, want }) => want !== "absent" || ejected);

@@ -9,7 +9,7 @@ import {
 import type { HostSpec } from "../../../store/mod.ts";
 import { knowsContract } from "../../services/packages/built_in.ts";
 import type { PinnedPlugin } from "../../services/packages/realisers.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { findMissing } from "./missing_commands.ts";
 
 export interface InventoryOptions {
@@ -34,7 +34,7 @@ const hostsAtOnceMax = 16;
  * Only this host can look at itself; others have written what they saw.
  */
 export async function takeInventory(
-  context: DeployContext,
+  context: EngineContext,
   { commands = [], unitCommands, requests, plugins = [], listeners = false }: InventoryOptions = {},
 ): Promise<HostInventory[]> {
   const [ids, used, missing] = await Promise.all([
@@ -56,7 +56,7 @@ export async function takeInventory(
 
 /** Returns what is known of one host; nothing where its document is gone. */
 async function readHost(
-  context: DeployContext,
+  context: EngineContext,
   id: string,
   { plugins, hasListeners }: {
     readonly plugins: readonly PinnedPlugin[];
@@ -126,7 +126,7 @@ function capacityOf({ facts }: Pick<HostSpec, "facts">): Resources {
 
 /** Adds up, by host, what the instances of other services ask for: those that are to go too, while they are there. */
 async function requestsOfOthers(
-  { summaries }: DeployContext,
+  { summaries }: EngineContext,
   { except }: { readonly except: ServiceRef },
 ): Promise<Map<string, Resources>> {
   const others = (await summaries.all()).filter(({ view }) => !sameJson(view.ref, except));

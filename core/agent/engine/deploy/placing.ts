@@ -2,11 +2,11 @@ import type { Problem } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { type HostInventory, requestsOf, type ServicePlanInput } from "../../../plan/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
-import { askNeeds } from "../host_plan/placement_needs.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
 import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { askNeeds } from "../host_plan/placement_needs.ts";
 import type { InventoryOptions } from "./inventory.ts";
 
 /** All that the places of a service follow from, except for the hosts. */
@@ -44,7 +44,7 @@ export interface PlacingRequest {
 
 /** Asks plugins what each instance claims. Returns what a plan is made from, and what has to be known of each host for it. */
 export async function askPlacing(
-  context: DeployContext,
+  context: EngineContext,
   { state, realisers, comparable, clout, artifacts, change }: PlacingRequest,
 ): Promise<{
   readonly placing: Placing;

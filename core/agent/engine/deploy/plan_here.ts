@@ -1,25 +1,23 @@
 import { type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import type { HostPlan, Instance } from "../../../plan/mod.ts";
-import { planRemoval, replacedItems } from "../host_plan/former_items.ts";
-import { replacingSteps } from "../host_plan/replacing_steps.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
-import { observedAttributes } from "../../services/items/observed_attributes.ts";
-import { plannedJobs } from "../../features/tasks/jobs/planned_jobs.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
+import { observedAttributes } from "../../services/items/observed_attributes.ts";
 import { profileFile } from "../../services/packages/profile_files.ts";
 import { substituteFile } from "../../services/packages/substitutes.ts";
-import { plannedRenames } from "../../features/data/restore/relocate_data.ts";
 import { noticeWarnings } from "../../services/state/notices.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import { unkeptVolumes } from "../../services/state/unkept_volumes.ts";
-import type { DeployContext } from "./deploy_context.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { planRemoval, replacedItems } from "../host_plan/former_items.ts";
+import { replacingSteps } from "../host_plan/replacing_steps.ts";
 import { currentFiles } from "./current_files.ts";
 import { unmetStartNeeds } from "./start_needs.ts";
 
 /** Returns the steps that would make this host as the request wants it. */
 export async function planHere(
-  context: DeployContext,
+  context: EngineContext,
   request: Omit<HostPlanRequest, "clout">,
   clout: Clout,
 ): Promise<HostPlan> {
@@ -32,9 +30,9 @@ export async function planHere(
   const plan = { ...made, problems: [...made.problems, ...unkeptVolumes(told), ...notices] };
   if (request.isFresh) return plan;
   const unmet = await unmetStartNeeds(context, items.map(({ item }) => item), made.steps);
-  const renames = await plannedRenames(context, foreseen, context.host);
+  const previewed = (await context.hooks.run("previewSteps", foreseen)).flat();
   const replaced = await plannedReplacements(context, request.ref, items);
-  const steps = replacingSteps(plan.steps, [...replaced.steps, ...renames], replaced.ids);
+  const steps = replacingSteps(plan.steps, [...replaced.steps, ...previewed], replaced.ids);
   const files = await currentFiles(context, steps, await context.own.ledger.of(request.ref));
   return {
     ...plan,
@@ -47,7 +45,7 @@ export async function planHere(
 
 /** Returns the instances here whose nodes have another type now, and the steps that remove them. */
 async function plannedReplacements(
-  context: DeployContext,
+  context: EngineContext,
   ref: ServiceRef,
   built: readonly BuiltItem[],
 ): Promise<Pick<HostPlan, "steps" | "later"> & { readonly ids: readonly string[] }> {
@@ -62,7 +60,7 @@ async function plannedReplacements(
 }
 
 async function snapshotOf(
-  context: DeployContext,
+  context: EngineContext,
   { ref, instances, plugins, template, artifacts, jinja = {}, isFresh }: Omit<
     HostPlanRequest,
     "clout"
@@ -91,7 +89,7 @@ async function snapshotOf(
       }),
     ),
   });
-  return { ...snapshot, jobs: await plannedJobs(store, ref, snapshot) };
+  return { ...snapshot, jobs: await context.hooks.first("previewJobOrders", snapshot) };
 }
 
 /**

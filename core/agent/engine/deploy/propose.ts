@@ -5,8 +5,8 @@ import { readControls } from "../../../plan/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { valueToJson } from "../../services/state/values.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { ChangeAges } from "./change_ages.ts";
-import type { DeployContext } from "./deploy_context.ts";
 import type { Deployer } from "./deployer.ts";
 import { inputChangesOf } from "./input_changes.ts";
 import { ProposalRefused } from "./proposal_refused.ts";
@@ -15,11 +15,11 @@ import type { DeployAnswer } from "./requests.ts";
 
 /** Carries out what instances propose for their own services. */
 export class Proposals {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #deployer: Deployer;
   readonly #ages: ChangeAges;
 
-  constructor(context: DeployContext, deployer: Deployer) {
+  constructor(context: EngineContext, deployer: Deployer) {
     this.#context = context;
     this.#deployer = deployer;
     this.#ages = new ChangeAges(context.clock);

@@ -4,15 +4,15 @@ import type { ServiceSpec } from "../../../store/mod.ts";
 import type { Asking } from "../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../services/state/rolled_back.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { parentRolledBack } from "./child_wish.ts";
-import type { DeployContext } from "./deploy_context.ts";
 import type { Deployer } from "./deployer.ts";
 import { earlierSpec, hasPersonAsked, withPartsOf } from "./history.ts";
 import { failStale } from "./plan_view.ts";
 import type { DeployAnswer, RollbackOptions } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
 
-type RollbackContext = Pick<DeployContext, "clock" | "options" | "recorder" | "store">;
+type RollbackContext = Pick<EngineContext, "clock" | "options" | "recorder" | "store">;
 
 /**
  * Restores the request from before a failed update, or cancels the rest of a failed restart. Returns the problem that reports the

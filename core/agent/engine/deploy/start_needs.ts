@@ -2,9 +2,9 @@ import { type Problem, problem } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
-import type { PlanContext } from "../host_plan/plan_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
-type Parts = Pick<PlanContext, "files" | "host" | "options" | "processes">;
+type Parts = Pick<EngineContext, "files" | "host" | "options" | "processes">;
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { JsonObject } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
-import type { PlanContext } from "../host_plan/plan_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { unmetStartNeeds } from "./start_needs.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
@@ -28,7 +28,7 @@ async function unmet(...wanted: readonly Wanted[]): Promise<string[]> {
         return Promise.resolve({ exit: /alice|staff/.test(argv[2]) ? 0 : 2 });
       },
     },
-  } as unknown as PlanContext;
+  } as unknown as EngineContext;
   const items = wanted.map(({ type = "Process", properties, relations = [] }, at) => ({
     id: `web-${at}`,
     types: [typed(type)],

@@ -7,17 +7,17 @@ import {
 } from "../../../base/mod.ts";
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AskedSpec, ParentSpec, ServiceSpec, StateDocument } from "../../../store/mod.ts";
-import { freeTakenClaims } from "../../services/claims/free_claims.ts";
-import { takeClaims } from "../../services/claims/take_claims.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
 import { type Asking, knownAsker } from "../../runtime/context/progress.ts";
+import { freeTakenClaims } from "../../services/claims/free_claims.ts";
+import { takeClaims } from "../../services/claims/take_claims.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { recordRelocation } from "../../services/data/relocation_guard.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { previousOf } from "../../services/state/rolled_back.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
-import type { DeployContext } from "./deploy_context.ts";
 import type { Draft } from "./draft.ts";
 import { inputChangesOf, withNewChanges } from "./input_changes.ts";
 import { isSameRequest } from "./same_request.ts";
@@ -27,7 +27,7 @@ import { isSameRequest } from "./same_request.ts";
  * for it are freed again where the graph cannot be written.
  */
 export async function writeDraft(
-  context: DeployContext,
+  context: EngineContext,
   draft: Draft,
   { changes, ...asking }: { readonly changes: readonly InstanceChange[] } & RequestOrigin,
 ): Promise<number> {
@@ -76,7 +76,7 @@ export async function writeDraft(
 
 /** Writes the next request of a service. Fails with `STATE_CONFLICT` if another request was written since `state` was read. */
 export function writeRequest(
-  { store }: Pick<DeployContext, "store">,
+  { store }: Pick<EngineContext, "store">,
   { ref, asked, interruptedDeletion }: ServiceState,
   spec: ServiceSpec,
 ): Promise<StateDocument<ServiceSpec>> {
@@ -89,7 +89,7 @@ export function writeRequest(
  * in between, and then this graph is of the deleted one.
  */
 async function checkStillAsked(
-  { store }: DeployContext,
+  { store }: EngineContext,
   ref: ServiceRef,
   asked: StateDocument<ServiceSpec>,
 ): Promise<void> {
@@ -106,7 +106,7 @@ async function checkStillAsked(
  * with that.
  */
 async function checkData(
-  { membership, store }: DeployContext,
+  { membership, store }: EngineContext,
   before: ServiceState,
 ): Promise<void> {
   const { ref } = before;
@@ -137,7 +137,7 @@ export interface RequestOrigin extends Asking {
 
 /** Returns what a request says of who asked for it, with how inputs came to their values. */
 async function askedFor(
-  context: DeployContext,
+  context: EngineContext,
   { state, clout }: Draft,
   { by, why, isProposed, isRolledBack, rollbackTo, parent: given }: RequestOrigin,
 ): Promise<AskedSpec> {
@@ -167,7 +167,7 @@ async function askedFor(
 
 /** Returns when something is asked, and by whom: by this host unless told. */
 export function askedNow(
-  { clock, options }: Pick<DeployContext, "clock" | "options">,
+  { clock, options }: Pick<EngineContext, "clock" | "options">,
   by?: string,
 ): Pick<AskedSpec, "at" | "by"> {
   return { at: timeText(clock.nowMs()), by: knownAsker(by) ?? options.hostName };

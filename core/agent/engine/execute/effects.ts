@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { assert, fail, formatDurationMs, ProblemError } from "../../../base/mod.ts";
+import { assert, fail, ProblemError } from "../../../base/mod.ts";
 import type {
   ArtifactSource,
   EndEffect,
@@ -18,6 +18,7 @@ import {
   type Processes,
 } from "../../../ports/mod.ts";
 import { readPieces } from "../../../store/mod.ts";
+import { describeFailure, readPidFile } from "../../runtime/context/commands.ts";
 
 /** A removal that keeps what is in the directory. */
 export type AsideEffect = RemoveEffect & { readonly aside: string };
@@ -48,9 +49,6 @@ export interface EffectPorts {
 
 /** How many directories deep a recursive removal goes before it refuses. */
 const removeDepthMax = 64;
-
-/** How many last lines of a failed command's standard error are shown. */
-const stderrLinesShown = 5;
 
 /**
  * Carries out one step: exactly what it says. Carrying it out twice has the effect of once, so that a step that was cut
@@ -132,26 +130,6 @@ function refuseMissing(
     }`,
     fix: `Install it on host "${host}", then the agent tries again automatically`,
   });
-}
-
-/** Returns one sentence on how a command failed, with the end of what it said. */
-export function describeFailure(
-  argv: readonly string[],
-  result: CommandResult,
-  timeoutMs: number,
-): string {
-  const how = result.failure === "timeout"
-    ? `did not end within ${formatDurationMs(timeoutMs)}`
-    : result.failure === "aborted"
-    ? "was stopped because it is no longer needed"
-    : result.failure !== undefined
-    ? `could not be started (${result.failure})`
-    : `ended with exit code ${result.exit}`;
-  const lines = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-stderrLinesShown);
-  // What comes before the error is how far it had come.
-  const error = lines.findIndex((line) => /^error: /i.test(line));
-  const said = lines.slice(Math.max(error, 0)).join("\n").trim();
-  return `"${argv.join(" ")}" ${how}${said ? `: ${said}` : ""}`;
 }
 
 /** Returns what to do about a failure whose cause a command has named, whatever it was to do. */
@@ -349,24 +327,6 @@ async function end(effect: EndEffect, ports: EffectPorts): Promise<void> {
   const identity = await readPidFile(ports.files, effect.pidPath);
   if (identity !== undefined) await ports.processes.end(identity, effect.graceMs);
   await removeQuietly(ports.files, effect.pidPath);
-}
-
-/** Reads `PID STARTTICKS NOTE`, whatever comes below it; nothing where there is no such file or it says something else. */
-export async function readPidFile(
-  files: Files,
-  path: string,
-): Promise<{ pid: number; startTicks: number; note: string } | undefined> {
-  let text: string;
-  try {
-    text = await files.readText(path);
-  } catch (error) {
-    if (error instanceof FileError && error.code === "ENOENT") return undefined;
-    throw error;
-  }
-  const match = /^(\d+) (\d+)(?: (.*))?$/m.exec(text.trim());
-  return match
-    ? { pid: Number(match[1]), startTicks: Number(match[2]), note: match[3] ?? "" }
-    : undefined;
 }
 
 async function removeQuietly(files: Files, path: string): Promise<void> {

@@ -11,7 +11,8 @@ import {
   VirtualClock,
 } from "../../../sim/mod.ts";
 import { partBytes, sha256 } from "../../../store/mod.ts";
-import { type EffectPorts, readPidFile, runStep } from "./effects.ts";
+import { readPidFile } from "../../runtime/context/commands.ts";
+import { type EffectPorts, runStep } from "./effects.ts";
 
 function host(faults = new Faults()) {
   const clock = new VirtualClock();

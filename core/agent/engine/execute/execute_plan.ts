@@ -2,9 +2,10 @@ import type { ServiceRef } from "../../../base/mod.ts";
 import { type HostPlan, joinSteps, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { filesAt } from "../../runtime/context/files_at.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { type EffectPorts, runStep } from "./effects.ts";
-import { execute, type ExecutionResult, type Executor } from "./execute.ts";
-import type { ExecuteContext } from "./execute_context.ts";
+import { execute } from "./execute.ts";
+import type { ExecutionResult, Executor } from "./executor.ts";
 import type { LastingAsker } from "./lasting_commands.ts";
 
 /** What goes with the steps of a plan. */
@@ -23,7 +24,7 @@ export interface StepHooks extends Pick<Executor, "gate" | "report"> {
 
 /** Carries out a plan for a service on this host. What a step will own is in the ledger before it is begun. */
 export async function executePlan(
-  context: ExecuteContext,
+  context: EngineContext,
   ref: ServiceRef,
   plan: HostPlan,
   hooks: StepHooks,
@@ -31,9 +32,8 @@ export async function executePlan(
 ): Promise<ExecutionResult> {
   const {
     clock,
-    copies,
-    dataAccess,
     files,
+    hooks: features,
     host,
     lasting,
     logger,
@@ -42,8 +42,6 @@ export async function executePlan(
     processes,
     recent,
     recorder,
-    secrets,
-    staleFolders,
     stateFiles,
   } = context;
   const asides: { readonly item: string; readonly aside: string }[] = [];
@@ -58,17 +56,17 @@ export async function executePlan(
       return lasting.run(step, command, { ...asker, ref }, stop);
     },
     disown: ({ item, owns }) => own.ledger.strike(ref, [{ item, resources: owns }]),
-    openSecret: (source) => secrets.open(source),
+    openSecret: (source) => features.first("openSecret", source)!,
     setAside: async ({ item }, effect) => {
       const wasNewest = hooks.isNewest?.(item);
-      if (await copies.setAside(ref, item, effect, { wasNewest })) {
+      if (await features.first("setAside", ref, item, effect, { wasNewest })) {
         asides.push({ item, aside: effect.aside });
       }
     },
   };
   const { after, explain, gate, items = [], report } = hooks;
   const before = async (step: Step): Promise<void> => {
-    if (step.gate === "start") await dataAccess.grant(step.item, items);
+    if (step.gate === "start") await features.run("grantAccess", step.item, items);
     await hooks.before?.(step);
   };
   recent.forget(ref);
@@ -79,7 +77,7 @@ export async function executePlan(
     own: (steps) => own.ledger.add(ref, steps.map(({ item, owns }) => ({ item, resources: owns }))),
     run: async (step, stop) => {
       await before(step);
-      await staleFolders.beforeStep(ref, step);
+      await features.run("beforeEffect", ref, step);
       const carryOut = () =>
         runStep(step, ports, stop).catch(async (error) => {
           const explained = explain ? await explain(step, error) : error;
@@ -88,7 +86,7 @@ export async function executePlan(
       const { besides = [], item, sole } = step;
       if (sole === undefined) await carryOut();
       else await own.ledger.giveUp(ref, { items: [item, ...besides], resource: sole }, carryOut);
-      if ("write" in step.do) await dataAccess.grant(item, items);
+      if ("write" in step.do) await features.run("grantAccess", item, items);
       after?.(step);
     },
     together: {
@@ -100,7 +98,7 @@ export async function executePlan(
       },
     },
   }, signal);
-  if (asides.length > 0) await copies.tell();
+  if (asides.length > 0) await features.run("afterSetAside");
   for (const { item, aside } of asides) {
     await recorder.record({ ref, item, type: "set-aside", data: { path: aside } });
   }

@@ -1,6 +1,6 @@
 import { type Problem, problem, ProblemError, toProblem } from "../../../base/mod.ts";
 import { type HostPlan, splitTogether, type Step } from "../../../plan/mod.ts";
-import type { ExecutionResult, Executor, StepOutcome } from "./execute.ts";
+import type { ExecutionResult, Executor, StepOutcome } from "./executor.ts";
 import { StepCompanies } from "./joined_steps.ts";
 import { type TrackedStep, trackSteps } from "./tracked_steps.ts";
 

@@ -19,7 +19,7 @@ import type {
 import { timeText } from "../../runtime/context/agent_context.ts";
 import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
-import type { ExecuteContext } from "./execute_context.ts";
+import type { RecentAnswers } from "../host_plan/recent_answers.ts";
 
 /** How long after its start a pass waits for a long command before it goes on without it. */
 const patienceMs = 3_000;
@@ -89,7 +89,7 @@ export class LastingCommands {
   readonly #background: BackgroundCommands;
   readonly #bus: Bus;
   readonly #recorder: Pick<Recorder, "record">;
-  readonly #recent: ExecuteContext["recent"];
+  readonly #recent: Pick<RecentAnswers, "forget">;
   readonly #runs = new Set<Run>();
   readonly #detach = new AbortController();
   #reattached?: Promise<void>;
@@ -99,7 +99,7 @@ export class LastingCommands {
     readonly background: BackgroundCommands;
     readonly bus: Bus;
     readonly recorder: Pick<Recorder, "record">;
-    readonly recent: ExecuteContext["recent"];
+    readonly recent: Pick<RecentAnswers, "forget">;
   }) {
     this.#clock = parts.clock;
     this.#background = parts.background;

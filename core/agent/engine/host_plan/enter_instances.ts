@@ -1,15 +1,25 @@
-import { ProblemError } from "../../../base/mod.ts";
+import { type JsonObject, ProblemError } from "../../../base/mod.ts";
+import type { Verb } from "../../../plugin/mod.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { CheckPorts } from "../../services/items/health.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
-import type { HostPlanner } from "./host_planner.ts";
+import type { Answers } from "./recent_answers.ts";
+
+interface Planner {
+  ask(
+    verb: Verb,
+    realisers: Pick<Realisers, "pins">,
+    items: readonly BuiltItem[],
+    options?: JsonObject,
+  ): Promise<Answers>;
+}
 
 /**
  * Returns what has commands run in instances, as their plugins say: with the user, the environment and the directory of each. Where
  * a plugin says nothing of it, a command runs on the host as it is. Plugins are asked once, though checks run all the time.
  */
 export function enterInstances(
-  planner: Pick<HostPlanner, "ask">,
+  planner: Planner,
   realisers: Pick<Realisers, "pins">,
 ): CheckPorts["enter"] {
   const known = new WeakMap<BuiltItem, ReturnType<CheckPorts["enter"]>>();
@@ -24,7 +34,7 @@ export function enterInstances(
 }
 
 async function enter(
-  planner: Pick<HostPlanner, "ask">,
+  planner: Planner,
   realisers: Pick<Realisers, "pins">,
   built: BuiltItem,
   argv: readonly string[],

@@ -2,9 +2,10 @@ import type { ServiceRef } from "../../../base/mod.ts";
 import { arrangeHostPlan, type HostPlan, type Instance } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { PlacementsSpec } from "../../../store/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
-import { type Answers, movedAway, waitsOf } from "./host_planner.ts";
-import type { PlanContext } from "./plan_context.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { movedAway, waitsOf } from "./host_planner.ts";
+import type { Answers } from "./recent_answers.ts";
 
 /** What this host made of a service, as it is written down on its own disk. */
 export interface Made {
@@ -53,7 +54,7 @@ function isReplaced(former: Made | undefined, { item, plugin: { manifest } }: Bu
 
 /** Asks the plugins that have made items how to take them away. Those that own nothing are left out. */
 export async function planRemoval(
-  { catalog, host, own, planner }: Pick<PlanContext, "catalog" | "host" | "own" | "planner">,
+  { catalog, host, own, planner }: Pick<EngineContext, "catalog" | "host" | "own" | "planner">,
   ref: ServiceRef,
   ids: readonly string[],
   { made: { pins, items }, instances, staying }: {

@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import type { Item } from "../../../plugin/mod.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { type Made, planRemoval } from "./former_items.ts";
-import type { PlanContext } from "./plan_context.ts";
 
 function made(id: string, needs: readonly string[] = []): Made {
   const item = { id, kind: "instance", types: ["some"], want: "running" } as unknown as Item;
@@ -33,7 +33,7 @@ async function removalOf(owned: Record<string, string>, items: readonly Made[]) 
         Promise.resolve({ problems: new Map(), steps: going.map(({ item }) => step(item)) }),
       keepData: ({ steps }: { readonly steps: unknown }) => Promise.resolve({ steps }),
     },
-  } as unknown as PlanContext;
+  } as unknown as EngineContext;
   const { plan } = await planRemoval(
     context,
     { namespace: "default", service: "shop" },

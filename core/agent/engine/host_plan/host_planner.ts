@@ -10,25 +10,20 @@ import {
   arrangeHostPlan,
   type HostPlan,
   type Instance,
-  keepData,
-  type Step,
+  type keepData,
   type Wait,
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemResponse, Verb } from "../../../plugin/mod.ts";
-import type { StartFiles } from "../../features/hosts/boot/start_files.ts";
-import {
-  type DirectoryEnds,
-  type PlannedRemovals,
-  removalsOfKept,
-} from "../../features/data/directories/directory_ends.ts";
-import type { StaleScriptFolders } from "../../features/data/directories/stale_script_folders.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { farEnds } from "../../services/items/far_ends.ts";
-import { buildItems, type BuiltItem, type ServiceSnapshot } from "../../services/items/items.ts";
+import { buildItems } from "../../services/items/items.ts";
 import type { Invoker } from "../../services/packages/invoker.ts";
 import type { PinnedPlugin, Realisers } from "../../services/packages/realisers.ts";
+import { HookChain } from "../hook_chain.ts";
+import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
 import { awaitingPlugin } from "./awaiting_plugin.ts";
 import { enterInstances } from "./enter_instances.ts";
-import type { RecentAnswers } from "./recent_answers.ts";
+import type { Answers, RecentAnswers } from "./recent_answers.ts";
 import {
   inUse,
   notReplaceable,
@@ -46,19 +41,6 @@ const foreseeRoundsMax = 16;
 /** Up to how many items of a failed call are asked again one by one, so that one bad item does not hold back the rest. */
 const singlesMax = 256;
 
-/** Adds to items what is known on this host alone. */
-interface ItemsDescriber {
-  describe(items: readonly BuiltItem[]): readonly BuiltItem[];
-}
-
-/** What plugins answered for a set of items. */
-export interface Answers {
-  readonly responses: ReadonlyMap<string, ItemResponse>;
-  readonly steps: readonly Step[];
-  /** By item: the plugin could not answer for it. */
-  readonly problems: ReadonlyMap<string, Problem>;
-}
-
 /**
  * Asks plugins what they would do on one host, and makes a host plan of it. It changes nothing: the same questions are
  * asked to print a plan and to carry it out.
@@ -67,35 +49,25 @@ export class HostPlanner {
   readonly #invoker: Invoker;
   readonly #host: HostFacts;
   readonly #recent: RecentAnswers | undefined;
-  readonly #ends: DirectoryEnds | undefined;
-  readonly #staleFolders: Pick<StaleScriptFolders, "cleanUp"> | undefined;
-  readonly #startFiles: StartFiles | undefined;
+  readonly hooks: HookChain<PlanHooks>;
   readonly #renderedFiles: RenderedFiles | undefined;
-  readonly #trustedFiles: ItemsDescriber | undefined;
   /** What was made of each snapshot, kept as long as the snapshot is in use: a pass asks for it again and again. */
   readonly #built = new WeakMap<ServiceSnapshot, readonly BuiltItem[]>();
 
-  /** Without `ends` there is nothing on the host that could be kept. */
   constructor(
     invoker: Invoker,
     host: HostFacts,
-    { recent, ends, staleFolders, startFiles, renderedFiles, trustedFiles }: {
+    { recent, renderedFiles, hooks = new HookChain() }: {
       readonly recent?: RecentAnswers;
-      readonly ends?: DirectoryEnds;
-      readonly staleFolders?: Pick<StaleScriptFolders, "cleanUp">;
-      readonly startFiles?: StartFiles;
       readonly renderedFiles?: RenderedFiles;
-      readonly trustedFiles?: ItemsDescriber;
+      readonly hooks?: HookChain<PlanHooks>;
     } = {},
   ) {
     this.#invoker = invoker;
     this.#host = host;
     this.#recent = recent;
-    this.#ends = ends;
-    this.#staleFolders = staleFolders;
-    this.#startFiles = startFiles;
     this.#renderedFiles = renderedFiles;
-    this.#trustedFiles = trustedFiles;
+    this.hooks = hooks;
   }
 
   get host(): HostFacts {
@@ -106,8 +78,10 @@ export class HostPlanner {
   items(snapshot: ServiceSnapshot): readonly BuiltItem[] {
     const built = this.#built.get(snapshot) ?? buildItems(snapshot, this.#host);
     this.#built.set(snapshot, built);
-    const items = this.#trustedFiles?.describe(built) ?? built;
-    return this.#startFiles?.describe(items, snapshot.clout) ?? items;
+    return this.hooks.all.reduce(
+      (items, hooks) => hooks.describeItems?.(items, snapshot.clout) ?? items,
+      built,
+    );
   }
 
   /**
@@ -174,7 +148,8 @@ export class HostPlanner {
     const built = this.items(snapshot);
     const { items: rendered, texts } = await this.#renderedFiles?.render(built, snapshot) ??
       { items: built, texts: new Map() };
-    const items = await this.#startFiles?.withMountChecks(rendered, snapshot) ?? rendered;
+    let items = rendered;
+    for (const hooks of this.hooks.all) items = await hooks.beforePlan?.(items, snapshot) ?? items;
     const later: HostPlan["later"][number][] = items.flatMap(({ item, waitsFor }) =>
       waitsFor === undefined ? [] : [{ item: item.id, code: "WAIT_VALUE", why: waitsFor }]
     );
@@ -233,11 +208,15 @@ export class HostPlanner {
     const asked = askable.filter(({ item }) => !answers.problems.has(item.id));
     const enter = enterInstances(this, snapshot.realisers);
     const start = { asked, items, clout: snapshot.clout, enter };
+    let wrapped = steps;
+    for (const hooks of this.hooks.all) {
+      wrapped = await hooks.wrapSteps?.(wrapped, start) ?? wrapped;
+    }
     const plan = arrangeHostPlan(
       {
         host: this.#host.id,
         ref: snapshot.ref,
-        steps: await this.#startFiles?.around(steps, start) ?? steps,
+        steps: wrapped,
         ...(stays.length > 0 && { stays }),
         waits: waitsOf(items),
         later,
@@ -254,9 +233,7 @@ export class HostPlanner {
 
   /** Returns steps that keep what services have written, whatever their plugins would remove. */
   async keepData(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>> {
-    if (this.#ends === undefined) return { steps: planned.steps, stays: [] };
-    const steps = [...planned.steps, ...removalsOfKept(planned)];
-    return keepData(steps, await this.#ends.of({ ...planned, steps }));
+    return await this.hooks.first("protectData", planned) ?? { steps: planned.steps, stays: [] };
   }
 
   /** Asks what was not answered a moment ago. */
@@ -297,8 +274,7 @@ export class HostPlanner {
     question: Omit<Question, "seen">,
     items: readonly BuiltItem[],
   ): Promise<Answers> {
-    // A disk can return at any moment, and no plugin may read the stale records on it.
-    if (items.length > 0) await this.#staleFolders?.cleanUp();
+    if (items.length > 0) await this.hooks.run("beforePluginCall");
     const groups = new Map<PinnedPlugin, Item[]>();
     for (const { plugin, item } of items) {
       groups.set(plugin, [...groups.get(plugin) ?? [], item]);

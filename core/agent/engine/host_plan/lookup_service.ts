@@ -1,14 +1,17 @@
-import type { SeenInstance } from "../../../plugin/mod.ts";
+import type { HostFacts, SeenInstance } from "../../../plugin/mod.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { seeInstances } from "../../services/items/items.ts";
 import type { HostServices } from "../../services/plugins/mod.ts";
+import type { ServicesContext } from "../../services/services_context.ts";
 import { readServiceStates } from "../../services/state/service_state.ts";
-import type { PlanContext } from "./plan_context.ts";
 
 /** Returns the host function `lookup` for other services: they are seen as the state has them now. */
-export function lookupService(context: () => PlanContext): NonNullable<HostServices["lookup"]> {
+export function lookupService(
+  context: ServicesContext,
+  host: HostFacts,
+): NonNullable<HostServices["lookup"]> {
   return async ({ namespace, service, but }) => {
-    const { membership, store, planner } = context();
+    const { membership, store } = context;
     const refs = service === "*"
       ? (await store.services()).filter((each) =>
         each.namespace === namespace && each.service !== but
@@ -17,8 +20,8 @@ export function lookupService(context: () => PlanContext): NonNullable<HostServi
     const found: SeenInstance[] = [];
     for (const state of await readServiceStates(store, refs, membership)) {
       if (state.graph === undefined) continue;
-      const snapshot = await currentSnapshot(context(), state);
-      for (const each of seeInstances(snapshot, planner.host)) found.push(each);
+      const snapshot = await currentSnapshot(context, state);
+      for (const each of seeInstances(snapshot, host)) found.push(each);
     }
     return found;
   };

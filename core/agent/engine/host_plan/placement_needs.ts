@@ -4,14 +4,14 @@ import { type Instance, instanceId, type PlacementNeeds } from "../../../plan/mo
 import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
-import type { PlanContext } from "./plan_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /**
  * Asks plugins what each node claims and which commands it needs, wherever it will be: before there are instances, with
  * one stand-in for each vertex on this host.
  */
 export async function askNeeds(
-  context: PlanContext,
+  context: EngineContext,
   ref: ServiceRef,
   clout: Clout,
   realisers: Realisers,

@@ -1,6 +1,7 @@
-import { formatServiceRef, sameJson, type ServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, type Problem, sameJson, type ServiceRef } from "../../../base/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import type { ItemResponse } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
-import type { Answers } from "./host_planner.ts";
 
 /** What was asked before is asked anew after so long: the host may be another by then. */
 const recentMs = 2_000;
@@ -70,4 +71,12 @@ export class RecentAnswers {
     if (ref) this.#services.delete(formatServiceRef(ref));
     else this.#services.clear();
   }
+}
+
+/** What plugins answered for a set of items. */
+export interface Answers {
+  readonly responses: ReadonlyMap<string, ItemResponse>;
+  readonly steps: readonly Step[];
+  /** By item: the plugin could not answer for it. */
+  readonly problems: ReadonlyMap<string, Problem>;
 }

@@ -3,8 +3,7 @@ import { models } from "../../../../tests/support/model_plugins.ts";
 import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
 import { deployHello } from "../../../../tests/support/simulated_service.ts";
 import { VirtualClock } from "../../../sim/mod.ts";
-import type { Answers } from "./host_planner.ts";
-import { RecentAnswers } from "./recent_answers.ts";
+import { type Answers, RecentAnswers } from "./recent_answers.ts";
 
 const shop = { namespace: "default", service: "shop" };
 const cafe = { namespace: "default", service: "cafe" };

@@ -1,6 +1,6 @@
 import type { WaitReason } from "../../../base/mod.ts";
 import type { Released, Replaced } from "../../../plan/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 
 /** Whether a program was started for an item. A mount and a network have units too, and run none. */
 export function runsProgram({ item: { owned } }: Pick<BuiltItem, "item">): boolean {

@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { inUse, releasedOf } from "./released.ts";
 
 function built(id: string, want: "running" | "absent", ...owned: string[]): BuiltItem {

@@ -12,10 +12,10 @@ import type { HostFacts, ItemArtifact } from "../../../plugin/mod.ts";
 import type { Files, Renderer } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import { isRendered } from "../../services/items/artifact_names.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { hasFilesRead } from "../../services/items/copy_users.ts";
-import type { ShownPaths } from "../../services/state/trusted_ends.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
 import { knownService } from "../../services/items/known_service.ts";
+import type { ShownPaths } from "../../services/state/trusted_ends.ts";
 
 /** What rendered files say, by where they are on the host. */
 export type RenderedTexts = ReadonlyMap<string, RenderedText>;

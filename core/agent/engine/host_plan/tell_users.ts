@@ -1,6 +1,7 @@
 import { awaitedNames } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
+import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import {
   endsProgram,
   hasCopyUsers,
@@ -8,7 +9,6 @@ import {
   qualifiedName,
   usersOfCopy,
 } from "../../services/items/copy_users.ts";
-import type { ServiceSnapshot } from "../../services/items/items.ts";
 
 /** Adds to each step that stops or restarts a replica which clients the step waits for. */
 export async function tellUsers(

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { waitsOf } from "./host_planner.ts";
 
 function going(id: string, owned: readonly string[]): BuiltItem {

@@ -1,26 +1,29 @@
 import type { Problem } from "../../../base/mod.ts";
+import type { ServiceSnapshot } from "../../services/items/built_item.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { bringingSteps } from "../host_plan/replacing_steps.ts";
-import type { ServiceSnapshot } from "../../services/items/items.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 
 /**
  * Brings what these items need and what may take long, as the images of containers, while what they are to replace runs on. Returns
  * why items have to wait: a command is under way, or has failed.
  */
 export async function bringFirst(
-  context: ReconcileContext,
+  context: EngineContext,
   { generation, snapshot }: { readonly generation: number; readonly snapshot: ServiceSnapshot },
   ids: readonly string[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Problem>> {
-  const { planner, secrets } = context;
+  const { hooks, planner } = context;
   const { snapshot: foreseen } = await planner.foresee(snapshot);
   const { plan, items } = await planner.plan(foreseen);
   const steps = bringingSteps(plan.steps, ids);
   if (steps.length === 0) return new Map();
   // Some images ask for a login.
-  await secrets.provide(items.map(({ item }) => item).filter(({ id }) => ids.includes(id)));
+  await hooks.run(
+    "provideSecrets",
+    items.map(({ item }) => item).filter(({ id }) => ids.includes(id)),
+  );
   const { outcomes } = await executePlan(context, snapshot.ref, { ...plan, steps }, {
     gate: () => Promise.resolve(undefined),
     report: () => {},

@@ -1,10 +1,11 @@
 /** Counts what a host looks at after a restart of its agent, in virtual time. */
 import assert from "node:assert/strict";
-import type { Files } from "../../../ports/mod.ts";
 import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
 import { helloRequest } from "../../../../tests/support/simulated_service.ts";
+import type { Files } from "../../../ports/mod.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { HookChain } from "../hook_chain.ts";
 import { servicesElsewhere } from "./elsewhere.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 
 const services = ["s0", "s1", "s2", "s3", "s4", "s5"];
 
@@ -103,9 +104,10 @@ Deno.test("servicesElsewhere() leaves out whatever this host's own disk names", 
   const known = ["away", "copied", "made", "marked"].map((name) => [name, 1] as const);
   const context = {
     host: "a",
+    hooks: new HookChain([{ localServices: () => refs("copied") }]),
     own: { ledger: { services: () => refs("made") }, marked: () => refs("marked") },
     summaries: { elsewhere: () => Promise.resolve(new Map(known)) },
-  } as unknown as ReconcileContext;
-  const found = await servicesElsewhere(context, { copied: () => refs("copied") });
+  } as unknown as EngineContext;
+  const found = await servicesElsewhere(context);
   assert.deepEqual(found, new Map([["away", 1]]));
 });

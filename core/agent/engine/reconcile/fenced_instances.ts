@@ -8,7 +8,7 @@ import {
   whyNotExclusive,
 } from "../../../plan/mod.ts";
 import { instancesOf, isRemoved, type ServiceState } from "../../services/state/service_state.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** How soon it is looked again whether the heartbeat of this host is acknowledged: about as often as there is one. */
 const closedEveryMs = 2_000;
@@ -21,12 +21,12 @@ const closedEveryMs = 2_000;
  * the other (as in Dekker's algorithm, with documents for flags).
  */
 export class FencedInstances {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #state: ServiceState;
   /** How soon a wait that `barred()` has found may end without a word from another host. */
   leftMs = Infinity;
 
-  constructor(context: ReconcileContext, state: ServiceState) {
+  constructor(context: EngineContext, state: ServiceState) {
     this.#context = context;
     this.#state = state;
   }

@@ -1,6 +1,6 @@
 import { type JsonObject, sameJson } from "../../../base/mod.ts";
+import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import type { HostPlanner } from "../host_plan/host_planner.ts";
-import type { ServiceSnapshot } from "../../services/items/items.ts";
 
 /**
  * What follows from the placements of a service, as a pass found it last. The parts of a pass ask for it in turn, and mostly nothing

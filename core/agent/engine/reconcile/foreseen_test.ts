@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../../base/mod.ts";
-import type { ServiceSnapshot } from "../../services/items/items.ts";
+import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { Foreseen } from "./foreseen.ts";
 
 /** A pass's snapshot, as far as it changes within one. */

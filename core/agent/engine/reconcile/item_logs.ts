@@ -3,9 +3,9 @@ import type { Step } from "../../../plan/mod.ts";
 import { type FoldedLine, foldLines } from "../../runtime/context/fold_lines.ts";
 import { pollUntilFound } from "../../runtime/context/poll_until_found.ts";
 import { refusedLog } from "../../runtime/context/refused_log.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** How many different lines are shown of something that failed, and how many are read for that. */
 const linesShown = 10;
@@ -24,10 +24,10 @@ interface LogStart {
 
 /** The logs of a service's items, each from the last start that was asked for: what was wrong before that is told no more. */
 export class ItemLogs {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #starts = new Map<string, LogStart>();
 
-  constructor(context: ReconcileContext) {
+  constructor(context: EngineContext) {
     this.#context = context;
   }
 

@@ -2,17 +2,16 @@ import { type JsonObject, type Problem, sameJson } from "../../../base/mod.ts";
 import type { Instance, ResourceId } from "../../../plan/mod.ts";
 import type { Item, ItemResponse } from "../../../plugin/mod.ts";
 import type { EndSpec, ObservedItem } from "../../../store/mod.ts";
-import { enterInstances } from "../host_plan/enter_instances.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import {
   type CheckPorts,
   type CheckResult,
   type HealthCheck,
   runCheck,
 } from "../../services/items/health.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
 import { leftOf, type LeftOnHosts, readLeft, withLeft } from "../../services/items/left_values.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
-import type { JobKeeper } from "../../features/tasks/jobs/job_keeper.ts";
 import { hostOfScripts, isOfScripts } from "../../services/state/edge_scripts.ts";
 import { isOpenToConnections, whyClosed } from "../../services/state/open_ports.ts";
 import { lookElsewhere } from "../../services/state/ports_elsewhere.ts";
@@ -25,9 +24,12 @@ import {
   type ServiceState,
 } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
+import type { EngineContext } from "../engine_context.ts";
+import type { HookChain } from "../hook_chain.ts";
+import type { ServiceHooks } from "../hooks.ts";
+import { enterInstances } from "../host_plan/enter_instances.ts";
 import type { ItemLogs } from "./item_logs.ts";
 import { failedProblem, type Observation, type ReadinessOptions, waitFor } from "./readiness.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 import type { Runs } from "./restarts/runs.ts";
 import { isPartOf } from "./tombstones.ts";
 
@@ -44,13 +46,13 @@ const activityKinds = /^(unit|process|container|pod|machine|domain):/;
  * that wait cost one call of their plugin.
  */
 export class ItemWatch {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #checks: ReadonlyMap<string, HealthCheck>;
   readonly #realisers: Realisers;
   readonly #enter: CheckPorts["enter"];
   readonly #runs: Runs;
   readonly #logs: ItemLogs;
-  readonly #jobs: Pick<JobKeeper, "tell">;
+  readonly #hooks: HookChain<ServiceHooks>;
   readonly #touched = new Set<string>();
   /** Items that were found ready since their last step. */
   readonly #wereReady = new Set<string>();
@@ -66,20 +68,20 @@ export class ItemWatch {
   #next:
     | { readonly ids: Set<string>; readonly looks: Promise<Map<string, Observation>> }
     | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(
-    context: ReconcileContext,
+    context: EngineContext,
     state: ServiceState,
     realisers: Realisers,
     checks: ReadonlyMap<string, HealthCheck>,
-    { runs, logs, jobs }: {
+    { runs, logs, hooks }: {
       readonly runs: Runs;
       readonly logs: ItemLogs;
-      readonly jobs: Pick<JobKeeper, "tell">;
+      readonly hooks: HookChain<ServiceHooks>;
     },
   ) {
-    this.#jobs = jobs;
+    this.#hooks = hooks;
     this.#context = context;
     this.#runs = runs;
     this.#logs = logs;
@@ -122,11 +124,11 @@ export class ItemWatch {
   look(ids: readonly string[]): Promise<Map<string, Observation>> {
     if (this.#next === undefined) {
       const batch = new Set<string>();
-      const looks = this.#last.then(() => {
+      const looks = this.#mutex.run(() => {
         this.#next = undefined;
         return this.#lookAt([...batch]);
       });
-      this.#last = looks.catch(() => {});
+
       this.#next = { ids: batch, looks };
     }
     for (const id of ids) this.#next.ids.add(id);
@@ -288,7 +290,9 @@ export class ItemWatch {
   /** A job is as its runs were, once it is there as its template says. It is to end: nobody waits for it to last. */
   #withJob({ id, properties, want }: Item, found: Observation): Observation {
     if (properties.job === undefined) return found;
-    const job = want === "running" && found.phase === "ready" ? this.#jobs.tell(id) : undefined;
+    const job = want === "running" && found.phase === "ready"
+      ? this.#hooks.first("jobStatus", id)
+      : undefined;
     return { ...found, ...job, runs: false };
   }
 
@@ -368,6 +372,7 @@ export class ItemWatch {
         resolve();
       };
       const stop = this.#context.bus.listen((each) => {
+        if (each.kind === "reconcile-all") done();
         if (each.kind === "unit" && (each.unit === undefined || names.has(each.unit))) done();
         if (each.kind === "observed" && sameJson(each.ref, this.#state.ref)) {
           this.#stateReadMs = -Infinity;

@@ -1,17 +1,17 @@
 import type { Item } from "../../../plugin/mod.ts";
-import { madeIn } from "../host_plan/former_items.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { isOfScripts, isWantedAnywhere } from "../../services/state/edge_scripts.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { madeIn } from "../host_plan/former_items.ts";
 
 /**
  * Returns the scripts of relationships that have run on this host, and that no relationship of the graph has any more. What they have done is
  * undone once the source has stopped, if it is to.
  */
 export async function leftScripts(
-  { catalog, own, planner }: Pick<ReconcileContext, "catalog" | "own" | "planner">,
+  { catalog, own, planner }: Pick<EngineContext, "catalog" | "own" | "planner">,
   { ref, graph, instances }: ServiceState,
   snapshot: ServiceSnapshot,
 ): Promise<readonly BuiltItem[]> {

@@ -1,10 +1,10 @@
 import type { ServiceState } from "../../services/state/service_state.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { isPartOf } from "./tombstones.ts";
 
 /** Whether an instance is to stay on its host as it runs, and to be nobody's but the administrator's. */
 export function isEjectedHere(
-  { host }: Pick<ReconcileContext, "host">,
+  { host }: Pick<EngineContext, "host">,
   each: ServiceState["instances"][number],
 ): boolean {
   return each.ejected === true && each.host === host;
@@ -15,7 +15,7 @@ export function isEjectedHere(
  * says that they are gone, and not the clean-up of what the state has no more. Doing it again is harmless.
  */
 export async function letGo(
-  context: Pick<ReconcileContext, "host" | "own">,
+  context: Pick<EngineContext, "host" | "own">,
   { instances, ref }: Pick<ServiceState, "instances" | "ref">,
 ): Promise<void> {
   const ejected = instances.filter(({ ejected }) => ejected);

@@ -5,14 +5,19 @@ import {
   type ServiceRef,
   toProblem,
 } from "../../../base/mod.ts";
-import type { Random } from "../../../ports/mod.ts";
-import { BootGate } from "./boot_gate.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import type { Signal } from "../../runtime/context/bus.ts";
+import { Backoff } from "../../runtime/controllers/backoff.ts";
+import {
+  afterMs,
+  type AnyController,
+  type ControllerTrigger,
+} from "../../runtime/controllers/controller.ts";
+import { type Delay, WorkQueue } from "../../runtime/controllers/work_queue.ts";
+import { runOfHint } from "../../runtime/members/hint_text.ts";
 import type { Hint } from "../../runtime/members/membership.ts";
-import type { IncomingMoves } from "../../features/data/moves/incoming_moves.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { BootGate } from "./boot_gate.ts";
 import { servicesElsewhere } from "./elsewhere.ts";
-import { Haste } from "./haste.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 import { ServiceWorker, type WorkersDeployer } from "./service_worker.ts";
 
 /** How many services are gone over at the same time. */
@@ -37,8 +42,7 @@ const resyncsPerPass = 10;
  */
 const resyncedHostsMax = 32;
 
-const backoffMinMs = 1_000;
-const backoffMaxMs = 60_000;
+const backoff = new Backoff(1_000, 60_000);
 
 interface Entry {
   readonly ref: ServiceRef;
@@ -47,18 +51,15 @@ interface Entry {
   running?: AbortController;
   /** Hosts that had news while the pass ran. Only at its end is it known which of them concern the service. */
   readonly heard: Set<string>;
-  isWanted: boolean;
-  isQueued: boolean;
   /** This host has nothing to do with it, as far as it was found unchanged since that was known. */
   isElsewhere: boolean;
   failures: number;
   /** How many passes in a row had nothing to do about something that is not ready. */
   lacks: number;
-  readonly haste: Haste;
   /** The generation that the last pass was about. */
   generation: number;
-  cancelTimer?: () => void;
-  cancelChecks?: () => void;
+  /** The schedule of the health checks between passes. Each pass replaces the object. */
+  checks?: { readonly everyMs: number };
   resyncs: number;
 }
 
@@ -67,76 +68,96 @@ interface Entry {
  * for (a retry, a held restart), and slowly in any case. Nothing happens while nothing happens.
  */
 export class Loop {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #deployer: WorkersDeployer;
-  readonly #isolation: Isolation;
-  readonly #random: Random;
-  readonly #incoming: Pick<IncomingMoves, "see" | "copied">;
   readonly #gate: BootGate;
   readonly #entries = new Map<string, Entry>();
-  readonly #queue: Entry[] = [];
-  readonly #idle: (() => void)[] = [];
-  #signal = AbortSignal.abort();
-  #busy = 0;
-  /** It is being seen to what comes before all starts; nothing else is begun meanwhile. */
-  #isBeginning = false;
-  #begun: Promise<void> = Promise.resolve();
+  readonly #passes: WorkQueue<ServiceRef>;
+  readonly #healthChecks: WorkQueue<ServiceRef>;
+  readonly #resyncs: WorkQueue;
+  /** The boot gate has to run, or to run again. No pass starts before that. */
+  #isGateDue = false;
+  #hasReadPlacements = false;
 
-  constructor(
-    context: ReconcileContext,
-    deployer: WorkersDeployer,
-    { isolation, random, incoming }: {
-      readonly isolation: Isolation;
-      readonly random: Random;
-      readonly incoming: Pick<IncomingMoves, "see" | "copied">;
-    },
-  ) {
+  constructor(context: EngineContext, deployer: WorkersDeployer) {
     this.#context = context;
     this.#deployer = deployer;
-    this.#isolation = isolation;
-    this.#random = random;
-    this.#incoming = incoming;
+    this.#resyncs = new WorkQueue(context.clock);
     this.#gate = new BootGate(context.files, context.options);
+    this.#passes = new WorkQueue(context.clock, formatServiceRef);
+    this.#healthChecks = new WorkQueue(context.clock, formatServiceRef);
   }
 
-  /** Runs until the signal is given and what was begun has ended. */
-  async run(signal: AbortSignal): Promise<void> {
-    this.#signal = signal;
-    await this.#remember();
-    const stopListening = this.#context.bus.listen((each) => {
-      if (each.kind === "graph") this.#wantNewer(each.ref);
-      if (each.kind === "ended") this.#want(each.ref);
-      if (each.kind === "reported") this.#wantConsumersOf(each.ref);
-      if (each.kind === "unit") this.#unitChanged(each.unit);
-    });
-    const stopHints = this.#context.membership.onHint((hint) => void this.#takeHint(hint));
-    const stopMoved = this.#context.membership.onMoved((host) => this.#wantUsersOf(host));
-    const stopLiveness = this.#context.membership.onChange((hosts) => this.#wantProxiesOf(hosts));
-    const stopLifted = this.#isolation.onLifted(() => void this.#begin());
-    signal.addEventListener("abort", () => this.#abortAll(), { once: true });
-    await this.#begin();
-    await this.#resync(signal);
-    stopListening();
-    stopLifted();
-    stopHints();
-    stopMoved();
-    stopLiveness();
-    await this.#begun;
-    for (const entry of this.#entries.values()) this.#clear(entry);
-    await this.#drained();
+  controllers(): AnyController[] {
+    const { bus, isolation, membership } = this.#context;
+    const onStartOrReconnect: ControllerTrigger = (enqueue) => {
+      const request = () => {
+        this.#isGateDue = true;
+        this.#passes.setPaused(true);
+        enqueue();
+      };
+      request();
+      return isolation.onLifted(request);
+    };
+    return [{
+      name: "boot-gate",
+      action: "find the services",
+      triggers: [onStartOrReconnect],
+      runsWhileIsolated: true,
+      reconcile: (_, signal) => this.#openGate(signal),
+    }, {
+      name: "services",
+      action: "go over a service",
+      queue: this.#passes,
+      concurrency: parallelMax,
+      triggers: [
+        () => bus.listen((signal) => this.#onSignal(signal)),
+        () => membership.onHint((hint) => void this.#takeHint(hint)),
+        () => membership.onMoved((host) => this.#wantUsersOf(host)),
+        () => membership.onChange((hosts) => this.#wantProxiesOf(hosts)),
+      ],
+      reconcile: (ref, signal) => this.#pass(this.#entry(ref), signal),
+    }, {
+      name: "health-checks",
+      action: "run the health checks",
+      queue: this.#healthChecks,
+      concurrency: Infinity,
+      runsWhileIsolated: true,
+      isDetached: true,
+      reconcile: (ref, signal) => this.#checkHealth(ref, signal),
+    }, {
+      name: "resync",
+      action: "look for services",
+      queue: this.#resyncs,
+      reconcile: (_, signal) => this.#resync(signal),
+    }];
+  }
+
+  #onSignal(signal: Signal): void {
+    switch (signal.kind) {
+      case "graph":
+        return this.#wantNewer(signal.ref);
+      case "ended":
+        return this.#want(signal.ref);
+      case "reconcile":
+        return this.#want(signal.ref, signal.reason === "move");
+      case "reconcile-all":
+        return this.#unitChanged(undefined);
+      case "reported":
+        return this.#wantConsumersOf(signal.ref);
+      case "unit":
+        return this.#unitChanged(signal.unit);
+    }
   }
 
   /**
    * Takes up the work after the host was away: what it may not run any more is stopped on it before anything is started, for all
    * services; then each is gone over that may have anything to do with this host.
    */
-  #begin(): Promise<void> {
-    if (!this.#isBeginning) this.#begun = this.#openGate();
-    return this.#begun;
-  }
-
-  async #openGate(): Promise<void> {
-    this.#isBeginning = true;
+  async #openGate(signal: AbortSignal): Promise<void> {
+    this.#isGateDue = false;
+    if (!this.#hasReadPlacements) await this.#remember();
+    this.#hasReadPlacements = true;
     let elsewhere: ReadonlyMap<string, number> = new Map();
     try {
       await this.#find();
@@ -147,58 +168,45 @@ export class Loop {
       );
       const isSameBoot = await this.#gate.isOpen();
       const stopper = async () => {
-        for (let entry = left.shift(); entry && !this.#signal.aborted; entry = left.shift()) {
+        for (let entry = left.shift(); entry && !signal.aborted; entry = left.shift()) {
           const { ref, worker } = entry;
-          await worker.beforeStarts(this.#signal, isSameBoot).catch((error) =>
+          await worker.beforeStarts(signal, isSameBoot).catch((error) =>
             this.#note(error, `stop what may not run here of service "${formatServiceRef(ref)}"`)
           );
         }
       };
       await Promise.all(Array.from({ length: parallelMax }, stopper));
       // While the state does not answer nobody knows what may run: the gate's own limit decides.
-      if (!this.#isolation.problem && !this.#signal.aborted) {
+      if (!this.#context.isolation.problem && !signal.aborted) {
         await this.#gate.open();
-        elsewhere = await servicesElsewhere(this.#context, this.#incoming);
+        elsewhere = await servicesElsewhere(this.#context);
       }
     } catch (error) {
       this.#note(error, "find the services");
-    } finally {
-      this.#isBeginning = false;
     }
     for (const [key, entry] of this.#entries) {
       const generation = elsewhere.get(key);
       if (generation === undefined) this.#want(entry.ref);
-      else if (!entry.running && !entry.isQueued) {
+      else if (!this.#passes.isActive(entry.ref)) {
         entry.isElsewhere = true;
         entry.generation = generation;
       }
     }
-    this.#next();
+    this.#passes.setPaused(this.#isGateDue);
+    this.#resyncs.addAfter(undefined, this.#resyncDelay());
   }
 
   /** Goes over the service as soon as may be; with `isNewer`, what is under way is left off. */
   #want(ref: ServiceRef, isNewer = false): void {
-    if (this.#signal.aborted) return;
     const entry = this.#entry(ref);
     if (isNewer) {
       entry.failures = entry.lacks = 0;
-      entry.haste.forget();
+      this.#passes.resetBackoff(ref);
     }
     entry.isElsewhere = false;
     entry.worker.noteNews();
-    if (entry.running) {
-      entry.isWanted = true;
-      if (isNewer) entry.running.abort();
-      return;
-    }
-    this.#enqueue(entry);
-  }
-
-  #enqueue(entry: Entry): void {
-    entry.cancelTimer?.();
-    if (!entry.isQueued) this.#queue.push(entry);
-    entry.isQueued = true;
-    this.#next();
+    this.#passes.add(entry.ref);
+    if (isNewer) entry.running?.abort();
   }
 
   /**
@@ -242,8 +250,16 @@ export class Loop {
   }
 
   /** Looks at once where another host says that there is something new; the state alone is believed. */
-  async #takeHint({ ref, generation, observer }: Hint): Promise<void> {
-    if (this.#signal.aborted || this.#isolation.problem) return;
+  async #takeHint(hint: Hint): Promise<void> {
+    const { bus, isolation, membership } = this.#context;
+    const { ref, generation, observer } = hint;
+    if (isolation.problem) return;
+    const run = runOfHint(hint);
+    if (run !== undefined) {
+      bus.publish({ kind: "run", ref, id: run });
+      // A host's name can have the same form.
+      if (!membership.list().some(({ id }) => id === observer)) return;
+    }
     const entry = this.#entries.get(formatServiceRef(ref));
     if (observer !== undefined) {
       this.#context.bus.publish({ kind: "observed", ref, host: observer });
@@ -265,10 +281,9 @@ export class Loop {
     const key = formatServiceRef(ref);
     let entry = this.#entries.get(key);
     if (entry === undefined) {
-      const worker = new ServiceWorker(this.#context, ref, this.#deployer, this.#incoming);
-      const not = { isWanted: false, isQueued: false, isElsewhere: false };
+      const worker = new ServiceWorker(this.#context, ref, this.#deployer);
       const counts = { failures: 0, lacks: 0, generation: 0, resyncs: 0 };
-      entry = { ref, worker, ...not, ...counts, haste: new Haste(), heard: new Set() };
+      entry = { ref, worker, isElsewhere: false, ...counts, heard: new Set() };
       this.#entries.set(key, entry);
     }
     return entry;
@@ -291,99 +306,85 @@ export class Loop {
     }
   }
 
-  #next(): void {
-    while (this.#busy < parallelMax && this.#queue.length > 0) {
-      if (this.#signal.aborted || this.#isolation.problem || this.#isBeginning) break;
-      const entry = this.#queue.shift()!;
-      entry.isQueued = false;
-      this.#busy++;
-      this.#pass(entry).finally(() => {
-        this.#busy--;
-        this.#next();
-        if (this.#busy === 0) { for (const resolve of this.#idle.splice(0)) resolve(); }
-      });
-    }
-  }
-
-  async #pass(entry: Entry): Promise<void> {
-    const controller = new AbortController();
-    entry.running = controller;
-    entry.isWanted = false;
-    this.#clear(entry);
+  async #pass(entry: Entry, shutdown: AbortSignal): Promise<Delay | undefined> {
+    const { ref, worker } = entry;
+    const running = entry.running = new AbortController();
+    const abort = () => running.abort();
+    shutdown.addEventListener("abort", abort);
+    entry.checks = undefined;
+    this.#healthChecks.remove(ref);
     try {
-      const result = await entry.worker.pass(controller.signal);
+      const result = await worker.pass(running.signal);
       entry.generation = result.generation;
       if (result.problems.length > 0) entry.failures++;
       else if (!result.isBusy) entry.failures = 0;
       entry.lacks = result.isLacking && result.problems.length === 0 ? entry.lacks + 1 : 0;
-      if (result.isGone) this.#entries.delete(formatServiceRef(entry.ref));
-      else this.#later(entry, result.problems, result.againMs);
-      const { checkEveryMs, isGone } = result;
-      if (checkEveryMs !== undefined && !isGone) this.#checkLater(entry, checkEveryMs);
+      if (result.isGone) return void this.#entries.delete(formatServiceRef(ref));
+      if (result.checkEveryMs !== undefined) {
+        entry.checks = { everyMs: result.checkEveryMs };
+        this.#healthChecks.addAfter(ref, { ms: result.checkEveryMs });
+      }
+      return this.#requeue(entry, result.problems, result.againMs);
     } catch (error) {
       entry.failures++;
-      this.#note(error, `go over service "${formatServiceRef(entry.ref)}"`);
-      this.#later(entry, [toProblem(error, "go over a service")], undefined);
+      this.#context.tallies.controllerFailures.add("services");
+      this.#note(error, `go over service "${formatServiceRef(ref)}"`);
+      return this.#requeue(entry, [toProblem(error, "go over a service")], undefined);
     } finally {
+      shutdown.removeEventListener("abort", abort);
       entry.running = undefined;
-      const hasMissedNews = entry.heard.values().some((host) => entry.worker.concerns(host));
+      const hasMissedStatus = entry.heard.values().some((host) => worker.concerns(host));
       entry.heard.clear();
-      if (entry.isWanted || entry.worker.hasMissedChange || hasMissedNews) this.#want(entry.ref);
+      if (worker.hasMissedChange || hasMissedStatus) this.#want(ref);
+      else if (this.#passes.isDirty(ref)) worker.noteNews();
     }
   }
 
-  #later(entry: Entry, problems: readonly Problem[], againMs: number | undefined): void {
-    const count = problems.length > 0 ? entry.failures : entry.lacks;
-    const backoffMs = Math.min(backoffMinMs * 2 ** (count - 1), backoffMaxMs);
-    const jitter = 0.75 + this.#random.next() / 2;
-    // A pause that was asked for may be long, and for the sake of something else.
-    const mostMs = count > 0 ? backoffMaxMs : Infinity;
-    const askedMs = againMs && Math.min(againMs, mostMs);
-    const delayMs = entry.haste.delayMs(askedMs ?? (count > 0 ? backoffMs * jitter : Infinity));
-    if (delayMs === Infinity) return;
-    const again = formatDurationMs(delayMs);
+  #requeue(
+    entry: Entry,
+    problems: readonly Problem[],
+    againMs: number | undefined,
+  ): Delay | undefined {
+    const { logger, random } = this.#context;
+    const attempts = problems.length > 0 ? entry.failures : entry.lacks;
+    if (attempts === 0) return afterMs(againMs);
+    // A requested delay may be long and have another purpose, so it must not postpone the retry beyond the longest backoff.
+    const ms = againMs === undefined
+      ? backoff.jitteredMs(attempts, random)
+      : Math.max(0, Math.min(againMs, backoff.maxMs));
     for (const { what } of problems) {
-      this.#context.logger.log("warning", what, { ...entry.ref, again });
+      logger.log("warning", what, { ...entry.ref, again: formatDurationMs(ms) });
     }
-    entry.cancelTimer = this.#after(delayMs, () => this.#enqueue(entry));
+    return { ms };
   }
 
-  #checkLater(entry: Entry, everyMs: number): void {
-    const cancel = this.#after(everyMs, async () => {
-      const isNews = await entry.worker.checkHealth(this.#signal).catch(() => true);
-      // A pass that began meanwhile sees to the checks itself, be it over by now or not.
-      if (entry.cancelChecks !== cancel) return;
-      if (isNews) this.#want(entry.ref);
-      else this.#checkLater(entry, everyMs);
-    });
-    entry.cancelChecks = cancel;
+  async #checkHealth(ref: ServiceRef, signal: AbortSignal): Promise<Delay | undefined> {
+    const entry = this.#entries.get(formatServiceRef(ref));
+    const checks = entry?.checks;
+    if (entry === undefined || checks === undefined) return;
+    const hasChanged = await entry.worker.checkHealth(signal).catch(() => true);
+    // A pass that began meanwhile schedules the checks itself.
+    if (entry.checks !== checks) return;
+    if (!hasChanged) return { ms: checks.everyMs };
+    this.#want(ref);
   }
 
-  #clear(entry: Entry): void {
-    entry.cancelTimer?.();
-    entry.cancelChecks?.();
-    entry.cancelTimer = entry.cancelChecks = undefined;
+  #resyncDelay(): Delay {
+    const byCountMs = this.#entries.size * 1_000 / resyncServicesPerSecond;
+    const spreadMs = resyncMinMs + this.#context.random.next() * (resyncMaxMs - resyncMinMs);
+    return { ms: Math.max(spreadMs, byCountMs) };
   }
 
-  /** Looks slowly for what nobody told us: services that others wrote, and what changed on the host by itself. */
-  async #resync(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      const byCountMs = this.#entries.size * 1_000 / resyncServicesPerSecond;
-      const spreadMs = resyncMinMs + this.#random.next() * (resyncMaxMs - resyncMinMs);
-      await this.#context.clock.sleep(Math.max(spreadMs, byCountMs), signal).catch(() => {});
-      if (signal.aborted || this.#isolation.problem) continue;
-      try {
-        await this.#find();
-      } catch (error) {
-        this.#note(error, "look for services");
-      }
-      const look = (entry: Entry) =>
-        this.#look(entry).catch((error) => this.#note(error, "look for changes"));
-      const left = [...this.#entries.values()];
-      while (left.length > 0 && !signal.aborted && !this.#isolation.problem) {
-        await Promise.all(left.splice(0, looksAtOnce).map(look));
-      }
+  /** Polls for changes whose notification was lost: graphs that other hosts wrote, and drift on this host. */
+  async #resync(signal: AbortSignal): Promise<Delay> {
+    await this.#find().catch((error) => this.#note(error, "look for services"));
+    const look = (entry: Entry) =>
+      this.#look(entry).catch((error) => this.#note(error, "look for changes"));
+    const left = [...this.#entries.values()];
+    while (left.length > 0 && !signal.aborted && !this.#context.isolation.problem) {
+      await Promise.all(left.splice(0, looksAtOnce).map(look));
     }
+    return this.#resyncDelay();
   }
 
   async #look(entry: Entry): Promise<void> {
@@ -418,22 +419,5 @@ export class Loop {
   #note(error: unknown, doing: string): void {
     const found = toProblem(error, doing);
     this.#context.logger.log("warning", found.what, { why: found.why });
-  }
-
-  #abortAll(): void {
-    for (const entry of this.#entries.values()) entry.running?.abort();
-  }
-
-  #drained(): Promise<void> {
-    if (this.#busy === 0) return Promise.resolve();
-    return new Promise((resolve) => this.#idle.push(resolve));
-  }
-
-  /** Calls back after a while, unless cancelled or the agent ends before. */
-  #after(durationMs: number, callback: () => void): () => void {
-    const cancelled = new AbortController();
-    const signal = AbortSignal.any([cancelled.signal, this.#signal]);
-    this.#context.clock.sleep(durationMs, signal).then(callback, () => {});
-    return () => cancelled.abort();
   }
 }

@@ -1,4 +1,6 @@
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { ServiceRef } from "../../../base/mod.ts";
+import { type Controller, onHeartbeat } from "../../runtime/controllers/controller.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** Comes before a table of nftables in what a port owns; see the plugin "firewall". */
 const tableMark = "rule:nftables:";
@@ -10,13 +12,13 @@ const commandMsMax = 5_000;
  * all the time. Where no port has a table, nothing is asked.
  */
 export async function tellLostTables(
-  { bus, own, processes }: Pick<ReconcileContext, "bus" | "own" | "processes">,
+  { bus, own, processes }: Pick<EngineContext, "bus" | "own" | "processes">,
 ): Promise<void> {
-  const made = new Set<string>();
+  const made = new Map<string, ServiceRef>();
   for (const ref of await own.ledger.services()) {
     for (const owned of (await own.ledger.of(ref)).values()) {
       for (const each of owned) {
-        if (each.startsWith(tableMark)) made.add(each.slice(tableMark.length));
+        if (each.startsWith(tableMark)) made.set(each.slice(tableMark.length), ref);
       }
     }
   }
@@ -25,8 +27,17 @@ export async function tellLostTables(
   const { exit, stdout } = await processes.run({ argv, timeoutMs: commandMsMax });
   if (exit !== 0) return;
   const there = new Set(stdout.split("\n").map((line) => line.trim().split(" ").at(-1)));
-  for (const table of made) {
-    // A name of systemd may have backslashes, which a table's cannot.
-    if (!there.has(table)) bus.publish({ kind: "unit", unit: table.replaceAll("/", "\\") });
-  }
+  for (const [table, ref] of made) if (!there.has(table)) bus.requestReconcile(ref, "firewall");
+}
+
+/** Checks the firewall rules every 20 s. */
+export function firewallController(context: EngineContext): Controller {
+  const beats = 10;
+  return {
+    name: "firewall",
+    action: "check the firewall rules",
+    triggers: [onHeartbeat(context.heartbeat, beats)],
+    retryDelay: { beats },
+    reconcile: () => tellLostTables(context),
+  };
 }

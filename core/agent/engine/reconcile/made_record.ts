@@ -1,10 +1,10 @@
 import { type JsonObject, type Problem, sameJson, toProblem } from "../../../base/mod.ts";
 import type { PlacementsSpec } from "../../../store/mod.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { type Made, madeIn } from "../host_plan/former_items.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 
-type Placements = ReturnType<ReconcileContext["own"]["placements"]>;
+type Placements = ReturnType<EngineContext["own"]["placements"]>;
 
 /** What is made of a generation, and with which plugins. */
 export interface Making {

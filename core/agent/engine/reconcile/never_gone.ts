@@ -1,5 +1,5 @@
 import { type Problem, problem } from "../../../base/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { ItemRecord } from "./item_records.ts";
 
 /** Returns what is wrong with a plugin that neither removes an item nor says that it is gone: its service would stay for ever. */

@@ -1,9 +1,9 @@
 import type { ServiceRef } from "../../../base/mod.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /** Notifies the other hosts, and the other services on this host, that this host has written a new status of a service. */
 export function notifyStatus(
-  { bus, host, membership }: Pick<ReconcileContext, "bus" | "host" | "membership">,
+  { bus, host, membership }: Pick<EngineContext, "bus" | "host" | "membership">,
   ref: ServiceRef,
   generation: number,
 ): void {

@@ -1,7 +1,7 @@
 import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts";
 import type { Item, Phase } from "../../../plugin/mod.ts";
 import type { EndSpec, HoldSpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 
 /** What a pass has found out about one item. */
 export interface Finding {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ObservedSpec } from "../../../store/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { observe } from "./observations.ts";
 
 /** Writes down one process that is ready, with this pid, as it was seen after `before`. */

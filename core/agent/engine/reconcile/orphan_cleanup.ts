@@ -2,16 +2,16 @@ import type { Problem, ServiceRef } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { PlacementsSpec } from "../../../store/mod.ts";
 import { freeOrphanedClaims } from "../../services/claims/free_claims.ts";
-import { dataAtRest } from "../../features/data/directories/data_marks.ts";
+import { dataAtRest } from "../../services/data/held_data.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
-import { executePlan } from "../execute/execute_plan.ts";
-import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { isOfScripts, isWantedAnywhere } from "../../services/state/edge_scripts.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { executePlan } from "../execute/execute_plan.ts";
+import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import type { MadeRecord } from "./made_record.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 
 /**
  * A service that the state does not have any more is believed to be gone after so long: a file server's listing may be stale for
@@ -41,7 +41,7 @@ interface Replacements {
  * The graph that would say how is not there: the host's own record says it.
  */
 export class OrphanCleanup {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #ref: ServiceRef;
   readonly #record: MadeRecord;
   #goneSinceMs: number | undefined;
@@ -49,7 +49,7 @@ export class OrphanCleanup {
   /** The newest generation of which no instance is known to run as another plugin has made it. */
   #settled = 0;
 
-  constructor(context: ReconcileContext, ref: ServiceRef, record: MadeRecord) {
+  constructor(context: EngineContext, ref: ServiceRef, record: MadeRecord) {
     this.#context = context;
     this.#ref = ref;
     this.#record = record;
@@ -217,12 +217,9 @@ export class OrphanCleanup {
         if (steps.length > 0 && after === undefined) continue;
         // Before the ledger lets go of it: a crash in between finds it again.
         if (kind === "instance" && (after ?? []).length === 0) {
-          await this.#context.secrets.remove(name);
-          await this.#context.trustedFiles.remove(name);
-          await this.#context.sockets.remove(name);
-          await this.#context.startFiles.remove(name);
+          await this.#context.hooks.run("removeOrphanFiles", name);
         }
-        if ((after ?? []).length === 0) await this.#context.staleFolders.beforeRelease(ref, [id]);
+        if ((after ?? []).length === 0) await this.#context.hooks.run("beforeRelease", ref, [id]);
         await this.#context.own.ledger.set(ref, [{ item: id, resources: after ?? [] }]);
         if ((after ?? []).length === 0) done.add(id);
       }

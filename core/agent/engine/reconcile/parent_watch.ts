@@ -1,9 +1,9 @@
 import { type ServiceRef, toProblem } from "../../../base/mod.ts";
-import { whyWithParent } from "../deploy/child_services.ts";
-import type { Deployer } from "../deploy/deployer.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import { whyWithParent } from "../deploy/child_services.ts";
+import type { Deployer } from "../deploy/deployer.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /**
  * A parent that is not there was deleted by a host that knew nothing of its children. It is believed after so long: what is restored
@@ -16,13 +16,13 @@ const absentMs = 60_000;
  * host died in the middle of it, or has an older version.
  */
 export class ParentWatch {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #deployer: Pick<Deployer, "delete">;
   #parent: ServiceRef | undefined;
   /** Since when (monotonic) there has been no such service. */
   #absentSinceMs: number | undefined;
 
-  constructor(context: ReconcileContext, deployer: Pick<Deployer, "delete">) {
+  constructor(context: EngineContext, deployer: Pick<Deployer, "delete">) {
     this.#context = context;
     this.#deployer = deployer;
   }

@@ -1,13 +1,13 @@
 import { problem, ProblemError, sameJson, type WaitReason } from "../../../base/mod.ts";
 import { type HostPlan, type Instance, stepText } from "../../../plan/mod.ts";
-import { DataMarks } from "../../features/data/directories/data_marks.ts";
-import type { Answers } from "../host_plan/host_planner.ts";
-import { itemsRendered } from "../host_plan/rendered_files.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { needingStopped } from "../../services/items/needing_stopped.ts";
-import { relocateData } from "../../features/data/restore/relocate_data.ts";
-import { restoreData } from "../../features/data/restore/restore_data.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { HookChain } from "../hook_chain.ts";
+import type { PassHooks } from "../hooks.ts";
+import type { Answers } from "../host_plan/recent_answers.ts";
+import { itemsRendered } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import { neverGone } from "./never_gone.ts";
 import { provideFiles, removeFiles } from "./pass_files.ts";
@@ -17,10 +17,9 @@ import { PassReport } from "./pass_report.ts";
 import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
 import { PlanRun } from "./plan_run.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 import { Restarts } from "./restarts/restarts.ts";
-import { withoutVainStarts } from "./starts_in_vain.ts";
 import { StartNotes } from "./start_notes.ts";
+import { withoutVainStarts } from "./starts_in_vain.ts";
 
 /** When a pass is repeated because the service changed while it ran. */
 const changedAgainMs = 1_000;
@@ -39,11 +38,11 @@ export class Pass {
   readonly #restarts: Restarts;
   readonly #planner: PassPlanner;
   readonly #run: PlanRun;
-  #marks!: DataMarks;
+  readonly #hooks = new HookChain<PassHooks>();
   #plan: HostPlan | undefined;
 
   constructor(
-    context: ReconcileContext,
+    context: EngineContext,
     memory: PassMemory,
     subject: PassSubject,
     signal: AbortSignal,
@@ -51,7 +50,7 @@ export class Pass {
     const state = new PassState(context, memory, subject, signal);
     this.#state = state;
     this.#starts = new StartNotes(context, memory, subject);
-    this.#notes = new PassNotes(context, subject, state, () => this.#marks.holds);
+    this.#notes = new PassNotes(context, subject, state, () => this.#hooks.call("heldData").flat());
     this.#restarts = new Restarts(state, this.#starts);
     this.#planner = new PassPlanner(state, this.#restarts);
     this.#run = new PlanRun(state, this.#restarts, this.#starts, this.#notes);
@@ -65,13 +64,14 @@ export class Pass {
   }
 
   async run(): Promise<PassResult> {
-    this.#marks = await DataMarks.of(this.#state.context, this.#state.subject.state);
+    const { context, memory, subject } = this.#state;
+    this.#hooks.all.push(...await context.hooks.run("forPass", subject.state));
     this.#starts.resume();
-    await this.#restoreData();
+    await this.#beforeObserve();
     await this.#lookAtWhatIsThere();
     await this.#settleJobs();
     this.#run.leave(this.#state.subject.waiting ?? new Map());
-    await this.#bindData(this.#state.items.filter(({ item }) => this.#hasRun(item.id)));
+    await this.#beforeStart(this.#state.items.filter(({ item }) => this.#hasRun(item.id)));
     await provideFiles(this.#state);
     this.#restarts.findUnwell();
     let isDone = false;
@@ -82,18 +82,17 @@ export class Pass {
     else this.#tellNeverGone();
     await this.#lookAtTheRest();
     await removeFiles(this.#state, this.#plan);
-    const { own } = this.#state.context;
-    await this.#marks.settle(await own.ledger.of(this.#state.subject.state.ref));
+    await this.#hooks.run("afterPass");
     const written = await new PassReport(this.#state, {
       plan: this.#plan,
       isNoted,
-      holds: this.#marks.holds,
+      holds: this.#hooks.call("heldData").flat(),
     }).write();
     if (written.againMs !== undefined) this.#state.again(written.againMs);
     const busy = this.#state.records.all("busy");
     if (this.#state.isInTurn) {
       const hasActed = this.#state.watch.touched().some((id) => !busy.has(id));
-      const { memory } = this.#state;
+
       memory.vainLooks = hasActed ? 0 : memory.vainLooks + 1;
       this.#state.again(this.#state.turns.againMs({ hasActed, isBusy: busy.size > 0 }));
     }
@@ -101,8 +100,9 @@ export class Pass {
     if (this.#state.items.some(({ item }) => hasPodmanHealth(item.id, this.#state.attributes))) {
       this.#state.again(podmanHealthPollMs);
     }
-    const jobsMs = this.#state.memory.jobs.againMs;
-    if (jobsMs !== undefined) this.#state.again(jobsMs);
+    for (const delayMs of memory.hooks.call("requeueAfterMs")) {
+      if (delayMs !== undefined) this.#state.again(delayMs);
+    }
     const { againMs, generation } = this.#state;
     return { ...written, generation, againMs, isBusy: busy.size > 0 };
   }
@@ -160,49 +160,38 @@ export class Pass {
 
   /** Decides which jobs are to run, by how they were found. */
   async #settleJobs(): Promise<void> {
-    const { jobs } = this.#state.memory;
+    const { hooks } = this.#state.memory;
+    const statusOf = (id: string) => hooks.first("jobStatus", id);
     const hasJobs = this.#state.items.some(({ item }) => item.properties.job !== undefined);
-    if (!hasJobs && jobs.orders.size === 0) return;
+    if (!hasJobs && !hooks.first("jobOrders")?.size) return;
     const snapshot = await this.#state.snapshot();
     this.#state.update(snapshot);
     const seen = this.#state.items.map(({ item }) => item.id).filter((id) =>
       this.#state.records.has(id, "observation")
     );
-    const before = new Map(seen.map((id) => [id, jobs.tell(id)]));
-    const againMs = await jobs.settle(snapshot, this.#state.items);
-    if (againMs !== undefined) this.#state.again(againMs);
-    await this.#state.lookAt(seen.filter((id) => !sameJson(before.get(id), jobs.tell(id))));
+    const before = new Map(seen.map((id) => [id, statusOf(id)]));
+    for (const delayMs of await hooks.run("afterObserve", snapshot, this.#state.items)) {
+      if (delayMs !== undefined) this.#state.again(delayMs);
+    }
+    await this.#state.lookAt(seen.filter((id) => !sameJson(before.get(id), statusOf(id))));
     for (const id of seen) {
       const { observation } = this.#state.records.of(id);
-      if (observation === undefined || jobs.tell(id)?.phase !== "failed") continue;
+      if (observation === undefined || statusOf(id)?.phase !== "failed") continue;
       this.#state.records.of(id).problem = await this.#state.watch.failed(id, observation);
     }
   }
 
-  async #restoreData(): Promise<void> {
-    const { instances } = this.#state.subject.snapshot;
-    if (!this.#marks.hasAny && !instances.some(({ restores }) => restores !== undefined)) return;
-    const found = await restoreData(
-      this.#state.context,
-      await this.#state.snapshot(),
-      this.#marks,
-      this.#state.signal,
-    );
-    const lost = await relocateData(
-      this.#state.context,
-      await this.#state.snapshot(),
-      this.#marks,
-      this.#state.signal,
-    );
-    for (const [id, each] of [...found, ...lost]) {
-      this.#state.records.of(id).problem = each;
-      if (each.code === "AGENT_DATA_MISSING") this.#state.records.of(id).held = reasonOf(each);
+  async #beforeObserve(): Promise<void> {
+    const { records, signal } = this.#state;
+    const results = await this.#hooks.run("beforeObserve", () => this.#state.snapshot(), signal);
+    for (const { item, problem: found, isHeld } of results.flat()) {
+      records.of(item).problem = found;
+      if (isHeld) records.of(item).held = reasonOf(found);
     }
   }
 
-  /** Has what these items write stay with them, from now on. */
-  #bindData(items: readonly BuiltItem[]): Promise<void> {
-    return this.#marks.bind(new Set(items.map(({ item }) => item.id)), this.#pathOf);
+  async #beforeStart(items: readonly BuiltItem[]): Promise<void> {
+    await this.#hooks.run("beforeStart", new Set(items.map(({ item }) => item.id)), this.#pathOf);
   }
 
   readonly #pathOf = (directory: string): string | undefined => {
@@ -210,9 +199,9 @@ export class Pass {
     return typeof path === "string" ? path : undefined;
   };
 
-  /** Checks the disks again just before a start: a disk can be unmounted while the start waits for earlier steps. */
-  async #checkDisks(item: string): Promise<void> {
-    const found = await this.#marks.unmounted(item, this.#pathOf);
+  /** Runs immediately before a start step, because a disk can be unmounted while the start waits for earlier steps. */
+  async #checkStart(item: string): Promise<void> {
+    const found = (await this.#hooks.run("checkStart", item, this.#pathOf)).find(Boolean);
     if (found !== undefined) throw new ProblemError(found);
   }
 
@@ -224,7 +213,7 @@ export class Pass {
   /** Plans, and executes what is planned. Returns whether nothing is left to do. */
   async #round(): Promise<boolean> {
     const snapshot = await this.#state.snapshot();
-    const found = await this.#planner.planWithData(snapshot, this.#marks, this.#pathOf);
+    const found = await this.#planner.planWithData(snapshot, this.#hooks, this.#pathOf);
     const { items, answers } = found;
     const plan = withoutVainStarts(found.plan, items, (id) => this.#state.serves(id));
     this.#state.update(snapshot, items);
@@ -235,14 +224,14 @@ export class Pass {
     const starting = new Set(
       plan.steps.filter(({ gate }) => gate === "start").map(({ item }) => item),
     );
-    await this.#bindData(items.filter(({ item }) => starting.has(item.id)));
-    if (await this.#marks.isOutdated(starting)) {
+    await this.#beforeStart(items.filter(({ item }) => starting.has(item.id)));
+    if ((await this.#hooks.run("isOutdated", starting)).includes(true)) {
       this.#state.again(changedAgainMs);
       return true;
     }
     if (this.#state.endings.isNews()) await this.#notes.tellEndings();
     await this.#tellRepairs(plan);
-    const result = await this.#run.execute(plan, (item) => this.#checkDisks(item));
+    const result = await this.#run.execute(plan, (item) => this.#checkStart(item));
     await this.#run.settle(plan, result);
     return ![...result.outcomes.values()].some((each) => each.kind === "done");
   }
@@ -277,7 +266,8 @@ export class Pass {
     const outdated = new Set(before.items.filter((each) => each.outdated).map(({ id }) => id));
     const opened = this.#state.portsToOpen();
     for (const { item, do: effect } of plan.steps) {
-      const isNew = "write" in effect && !this.#state.context.startFiles.has(effect.write.path) &&
+      const isNew = "write" in effect &&
+        !this.#state.context.hooks.call("ownsFile", effect.write.path).includes(true) &&
         !this.#state.records.has(item, "isRepaired") && !outdated.has(item) &&
         !rendered.has(item) && !opened.has(item) &&
         this.#state.memory.runs.ends(item) === 0;

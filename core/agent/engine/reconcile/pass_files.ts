@@ -1,5 +1,4 @@
 import type { HostPlan } from "../../../plan/mod.ts";
-import { findHolding } from "../../features/security/trust/find_holding.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 
@@ -8,19 +7,13 @@ export async function provideFiles(state: PassState): Promise<void> {
   const items = state.items.filter(({ item: { kind, want } }) =>
     kind === "instance" && want !== "absent"
   );
-  const { secrets, sockets, trustedFiles } = state.context;
-  const holding = findHolding(state.context, state.subject.state);
-  const problems = [
-    ...await secrets.provide(items.map(({ item }) => item)),
-    ...await trustedFiles.provide(items, holding),
-    ...await sockets.provide(items),
-  ];
-  await state.context.dataAccess.updateModes(items.map(({ item }) => item));
-  const againMs = trustedFiles.againMs(items);
-  if (againMs !== undefined) state.again(againMs);
-  for (const [id, found] of problems) {
-    state.records.of(id).problem = found;
-    state.records.of(id).held = reasonOf(found);
+  const results = await state.context.hooks.run("provideFiles", items, state.subject.state);
+  // If several features have a problem with an item, the first feature's problem is reported.
+  for (const { problems, requeueAfterMs } of results.toReversed()) {
+    if (requeueAfterMs !== undefined) state.again(requeueAfterMs);
+    for (const [id, problem] of problems) {
+      Object.assign(state.records.of(id), { problem, held: reasonOf(problem) });
+    }
   }
 }
 
@@ -33,11 +26,7 @@ export async function removeFiles(state: PassState, plan: HostPlan | undefined):
     kind === "instance" && want === "absent" && !staying.has(name) && !busy.has(id) &&
     state.records.has(id, "answer") && !state.records.has(id, "held")
   );
-  const { secrets, sockets, trustedFiles } = state.context;
-  for (const { name } of gone) await trustedFiles.remove(name);
-  const problems = [
-    ...await secrets.provide(gone),
-    ...await sockets.provide(gone.map((item) => ({ item }))),
-  ];
-  for (const [id, found] of problems) state.records.of(id).problem = found;
+  for (const problems of (await state.context.hooks.run("releaseFiles", gone)).toReversed()) {
+    for (const [id, problem] of problems) state.records.of(id).problem = problem;
+  }
 }

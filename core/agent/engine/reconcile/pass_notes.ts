@@ -2,12 +2,13 @@ import type { JsonObject, WaitReason } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { HoldSpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
+import type { EngineContext } from "../engine_context.ts";
 import type { Endings } from "./draining/endings.ts";
 import type { ItemWatch } from "./item_watch.ts";
 import { notifyStatus } from "./notify_status.ts";
 import { isFailing } from "./observations.ts";
 import type { PassSubject } from "./pass_types.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 
 /** What changes sooner than that is not worth a write. */
 const writeEveryMs = 5_000;
@@ -21,7 +22,7 @@ const passEndsMs = 50;
  * end.
  */
 export class PassNotes {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #subject: PassSubject;
   readonly #watch: ItemWatch;
   readonly #holds: () => readonly HoldSpec[];
@@ -29,12 +30,12 @@ export class PassNotes {
   readonly #notes = new Map<string, ObservedItem>();
   readonly #over = new AbortController();
   readonly #followed: Promise<void>[] = [];
-  #writing: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #writtenMs = -Infinity;
   #isWritten = false;
 
   constructor(
-    context: ReconcileContext,
+    context: EngineContext,
     subject: PassSubject,
     { endings, watch }: { readonly endings: Pick<Endings, "entries">; readonly watch: ItemWatch },
     holds: () => readonly HoldSpec[],
@@ -91,7 +92,7 @@ export class PassNotes {
   async settle(): Promise<boolean> {
     this.#over.abort();
     await Promise.all(this.#followed);
-    await this.#writing;
+    await this.#mutex.idle();
     return this.#isWritten;
   }
 
@@ -128,7 +129,7 @@ export class PassNotes {
   #write(): Promise<void> {
     this.#writtenMs = this.#context.clock.monotonicMs();
     // That it cannot be written is said by the pass itself.
-    return this.#writing = this.#writing.then(() => this.#writeNotes()).catch(() => {});
+    return this.#mutex.run(() => this.#writeNotes()).catch(() => {});
   }
 
   async #writeNotes(): Promise<void> {

@@ -1,7 +1,8 @@
-import type { DataMarks, PathOf } from "../../features/data/directories/data_marks.ts";
-import { itemsChanged } from "../host_plan/rendered_files.ts";
-import type { ServiceSnapshot } from "../../services/items/items.ts";
+import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { needingStopped } from "../../services/items/needing_stopped.ts";
+import type { HookChain } from "../hook_chain.ts";
+import type { PassHooks, PathOf } from "../hooks.ts";
+import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 import type { Restarts } from "./restarts/restarts.ts";
@@ -24,11 +25,11 @@ export class PassPlanner {
   }
 
   /** Plans without what would begin anew, as what it has written is not there. */
-  async planWithData(snapshot: ServiceSnapshot, marks: DataMarks, pathOf: PathOf) {
+  async planWithData(snapshot: ServiceSnapshot, hooks: HookChain<PassHooks>, pathOf: PathOf) {
     const planned = await this.#planWithoutEnded(snapshot);
-    const missing = await marks.missing(
-      new Set(planned.plan.steps.map(({ item }) => item)),
-      pathOf,
+    const changing = new Set(planned.plan.steps.map(({ item }) => item));
+    const missing = new Map(
+      (await hooks.run("holdReasons", changing, pathOf)).flatMap((each) => [...each]),
     );
     if (missing.size === 0) return planned;
     for (const [id, found] of missing) this.#state.records.of(id).problem = found;

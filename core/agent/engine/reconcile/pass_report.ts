@@ -1,19 +1,19 @@
 import { lowerFirst, type Problem, toProblem } from "../../../base/mod.ts";
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { EndSpec, HoldSpec, ObservedSpec } from "../../../store/mod.ts";
-import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
+import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import { type ServiceState, settlementOf } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import type { ItemRecords } from "./item_records.ts";
+import { notifyStatus } from "./notify_status.ts";
 import { type Finding, observe, type PhaseChange } from "./observations.ts";
 import { ownedNow } from "./owned_now.ts";
-import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
 import type { PassState } from "./pass_state.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
 import { rememberPass } from "./remember_pass.ts";
-import { notifyStatus } from "./notify_status.ts";
 import { Setbacks } from "./rolling_update/setbacks.ts";
 import { staleConfiguration } from "./stale_configuration.ts";
 import { runningReplaced, stillThere } from "./still_there.ts";
@@ -28,7 +28,7 @@ const staleRetryMs = 30_000;
 /** Writes down what a pass has found out, acknowledges what is gone, and says what happened. */
 export class PassReport {
   readonly #state: PassState;
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #subject: PassSubject;
   readonly #records: ItemRecords;
   readonly #memory: PassMemory;

@@ -1,10 +1,10 @@
 import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts";
 import { Steadiness } from "../../../mesh/mod.ts";
 import type { Happening } from "../../runtime/context/happenings.ts";
-import { readHealthChecks } from "../../services/items/health.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { remoteReplicas } from "../../services/items/find_elsewhere.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
+import { readHealthChecks } from "../../services/items/health.ts";
 import {
   isEnding,
   isOut,
@@ -12,18 +12,18 @@ import {
   runningPhases,
   type ServiceState,
 } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { Endings } from "./draining/endings.ts";
 import { FencedInstances } from "./fenced_instances.ts";
 import { Foreseen } from "./foreseen.ts";
 import { ItemRecords } from "./item_records.ts";
 import { ItemWatch } from "./item_watch.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 import { Turns } from "./rolling_update/turns.ts";
 
 /** What the parts of one pass over a service share. */
 export class PassState {
-  readonly context: ReconcileContext;
+  readonly context: EngineContext;
   readonly memory: PassMemory;
   readonly subject: PassSubject;
   readonly signal: AbortSignal;
@@ -47,7 +47,7 @@ export class PassState {
   againMs: number | undefined;
 
   constructor(
-    context: ReconcileContext,
+    context: EngineContext,
     memory: PassMemory,
     subject: PassSubject,
     signal: AbortSignal,
@@ -99,7 +99,7 @@ export class PassState {
     const unwell = new Set(this.records.all("unwell").keys());
     const damped = { steadiness: this.#steadiness, elsewhere: this.#elsewhere };
     const seen = { state: this.endings.seen, failed: this.#findFailed, ...damped };
-    const { orders: jobs } = this.memory.jobs;
+    const jobs = this.memory.hooks.first("jobOrders");
     const found = { attributes: this.attributes, owned, unwell, jobs, ...seen };
     return await this.foreseen.of({ ...this.subject.snapshot, ...found });
   }

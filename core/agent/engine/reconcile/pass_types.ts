@@ -2,13 +2,14 @@ import type { Problem } from "../../../base/mod.ts";
 import type { Steadiness } from "../../../mesh/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
 import type { OldClaim } from "../../services/claims/free_claims.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import type { CheckResult, HealthCheck } from "../../services/items/health.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
-import type { JobKeeper } from "../../features/tasks/jobs/job_keeper.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
+import type { HookChain } from "../hook_chain.ts";
+import type { ServiceHooks } from "../hooks.ts";
 import type { CheckHistory } from "./check_history.ts";
-import type { ItemLogs } from "./item_logs.ts";
 import type { EndingMemory } from "./draining/endings.ts";
+import type { ItemLogs } from "./item_logs.ts";
 import type { RestartBackoff } from "./restarts/restart_backoff.ts";
 import type { Runs } from "./restarts/runs.ts";
 import type { TurnMemory } from "./rolling_update/turns.ts";
@@ -45,7 +46,7 @@ export interface PassMemory extends TurnMemory, EndingMemory {
   readonly backoff: RestartBackoff;
   readonly checked: CheckHistory;
   readonly runs: Runs;
-  readonly jobs: JobKeeper;
+  readonly hooks: HookChain<ServiceHooks>;
   /** Flap damping for the replicas that rendered files list, by the name of their service. */
   readonly steadiness: Map<string, Steadiness>;
   readonly logs: ItemLogs;

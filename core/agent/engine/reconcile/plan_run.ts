@@ -3,18 +3,18 @@ import { type HostPlan, isLasting, type Step, stepText } from "../../../plan/mod
 import { timeText } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
-import type { ExecutionResult, StepOutcome } from "../execute/execute.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { isUnderWay } from "../execute/execution.ts";
+import type { ExecutionResult, StepOutcome } from "../execute/executor.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassNotes } from "./pass_notes.ts";
 import { wasReady } from "./pass_report.ts";
 import type { PassState } from "./pass_state.ts";
 import type { Restarts } from "./restarts/restarts.ts";
-import type { StartFacts, StartNotes } from "./start_notes.ts";
 import { busyEveryMs } from "./rolling_update/turns.ts";
+import type { StartFacts, StartNotes } from "./start_notes.ts";
 
 /** Carries out the plans of a pass, tells of it, and waits until what was started is ready or has failed. */
 export class PlanRun {
@@ -234,9 +234,9 @@ export class PlanRun {
         ? [{ item, resources }]
         : [];
     });
-    const { context: { own, staleFolders }, subject: { state: { ref } } } = this.#state;
+    const { context: { hooks, own }, subject: { state: { ref } } } = this.#state;
     const released = struck.filter(({ resources }) => resources.length === 0);
-    await staleFolders.beforeRelease(ref, released.map(({ item }) => item));
+    await hooks.run("beforeRelease", ref, released.map(({ item }) => item));
     await own.ledger.set(ref, struck);
   }
 

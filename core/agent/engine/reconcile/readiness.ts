@@ -10,6 +10,7 @@ import {
 import type { ResourceId } from "../../../plan/mod.ts";
 import type { ItemResponse, Phase } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
+import { Backoff } from "../../runtime/controllers/backoff.ts";
 
 /** How one item was found. */
 export interface Observation {
@@ -120,7 +121,7 @@ export async function waitFor(
     const isLasting = lasts.length === waiting.length;
     const lookInMs = isLasting ? Math.max(...lasts) : Math.min(pauseMs, ...lasts);
     await pause(lookInMs, options, signal);
-    pauseMs = Math.min(pauseMs * 2, pauseMaxMs);
+    pauseMs = new Backoff(0, pauseMaxMs).nextMs(pauseMs);
   }
   return undefined;
 }

@@ -1,21 +1,21 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import { followsOf, type Instance, otherNodesIn } from "../../../plan/mod.ts";
-import { bootChecks } from "./boot_gate.ts";
-import { dataAtRest, DataMarks } from "../../features/data/directories/data_marks.ts";
-import type { Deployer } from "../deploy/deployer.ts";
-import { rollBackFailedUpdate } from "../deploy/rollbacks.ts";
+import { dataAtRest } from "../../services/data/held_data.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { isOpenToOthers } from "../../services/items/find_callers.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../services/items/items.ts";
-import type { IncomingMoves } from "../../features/data/moves/incoming_moves.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
-import { isTrustedByOthers } from "../../services/state/trusted_ends.ts";
-import { JobKeeper } from "../../features/tasks/jobs/job_keeper.ts";
 import {
   isAsWanted,
   readServiceState,
   type ServiceState,
 } from "../../services/state/service_state.ts";
+import { isTrustedByOthers } from "../../services/state/trusted_ends.ts";
+import type { Deployer } from "../deploy/deployer.ts";
+import { rollBackFailedUpdate } from "../deploy/rollbacks.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { HookChain } from "../hook_chain.ts";
+import { bootChecks } from "./boot_gate.ts";
 import { bringFirst } from "./bring_first.ts";
 import { CheckHistory } from "./check_history.ts";
 import { ItemLogs } from "./item_logs.ts";
@@ -23,15 +23,14 @@ import { leftScripts } from "./left_scripts.ts";
 import { isEjectedHere, letGo } from "./let_go.ts";
 import { MadeRecord } from "./made_record.ts";
 import { OrphanCleanup } from "./orphan_cleanup.ts";
-import { Pass } from "./pass.ts";
-import type { PassMemory, PassResult } from "./pass_types.ts";
 import { ParentWatch } from "./parent_watch.ts";
+import { Pass } from "./pass.ts";
 import { soonest } from "./pass_report.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
+import type { PassMemory, PassResult } from "./pass_types.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
 import { Runs } from "./restarts/runs.ts";
-import { isWantedOn } from "./tombstones.ts";
 import { Trials } from "./rolling_update/trials.ts";
+import { isWantedOn } from "./tombstones.ts";
 
 /** What passes ask of the part of the agent that writes new generations. */
 export type WorkersDeployer = Pick<
@@ -44,9 +43,8 @@ export type WorkersDeployer = Pick<
  * between them is here, and all of it can be lost: after a restart of the agent the state and the ledger say enough.
  */
 export class ServiceWorker {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #ref: ServiceRef;
-  readonly #incoming: Pick<IncomingMoves, "see">;
   readonly #memory: PassMemory;
   readonly #made: MadeRecord;
   readonly #orphans: OrphanCleanup;
@@ -57,14 +55,13 @@ export class ServiceWorker {
   readonly #parent: ParentWatch;
 
   constructor(
-    context: ReconcileContext,
+    context: EngineContext,
     ref: ServiceRef,
     deployer: WorkersDeployer,
-    incoming: Pick<IncomingMoves, "see">,
   ) {
     this.#context = context;
     this.#ref = ref;
-    this.#incoming = incoming;
+
     this.#made = new MadeRecord(() => context.own.placements(ref));
     this.#orphans = new OrphanCleanup(context, ref, this.#made);
     this.#parent = new ParentWatch(context, deployer);
@@ -79,7 +76,7 @@ export class ServiceWorker {
       backoff: new RestartBackoff(),
       checked: new CheckHistory(),
       runs,
-      jobs: new JobKeeper(context, ref),
+      hooks: new HookChain(context.hooks.call("forService", ref)),
       steadiness: new Map(),
       logs: new ItemLogs(context),
       trials: new Trials(runs),
@@ -104,7 +101,7 @@ export class ServiceWorker {
   /** Notes that a unit has changed. Returns whether it is one of this service's, as far as its passes know. */
   noteChange(unit: string): boolean {
     const isOwn = this.#memory.names.has(unit);
-    if (isOwn) this.#memory.jobs.noteChange(unit);
+    if (isOwn) this.#memory.hooks.call("onUnitChanged", unit);
     if (isOwn) this.#memory.changed.add(unit);
     return isOwn;
   }
@@ -156,11 +153,11 @@ export class ServiceWorker {
 
   /** Goes over the service once. Nothing new is begun after the signal. */
   async pass(signal: AbortSignal): Promise<PassResult> {
-    const { clock, host, lasting, membership, restore, store } = this.#context;
+    const { clock, hooks, host, lasting, membership, store } = this.#context;
     const begunMs = clock.monotonicMs();
     this.#memory.changed.clear();
     const state = await readServiceState(store, this.#ref, membership);
-    await restore.verify(state);
+    await hooks.run("verifyState", state);
     const parentMs = await this.#parent.look(state);
     // Before anything is planned: what a command has left when it was ended is there then.
     const isGoing = (item: string): boolean => !isWantedOn(host, item, state.instances);
@@ -169,8 +166,7 @@ export class ServiceWorker {
       if (state.asked !== undefined) return { generation: 0, problems: [], againMs: parentMs };
       const left = await this.#orphans.remove(state, () => [], signal);
       // A later service of this name would wait for what this one had.
-      const marks = await DataMarks.of(this.#context, state);
-      await marks.settle(await this.#context.own.ledger.of(this.#ref));
+      await new HookChain(await hooks.run("forPass", state)).run("afterPass");
       return {
         generation: 0,
         ...left,
@@ -183,14 +179,16 @@ export class ServiceWorker {
     this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
     this.#isOpen = isOpenToOthers(state.graph.spec.clout) ||
       isTrustedByOthers(state.graph.spec.clout);
-    this.#incoming.see(state);
+    hooks.call("onService", state);
     await letGo(this.#context, state);
-    const stopped = this.#context.outgoing.stopped(this.#ref);
+    const stopped = hooks.call("stoppedInstances", this.#ref);
     const current = await currentSnapshot(this.#context, state);
     const instances = current.instances.filter(({ ejected }) => !ejected);
     const wanted = without(
       { ...current, instances },
-      state.instances.filter(({ id, host }) => host === this.#context.host && stopped.ids.has(id)),
+      state.instances.filter(({ id, host }) =>
+        host === this.#context.host && stopped.some(({ ids }) => ids.has(id))
+      ),
     );
     const left = await leftScripts(this.#context, state, wanted);
     const snapshot = left.length > 0 ? { ...wanted, left } : wanted;
@@ -217,7 +215,7 @@ export class ServiceWorker {
     const pass = new Pass(this.#context, this.#memory, subject, signal);
     const result = await pass.run();
     if (!signal.aborted) {
-      stopped.seen();
+      for (const each of stopped) each.seen();
       lasting.forget(this.#ref, begunMs);
     }
     // What still runs as its former type is known by what was written down before.
@@ -238,11 +236,11 @@ export class ServiceWorker {
    * is left to the next pass.
    */
   async beforeStarts(signal: AbortSignal, isSameBoot: boolean): Promise<void> {
-    const { host, membership, own, planner, secrets, store } = this.#context;
+    const { hooks, host, membership, own, planner, store } = this.#context;
     const ledger = await own.ledger.of(this.#ref);
     if (![...ledger.values()].some((owned) => owned.length > 0)) return;
     const state = await readServiceState(store, this.#ref, membership);
-    await this.#context.restore.verify(state);
+    await hooks.run("verifyState", state);
     if (state.graph === undefined) return;
     // What was ejected while the host was away starts as it did.
     if (state.instances.some((each) => isEjectedHere(this.#context, each))) return;
@@ -266,14 +264,11 @@ export class ServiceWorker {
       };
       await new Pass(this.#context, this.#memory, subject, signal).stopBarred(barred);
     }
-    if (hasSecrets) {
-      const items = planner.items(snapshot).map(({ item }) => item);
-      await secrets.provide(
-        items.filter(({ kind, id }) =>
-          kind === "instance" && !barred.some((each) => each.id === id)
-        ),
-      );
-    }
+    if (!hasSecrets) return;
+    const starting = planner.items(snapshot).map(({ item }) => item).filter(({ kind, id }) =>
+      kind === "instance" && !barred.some((each) => each.id === id)
+    );
+    await hooks.run("provideSecrets", starting);
   }
 
   /** Returns what would begin anew here, as its data is not there: its disk may not be mounted. */
@@ -284,9 +279,9 @@ export class ServiceWorker {
       each.host === host && each.want === "running" &&
       followsOf(vertexes.get(each.vertex)!) === undefined
     );
-    const marks = await DataMarks.of(this.#context, state);
-    const missing = await marks.missing(new Set(here.map(({ id }) => id)));
-    return here.filter(({ id }) => missing.has(id));
+    const hooks = new HookChain(await this.#context.hooks.run("forPass", state));
+    const reasons = await hooks.run("holdReasons", new Set(here.map(({ id }) => id)));
+    return here.filter(({ id }) => reasons.some((each) => each.has(id)));
   }
 
   /** Runs the health checks of what was ready. Returns whether any of them says something new, or has an instance restarted. */

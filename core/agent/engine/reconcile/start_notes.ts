@@ -1,8 +1,8 @@
 import type { Step } from "../../../plan/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { trialOf } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 
 /** How an item was before its step. */
 export interface StartFacts {
@@ -15,12 +15,12 @@ export interface StartFacts {
 
 /** Notes what steps start and change, for whoever has to know later whether that stays up, and what it said. */
 export class StartNotes {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #memory: PassMemory;
   readonly #subject: PassSubject;
   readonly #request: number;
 
-  constructor(context: ReconcileContext, memory: PassMemory, subject: PassSubject) {
+  constructor(context: EngineContext, memory: PassMemory, subject: PassSubject) {
     this.#context = context;
     this.#memory = memory;
     this.#subject = subject;

@@ -1,5 +1,5 @@
 import type { HostPlan } from "../../../plan/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 
 /**
  * Returns a plan without what would only wait: instances that need one which cannot start before a value is known, and is not there

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HostPlan, Step } from "../../../plan/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { withoutVainStarts } from "./starts_in_vain.ts";
 
 function step(key: string, item: string, needs: readonly string[] = []): Step {

@@ -2,12 +2,12 @@ import type { ServiceRef } from "../../../base/mod.ts";
 import type { Instance, Step } from "../../../plan/mod.ts";
 import { isConflict, type ObservedSpec } from "../../../store/mod.ts";
 import { freeRemovedClaims } from "../../services/claims/free_claims.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { instancesOf, isRemoved, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import type { ItemRecords } from "./item_records.ts";
 import type { PassMemory } from "./pass_types.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 
 /** What the last round of a pass said of what is to go. */
 export interface RemovalFacts extends Pick<PassMemory, "deleteChildren" | "forgetMade"> {
@@ -24,7 +24,7 @@ export interface RemovalFacts extends Pick<PassMemory, "deleteChildren" | "forge
  * acknowledges again, and never frees what may still be held.
  */
 export async function finishTombstones(
-  context: ReconcileContext,
+  context: EngineContext,
   state: ServiceState,
   facts: RemovalFacts,
 ): Promise<{
@@ -53,7 +53,7 @@ export async function finishTombstones(
   const keeping = facts.items.filter(({ item, plugin }) =>
     plugin.manifest.contract > 1 && gone.some(({ id, rests }) => !rests && isPartOf(item.id, id))
   );
-  await context.staleFolders.beforeRelease(state.ref, cleared);
+  await context.hooks.run("beforeRelease", state.ref, cleared);
   await own.ledger.set(state.ref, cleared.map((item) => ({ item, resources: [] })));
   for (const instance of gone) {
     await context.fence.forget(state.ref, instance.id);
@@ -86,7 +86,7 @@ export function isPartOf(item: string, instance: string): boolean {
 }
 
 async function finish(
-  context: ReconcileContext,
+  context: EngineContext,
   state: ServiceState,
   { gone, keeping, written, deleteChildren, forgetMade }: RemovalFacts & {
     readonly gone: readonly Instance[];
@@ -123,7 +123,7 @@ async function finish(
  * the graph that this pass is about may be older than what another host has written there.
  */
 async function removeKept(
-  { store }: ReconcileContext,
+  { store }: EngineContext,
   ref: ServiceRef,
   items: readonly BuiltItem[],
 ): Promise<void> {
@@ -139,7 +139,7 @@ async function removeKept(
  * completes the deletion.
  */
 async function observedNow(
-  { store, host }: ReconcileContext,
+  { store, host }: EngineContext,
   { ref, instances, observed }: ServiceState,
   written: ObservedSpec,
 ): Promise<Map<string, ObservedSpec>> {

@@ -1,10 +1,10 @@
 import { deepEqual } from "node:assert/strict";
 import type { Instance } from "../../../plan/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { edgeItemId } from "../../services/state/evaluation.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 import { ItemRecords } from "./item_records.ts";
-import type { ReconcileContext } from "./reconcile_context.ts";
 import { finishTombstones, isWantedOn } from "./tombstones.ts";
 
 Deno.test("isWantedOn() counts the far side of an edge as wanted while its instance is, on whichever host", () => {
@@ -58,7 +58,7 @@ Deno.test("finishTombstones() leaves on the share what an instance has that is w
       }),
       removeKept: (_: unknown, name: string) => Promise.resolve(void deleted.push(name)),
     },
-  } as unknown as ReconcileContext;
+  } as unknown as EngineContext;
   const going = ["web-0", "web-1"].map((id) => instance(id, "a", "absent"));
   const state = {
     ref: { namespace: "default", service: "shop" },

@@ -3,11 +3,11 @@ import type { ChildRequest, Proposal, View } from "../../../mesh/mod.ts";
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AuditEntry } from "../../../store/mod.ts";
 import { ChildProposals } from "../../engine/deploy/child_proposals.ts";
-import type { DeployContext } from "../../engine/deploy/deploy_context.ts";
 import type { Deployer } from "../../engine/deploy/deployer.ts";
 import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
 import { Proposals } from "../../engine/deploy/propose.ts";
 import type { DeployAnswer } from "../../engine/deploy/requests.ts";
+import type { EngineContext } from "../../engine/engine_context.ts";
 import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import type {
   ChildView,
@@ -24,13 +24,13 @@ import { Views } from "./views.ts";
 const busyMs = 1_000;
 
 /** Writes down who has done what. */
-type Audit = (entry: Omit<AuditEntry, "at" | "host">) => Promise<void>;
+export type Audit = (entry: Omit<AuditEntry, "at" | "host">) => Promise<void>;
 
 /** Answers instances that run on this host. */
 export class MeshDesk implements MeshUseCases {
   readonly #isolation: Isolation;
   readonly #audit: Audit;
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #proposals: Proposals;
   readonly #children: ChildProposals;
   readonly #reports: Reports;
@@ -39,7 +39,7 @@ export class MeshDesk implements MeshUseCases {
   readonly #busy = new Set<string>();
 
   constructor(
-    context: DeployContext,
+    context: EngineContext,
     { deployer, isolation, audit, signal }: {
       readonly deployer: Deployer;
       readonly isolation: Isolation;

@@ -1,7 +1,7 @@
 import { type Problem, problem, ProblemError } from "../../../base/mod.ts";
 import type { Processes } from "../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../runtime/context/find_user.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { meshDirectory, type MeshSocket } from "../../services/items/mesh_socket.ts";
 import type { InstanceRef, MeshUseCases } from "./mesh_use_cases.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Item } from "../../../plugin/mod.ts";
-import type { BuiltItem } from "../../services/items/items.ts";
+import type { BuiltItem } from "../../services/items/built_item.ts";
 import { socketInContainer, socketOnHost } from "../../services/items/mesh_socket.ts";
 import { MeshSockets } from "./mesh_sockets.ts";
 

@@ -1,12 +1,12 @@
 import { ProblemError } from "../../../base/mod.ts";
 import { nameService } from "../../../mesh/mod.ts";
-import type { ItemsContext } from "../../services/items/items_context.ts";
 import { findHost } from "../../runtime/members/find_host.ts";
+import type { ServicesContext } from "../../services/services_context.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { NameSources } from "./name_desk.ts";
 
 /** Returns where names are looked up: in the state, as it is now. */
-export function namesInState({ store, membership, snapshots }: ItemsContext): NameSources {
+export function namesInState({ store, membership, snapshots }: ServicesContext): NameSources {
   return {
     async copies(ref) {
       const state = await readServiceState(store, ref, membership);
@@ -22,7 +22,7 @@ export function namesInState({ store, membership, snapshots }: ItemsContext): Na
 
 /** Returns why nodes of a service lack a name, in a sentence each. */
 export async function whyUnnamed(
-  { snapshots }: Pick<ItemsContext, "snapshots">,
+  { snapshots }: Pick<ServicesContext, "snapshots">,
   state: ServiceState,
 ): Promise<string[]> {
   return [...new Set(nameService(await snapshots.copiesOf(state)).unnamed.values())];

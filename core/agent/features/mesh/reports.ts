@@ -7,7 +7,7 @@ import {
   toProblem,
 } from "../../../base/mod.ts";
 import { type ReportedSpec, skipDamaged } from "../../../store/mod.ts";
-import type { DeployContext } from "../../engine/deploy/deploy_context.ts";
+import type { EngineContext } from "../../engine/engine_context.ts";
 import { instancesOf, type ServiceState } from "../../services/state/service_state.ts";
 import type { InstanceRef } from "./mesh_use_cases.ts";
 
@@ -31,13 +31,13 @@ interface Entry {
  * variable follows it, so nothing restarts.
  */
 export class Reports {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #signal: AbortSignal;
   /** By service: those that are being written. What was written before is read again, as the service may be another one by now. */
   readonly #entries = new Map<string, Entry>();
 
   /** Nothing is written once `signal` is given. */
-  constructor(context: DeployContext, signal: AbortSignal) {
+  constructor(context: EngineContext, signal: AbortSignal) {
     this.#context = context;
     this.#signal = signal;
   }

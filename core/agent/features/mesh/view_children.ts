@@ -1,5 +1,5 @@
 import { mapAtOnce, type ServiceRef } from "../../../base/mod.ts";
-import type { DeployContext } from "../../engine/deploy/deploy_context.ts";
+import type { EngineContext } from "../../engine/engine_context.ts";
 import type { ChildView } from "./mesh_use_cases.ts";
 
 /** How many requests are read at the same time. */
@@ -7,7 +7,7 @@ const readsMax = 16;
 
 /** Returns the child services of a service, by name. */
 export async function viewChildren(
-  { store, summaries }: Pick<DeployContext, "store" | "summaries">,
+  { store, summaries }: Pick<EngineContext, "store" | "summaries">,
   parent: ServiceRef,
 ): Promise<readonly ChildView[]> {
   const children = (await summaries.all(parent.namespace)).flatMap(({ view }) =>

@@ -7,8 +7,8 @@ import {
   stableJson,
 } from "../../../base/mod.ts";
 import { type View, viewFrom } from "../../../mesh/mod.ts";
+import type { EngineContext } from "../../engine/engine_context.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
-import type { DeployContext } from "../../engine/deploy/deploy_context.ts";
 import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { knownService } from "../../services/items/known_service.ts";
@@ -26,12 +26,12 @@ const mostMs = 5_000;
 
 /** Makes the views of instances on this host. */
 export class Views {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #isolation: Isolation;
   readonly #reports: Reports;
   readonly #last = new RecentlyUsed<View>({ entriesMax: viewsMax });
 
-  constructor(context: DeployContext, isolation: Isolation, reports: Reports) {
+  constructor(context: EngineContext, isolation: Isolation, reports: Reports) {
     this.#context = context;
     this.#reports = reports;
     this.#isolation = isolation;
@@ -60,7 +60,10 @@ export class Views {
     while (!signal.aborted) {
       const news = new AbortController();
       const stop = bus.listen((each) => {
-        if (each.kind === "unit" || ("ref" in each && isAbout(each.ref))) news.abort();
+        if (
+          each.kind === "unit" || each.kind === "reconcile-all" ||
+          ("ref" in each && isAbout(each.ref))
+        ) news.abort();
       });
       try {
         const view = await this.of(who);

@@ -17,8 +17,9 @@ import {
 } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
-import { Nudge } from "../../runtime/context/nudge.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import type { Controller } from "../../runtime/controllers/controller.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
+import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 
@@ -30,7 +31,7 @@ const templateBytesMax = 4 * 1024 * 1024;
 
 type MirrorContext = Pick<
   AgentContext,
-  "bus" | "clock" | "cluster" | "host" | "logger" | "own" | "store"
+  "bus" | "clock" | "cluster" | "host" | "isolation" | "logger" | "own" | "store"
 >;
 
 export class Mirror {
@@ -38,14 +39,14 @@ export class Mirror {
   readonly #dirty = new Map<string, ServiceRef>();
   /** By mirrored service: the digest of its saved copy, once this process has read or written the entry. */
   readonly #saved = new Map<string, string | undefined>();
-  readonly #changed = new Nudge();
-  readonly #urgent = new Nudge();
+  readonly #queue: WorkQueue;
   #index: MirrorIndex;
-  #saving: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   private constructor(context: MirrorContext, index: MirrorIndex) {
     this.#context = context;
     this.#index = index;
+    this.#queue = new WorkQueue(context.clock);
   }
 
   static async open(context: MirrorContext): Promise<Mirror> {
@@ -77,8 +78,8 @@ export class Mirror {
     const name = formatServiceRef(ref);
     if (!this.#saved.has(name)) this.#saved.set(name, undefined);
     this.#dirty.set(name, ref);
-    this.#changed.now();
-    if (isUrgent) this.#urgent.now();
+    if (isUrgent) this.#queue.add();
+    else this.#queue.addAfter(undefined, { ms: batchMs });
   }
 
   /** Returns the sequence number that the state has for this mirror, if any. */
@@ -98,7 +99,7 @@ export class Mirror {
   }
 
   completeRestore(id: string): Promise<void> {
-    return this.#serialized(() => this.#writeIndex({ restores: [...this.#index.restores, id] }));
+    return this.#mutex.run(() => this.#writeIndex({ restores: [...this.#index.restores, id] }));
   }
 
   /**
@@ -106,35 +107,38 @@ export class Mirror {
    *
    * @param checkRestore Pauses the host if the state has been restored. The older documents must not overwrite the mirror.
    */
-  async run(
-    isolation: Pick<Isolation, "problem">,
-    checkRestore: () => Promise<void>,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const { bus, clock, logger } = this.#context;
-    signal.addEventListener("abort", bus.listen((each) => this.#onSignal(each)), { once: true });
+  controller(checkRestore: () => Promise<void>): Controller {
+    const { bus, isolation, logger } = this.#context;
     const isCurrent = async (): Promise<boolean> => {
       await checkRestore();
       return !isolation.problem;
     };
-    while (!signal.aborted) {
-      while (this.#dirty.size === 0 && !signal.aborted) await this.#changed.only(signal);
-      await this.#urgent.unless((woken) => clock.sleep(batchMs, woken), signal);
-      for (const [name, ref] of [...this.#dirty]) {
-        if (signal.aborted || isolation.problem) break;
-        this.#dirty.delete(name);
-        try {
-          if (!await this.#serialized(() => this.#save(ref, isCurrent))) this.#dirty.set(name, ref);
-        } catch (error) {
-          const { code, what, why } = toProblem(error, "mirror a service");
-          if (code !== "STATE_DAMAGED") this.#dirty.set(name, ref);
-          logger.log("warning", "The local copy of a service could not be updated", {
-            ...ref,
-            why: why ?? what,
-          });
+    return {
+      name: "mirror",
+      action: "mirror a service",
+      queue: this.#queue,
+      triggers: [() => bus.listen((signal) => this.#onSignal(signal))],
+      ...(this.#dirty.size > 0 && { initialDelay: { ms: batchMs } }),
+      reconcile: async (_, signal) => {
+        for (const [name, ref] of [...this.#dirty]) {
+          if (signal.aborted || isolation.problem) break;
+          this.#dirty.delete(name);
+          try {
+            if (!await this.#mutex.run(() => this.#save(ref, isCurrent))) {
+              this.#dirty.set(name, ref);
+            }
+          } catch (error) {
+            const { code, what, why } = toProblem(error, "mirror a service");
+            if (code !== "STATE_DAMAGED") this.#dirty.set(name, ref);
+            logger.log("warning", "The local copy of a service could not be updated", {
+              ...ref,
+              why: why ?? what,
+            });
+          }
         }
-      }
-    }
+        return this.#dirty.size > 0 ? { ms: batchMs } : undefined;
+      },
+    };
   }
 
   /** Schedules a save if the status or a secret of a mirrored service may have changed, or if this host has completed its deletion. */
@@ -143,7 +147,8 @@ export class Mirror {
       const ref = { namespace: signal.event.namespace!, service: signal.event.service! };
       if (this.#saved.has(formatServiceRef(ref))) this.markDirty(ref, { isUrgent: true });
     } else if (
-      signal.kind === "graph" || signal.kind === "reported" || signal.kind === "jobs" ||
+      signal.kind === "graph" || signal.kind === "reconcile" || signal.kind === "reported" ||
+      signal.kind === "jobs" ||
       signal.kind === "observed" && signal.host === ""
     ) {
       if (this.#saved.has(formatServiceRef(signal.ref))) {
@@ -228,12 +233,6 @@ export class Mirror {
     const index = { ...this.#index, ...change };
     await this.#context.own.mirror.index().write(index);
     this.#index = index;
-  }
-
-  #serialized<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#saving.then(work);
-    this.#saving = result.catch(() => {});
-    return result;
   }
 }
 

@@ -22,9 +22,10 @@ import {
   skipDamaged,
 } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import { Nudge } from "../../runtime/context/nudge.ts";
+import type { Controller } from "../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import type { Isolation } from "../../runtime/fencing/isolation.ts";
-import { askToLook } from "../../runtime/members/upkeep_requests.ts";
+import { askToLook } from "../../runtime/members/ask_peer.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { Mirror } from "./mirror.ts";
 import { outlineOf, replayMirror, retakeClaims } from "./replay_mirror.ts";
@@ -51,7 +52,7 @@ export interface RestoreParts {
 export class RestoreController {
   readonly #context: RestoreContext;
   readonly #parts: RestoreParts;
-  readonly #detected = new Nudge();
+  readonly #queue: WorkQueue;
   /** By service: the graph that was last read from a state that had not been restored. */
   readonly #verified = new Map<string, string>();
   #isPending = false;
@@ -59,6 +60,7 @@ export class RestoreController {
   constructor(context: RestoreContext, parts: RestoreParts) {
     this.#context = context;
     this.#parts = parts;
+    this.#queue = new WorkQueue(context.clock);
   }
 
   /** Pauses the host if the state has been restored. */
@@ -71,7 +73,7 @@ export class RestoreController {
     this.#isPending = true;
     this.#context.logger.log("warning", "The shared state was restored from a backup");
     this.#parts.isolation.pause(paused("This host is adding its changes since the backup"));
-    this.#detected.now();
+    this.#queue.add();
   }
 
   /** Called before the host acts on a service. Fails if the graph may come from a backup. */
@@ -88,26 +90,25 @@ export class RestoreController {
     mirror.markDirty(state.ref, { isUrgent: true });
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock, logger } = this.#context;
+  controller(): Controller {
     const { isolation } = this.#parts;
-    while (!signal.aborted) {
-      if (!this.#isPending) {
-        await this.#detected.only(signal);
-        continue;
-      }
-      try {
-        await this.#recover(signal);
+    const action = "recover from the restore of the state";
+    return {
+      name: "state-restore",
+      action,
+      queue: this.#queue,
+      retryDelay: { ms: pollIntervalMs },
+      runsWhileIsolated: true,
+      reconcile: async (_, signal) => {
+        await this.#recover(signal).catch((error) => {
+          const { what, why } = toProblem(error, action);
+          isolation.pause(paused(why ? `${what}: ${why}` : what));
+          throw error;
+        });
         this.#isPending = false;
         isolation.resume();
-      } catch (error) {
-        if (signal.aborted) return;
-        const { what, why } = toProblem(error, "recover from the restore of the state");
-        logger.log("warning", what, { why });
-        isolation.pause(paused(why ? `${what}: ${why}` : what));
-        await clock.sleep(pollIntervalMs, signal).catch(() => {});
-      }
-    }
+      },
+    };
   }
 
   async #recover(signal: AbortSignal): Promise<void> {

@@ -2,12 +2,14 @@
 import { didYouMean, fail, toProblem } from "../../../base/mod.ts";
 import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
 import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
-import { dueMs } from "../data/backups/series.ts";
-import { noteFailure } from "../../services/overview/failures.ts";
 import { type AgentContext, timeText } from "../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../runtime/context/long_tasks.ts";
-import { Nudge } from "../../runtime/context/nudge.ts";
+import { afterMs, type Controller, onStart } from "../../runtime/controllers/controller.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
+import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import type { Isolation } from "../../runtime/fencing/isolation.ts";
+import { noteFailure } from "../../services/overview/failures.ts";
+import { dueMs } from "../data/backups/series.ts";
 import { StateArchives } from "./state_archive.ts";
 import type {
   StateBackupOutcome,
@@ -23,15 +25,15 @@ const sleepMsMax = 15 * 60_000;
 
 export class StateBackupController implements StateBackupUseCases {
   readonly #context: AgentContext;
-  readonly #isolation: Pick<Isolation, "guard" | "onLifted" | "problem">;
+  readonly #isolation: Pick<Isolation, "guard" | "onLifted">;
   readonly #tasks: LongTasks<string>;
-  readonly #changed = new Nudge();
-  readonly #stopped = new AbortController();
-  #running: Promise<unknown> = Promise.resolve();
+  readonly #queue: WorkQueue;
+  readonly #mutex = new Mutex();
 
-  constructor(context: AgentContext, isolation: Pick<Isolation, "guard" | "onLifted" | "problem">) {
+  constructor(context: AgentContext, isolation: Pick<Isolation, "guard" | "onLifted">) {
     this.#context = context;
     this.#isolation = isolation;
+    this.#queue = new WorkQueue(context.clock);
     this.#tasks = new LongTasks(context.clock);
   }
 
@@ -57,11 +59,11 @@ export class StateBackupController implements StateBackupUseCases {
           fix: 'Use the syntax of systemd timers, such as "hourly" or "*-*-* 01:30"',
         });
       }
-      await StateArchives.open(this.#context, schedule.to, this.#stopped.signal);
+      await StateArchives.open(this.#context, schedule.to, this.#context.shutdown.signal);
       const spec = { ...schedule, since: timeText(clock.nowMs()) };
       await this.#update(host, () => spec);
       await noteFailure(this.#context, failureKey(host), undefined);
-      this.#changed.now();
+      this.#queue.add();
       return this.#view(host, spec);
     });
   }
@@ -80,21 +82,16 @@ export class StateBackupController implements StateBackupUseCases {
     });
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock, logger } = this.#context;
-    signal.addEventListener("abort", () => this.#stopped.abort(), { once: true });
-    const stopListening = this.#isolation.onLifted(() => this.#changed.now());
-    while (!signal.aborted) {
-      const waitMs = this.#isolation.problem ? undefined : await this.#runIfDue().catch((error) => {
-        const { what, why } = toProblem(error, "back up the state");
-        if (!signal.aborted) logger.log("warning", what, { why });
-        return retryMs;
-      });
-      if (waitMs === undefined) await this.#changed.only(signal);
-      else await this.#changed.unless((woken) => clock.sleep(waitMs, woken), signal);
-    }
-    stopListening();
-    await this.#running;
+  controller(): Controller {
+    return {
+      name: "state-backups",
+      action: "back up the state",
+      queue: this.#queue,
+      triggers: [onStart, (enqueue) => this.#isolation.onLifted(() => enqueue())],
+      retryDelay: { ms: retryMs },
+      reconcile: async () => afterMs(await this.#runIfDue()),
+      stop: () => this.#mutex.idle(),
+    };
   }
 
   /** Returns the delay until the next check, or `undefined` if this host has no schedule. */
@@ -108,7 +105,7 @@ export class StateBackupController implements StateBackupUseCases {
       await this.#backUp(spec.to);
       return 0;
     } catch (error) {
-      if (this.#stopped.signal.aborted) throw error;
+      if (this.#context.shutdown.signal.aborted) throw error;
       const { what, why: cause, fix } = toProblem(error, "back up the state");
       const why = cause ? `${what}: ${cause}` : what;
       await this.#update(host, (before) => before && { ...before, why });
@@ -122,7 +119,7 @@ export class StateBackupController implements StateBackupUseCases {
   #backUp(to: string): Promise<string> {
     const { clock, host } = this.#context;
     const backUp = async (): Promise<string> => {
-      const archives = await StateArchives.open(this.#context, to, this.#stopped.signal);
+      const archives = await StateArchives.open(this.#context, to, this.#context.shutdown.signal);
       const at = timeText(clock.nowMs());
       const path = await archives.create();
       const spec = (await this.#schedules())[host];
@@ -133,9 +130,7 @@ export class StateBackupController implements StateBackupUseCases {
       await noteFailure(this.#context, failureKey(host), undefined);
       return path;
     };
-    const result = this.#running.then(() => this.#isolation.guard(backUp));
-    this.#running = result.catch(() => {});
-    return result;
+    return this.#mutex.run(() => this.#isolation.guard(backUp));
   }
 
   async #schedules(): Promise<Readonly<Record<string, StateBackupSpec>>> {

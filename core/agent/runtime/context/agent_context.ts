@@ -1,28 +1,31 @@
-import type { Clock, Files, Logger, Probes, Processes } from "../../../ports/mod.ts";
 import type { ClusterSpec, OwnStore } from "../../../store/mod.ts";
+import type { Fence } from "../fencing/fence.ts";
+import type { Heartbeat } from "../fencing/heartbeat.ts";
+import type { Isolation } from "../fencing/isolation.ts";
 import type { MembersContext } from "../members/members_context.ts";
-import type { AgentOptions } from "./agent_ports.ts";
+import type { AgentOptions, AgentPorts } from "./agent_ports.ts";
 import type { Bus } from "./bus.ts";
 import type { Recorder } from "./recorder.ts";
 import type { Tallies } from "./tallies.ts";
 
-/**
- * What all parts of an agent share, made once by `createAgent`. A room whose parts need more has a context of its own, which
- * extends this one.
- */
-export interface AgentContext extends MembersContext {
+/** The runtime layer's context, which every part of the agent can use. `ServicesContext` and `EngineContext` extend it. */
+export interface AgentContext extends
+  MembersContext,
+  Pick<
+    AgentPorts,
+    "clock" | "files" | "logger" | "probes" | "processes" | "random" | "stateFiles"
+  > {
   readonly options: AgentOptions;
   readonly cluster: ClusterSpec;
-  readonly clock: Clock;
-  readonly files: Files;
-  readonly stateFiles: Files;
-  readonly processes: Processes;
-  readonly probes: Probes;
-  readonly logger: Logger;
   readonly own: OwnStore;
   readonly bus: Bus;
   readonly recorder: Recorder;
   readonly tallies: Tallies;
+  readonly fence: Fence;
+  readonly heartbeat: Heartbeat;
+  readonly isolation: Isolation;
+  /** Aborted when the agent stops. */
+  readonly shutdown: AbortController;
 }
 
 /** Returns a wall time as RFC 3339. */

@@ -2,20 +2,34 @@ import type { ServiceRef } from "../../../base/mod.ts";
 import type { StateEvent } from "../../../store/mod.ts";
 import type { Progress } from "./progress.ts";
 
-/** What happens inside this agent, for those of its parts that wait for it. */
+export type ReconcileReason =
+  | "certificate"
+  | "firewall"
+  | "move"
+  | "peer-addresses"
+  | "plugins"
+  | "run-output"
+  | "secret";
+
+/** An event inside this agent. */
 export type Signal =
   /** A service's graph has a new generation, or the service is gone. */
   | { readonly kind: "graph"; readonly ref: ServiceRef }
-  /** Another host has written what it observes of a service. */
+  /** Another host has written its status of a service. */
   | { readonly kind: "observed"; readonly ref: ServiceRef; readonly host: string }
   /** This host has written a new status of a service. */
   | { readonly kind: "reported"; readonly ref: ServiceRef }
   /** This host has written the status of a service's jobs. */
   | { readonly kind: "jobs"; readonly ref: ServiceRef }
-  /** A command that took long has ended, which the service's last pass did not wait for. */
+  /** A background command has ended, which the service's last pass did not wait for. */
   | { readonly kind: "ended"; readonly ref: ServiceRef }
-  /** A unit on this host changed; nothing where any may have. */
+  /** A unit on this host has changed. If `unit` is `undefined`, any unit may have changed. */
   | { readonly kind: "unit"; readonly unit: string | undefined }
+  /** A run of an operation or workflow was created or has advanced, on any host. */
+  | { readonly kind: "run"; readonly ref: ServiceRef; readonly id: string }
+  /** See `requestReconcile`. */
+  | { readonly kind: "reconcile"; readonly ref: ServiceRef; readonly reason: ReconcileReason }
+  | { readonly kind: "reconcile-all"; readonly reason: ReconcileReason }
   | {
     readonly kind: "progress";
     readonly ref: ServiceRef;
@@ -33,6 +47,16 @@ export class Bus {
 
   publish(signal: Signal): void {
     for (const listener of [...this.#listeners]) listener(signal);
+  }
+
+  /**
+   * Requests a pass over a service, or over all services on this host, although no graph has changed. The service's backoff is kept.
+   * Only a move interrupts a running pass, because another host is waiting for instances to stop or start.
+   */
+  requestReconcile(ref: ServiceRef | "all", reason: ReconcileReason): void {
+    this.publish(
+      ref === "all" ? { kind: "reconcile-all", reason } : { kind: "reconcile", ref, reason },
+    );
   }
 
   /** Calls back with each signal from now on. Returns how to stop. */

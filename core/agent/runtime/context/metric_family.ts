@@ -55,3 +55,6 @@ function samplesBy(
     value,
   }));
 }
+
+/** So many services have values of their own, where a request asks for those. */
+export const servicesMax = 1_000;

@@ -1,6 +1,7 @@
 import type { Clock } from "../../../ports/mod.ts";
+import { Backoff } from "../controllers/backoff.ts";
 
-const pauseMinMs = 50;
+const backoff = new Backoff(50, Infinity);
 
 /**
  * Looks again and again, with growing pauses, until something is found or it has waited for `patienceMs`. Returns what it
@@ -12,10 +13,10 @@ export async function pollUntilFound<T>(
   patienceMs: number,
 ): Promise<readonly T[]> {
   const endMs = clock.monotonicMs() + patienceMs;
-  for (let pauseMs = pauseMinMs;; pauseMs *= 2) {
+  for (let attempt = 1;; attempt++) {
     const found = await look();
     const leftMs = endMs - clock.monotonicMs();
     if (found.length > 0 || leftMs <= 0) return found;
-    await clock.sleep(Math.min(pauseMs, leftMs));
+    await clock.sleep(Math.min(backoff.delayMs(attempt), leftMs));
   }
 }

@@ -7,8 +7,10 @@ const namesMax = 200;
 export class Counts {
   readonly #counts = new Map<string, number>();
 
+  constructor(readonly limit = namesMax) {}
+
   add(name: string, by = 1): void {
-    const known = this.#counts.has(name) || this.#counts.size < namesMax ? name : "other";
+    const known = this.#counts.has(name) || this.#counts.size < this.limit ? name : "other";
     this.#counts.set(known, (this.#counts.get(known) ?? 0) + by);
   }
 
@@ -63,6 +65,9 @@ export class Tallies {
   /** How long the shared state took for a heartbeat, and how many it did not take. */
   readonly stateWrites = new Durations([1, 5, 10, 50, 100, 500, 1_000, 5_000, 10_000]);
   stateWritesFailed = 0;
+  controllerRuns = 0;
+  /** Failed runs by controller. Only the first controllers that fail get a series of their own, to bound the number of series. */
+  readonly controllerFailures = new Counts(4);
 
   async timePlugin<T>(
     plugin: string,

@@ -8,7 +8,8 @@ import {
   type Processes,
 } from "../../../ports/mod.ts";
 import type { AgentOptions } from "../context/agent_ports.ts";
-import { readPidFile } from "../../engine/execute/effects.ts";
+import { readPidFile } from "../context/commands.ts";
+import { Mutex } from "../controllers/mutex.ts";
 
 /** The guard looks so often whether it was fed; it acts between once and twice that after the last time. */
 const guardEverySeconds = fenceMs / 2_000;
@@ -62,7 +63,8 @@ export class Fence {
   /** The guard went unfed for so long that it may be about to end: then it would not watch what is started next. */
   #isGuardSpent = false;
   #guardSeenMs = -Infinity;
-  #written: Promise<void> = Promise.resolve();
+  /** Serializes writes, because concurrent writes would share a temporary file. */
+  readonly #mutex = new Mutex();
   #isDown = false;
   #lastStop = { atMs: -Infinity, instances: [] as readonly string[] };
   #onFenced = () => {};
@@ -221,7 +223,7 @@ export class Fence {
       });
       return;
     }
-    await this.#inTurn(() => this.#spawnGuard(argv));
+    await this.#mutex.run(() => this.#spawnGuard(argv));
   }
 
   /** Starts a guard without systemd, if none runs. A spent one is replaced: the new one starts first. */
@@ -270,7 +272,7 @@ export class Fence {
       this.#isGuardSpent ||= this.#clock.monotonicMs() - this.#fedMs >= guardEverySeconds * 1_000;
       this.#fedMs = beganMs;
     };
-    await this.#inTurn(feed).catch((error) => {
+    await this.#mutex.run(feed).catch((error) => {
       this.#logger.log("warning", "The guard of fenced instances could not be fed", {
         error: String(error),
       });
@@ -281,7 +283,7 @@ export class Fence {
     this.#fenced = fenced;
     if (fenced.length > 0) this.#onFenced();
     const lines = fenced.map(({ service, item, pidPath }) => `${service} ${item} ${pidPath}\n`);
-    await this.#inTurn(() => this.#write(this.#listPath, lines.join("")));
+    await this.#mutex.run(() => this.#write(this.#listPath, lines.join("")));
   }
 
   async #load(): Promise<void> {
@@ -304,13 +306,6 @@ export class Fence {
       }
       return "";
     }
-  }
-
-  /** One file after the other: of two at a time, each would find the temporary file of the other. */
-  #inTurn(write: () => Promise<void>): Promise<void> {
-    const written = this.#written.then(write);
-    this.#written = written.catch(() => {});
-    return written;
   }
 
   async #write(path: string, text: string): Promise<void> {

@@ -2,6 +2,7 @@ import { type Problem, toProblem } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { Tallies } from "../context/tallies.ts";
+import { Mutex } from "../controllers/mutex.ts";
 import { restartWord } from "../members/heartbeat_words.ts";
 import { formatLoad, type HostLoad } from "../members/host_load.ts";
 import type { Fence } from "./fence.ts";
@@ -16,12 +17,11 @@ export class Heartbeat {
   readonly #meter: Pick<LoadMeter, "now"> | undefined;
   readonly #tallies: Tallies;
   #beats = 0;
-  #beating: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
   #problem: Problem | undefined;
   #load: HostLoad | undefined;
   #isRestarting = false;
-  /** By who waits for a beat: how many more it lets pass. */
-  readonly #waiting = new Map<() => void, number>();
+  readonly #listeners = new Set<(isAcknowledged: boolean) => void>();
 
   constructor(
     ports: { readonly clock: Pick<Clock, "monotonicMs">; readonly store: Pick<Store, "beat"> },
@@ -50,32 +50,26 @@ export class Heartbeat {
     return this.#load;
   }
 
-  /**
-   * Resolves when so many more beats are acknowledged, or the signal is given: whoever looks at the state every few seconds
-   * does so while the host is awake for its heartbeat.
-   */
-  async after(beats: number, signal: AbortSignal): Promise<void> {
-    if (signal.aborted) return;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const end = () => resolve();
-    this.#waiting.set(end, beats);
-    signal.addEventListener("abort", end, { once: true });
-    await promise;
-    signal.removeEventListener("abort", end);
-    this.#waiting.delete(end);
+  /** Calls back after each beat. Returns the function that unsubscribes. */
+  onBeat(listener: (isAcknowledged: boolean) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   /** Resolves once a beat that was begun after this call is acknowledged. */
   beat(): Promise<void> {
-    const beating = this.#beating.then(() => this.#beat());
-    this.#beating = beating.then(
-      () => void (this.#problem = undefined),
-      (error) => {
+    return this.#mutex.run(async () => {
+      try {
+        await this.#beat();
+        this.#problem = undefined;
+      } catch (error) {
         this.#tallies.stateWritesFailed++;
-        this.#problem = toProblem(error, "write the heartbeat"); // who asked for it is told
-      },
-    );
-    return beating;
+        this.#problem = toProblem(error, "write the heartbeat");
+        throw error;
+      } finally {
+        for (const listener of this.#listeners) listener(this.#problem === undefined);
+      }
+    });
   }
 
   /** Says with this beat and any later one that the agent ends only to start again at once. */
@@ -94,9 +88,5 @@ export class Heartbeat {
     await this.#store.beat(this.#host, ++this.#beats, words || undefined);
     this.#tallies.stateWrites.add(this.#clock.monotonicMs() - beganMs);
     await this.#fence.acknowledged(beganMs);
-    for (const [end, beats] of this.#waiting) {
-      if (beats > 1) this.#waiting.set(end, beats - 1);
-      else end();
-    }
   }
 }

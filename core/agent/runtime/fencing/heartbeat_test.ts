@@ -39,27 +39,18 @@ Deno.test("Heart keeps why its last beat was not written", async () => {
   assert.equal(heartbeat.problem, undefined);
 });
 
-Deno.test("Heart tells when so many beats were acknowledged, and at once when the signal is given", async () => {
+Deno.test("listeners learn whether each beat was acknowledged, until they unsubscribe", async () => {
   const clock = new VirtualClock();
   let sequence = 0;
   const beat = () => ++sequence === 2 ? Promise.reject(new Error("away")) : Promise.resolve();
   const acknowledged = () => Promise.resolve();
   const heartbeat = new Heartbeat({ clock, store: { beat } }, { acknowledged }, "alpha");
-  const stop = new AbortController();
-  const passed: string[] = [];
-  const tell = async (name: string, beats: number, { signal }: AbortController) => {
-    await heartbeat.after(beats, signal);
-    passed.push(`${name} after ${sequence}`);
-  };
-  const told = [tell("two", 2, stop), tell("one", 1, stop), tell("many", 100, stop)];
-  for (let beats = 0; beats < 4; beats++) {
-    await heartbeat.beat().catch(() => {});
-    await clock.advance(2_000);
-  }
-  stop.abort();
-  await Promise.all(told);
-  await tell("late", 1, stop);
-  assert.deepEqual(passed, ["one after 1", "two after 3", "many after 4", "late after 4"]);
+  const results: boolean[] = [];
+  const unsubscribe = heartbeat.onBeat((isAcknowledged) => results.push(isAcknowledged));
+  for (let beats = 0; beats < 3; beats++) await heartbeat.beat().catch(() => {});
+  unsubscribe();
+  await heartbeat.beat();
+  assert.deepEqual(results, [true, false, true]);
 });
 
 Deno.test("Heart says with each beat from then on that the agent restarts", async () => {

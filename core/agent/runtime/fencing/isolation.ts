@@ -1,8 +1,5 @@
 import { type Problem, problem, ProblemError } from "../../../base/mod.ts";
-import type { Clock, Logger } from "../../../ports/mod.ts";
-
-/** How often the shared state is tried while it does not answer. */
-const tryEveryMs = 2_000;
+import type { Logger } from "../../../ports/mod.ts";
 
 /**
  * Tracks whether the host may act on the shared state. While the host is isolated, running instances keep running and nothing is
@@ -12,20 +9,15 @@ const tryEveryMs = 2_000;
  * - The host is paused, because the state is being restored. The heartbeat continues.
  */
 export class Isolation {
-  readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #try: () => Promise<unknown>;
-  readonly #signal: AbortSignal;
+  readonly #reconnectChecks: (() => Promise<unknown>)[] = [];
   readonly #onLifted = new Set<(outageSinceMs: number | undefined) => void>();
   #outage: Problem | undefined;
   #outageSinceMs: number | undefined;
   #pause: Problem | undefined;
 
-  constructor(clock: Clock, logger: Logger, attempt: () => Promise<unknown>, signal: AbortSignal) {
-    this.#clock = clock;
+  constructor(logger: Logger) {
     this.#logger = logger;
-    this.#try = attempt;
-    this.#signal = signal;
   }
 
   /** Why the host is isolated, if it is. */
@@ -49,6 +41,19 @@ export class Isolation {
     return await work();
   }
 
+  /** Applies `guard` to every function of an object. */
+  guardAll<Handlers extends object>(handlers: Handlers): Handlers {
+    const guarded = Object.entries(handlers).map((
+      [name, handler],
+    ) => [name, (...args: unknown[]) => this.guard(() => handler(...args))]);
+    return Object.fromEntries(guarded);
+  }
+
+  /** Adds a check that runs after an outage, before the host acts on shared storage again. The check may pause the host. */
+  beforeReconnect(check: () => Promise<unknown>): void {
+    this.#reconnectChecks.push(check);
+  }
+
   pause(reason: Problem): void {
     this.#pause = reason;
   }
@@ -70,21 +75,14 @@ export class Isolation {
     });
     this.#outageSinceMs ??= sinceMs;
     this.#logger.log("error", this.#outage.what, { why: this.#outage.why });
-    this.#recover();
   }
 
-  async #recover(): Promise<void> {
-    while (!this.#signal.aborted) {
-      await this.#clock.sleep(tryEveryMs, this.#signal).catch(() => {});
-      if (this.#signal.aborted) return;
-      try {
-        await this.#try();
-      } catch (error) {
-        const isAway = error instanceof ProblemError &&
-          error.problem.code === "STATE_UNREACHABLE";
-        if (isAway) continue;
-      }
-      break;
+  /** Ends the outage, unless `probe` or a check finds that shared storage is still unreachable. */
+  async tryReconnect(probe: () => Promise<unknown>): Promise<void> {
+    try {
+      for (const attempt of [probe, ...this.#reconnectChecks]) await attempt();
+    } catch (error) {
+      if (error instanceof ProblemError && error.problem.code === "STATE_UNREACHABLE") return;
     }
     this.#outage = undefined;
     this.#logger.log("info", "The shared state answers again");

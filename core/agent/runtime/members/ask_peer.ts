@@ -1,4 +1,5 @@
 import {
+  fail,
   parseEndpoint,
   problem,
   ProblemError,
@@ -8,6 +9,7 @@ import {
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { HostPlanRequest } from "./peers.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
 
 /**
  * Asks another host's agent for its steps. Where it cannot be asked they are unknown, which refuses nothing; one that is dead is
@@ -52,4 +54,48 @@ function unknown(ref: ServiceRef, host: string, name: string, why: string): Host
       why,
     })],
   };
+}
+
+/** Asks the agent of another host, without a look into the state. `doing` is for the problem: `make a backup`. */
+export async function askUpkeep(
+  { membership, peers }: Pick<MembersContext, "membership" | "peers">,
+  host: string,
+  request: UpkeepRequest,
+  doing: string,
+): Promise<UpkeepAnswer> {
+  const api = membership.api(host);
+  const liveness = membership.liveness(host);
+  const what = `Cannot ${doing} on host "${host}"`;
+  if (api === undefined || liveness === "dead" || liveness === "left") {
+    fail("AGENT_PEER_UNREACHABLE", {
+      what,
+      where: { host },
+      why: "The host is down",
+      fix: `Start host "${host}", then try again`,
+    });
+  }
+  try {
+    return await peers.of({ id: host, api }).upkeep(request);
+  } catch (error) {
+    const code = error instanceof ProblemError && error.problem.code;
+    if (code !== "API_NOT_FOUND" && !(code === "API_BAD_REQUEST" && "withData" in request)) {
+      throw error;
+    }
+    fail("AGENT_HOST_OLDER", {
+      what,
+      where: { host },
+      why: "Its agent is of an older version",
+      fix: "Upgrade it first: run khutulun install on that host. Services keep running",
+    });
+  }
+}
+
+/** Tells other hosts to check now. A host that is not reached checks a little later anyway. */
+export function askToLook(
+  context: Pick<MembersContext, "host" | "membership" | "peers">,
+  hosts: readonly string[],
+): void {
+  for (const host of new Set(hosts)) {
+    if (host !== context.host) askUpkeep(context, host, { ask: "look" }, "look").catch(() => {});
+  }
 }

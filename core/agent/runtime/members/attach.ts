@@ -1,6 +1,6 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { TimedLines } from "../../../plugin/mod.ts";
-import type { PeerAddress } from "./peers.ts";
+import type { PeerAddress } from "./membership.ts";
 
 export interface LogOptions extends ReachOptions {
   /** How many of the last lines of each instance; where absent, all since `since`, or a hundred. */

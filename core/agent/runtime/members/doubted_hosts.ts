@@ -1,5 +1,7 @@
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
+import { type Controller, onStart } from "../controllers/controller.ts";
+import { WorkQueue } from "../controllers/work_queue.ts";
 import { HeartbeatWatch } from "./heartbeat_watch.ts";
 import { saysRestart } from "./heartbeat_words.ts";
 
@@ -19,13 +21,14 @@ export class DoubtedHosts {
   readonly #heartbeats = new HeartbeatWatch();
   /** When the heartbeat of each of them was read last. */
   readonly #readMs = new Map<string, number>();
-  #wake: (() => void) | undefined;
+  readonly #queue: WorkQueue;
 
   /** @param isSlow Whether the heartbeat of a host need not be read often. */
   constructor(clock: Clock, store: Pick<Store, "heartbeat">, isSlow: (host: string) => boolean) {
     this.#clock = clock;
     this.#store = store;
     this.#isSlow = isSlow;
+    this.#queue = new WorkQueue(clock);
   }
 
   get hosts(): ReadonlySet<string> {
@@ -53,20 +56,27 @@ export class DoubtedHosts {
 
   /** Ends the pause between two rounds. */
   wake(): void {
-    this.#wake?.();
+    if (!this.#queue.isActive()) this.#queue.add();
   }
 
-  /** Reads the heartbeats in rounds, and calls back after each. Sleeps while no host is in doubt. */
-  async watch(onRead: () => void, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      await Promise.all(this.#due().map((host) => this.read(host)));
-      onRead();
-      const isAllSlow = [...this.#hosts].every((host) => this.#isSlow(host));
-      const waitMs = isAllSlow && this.#hosts.size <= readsAtOnceMax
-        ? watchSlowlyEveryMs
-        : watchEveryMs;
-      await this.#pause(this.#hosts.size === 0 ? undefined : waitMs, signal);
-    }
+  /** Reads the heartbeats in rounds, and calls `onRead` after each round. Needs no timer while no host is suspect. */
+  controller(onRead: () => void): Controller {
+    return {
+      name: "suspect-hosts",
+      action: "read the heartbeats of other hosts",
+      queue: this.#queue,
+      triggers: [onStart],
+      runsWhileIsolated: true,
+      reconcile: async () => {
+        await Promise.all(this.#due().map((host) => this.read(host)));
+        onRead();
+        if (this.#hosts.size === 0) return;
+        const isAllSlow = [...this.#hosts].every((host) => this.#isSlow(host));
+        return {
+          ms: isAllSlow && this.#hosts.size <= readsAtOnceMax ? watchSlowlyEveryMs : watchEveryMs,
+        };
+      },
+    };
   }
 
   /** Reads the heartbeat of a host in doubt now. */
@@ -95,19 +105,5 @@ export class DoubtedHosts {
     const order = (host: string) => this.#isSlow(host) ? 1 : 0;
     return due.sort((a, b) => order(a) - order(b) || readMs(a) - readMs(b))
       .slice(0, readsAtOnceMax);
-  }
-
-  /** Sleeps for `waitMs`, or without a limit if none is given. `wake()` ends it early. */
-  async #pause(waitMs: number | undefined, signal: AbortSignal): Promise<void> {
-    const early = new AbortController();
-    const both = AbortSignal.any([signal, early.signal]);
-    const woken = new Promise<void>((resolve) => {
-      this.#wake = resolve;
-      both.addEventListener("abort", () => resolve(), { once: true });
-    });
-    const slept = waitMs === undefined ? woken : this.#clock.sleep(waitMs, both).catch(() => {});
-    await Promise.race([woken, slept]);
-    this.#wake = undefined;
-    early.abort();
   }
 }

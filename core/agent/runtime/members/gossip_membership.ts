@@ -10,6 +10,8 @@ import {
 } from "../../../gossip/mod.ts";
 import type { Clock, Endpoint, Logger, Random, Transports } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
+import { Backoff } from "../controllers/backoff.ts";
+import { type Controller, onStart } from "../controllers/controller.ts";
 import { DoubtedHosts } from "./doubted_hosts.ts";
 import { decodeHint, encodeHint } from "./hint_text.ts";
 import { judge } from "./liveness.ts";
@@ -37,9 +39,8 @@ interface MembershipPorts {
   readonly logger: Logger;
 }
 
-/** The hosts in the state are looked for anew so often while one of them is not there, later and later. */
-const seedsEveryMs = 5_000;
-const seedsEveryMsMax = 60_000;
+/** The delay between attempts to join the hosts that are in the state but not in the gossip. */
+const seedBackoff = new Backoff(5_000, 60_000);
 /** So many of them are joined by at a time: whoever is met tells of the others. */
 const seedsAtOnceMax = 4;
 
@@ -83,7 +84,7 @@ export class GossipMembership implements Membership {
     this.#doubted = new DoubtedHosts(ports.clock, store, (host) => this.#isSlow(host));
   }
 
-  /** Listens, and announces this host to whoever asks. `run` looks for the others. */
+  /** Listens, and announces this host to whoever asks. `controllers` look for the others. */
   static async start(
     ports: MembershipPorts,
     store: Store,
@@ -119,11 +120,12 @@ export class GossipMembership implements Membership {
     return this.#gossip.local;
   }
 
-  /** Looks for the other hosts, and watches the heartbeats of those in doubt, until the signal is given. */
-  async run(signal: AbortSignal): Promise<void> {
-    const both = AbortSignal.any([signal, this.#abort.signal]);
-    const tell = () => this.#tell(this.#doubted.hosts);
-    await Promise.all([this.#seek(both), this.#doubted.watch(tell, both)]);
+  /** The controllers that join the other hosts, and that watch the heartbeats of suspect hosts. */
+  controllers(): Controller[] {
+    return [
+      this.#seedController(),
+      this.#doubted.controller(() => this.#tell(this.#doubted.hosts)),
+    ];
   }
 
   liveness(host: string): Liveness {
@@ -304,20 +306,25 @@ export class GossipMembership implements Membership {
     this.#seen.add(id);
   }
 
-  /** Reads where the other hosts are and joins by some that are not members, again and again while one is missing. */
-  async #seek(signal: AbortSignal): Promise<void> {
-    let waitMs = seedsEveryMs;
-    while (!signal.aborted) {
-      try {
-        const missing = await this.#missing();
-        if (missing.length > 0) this.#gossip.join(missing);
-        waitMs = missing.length > 0 ? Math.min(waitMs * 2, seedsEveryMsMax) : seedsEveryMsMax;
-      } catch (error) {
-        if (!(error instanceof ProblemError)) throw error;
-        this.#logger.log("debug", error.problem.what, { why: error.problem.why });
-      }
-      await this.#clock.sleep(waitMs, signal).catch(() => {});
-    }
+  #seedController(): Controller {
+    let waitMs = seedBackoff.minMs;
+    return {
+      name: "gossip-seeds",
+      action: "join the other hosts",
+      triggers: [onStart],
+      runsWhileIsolated: true,
+      reconcile: async () => {
+        try {
+          const missing = await this.#missing();
+          if (missing.length > 0) this.#gossip.join(missing);
+          waitMs = missing.length > 0 ? seedBackoff.nextMs(waitMs) : seedBackoff.maxMs;
+        } catch (error) {
+          if (!(error instanceof ProblemError)) throw error;
+          this.#logger.log("debug", error.problem.what, { why: error.problem.why });
+        }
+        return { ms: waitMs };
+      },
+    };
   }
 
   async #missing(): Promise<Endpoint[]> {

@@ -1,4 +1,4 @@
-import { isDnsLabel } from "../../../base/mod.ts";
+import { isDnsLabel, type ServiceRef } from "../../../base/mod.ts";
 import type { Hint } from "./membership.ts";
 
 /** A hint on its way, with a name of its own by which a host tells whether it knows it already. */
@@ -39,4 +39,16 @@ export function decodeHint(bytes: Uint8Array): SentHint | undefined {
 
 function isName(value: unknown): boolean {
   return typeof value === "string" && isDnsLabel(value);
+}
+
+/** A hint about a run has `run-ID` in the place of the observing host. Released agents read this form. */
+const runPrefix = "run-";
+
+export function runHint(ref: ServiceRef, generation: number, id: string): Hint {
+  return { ref, generation, observer: runPrefix + id };
+}
+
+/** Returns the id of the run that a hint announces, if any. */
+export function runOfHint({ observer }: Hint): string | undefined {
+  return observer?.startsWith(runPrefix) ? observer.slice(runPrefix.length) : undefined;
 }

@@ -1,6 +1,6 @@
 import type { ServiceRef } from "../../../base/mod.ts";
-import type { Endpoint } from "../../../ports/mod.ts";
 import type { Liveness } from "../../../gossip/mod.ts";
+import type { Endpoint } from "../../../ports/mod.ts";
 
 /** A host as this one knows it. */
 export interface MemberFacts {
@@ -55,4 +55,11 @@ export interface Membership {
   setKeys(keys: readonly Uint8Array[]): void;
   /** Says goodbye; resolves when enough members know. */
   leave(): Promise<void>;
+}
+
+/** Where another agent is asked. */
+export interface PeerAddress {
+  /** The host's id. */
+  readonly id: string;
+  readonly api: Endpoint;
 }

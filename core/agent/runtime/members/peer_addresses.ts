@@ -2,6 +2,8 @@ import { compareStrings, mapAtOnce, sameJson } from "../../../base/mod.ts";
 import type { PeerHost } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
+import { afterMs, type Controller, type ControllerTrigger } from "../controllers/controller.ts";
+import { WorkQueue } from "../controllers/work_queue.ts";
 import type { Membership } from "./membership.ts";
 
 /** A host that joins has written where it is so long after it was first heard of, or a while later. */
@@ -15,14 +17,14 @@ const readsMax = 16;
  * the answer changes only where a host joins, leaves or moves.
  */
 export class PeerAddresses {
-  readonly #clock: Pick<Clock, "sleep">;
+  readonly #clock: Pick<Clock, "monotonicMs" | "sleep">;
   readonly #store: Pick<Store, "hosts" | "host" | "wanted">;
   readonly #membership: Pick<Membership, "liveness" | "onChange">;
   /** Read once somebody asks, and anew when the membership changes. */
   #known: Promise<readonly PeerHost[]> | undefined;
 
   constructor(parts: {
-    readonly clock: Pick<Clock, "sleep">;
+    readonly clock: Pick<Clock, "monotonicMs" | "sleep">;
     readonly store: Pick<Store, "hosts" | "host" | "wanted">;
     readonly membership: Pick<Membership, "liveness" | "onChange">;
   }) {
@@ -42,30 +44,33 @@ export class PeerAddresses {
     }
   }
 
-  /** Calls back when there is another answer than the one that was given. Returns how to stop. */
-  watch(onNews: () => void): () => void {
-    const ended = new AbortController();
-    let looking: AbortController | undefined;
-    const stop = this.#membership.onChange(() => {
-      if (this.#known === undefined) return;
-      looking?.abort();
-      looking = new AbortController();
-      void this.#look(onNews, AbortSignal.any([looking.signal, ended.signal])).catch(() => {});
-    });
-    return () => {
-      stop();
-      ended.abort();
+  /** Reads the hosts again after a membership change, and calls `onChanged` if the cached list was outdated. */
+  controller(onChanged: () => void): Controller {
+    const queue = new WorkQueue(this.#clock);
+    let delaysMs: number[] = [];
+    const onChange: ControllerTrigger = () =>
+      this.#membership.onChange(() => {
+        if (this.#known === undefined) return;
+        delaysMs = looksAfterMs.slice(1);
+        queue.remove();
+        queue.addAfter(undefined, { ms: looksAfterMs[0] });
+      });
+    return {
+      name: "peer-addresses",
+      action: "read the addresses of the hosts",
+      queue,
+      triggers: [onChange],
+      isDetached: true,
+      reconcile: async () => {
+        const nextMs = delaysMs.shift();
+        const [before, now] = [await this.#known, await this.#read()];
+        if (!sameJson(before, now)) {
+          this.#known = Promise.resolve(now);
+          onChanged();
+        }
+        return afterMs(nextMs);
+      },
     };
-  }
-
-  async #look(onNews: () => void, signal: AbortSignal): Promise<void> {
-    for (const afterMs of looksAfterMs) {
-      await this.#clock.sleep(afterMs, signal);
-      const [before, now] = [await this.#known, await this.#read()];
-      if (signal.aborted || sameJson(before, now)) continue;
-      this.#known = Promise.resolve(now);
-      onNews();
-    }
   }
 
   async #read(): Promise<readonly PeerHost[]> {

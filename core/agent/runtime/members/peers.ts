@@ -1,17 +1,11 @@
 import { type Json, problem, ProblemError, type ServiceRef } from "../../../base/mod.ts";
 import type { CopyRequest } from "../../../copy/mod.ts";
 import type { HostPlan, Instance } from "../../../plan/mod.ts";
-import type { AttachedProcess, Endpoint, TerminalWish } from "../../../ports/mod.ts";
+import type { AttachedProcess, TerminalWish } from "../../../ports/mod.ts";
 import type { PackageRef } from "../../../store/mod.ts";
 import type { AttachElsewhere } from "./attach.ts";
+import type { PeerAddress } from "./membership.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
-
-/** Where another agent is asked. */
-export interface PeerAddress {
-  /** The host's id. */
-  readonly id: string;
-  readonly api: Endpoint;
-}
 
 /** The agents of other hosts, as this one asks them. */
 export interface Peers {

@@ -1,5 +1,4 @@
-import { fail, ProblemError, type ServiceRef } from "../../../base/mod.ts";
-import type { MembersContext } from "./members_context.ts";
+import type { ServiceRef } from "../../../base/mod.ts";
 
 /** What agents ask of each other so that their cluster looks after itself. */
 export type UpkeepRequest =
@@ -61,48 +60,4 @@ export interface UpkeepAnswer {
   readonly cannotSend?: boolean;
   readonly needsReboot?: boolean;
   readonly backups?: readonly BackupResult[];
-}
-
-/** Asks the agent of another host, without a look into the state. `doing` is for the problem: `make a backup`. */
-export async function askUpkeep(
-  { membership, peers }: Pick<MembersContext, "membership" | "peers">,
-  host: string,
-  request: UpkeepRequest,
-  doing: string,
-): Promise<UpkeepAnswer> {
-  const api = membership.api(host);
-  const liveness = membership.liveness(host);
-  const what = `Cannot ${doing} on host "${host}"`;
-  if (api === undefined || liveness === "dead" || liveness === "left") {
-    fail("AGENT_PEER_UNREACHABLE", {
-      what,
-      where: { host },
-      why: "The host is down",
-      fix: `Start host "${host}", then try again`,
-    });
-  }
-  try {
-    return await peers.of({ id: host, api }).upkeep(request);
-  } catch (error) {
-    const code = error instanceof ProblemError && error.problem.code;
-    if (code !== "API_NOT_FOUND" && !(code === "API_BAD_REQUEST" && "withData" in request)) {
-      throw error;
-    }
-    fail("AGENT_HOST_OLDER", {
-      what,
-      where: { host },
-      why: "Its agent is of an older version",
-      fix: "Upgrade it first: run khutulun install on that host. Services keep running",
-    });
-  }
-}
-
-/** Tells other hosts to check now. A host that is not reached checks a little later anyway. */
-export function askToLook(
-  context: Pick<MembersContext, "host" | "membership" | "peers">,
-  hosts: readonly string[],
-): void {
-  for (const host of new Set(hosts)) {
-    if (host !== context.host) askUpkeep(context, host, { ask: "look" }, "look").catch(() => {});
-  }
 }

@@ -1,11 +1,10 @@
 import assert from "node:assert/strict";
 import { problem, ProblemError, type ServiceRef } from "../../../base/mod.ts";
 import { RecordingLogger, VirtualClock } from "../../../sim/mod.ts";
-import { Bus } from "../../runtime/context/bus.ts";
 import type { Deployer } from "../../engine/deploy/deployer.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
-import { keepHouse } from "../../engine/reconcile/housekeeping.ts";
-import type { ReconcileContext } from "../../engine/reconcile/reconcile_context.ts";
+import type { EngineContext } from "../../engine/engine_context.ts";
+import { Bus } from "../../runtime/context/bus.ts";
+import { claimReviewController } from "./claim_controllers.ts";
 
 function claimOf(service: string, key: string) {
   const holder = { namespace: "default", service, instance: "web-0", epoch: 1, at: "then" };
@@ -13,7 +12,7 @@ function claimOf(service: string, key: string) {
 }
 
 /** A host with a claim of a service whose graph is damaged, and one of a service that is gone. */
-function hostWithClaims(clock: VirtualClock, freed: string[]): ReconcileContext {
+function hostWithClaims(clock: VirtualClock, freed: string[]): EngineContext {
   const nothing = () => Promise.resolve(undefined);
   const listed = ({ service }: ServiceRef) =>
     service === "broken"
@@ -41,21 +40,18 @@ function hostWithClaims(clock: VirtualClock, freed: string[]): ReconcileContext 
         free: (_kind: string, key: string) => Promise.resolve(void freed.push(key)),
       }),
     },
-  } as unknown as ReconcileContext;
+  } as unknown as EngineContext;
 }
 
-Deno.test("keepHouse() frees what nobody has any more, and leaves alone what a damaged service may have", async () => {
+Deno.test("the claim review frees the claims of a deleted service, and keeps those of a damaged service", async () => {
   const clock = new VirtualClock();
   const freed: string[] = [];
   const context = hostWithClaims(clock, freed);
   const deployer = { isUnderway: () => false } as unknown as Deployer;
-  const isolation = { problem: undefined, consider() {} } as unknown as Isolation;
-  const ended = new AbortController();
-  const ticks = { only: (signal: AbortSignal) => clock.sleep(20_000, signal).catch(() => {}) };
-  const running = keepHouse(context, deployer, isolation, ticks, ended.signal);
-  await clock.advance(200_000);
+  const controller = claimReviewController(context, deployer);
+  for (let minute = 0; minute < 3; minute++) {
+    await clock.advance(60_000);
+    await controller.reconcile(undefined, new AbortController().signal);
+  }
   assert.deepEqual([...new Set(freed)], ["81"]);
-  ended.abort();
-  await clock.advance(5_000);
-  await running;
 });

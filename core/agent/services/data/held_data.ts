@@ -1,5 +1,6 @@
 import type { Clout } from "../../../clout/mod.ts";
 import { type HeldData, type Instance, instanceId, mayHoldData } from "../../../plan/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { placeOf, wire, type Wiring } from "../state/wiring.ts";
 import { isEmptyKey } from "./restore_keys.ts";
@@ -70,4 +71,17 @@ function usedSoFar(state: ServiceState, host: string): HeldData[] {
     const users = usersIn(state, directory);
     return node && mayHoldData(node) && users.length > 0 ? [{ directory, host, users }] : [];
   });
+}
+
+/** Returns the directories on this host that no instance uses, and that stay in place because their users may return. */
+export async function dataAtRest(
+  { own }: Pick<AgentContext, "own">,
+  { ref, graph }: ServiceState,
+): Promise<ReadonlySet<string>> {
+  const marks = (await own.marks(ref).read())?.marks ?? [];
+  const resting = marks.filter(({ rests, directory }) => {
+    const node = graph?.spec.clout.vertexes.get(directory.vertex);
+    return rests && node !== undefined && mayHoldData(node);
+  });
+  return new Set(resting.map(({ directory }) => directory.id));
 }

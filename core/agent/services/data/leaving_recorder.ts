@@ -1,6 +1,7 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { OwnStore } from "../../../store/mod.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
 
 /**
  * Returns a hook to call before each step of a plan. The hook marks a data directory that the step removes: if the agent is killed
@@ -11,12 +12,10 @@ export function leavingRecorder(
   ref: ServiceRef,
 ): (step: Step) => Promise<void> {
   // Steps run concurrently, and all of them change the same document.
-  let previous: Promise<void> = Promise.resolve();
+  const mutex = new Mutex();
   return ({ do: effect }) => {
     if (!("remove" in effect)) return Promise.resolve();
-    return previous = previous.catch(() => {}).then(() =>
-      markLeaving(own.marks(ref), effect.remove.path)
-    );
+    return mutex.run(() => markLeaving(own.marks(ref), effect.remove.path));
   };
 }
 

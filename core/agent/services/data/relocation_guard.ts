@@ -8,12 +8,7 @@
  * graphs can be written: either the instance has moved before it started, or the change is planned again and sees the data.
  */
 import { type Instance, mayHoldData } from "../../../plan/mod.ts";
-import {
-  changeDocument,
-  isConflict,
-  type RelocationSpec,
-  type Store,
-} from "../../../store/mod.ts";
+import { changeDocument, isConflict, type RelocationSpec, type Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { heldData } from "./held_data.ts";
 

@@ -1,11 +1,11 @@
+import type { ServicesContext } from "../services_context.ts";
 import type { ServiceState } from "../state/service_state.ts";
-import type { ServiceSnapshot } from "./items.ts";
-import type { ItemsContext } from "./items_context.ts";
+import type { ServiceSnapshot } from "./built_item.ts";
 import { observedAttributes } from "./observed_attributes.ts";
 
 /** Returns the snapshot of a service as it is in the state, pinned to the plugins that it was deployed with. */
 export async function currentSnapshot(
-  context: ItemsContext,
+  context: ServicesContext,
   state: ServiceState,
 ): Promise<ServiceSnapshot> {
   const { catalog, own, snapshots, store } = context;

@@ -3,8 +3,8 @@ import type { Item } from "../../../plugin/mod.ts";
 import { endsAsInputs, hasScripts, scriptsItemId } from "../state/edge_scripts.ts";
 import { edgeItemId } from "../state/evaluation.ts";
 import { isOrdering, type Link } from "../state/wiring.ts";
+import type { BuiltItem } from "./built_item.ts";
 import { type ItemValues, obstacleOf, withParts } from "./item_values.ts";
-import type { BuiltItem } from "./items.ts";
 import { tellValues } from "./tell_values.ts";
 
 /** Runs the scripts of relationships, whatever their types. */

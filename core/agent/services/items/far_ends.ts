@@ -1,7 +1,8 @@
 import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import { placeOf, wire } from "../state/wiring.ts";
-import { buildItems, type BuiltItem, type ServiceSnapshot } from "./items.ts";
+import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
+import { buildItems } from "./items.ts";
 
 /** Items of another host that items of this one lead to. */
 export interface FarEnds {

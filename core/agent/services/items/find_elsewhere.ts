@@ -11,6 +11,7 @@ import { isDamaged, type Store } from "../../../store/mod.ts";
 import { copiesLedTo, portOpenedBy } from "../state/open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
 import { wire } from "../state/wiring.ts";
+import type { RemoteServices } from "./built_item.ts";
 import { observedService } from "./known_service.ts";
 import { observedAttributes } from "./observed_attributes.ts";
 
@@ -28,14 +29,6 @@ export interface FoundElsewhere {
   readonly openedBy: ReadonlyMap<Edge, readonly string[]>;
   /** Why nodes cannot be used: they do not exist, or their template lets no other service connect. */
   readonly problems: readonly Problem[];
-}
-
-/** The other services that a graph names. */
-export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
-  /** The services that exist. */
-  readonly services: readonly RemoteService[];
-  /** The vertexes whose service cannot be read. Such a node may have replicas, unlike a node that is known to be missing. */
-  readonly unreadable: ReadonlySet<string>;
 }
 
 export interface RemoteService {

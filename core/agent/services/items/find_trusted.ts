@@ -1,6 +1,6 @@
 import { isDnsLabel, type JsonObject } from "../../../base/mod.ts";
-import { labelOf } from "../../../mesh/mod.ts";
 import { edgeKey, type Vertex } from "../../../clout/mod.ts";
+import { labelOf } from "../../../mesh/mod.ts";
 import { certificateWishOf, type Instance, isCertificate, standsFor } from "../../../plan/mod.ts";
 import {
   type CertificateNeed,
@@ -12,7 +12,7 @@ import {
   type TrustedNeeds,
   whyNoFiles,
 } from "../state/trusted_ends.ts";
-import type { BuiltItem, ServiceSnapshot } from "./items.ts";
+import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import type { ItemValues } from "./item_values.ts";
 
 /** Returns what an instance needs for its connections over TLS; nothing where it has none. */

@@ -3,7 +3,8 @@ import { modelLanguage } from "../../../../tests/support/simulated_host.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import { type PinnedPlugin, Realisers } from "../packages/realisers.ts";
-import { buildItems, type ServiceSnapshot } from "./items.ts";
+import type { ServiceSnapshot } from "./built_item.ts";
+import { buildItems } from "./items.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 

@@ -3,8 +3,8 @@ import type { Clout, Policy, Value } from "../../../clout/mod.ts";
 import { durationMs } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { Command, Probes, Processes } from "../../../ports/mod.ts";
-import { describeFailure } from "../../engine/execute/effects.ts";
-import type { BuiltItem } from "./items.ts";
+import { describeFailure } from "../../runtime/context/commands.ts";
+import type { BuiltItem } from "./built_item.ts";
 
 /** A health check as a policy of type `HealthCheck` gives it. */
 export interface HealthCheck {

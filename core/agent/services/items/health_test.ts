@@ -6,8 +6,8 @@ import { type GraphCall, jsonToClout } from "../../../clout/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { evaluateValue } from "../../../tosca/mod.ts";
 import { evaluateAll } from "../state/values.ts";
+import type { BuiltItem } from "./built_item.ts";
 import { type CheckPorts, commandOf, readHealthChecks, runCheck } from "./health.ts";
-import type { BuiltItem } from "./items.ts";
 
 function checkOf(properties: JsonObject) {
   const clout = jsonToClout({

@@ -9,7 +9,7 @@ import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
 import { evaluateAll, type KnownValues } from "../state/values.ts";
 import { type Link, placeOf, wire, type Wiring } from "../state/wiring.ts";
 import { fileNameOf, folderNameOf, isUnpacked } from "./artifact_names.ts";
-import type { BuiltItem, ServiceSnapshot } from "./items.ts";
+import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { type OperationOwner, tellOperations } from "./operations.ts";
 import { tellValues } from "./tell_values.ts";
 

@@ -1,6 +1,4 @@
-import { compareStrings, type JsonObject, type ServiceRef } from "../../../base/mod.ts";
-import type { Clout, Edge, Value } from "../../../clout/mod.ts";
-import type { CopiesElsewhere, Steadiness, Zone } from "../../../mesh/mod.ts";
+import { compareStrings, type JsonObject } from "../../../base/mod.ts";
 import {
   type Instance,
   isRun,
@@ -10,102 +8,18 @@ import {
   scheduleOf,
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, SeenInstance } from "../../../plugin/mod.ts";
-import type { PinnedPlugin, Realisers } from "../packages/realisers.ts";
-import type { Evaluate } from "../state/evaluation.ts";
-import { type CallerElsewhere, type Callers, callersOf } from "../state/open_ports.ts";
+import { type Callers, callersOf } from "../state/open_ports.ts";
 import { valuesFile } from "../state/secret_values.ts";
 import { secretPath, secretsOf } from "../state/secrets_read.ts";
-import type { ServiceState } from "../state/service_state.ts";
-import type { TrustedNeeds } from "../state/trusted_ends.ts";
-import type { KnownValues } from "../state/values.ts";
+import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
-import type { RemoteServices } from "./find_elsewhere.ts";
 import { socketOf } from "./find_socket.ts";
-import { ItemValues, obstacleOf, withParts } from "./item_values.ts";
-import { type MeshSocket, withSocket } from "./mesh_socket.ts";
 import { toldOfTrusted, trustedObstacle, trustedOf } from "./find_trusted.ts";
+import { ItemValues, obstacleOf, withParts } from "./item_values.ts";
+import { withSocket } from "./mesh_socket.ts";
 import { previewOf } from "./module_files.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
 import { tellOwn, tellValues } from "./tell_values.ts";
-
-/** All that items are made from: one service as it is wanted, and what is known of it so far. */
-export interface ServiceSnapshot {
-  readonly ref: ServiceRef;
-  readonly clout: Clout;
-  readonly instances: readonly Instance[];
-  /** Address of each host, by id. */
-  readonly addresses: ReadonlyMap<string, string>;
-  /** Observed or foreseen attributes, by item id, on whichever host. */
-  readonly attributes: ReadonlyMap<string, JsonObject>;
-  /** What the ledger of the host that items are made for says, by item id. */
-  readonly owned: ReadonlyMap<string, readonly string[]>;
-  readonly realisers: Realisers;
-  /** Instances that run and do not do their work: their plugins are to restart them. */
-  readonly unwell?: ReadonlySet<string>;
-  /** Instances that have failed, or whose hosts are down: who has others like them does not wait for them. */
-  readonly failed?: () => ReadonlySet<string>;
-  /** The copies of other services' nodes, by the vertexes that stand for these. */
-  readonly elsewhere?: ReadonlyMap<string, CopiesElsewhere>;
-  /** The services that `elsewhere` was made from. */
-  readonly remote?: RemoteServices;
-  /** Reads the other services that connect to this one, on the first call. Absent if the template allows no such connection. */
-  readonly consumers?: () => Promise<readonly ServiceState[]>;
-  /** See `FoundElsewhere`. */
-  readonly openedBy?: ReadonlyMap<Edge, readonly string[]>;
-  /** Programs of other services that connect to nodes of this one. */
-  readonly callers?: readonly CallerElsewhere[];
-  /** What hosts have observed of the service. Rendered files and views need it, questions to plugins do not. */
-  readonly state?: ServiceState;
-  /** What is to be taken away here, and no instance or relationship stands for any more. */
-  readonly left?: readonly BuiltItem[];
-  /** Of a plan for people: texts of Jinja files, and files of modules in base64, that are not stored yet, by the paths that they will have. */
-  readonly unstored?: ReadonlyMap<string, string>;
-  /** What the jobs of this host are to do, by instance; nothing is known of those that are missing. */
-  readonly jobs?: ReadonlyMap<string, JsonObject>;
-  /** Which copies get work already, or still: those that are ready where absent. */
-  readonly steadiness?: Pick<Steadiness, "isServing">;
-  /** The DNS names of the cluster. */
-  readonly zone?: Zone;
-  /** A file of the service's package; nothing where there is no such file. */
-  readonly artifact: (
-    file: string,
-  ) => { readonly path: string; readonly digest: string } | undefined;
-  readonly evaluate: Evaluate;
-  /** The name for whatever is made of an item (see `Item.name`). */
-  readonly nameOf: (item: string) => string;
-}
-
-/** An item with what the agent has to know beside it. */
-export interface BuiltItem {
-  /** Mount points that the start script checks. */
-  readonly requiredMounts?: readonly string[];
-  readonly item: Item;
-  readonly plugin: PinnedPlugin;
-  /** Items that have to be ready before this one is started, on whichever host. */
-  readonly needs: readonly string[];
-  /** Where it asks the agent, if it may. */
-  readonly socket?: MeshSocket;
-  /** The ends of its trusted connections. */
-  readonly trusted?: TrustedNeeds;
-  /** Items on other hosts that need this one and are to go as it is: they stop before. */
-  readonly remoteUsers: readonly string[];
-  /** Whether instances of other hosts wait for it: they start after it, or stop after it. */
-  readonly isAwaitedElsewhere?: boolean;
-  /** The instances of its whole service, as its plugin may look them up. */
-  readonly seen?: () => readonly SeenInstance[];
-  /** Evaluates what policies say of it, as seen from where it is. */
-  readonly evaluate?: (values: ReadonlyMap<string, Value>) => KnownValues;
-  /** Why it cannot be reconciled yet: a value that is not known. */
-  readonly waitsFor?: string;
-  /** `waitsFor` is the reason why one of its files cannot be rendered. */
-  readonly isFileHeldBack?: boolean;
-  /** Why it cannot be reconciled at all, until the service is changed. */
-  readonly problem?: string;
-  /** Of a port that is open to connections: the hosts that it will refuse once they have made the newest change. */
-  readonly leaving?: Callers["leaving"];
-  /** That may be over once other instances are there: it holds back no change of the service, such as a failover. */
-  readonly mayPass?: boolean;
-}
 
 /**
  * Returns the items of one host in a deterministic order: instances by id, each followed by its edges. Nodes and edges

@@ -4,7 +4,8 @@ import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import { type PinnedPlugin, Realisers } from "../packages/realisers.ts";
-import { buildItems, type ServiceSnapshot } from "./items.ts";
+import type { ServiceSnapshot } from "./built_item.ts";
+import { buildItems } from "./items.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 

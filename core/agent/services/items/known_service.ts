@@ -3,7 +3,8 @@ import type { HostFacts } from "../../../plugin/mod.ts";
 import { isEnding, phaseOf, type ServiceState } from "../state/service_state.ts";
 import { valueToJson } from "../state/values.ts";
 import { placeOf, wire } from "../state/wiring.ts";
-import { seeInstances, type ServiceSnapshot } from "./items.ts";
+import type { ServiceSnapshot } from "./built_item.ts";
+import { seeInstances } from "./items.ts";
 
 /** Returns a placed service with what its hosts have observed, as the state has it. */
 export function observedService(

@@ -6,7 +6,7 @@ import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import { Realisers } from "../packages/realisers.ts";
 import type { ServiceState } from "../state/service_state.ts";
-import type { ServiceSnapshot } from "./items.ts";
+import type { ServiceSnapshot } from "./built_item.ts";
 import { knownService } from "./known_service.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;

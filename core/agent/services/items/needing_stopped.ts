@@ -1,6 +1,6 @@
 import type { WaitReason } from "../../../base/mod.ts";
 import { askedBy, type Instance, stoppedBy } from "../../../plan/mod.ts";
-import type { BuiltItem } from "./items.ts";
+import type { BuiltItem } from "./built_item.ts";
 
 /** Returns which instances are wanted and need others that are stopped, wherever these are, and says so of each. */
 export function needingStopped(

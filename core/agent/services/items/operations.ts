@@ -12,7 +12,7 @@ import type { Item, ItemOperation } from "../../../plugin/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import type { KnownValues } from "../state/values.ts";
 import { fileNameOf } from "./artifact_names.ts";
-import type { BuiltItem } from "./items.ts";
+import type { BuiltItem } from "./built_item.ts";
 
 /** What has operations: a node, or a relationship of it. */
 export interface OperationOwner extends Pick<Vertex, "interfaces" | "artifacts"> {

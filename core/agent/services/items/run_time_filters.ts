@@ -1,7 +1,7 @@
 import { type Problem, problem } from "../../../base/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { wire } from "../state/wiring.ts";
-import type { ServiceSnapshot } from "./items.ts";
+import type { ServiceSnapshot } from "./built_item.ts";
 
 /**
  * Looks at node filters that could not be decided before anything ran (TOSCA 2.0, section 8.6), with the attributes that

@@ -1,7 +1,7 @@
 import { formatServiceRef } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { because } from "../../runtime/context/event_text.ts";
-import type { Cause, Found, HostFacts } from "./find_causes.ts";
+import type { Cause, Found, HostFacts } from "./cause.ts";
 
 /** How many names a sentence has, until it counts them. */
 const namedMax = 3;

@@ -1,9 +1,10 @@
 import type { Problem, ServiceRef } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
-import type { Standing, Trouble } from "../state/standing.ts";
-import type { CauseView } from "./views.ts";
-import { viewCause } from "./view_cause.ts";
+import type { Standing } from "../state/standing.ts";
 import { withoutNumbers } from "../state/telling_lines.ts";
+import type { Cause, Found, HostFacts } from "./cause.ts";
+import { viewCause } from "./view_cause.ts";
+import type { CauseView } from "./views.ts";
 import { wordsOf } from "./words_of.ts";
 
 /** What is wrong in a cluster, before it is known what of it is the same. */
@@ -18,16 +19,6 @@ export interface Symptoms {
   readonly unwritten?: Problem;
 }
 
-export interface HostFacts {
-  readonly id: string;
-  readonly name: string;
-  readonly liveness: "alive" | "suspect" | "dead" | "left";
-  /** A person has said that it will not return. */
-  readonly isLost?: boolean;
-  /** Since when it is down. */
-  readonly since?: string;
-}
-
 export interface Refusal {
   readonly ref: ServiceRef;
   readonly why: string;
@@ -35,29 +26,6 @@ export interface Refusal {
   readonly instances: readonly string[];
   /** The host that they are to leave; absent where they have none. */
   readonly host?: string;
-}
-
-/** A trouble with the service that has it. */
-export interface Found extends Trouble {
-  readonly ref: ServiceRef;
-}
-
-/** What a person has to fix, with all that it is the cause of. */
-export interface Cause {
-  readonly kind: CauseView["kind"];
-  /** Tells it from others of its kind. */
-  readonly words: string;
-  readonly failed: (Pick<Found, "ref" | "id"> & Partial<Trouble>)[];
-  readonly waiting: Found[];
-  /** Of a host that is down: why no other takes what was on it. */
-  readonly refused: string[];
-  /** Of a host. */
-  readonly host?: HostFacts;
-  /** How much of what it ran runs elsewhere now. */
-  readonly moved?: number;
-  /** Of a change, a place or the cluster. */
-  readonly told?: { readonly title?: string; readonly why: string; readonly fix?: string };
-  readonly since?: string;
 }
 
 /**

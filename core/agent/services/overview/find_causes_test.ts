@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Trouble } from "../state/standing.ts";
-import { findCauses, type HostFacts, type Symptoms } from "./find_causes.ts";
+import type { HostFacts } from "./cause.ts";
+import { findCauses, type Symptoms } from "./find_causes.ts";
 
 const refOf = (service: string) => ({ namespace: "default", service });
 

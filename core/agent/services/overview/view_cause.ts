@@ -1,8 +1,8 @@
 import { formatServiceRef } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
+import type { Cause } from "./cause.ts";
 import { listOf, nodePaths, nodesOf, tellHost } from "./cause_text.ts";
-import type { Cause } from "./find_causes.ts";
 import type { CauseView } from "./views.ts";
 
 /** How many instances and nodes are named of each cause. */

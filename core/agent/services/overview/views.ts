@@ -105,3 +105,10 @@ export interface FailedView {
   /** Absent where it has none. */
   readonly host?: string;
 }
+
+export interface DoctorFinding {
+  readonly check: string;
+  readonly status: "ok" | "warning" | "failed" | "skipped";
+  readonly message: string;
+  readonly fix?: string;
+}

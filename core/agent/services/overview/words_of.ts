@@ -1,7 +1,7 @@
 import { formatServiceRef } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { withoutNumbers } from "../state/telling_lines.ts";
-import type { Found } from "./find_causes.ts";
+import type { Found } from "./cause.ts";
 
 /** What a machine lacks: programs say it in words of the system, after words of their own. */
 const lacks =

@@ -1,10 +1,4 @@
-import {
-  commonNamespace,
-  compareStrings,
-  fail,
-  type JsonObject,
-  toProblem,
-} from "../../../base/mod.ts";
+import { commonNamespace, compareStrings, fail, type JsonObject } from "../../../base/mod.ts";
 import { contractVersions, type Manifest } from "../../../plugin/mod.ts";
 import {
   type CurrentPackage,
@@ -16,8 +10,8 @@ import {
 } from "../../../store/mod.ts";
 import type { Embedded } from "../../runtime/context/agent_ports.ts";
 import { eventText } from "../../runtime/context/event_text.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
-import type { PackagesContext } from "./packages_context.ts";
+import type { Controller } from "../../runtime/controllers/controller.ts";
+import type { ServicesContext } from "../services_context.ts";
 import { manifestOf } from "./plugin_catalog.ts";
 import type { PackageFiles } from "./upload.ts";
 
@@ -68,33 +62,25 @@ export async function registerBuiltIn(
 }
 
 /**
- * Keeps the cluster's own plugins and profiles as this agent brings them: an upgrade mends services that run. It waits until
- * every host that may return runs an executable that brings the same, and leaves what people have registered.
+ * Registers the plugins and profiles that are built into this agent, so that an upgrade also fixes running services. Waits until every
+ * host that may return has the same ones, and leaves packages that users have registered.
  */
-export async function keepBuiltIn(
-  context: PackagesContext,
-  isolation: Pick<Isolation, "problem">,
-  signal: AbortSignal,
-): Promise<void> {
-  const { bus, catalog, clock, logger, options } = context;
-  while (!signal.aborted) {
-    try {
-      if (!isolation.problem && options.builtIn) await bring(context);
-      // Whoever brought them: services have them from now on.
-      if (!isolation.problem && await catalog.refresh()) {
-        bus.publish({ kind: "unit", unit: undefined });
-      }
-    } catch (error) {
-      const { what, why } = toProblem(error, "register the plugins and profiles of this version");
-      logger.log("warning", what, { why });
-    }
-    await clock.sleep(lookEveryMs, signal).catch(() => {});
-  }
+export function builtInController(context: ServicesContext): Controller {
+  return {
+    name: "built-in-packages",
+    action: "register the plugins and profiles of this version",
+    interval: { ms: lookEveryMs },
+    async reconcile() {
+      if (context.options.builtIn) await bring(context);
+      // Reload the catalog even if another host registered the new plugins.
+      if (await context.catalog.refresh()) context.bus.requestReconcile("all", "plugins");
+    },
+  };
 }
 
 /** Returns the names of hosts that bring other plugins and profiles than this one: until there are none, nobody's are used. */
 export async function hostsOfOtherVersions(
-  context: Pick<PackagesContext, "membership" | "options" | "store">,
+  context: Pick<ServicesContext, "membership" | "options" | "store">,
 ): Promise<string[]> {
   const { builtIn } = context.options;
   return builtIn ? await hostsThat(({ brings }) => brings !== builtIn.digest, context) : [];
@@ -103,7 +89,7 @@ export async function hostsOfOtherVersions(
 /** Refuses a plugin that not every host of the cluster could call: the agent there could use no service any more. */
 export async function refuseUnknownContract(
   { name, contract }: Pick<Manifest, "name" | "contract">,
-  context: Pick<PackagesContext, "membership" | "store">,
+  context: Pick<ServicesContext, "membership" | "store">,
 ): Promise<void> {
   const older = await hostsThat((spec) => !knowsContract(spec, contract), context);
   if (older.length === 0) return;
@@ -122,7 +108,7 @@ export async function refuseUnknownContract(
 /** Refuses a host that wants to join and could not call one of the cluster's plugins: its agent could use no service. */
 export async function refuseOlderHost(
   { name, contracts }: Pick<HostSpec, "name" | "contracts">,
-  { catalog, host, store }: Pick<PackagesContext, "catalog" | "host" | "store">,
+  { catalog, host, store }: Pick<ServicesContext, "catalog" | "host" | "store">,
 ): Promise<void> {
   // Nothing is registered that this agent does not know itself.
   if (contractVersions.every((each) => knowsContract({ contracts }, each))) return;
@@ -151,7 +137,7 @@ export function knowsContract(
 /** Returns the names of hosts of which this is so, without those that have left or were given up and are dead. */
 async function hostsThat(
   isSo: (spec: HostSpec) => boolean,
-  { membership, store }: Pick<PackagesContext, "membership" | "store">,
+  { membership, store }: Pick<ServicesContext, "membership" | "store">,
 ): Promise<string[]> {
   const names: string[] = [];
   for (const host of await store.hosts()) {
@@ -174,7 +160,7 @@ export function otherVersionsText(names: readonly string[]): string {
     "new plugins and profiles are used once all hosts have them";
 }
 
-async function bring(context: PackagesContext): Promise<void> {
+async function bring(context: ServicesContext): Promise<void> {
   const { logger, options, recorder, store } = context;
   if ((await hostsOfOtherVersions(context)).length > 0) return;
   const changed = await registerBuiltIn(store, await options.builtIn!.read());

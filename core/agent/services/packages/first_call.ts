@@ -1,16 +1,16 @@
 import { type Problem, ProblemError } from "../../../base/mod.ts";
-import type { PluginModule, PluginRuntime } from "../../../ports/mod.ts";
 import type { Manifest } from "../../../plugin/mod.ts";
+import type { PluginModule, PluginRuntime } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import { PluginInvoker } from "../plugins/mod.ts";
-import type { PackagesContext } from "./packages_context.ts";
+import type { ServicesContext } from "../services_context.ts";
 
 /**
  * Asks a plugin what it is before it is registered, and returns how it fails. It is a warning: some plugins answer only what they are
  * mostly asked.
  */
 export async function callFirst(
-  { files, host, logger, options, processes, store }: PackagesContext,
+  { files, host, logger, options, processes, store }: ServicesContext,
   runtime: PluginRuntime,
   manifest: Manifest,
   module: PluginModule,
@@ -35,7 +35,7 @@ export async function callFirst(
 
 /** Returns what answers for a plugin that is about to be registered; refuses what never could. */
 export async function moduleOf(
-  { catalog }: PackagesContext,
+  { catalog }: ServicesContext,
   runtime: PluginRuntime,
   { limits, name, servedBy }: Manifest,
   wasm: Uint8Array = new Uint8Array(),

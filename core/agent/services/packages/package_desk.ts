@@ -12,10 +12,10 @@ import {
 } from "../../../base/mod.ts";
 import type { PluginRuntime } from "../../../ports/mod.ts";
 import { packageDigest, type PackageRef, sizeOfFile } from "../../../store/mod.ts";
+import type { Asking } from "../../runtime/context/progress.ts";
+import type { ServicesContext } from "../services_context.ts";
 import { refuseUnknownContract } from "./built_in.ts";
 import { callFirst, moduleOf } from "./first_call.ts";
-import type { Asking } from "../../runtime/context/progress.ts";
-import type { PackagesContext } from "./packages_context.ts";
 import { manifestOf, moduleFile } from "./plugin_catalog.ts";
 import { compareReach } from "./plugin_reach.ts";
 import { substitutesIn } from "./substitutes.ts";
@@ -39,10 +39,10 @@ interface Examined {
 
 /** Registers, shows and removes packages. Nothing is stored before it was found to be sound. */
 export class PackageDesk {
-  readonly #context: PackagesContext;
+  readonly #context: ServicesContext;
   readonly #runtime: PluginRuntime;
 
-  constructor(context: PackagesContext, runtime: PluginRuntime) {
+  constructor(context: ServicesContext, runtime: PluginRuntime) {
     this.#context = context;
     this.#runtime = runtime;
   }

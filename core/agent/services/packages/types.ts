@@ -1,9 +1,9 @@
 import { defaultNamespace, didYouMean, fail } from "../../../base/mod.ts";
 import type { TypeDetail, TypeSummary } from "../../../tosca/mod.ts";
-import type { PackagesContext } from "./packages_context.ts";
+import type { ServicesContext } from "../services_context.ts";
 import type { TypeFilter } from "./views.ts";
 
-type Context = Pick<PackagesContext, "profiles" | "language">;
+type Context = Pick<ServicesContext, "profiles" | "language">;
 
 /** It is included for templates that import it, and has names of other profiles: these are meant where only a name is given. */
 const simpleProfile = "org.oasis-open.simple:2.0";

@@ -17,9 +17,9 @@ import {
 } from "../../../plugin/mod.ts";
 import type { FileInfo, Logger } from "../../../ports/mod.ts";
 import { type FileDigests, largeBytesMin, packageLimits, sha256 } from "../../../store/mod.ts";
+import type { HostServices, Invocation, PluginRef, PluginRequest } from "./invocation.ts";
 import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
 import type { Permissions } from "./permissions.ts";
-import type { HostServices, Invocation, PluginRef, PluginRequest } from "./plugin_invoker.ts";
 
 /** Bounds on what one call may do. */
 const hostCallsMax = 50_000;

@@ -4,19 +4,13 @@ import {
   type Problem,
   ProblemError,
   sameJson,
-  type ServiceRef,
   stableJson,
 } from "../../../base/mod.ts";
-import type { Logger, PluginRuntime } from "../../../ports/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
-import { FileDigests } from "../../../store/mod.ts";
 import {
-  type HostFunctionInputs,
   type HostFunctionName,
-  type HostFunctionOutputs,
   type Item,
   type Manifest,
-  type PeerHost,
   readResponse,
   type Request,
   type Response,
@@ -24,10 +18,13 @@ import {
   ShapeError,
   type Verb,
 } from "../../../plugin/mod.ts";
+import type { Logger, PluginRuntime } from "../../../ports/mod.ts";
+import { FileDigests } from "../../../store/mod.ts";
 import { HostFunctions, ItemProblemError } from "./host_functions.ts";
+import type { HostServices, Invocation, PluginRef, PluginRequest } from "./invocation.ts";
 import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
 import { Permissions } from "./permissions.ts";
-import type { LoadedPlugin, PluginSource } from "./plugin_source.ts";
+import type { PluginSource } from "./plugin_source.ts";
 
 /** How large an answer may be. */
 const outputBytesMax = 16 * 1024 * 1024;
@@ -42,15 +39,6 @@ const refusals: Partial<Record<Verb, (item: string) => string>> = {
   interact: (item) => `Cannot run a command in ${item}`,
 };
 
-/** Which plugin to call. */
-export interface PluginRef {
-  readonly name: string;
-  /** The package's digest that the service is pinned to; the newest where absent. */
-  readonly digest?: string;
-}
-
-export type PluginRequest = Omit<Request, "contract">;
-
 export interface PluginCallOptions {
   /** Digests to which the service is pinned, by plugin, for the plugins that this one calls. */
   readonly pinned?: Readonly<Record<string, string>>;
@@ -63,34 +51,6 @@ export interface PluginCallOptions {
 export interface PluginAnswer {
   readonly response: Response;
   readonly steps: readonly Step[];
-}
-
-/** Host functions that need more than files and processes; one that is absent is refused with a problem. */
-export interface HostServices {
-  /** Returns the instances of one service of a namespace; with `*`, of all but the one that asks. */
-  lookup?(
-    where: { readonly namespace: string; readonly service: string; readonly but: string },
-  ): Promise<readonly SeenInstance[]>;
-  /** Returns where the items of a service keep files on the share. */
-  kept?(ref: ServiceRef): string;
-  /** Returns the hosts of the cluster but one. */
-  peers?(but: string): Promise<readonly PeerHost[]>;
-  http?(input: HostFunctionInputs["http"]): Promise<HostFunctionOutputs["http"]>;
-  /** Makes a call, and takes note of how it went. */
-  measure?<T>(plugin: string, call: () => Promise<T>): Promise<T>;
-  /** Tells the time by the clock that a file is dated by. */
-  fileNowMs?(path: string): Promise<number | undefined>;
-}
-
-/** One call on the way: what its host functions must know. */
-export interface Invocation {
-  readonly plugin: LoadedPlugin;
-  readonly request: PluginRequest;
-  readonly options: PluginCallOptions;
-  /** Names of the plugins that wait for this call, outermost first, itself last. */
-  readonly chain: readonly string[];
-  /** Where the steps of the whole call go. */
-  readonly steps: Step[];
 }
 
 /**

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { item, request } from "../../../../tests/support/plugin_requests.ts";
 import type { JsonObject, ProblemCode, ProblemError } from "../../../base/mod.ts";
 import type { Item, Manifest } from "../../../plugin/mod.ts";
-import { item, request } from "../../../../tests/support/plugin_requests.ts";
 import {
   FakeMachine,
   FakeProcesses,
@@ -13,7 +13,8 @@ import {
   VirtualClock,
 } from "../../../sim/mod.ts";
 import { bytesDigest, largeBytesMin } from "../../../store/mod.ts";
-import { type HostServices, PluginInvoker } from "./plugin_invoker.ts";
+import type { HostServices } from "./invocation.ts";
+import { PluginInvoker } from "./plugin_invoker.ts";
 import type { PluginSource } from "./plugin_source.ts";
 
 const home = "/var/lib/khutulun/data";

@@ -1,6 +1,9 @@
+import type { HostShare, NamedCertificate } from "../../../plan/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
-import type { ServiceSummary } from "./summaries.ts";
+import type { MetricsPort } from "./metrics_ports.ts";
+import type { Standing } from "./standing.ts";
+import type { ServiceView } from "./views.ts";
 
 /** The summary of a service, and what it was made of. */
 export interface KnownSummary {
@@ -66,4 +69,14 @@ export class KeptSummaries {
   #head(summaries: string): string {
     return `${this.#kind} ${sha256(summaries)}`;
   }
+}
+
+/** The facts about a service that lists and sums over all services need. */
+export interface ServiceSummary {
+  readonly view: ServiceView;
+  readonly hosts: readonly HostShare[];
+  readonly standing: Standing;
+  /** Absent where it has none. */
+  readonly metrics?: readonly MetricsPort[];
+  readonly certificates?: readonly NamedCertificate[];
 }

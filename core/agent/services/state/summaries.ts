@@ -1,16 +1,11 @@
 import { formatServiceRef, mapAtOnce, type ServiceRef } from "../../../base/mod.ts";
-import {
-  certificatesIn,
-  type HostShare,
-  type NamedCertificate,
-  sharesOf,
-} from "../../../plan/mod.ts";
-import type { Clock } from "../../../ports/mod.ts";
+import { certificatesIn, sharesOf } from "../../../plan/mod.ts";
 import { isSure, type Store } from "../../../store/mod.ts";
+import type { Controller } from "../../runtime/controllers/controller.ts";
 import { concernedHosts } from "./concerned_hosts.ts";
-import type { KeptSummaries, KnownSummary } from "./kept_summaries.ts";
+import type { KeptSummaries, KnownSummary, ServiceSummary } from "./kept_summaries.ts";
 import { viewService } from "./make_views.ts";
-import { type MetricsPort, metricsPorts } from "./metrics_ports.ts";
+import { metricsPorts } from "./metrics_ports.ts";
 import {
   awayAmong,
   isRemoved,
@@ -18,18 +13,7 @@ import {
   readServiceStates,
   type ServiceState,
 } from "./service_state.ts";
-import { type Standing, standingOf } from "./standing.ts";
-import type { ServiceView } from "./views.ts";
-
-/** The facts about a service that lists and sums over all services need. */
-export interface ServiceSummary {
-  readonly view: ServiceView;
-  readonly hosts: readonly HostShare[];
-  readonly standing: Standing;
-  /** Absent where it has none. */
-  readonly metrics?: readonly MetricsPort[];
-  readonly certificates?: readonly NamedCertificate[];
-}
+import { standingOf } from "./standing.ts";
 
 /** How many services are read at the same time: far more than are reconciled, so that a list after a restart does not wait long. */
 const readsMax = 128;
@@ -103,20 +87,17 @@ export class ServiceSummaries {
     return found;
   }
 
-  /**
-   * Reads all services some time after the start, and now and then what has changed: later lists, also after the next start, wait
-   * only for services that have changed, and the next start goes over those alone that it has to.
-   */
-  async prepare(clock: Pick<Clock, "sleep">, signal: AbortSignal): Promise<void> {
-    const ended = new Promise<void>((resolve) =>
-      signal.addEventListener("abort", () => resolve(), { once: true })
-    );
-    for (let waitMs = prepareAfterMs; !signal.aborted; waitMs = prepareEveryMs) {
-      await clock.sleep(waitMs, signal).catch(() => {});
-      if (signal.aborted) return;
+  /** Keeps the cache warm, so that lists and the agent's next start read only the services that have changed. */
+  controller(): Controller {
+    return {
+      name: "summaries",
+      action: "read the services",
+      initialDelay: { ms: prepareAfterMs },
+      interval: { ms: prepareEveryMs },
+      isDetached: true,
       // Each later call of `all()` reports the same error to its caller.
-      await Promise.race([this.all().then(() => {}, () => {}), ended]);
-    }
+      reconcile: () => this.all().then(() => {}, () => {}),
+    };
   }
 
   #isSame(before: KnownSummary | undefined, stamp: string | undefined): boolean {

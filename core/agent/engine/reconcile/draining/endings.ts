@@ -7,7 +7,7 @@ import {
 } from "../../../../base/mod.ts";
 import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
-import { abortedProblem } from "../../execute/execution.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import {
   endsProgram,
   hasCopyUsers,
@@ -16,11 +16,11 @@ import {
   qualifiedName,
   usersOfCopy,
 } from "../../../services/items/copy_users.ts";
-import type { ServiceSnapshot } from "../../../services/items/items.ts";
 import { isEnding, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
+import type { EngineContext } from "../../engine_context.ts";
+import { abortedProblem } from "../../execute/execution.ts";
 import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
 import { fallQuiet } from "./fall_quiet.ts";
-import type { ReconcileContext } from "../reconcile_context.ts";
 
 /** How long a copy waits for those who use it, where its node does not say (`drain_timeout`). */
 const drainUsualMs = 10_000;
@@ -61,7 +61,7 @@ interface Client {
  * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
  */
 export class Endings {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #state: ServiceState;
   readonly #memory: EndingMemory;
   /** Copies that this pass leaves as they are. */
@@ -75,7 +75,7 @@ export class Endings {
   #isNews = false;
 
   constructor(
-    context: ReconcileContext,
+    context: EngineContext,
     state: ServiceState,
     memory: EndingMemory,
     related: Pick<ServiceSnapshot, "consumers" | "remote"> = {},

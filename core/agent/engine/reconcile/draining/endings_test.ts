@@ -4,8 +4,8 @@ import { jsonToClout } from "../../../../clout/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { EngineContext } from "../../engine_context.ts";
 import { type EndingMemory, Endings } from "./endings.ts";
-import type { ReconcileContext } from "../reconcile_context.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
@@ -59,7 +59,7 @@ function endingsOf(
   const planner = { host: { id: "a", systemd: "system" } };
   const files = { readText: () => Promise.resolve(connections) };
   const context = { host: "a", clock, files, planner, options: { hostName: "a" } };
-  return new Endings(context as unknown as ReconcileContext, state, memory);
+  return new Endings(context as unknown as EngineContext, state, memory);
 }
 
 Deno.test("a copy does not wait for copies of its own node whose turn to restart comes after it", async () => {

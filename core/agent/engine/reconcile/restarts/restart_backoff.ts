@@ -1,7 +1,7 @@
 import { formatDurationMs, type WaitReason } from "../../../../base/mod.ts";
+import { Backoff } from "../../../runtime/controllers/backoff.ts";
 
-const delayMinMs = 1_000;
-const delayMaxMs = 60_000;
+const backoff = new Backoff(1_000, 60_000);
 
 /** How long something has to run well before its earlier ends are forgotten. */
 const forgivenAfterMs = 60_000;
@@ -63,7 +63,7 @@ export class RestartBackoff {
     item: string,
     generation: number,
     nowMs: number,
-    { delayMs = delayMinMs, limit }: RestartPace = {},
+    { delayMs = backoff.minMs, limit }: RestartPace = {},
   ): Hold | undefined {
     const readySinceMs = this.#readySince.get(item);
     this.#readySince.delete(item);
@@ -101,7 +101,7 @@ export class RestartBackoff {
     const fall = this.#falls.get(item);
     if (fall === undefined) return 0;
     const count = fall.count + 1;
-    const delayMs = Math.min(delayMinMs * 2 ** count, delayMaxMs);
+    const delayMs = backoff.delayMs(count + 1);
     this.#falls.set(item, { ...fall, count, notBeforeMs: nowMs + delayMs, isDown: false });
     return count;
   }

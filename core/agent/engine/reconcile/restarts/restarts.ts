@@ -1,8 +1,8 @@
 import { formatServiceRef, type Problem, problem } from "../../../../base/mod.ts";
 import type { PassState } from "../pass_state.ts";
+import type { StartNotes } from "../start_notes.ts";
 import type { RestartPace } from "./restart_backoff.ts";
 import { restartPace } from "./restart_pace.ts";
-import type { StartNotes } from "../start_notes.ts";
 
 /**
  * Decides about restarts: of what has ended by itself, and of what runs and fails its health check. Both come later and later, and
@@ -62,7 +62,7 @@ export class Restarts {
   }
 
   noteStart(id: string): void {
-    this.#state.memory.jobs.started(id);
+    this.#state.memory.hooks.call("afterStart", id);
     this.#starts.started(id, this.#state.isAgain(id));
     this.#state.records.of(id).hasBegun = true;
     this.#state.memory.checked.forget(id);

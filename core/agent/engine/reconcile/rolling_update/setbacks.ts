@@ -1,7 +1,7 @@
 import { type Problem, problem } from "../../../../base/mod.ts";
+import type { EngineContext } from "../../engine_context.ts";
 import type { Finding } from "../observations.ts";
 import type { PassMemory, PassSubject } from "../pass_types.ts";
-import type { ReconcileContext } from "../reconcile_context.ts";
 import type { Turns } from "./turns.ts";
 
 /** How long what has no health check may not be ready while an update waits for it. */
@@ -31,14 +31,14 @@ interface Ailing {
  * failed, or was ready in its new form and does not stay so.
  */
 export class Setbacks {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #subject: PassSubject;
   readonly #memory: PassMemory;
   readonly #turns: Turns;
   readonly #facts: SetbackFacts;
 
   constructor(
-    context: ReconcileContext,
+    context: EngineContext,
     subject: PassSubject,
     memory: PassMemory,
     turns: Turns,

@@ -6,6 +6,7 @@ import {
   type UpdateRule,
   whyNotYet,
 } from "../../../../plan/mod.ts";
+import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import {
   awayAmong,
   isOnTrial,
@@ -17,7 +18,7 @@ import {
   trialOf,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
-import type { ReconcileContext } from "../reconcile_context.ts";
+import type { EngineContext } from "../../engine_context.ts";
 import type { Trials } from "./trials.ts";
 
 /**
@@ -46,14 +47,14 @@ export interface TurnMemory {
  * Hosts do not speak to each other about it. Each reads what all have written, and all come to the same order.
  */
 export class Turns {
-  readonly #context: ReconcileContext;
+  readonly #context: EngineContext;
   readonly #state: ServiceState;
   readonly #rules: ReadonlyMap<string, UpdateRule>;
   readonly #memory: TurnMemory;
   /** When what is known to be waited for is over, at the latest. */
   #againMs = turnMinMs;
 
-  constructor(context: ReconcileContext, state: ServiceState, memory: TurnMemory) {
+  constructor(context: EngineContext, state: ServiceState, memory: TurnMemory) {
     this.#context = context;
     this.#state = state;
     this.#rules = readUpdateRules(state.graph!.spec.clout, state.asked?.spec.update);
@@ -69,7 +70,7 @@ export class Turns {
   againMs({ hasActed, isBusy }: { readonly hasActed: boolean; readonly isBusy: boolean }): number {
     if (hasActed || this.#againMs > turnMinMs) return this.#againMs;
     if (isBusy || this.#isBusyElsewhere()) return busyEveryMs;
-    return Math.min(turnMinMs * 2 ** (this.#memory.vainLooks - 1), turnMaxMs);
+    return new Backoff(turnMinMs, turnMaxMs).delayMs(this.#memory.vainLooks);
   }
 
   #isBusyElsewhere(): boolean {

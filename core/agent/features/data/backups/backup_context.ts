@@ -2,19 +2,19 @@ import { fail } from "../../../../base/mod.ts";
 import type { Value } from "../../../../clout/mod.ts";
 import { type Instance, partsOfInstanceId, scheduleOf } from "../../../../plan/mod.ts";
 import type { SecretRef } from "../../../../store/mod.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
-import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import type { AttachCommand } from "../../../runtime/members/attach.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { DataContext } from "../directories/data_context.ts";
 import type { DataExports } from "../moves/data_exports.ts";
 import { usersOfData } from "../restore/restore_data.ts";
-import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { BackupQueue } from "./backup_queue.ts";
 import { openRepository } from "./open_repository.ts";
 import type { Repository } from "./repository.ts";
 import { type Series, storedName } from "./series.ts";
 
 /** An agent's parts, with those that backups need. */
-export interface BackupContext extends DeployContext {
+export interface BackupContext extends DataContext {
   readonly exports: Pick<DataExports, "whileStopped">;
   readonly queue: BackupQueue;
   readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;

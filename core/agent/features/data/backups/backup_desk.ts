@@ -6,19 +6,16 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
-import {
-  askUpkeep,
-  type BackupResult,
-  type BackupTask,
-} from "../../../runtime/members/upkeep_requests.ts";
-import { restored } from "../moves/restored_data.ts";
+import type { BackupResult, BackupTask } from "../../../runtime/members/upkeep_requests.ts";
+import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import { requireService } from "../../../services/state/service_state.ts";
+import type { DataContext } from "../directories/data_context.ts";
+import { restored } from "../moves/restored_data.ts";
 import type { BackupKeeper } from "./backup_keeper.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import type { BackupOptions, BackupOutcome } from "./backup_use_cases.ts";
@@ -33,12 +30,12 @@ interface Placed extends Series {
 
 /** Has hosts make, try and restore backups, as users ask. */
 export class BackupDesk {
-  readonly #context: DeployContext;
+  readonly #context: DataContext;
   readonly #deployer: Pick<Deployer, "change">;
   readonly #keeper: Pick<BackupKeeper, "answer">;
 
   constructor(
-    context: DeployContext,
+    context: DataContext,
     deployer: Pick<Deployer, "change">,
     keeper: Pick<BackupKeeper, "answer">,
   ) {

@@ -1,15 +1,16 @@
-import { formatServiceRef, type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import { hasBackups } from "../../../../plan/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
-import { Nudge } from "../../../runtime/context/nudge.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import { afterMs, type Controller } from "../../../runtime/controllers/controller.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import type { BackupResult, BackupTask } from "../../../runtime/members/upkeep_requests.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { clearCauses } from "./backup_alerts.ts";
 import type { BackupContext } from "./backup_context.ts";
-import { claimOf, isChanging, makeQueuedBackup } from "./queued_backup.ts";
 import { BackupRun } from "./make_backup.ts";
+import { claimOf, isChanging, makeQueuedBackup } from "./queued_backup.ts";
 import { readBackup } from "./read_backup.ts";
 import {
   changeSeries,
@@ -40,21 +41,20 @@ const patienceMs = 10 * minuteMs;
 /** Makes the backups of directories on this host when they are due, one at a time, and does what other hosts ask for. */
 export class BackupKeeper {
   readonly #context: BackupContext;
-  readonly #isolation: Pick<Isolation, "problem">;
   readonly #tasks: LongTasks<readonly BackupResult[]>;
-  readonly #nudge = new Nudge();
-  readonly #ended = new AbortController();
-  /** Services with such directories: the generation that was seen, and when (monotonic) to look at them. */
-  readonly #services = new Map<string, { ref: ServiceRef; generation: number; nextMs: number }>();
+  readonly #queue: WorkQueue<ServiceRef>;
+  /** The services that may have directories to back up on this host, with the last generation that was seen. */
+  readonly #services = new Map<string, { ref: ServiceRef; generation: number }>();
   /** By series: how many attempts have failed, and when (monotonic) the next one is. */
   readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number }>();
   /** By service: the run of `after` for the backups that the previous agent process left unfinished. */
   readonly #recoveries = new Map<string, Promise<void>>();
-  #last: Promise<unknown> = Promise.resolve();
+  /** A host makes one backup at a time, whether scheduled or requested. */
+  readonly #mutex = new Mutex();
 
-  constructor(context: BackupContext, isolation: Pick<Isolation, "problem">) {
+  constructor(context: BackupContext) {
     this.#context = context;
-    this.#isolation = isolation;
+    this.#queue = new WorkQueue(context.clock, formatServiceRef);
     this.#tasks = new LongTasks(context.clock);
   }
 
@@ -63,9 +63,9 @@ export class BackupKeeper {
     const name = formatServiceRef(ref);
     if (graph === undefined || !hasBackups(graph.spec.clout)) return;
     if (this.#services.get(name)?.generation === graph.generation) return;
-    this.#services.set(name, { ref, generation: graph.generation, nextMs: 0 });
+    this.#services.set(name, { ref, generation: graph.generation });
     void this.#recover(state);
-    this.#nudge.now();
+    this.#queue.add(ref);
   }
 
   /** Returns the services that may have a directory to back up on this host. */
@@ -73,33 +73,28 @@ export class BackupKeeper {
     return [...this.#services.values()].map(({ ref }) => ref);
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock, queue } = this.#context;
-    const syncing = queue.run(signal);
-    signal.addEventListener("abort", () => this.#ended.abort(), { once: true });
-    while (!signal.aborted) {
-      for (const [name, service] of [...this.#services]) {
-        if (signal.aborted || service.nextMs > clock.monotonicMs()) continue;
-        const waitMs = await this.#inTurn(() => this.#look(service.ref));
-        service.nextMs = clock.monotonicMs() + (waitMs ?? 0);
-        if (waitMs === undefined && this.#services.get(name) === service) {
-          this.#services.delete(name);
-        }
-      }
-      const nextMs = Math.min(...[...this.#services.values()].map((each) => each.nextMs));
-      const leftMs = Math.max(0, nextMs - clock.monotonicMs());
-      await (nextMs === Infinity
-        ? this.#nudge.only(signal)
-        : this.#nudge.unless((woken) => clock.sleep(leftMs, woken), signal));
-    }
-    await Promise.all([this.#last, syncing]);
+  controller(): Controller<ServiceRef> {
+    return {
+      name: "backups",
+      action: "see to backups",
+      queue: this.#queue,
+      retryDelay: { ms: busyMs },
+      reconcile: async (ref) => {
+        const name = formatServiceRef(ref);
+        const seen = this.#services.get(name);
+        const waitMs = await this.#mutex.run(() => this.#runDue(ref));
+        if (waitMs === undefined && this.#services.get(name) === seen) this.#services.delete(name);
+        return afterMs(waitMs);
+      },
+      stop: () => this.#mutex.idle(),
+    };
   }
 
   /** Returns nothing while the task is running. A backup is finished even if the command that asked for it has ended. */
   answer(task: BackupTask): Promise<readonly BackupResult[] | undefined> {
     return this.#tasks.ask(task.id, {
       run: (over) =>
-        task.do === "make" ? this.#inTurn(() => this.#make(task)) : this.#read(task, over),
+        task.do === "make" ? this.#mutex.run(() => this.#make(task)) : this.#read(task, over),
       drop: (results) =>
         this.#context.copies.purge(results.flatMap(({ copy }) => copy?.copy ?? [])),
     });
@@ -108,7 +103,7 @@ export class BackupKeeper {
   async #make(task: BackupTask): Promise<BackupResult[]> {
     const { state, series } = await findSeries(this.#context, task);
     const { by, newRepository } = task;
-    const options = { by, newRepository, signal: this.#ended.signal };
+    const options = { by, newRepository, signal: this.#context.shutdown.signal };
     const results: BackupResult[] = [];
     for (const group of groupsOf(state, series)) {
       await this.#cleanUp(state, group);
@@ -123,7 +118,7 @@ export class BackupKeeper {
     const reading = {
       backup: task.backup ?? "latest",
       isTrial: task.do === "trial",
-      signal: AbortSignal.any([over, this.#ended.signal]),
+      signal: AbortSignal.any([over, this.#context.shutdown.signal]),
     };
     const results: BackupResult[] = [];
     try {
@@ -137,25 +132,15 @@ export class BackupKeeper {
     }
   }
 
-  /** Makes what is due of a service. Returns after how long to look again; nothing where this host has nothing of it to back up. */
-  async #look(ref: ServiceRef): Promise<number | undefined> {
-    const { host, logger, membership, store } = this.#context;
-    if (this.#isolation.problem) return busyMs;
-    try {
-      const state = await readServiceState(store, ref, membership, "newest");
-      const here = seriesOf(state).filter(({ directory }) => directory.host === host);
-      if (here.length === 0) {
-        this.#recoveries.delete(formatServiceRef(ref));
-        return undefined;
-      }
-      const waits = [lookEveryMs];
-      for (const group of groupsOf(state, here)) waits.push(await this.#lookAt(state, group));
-      return Math.min(...waits);
-    } catch (error) {
-      const { what, why } = toProblem(error, "see to backups");
-      if (!this.#ended.signal.aborted) logger.log("warning", what, { ...ref, why });
-      return busyMs;
-    }
+  /** Runs the service's due backups. Returns the delay until the next check, or `undefined` if this host has no directory to back up. */
+  async #runDue(ref: ServiceRef): Promise<number | undefined> {
+    const { host, membership, store } = this.#context;
+    const state = await readServiceState(store, ref, membership, "newest");
+    const here = seriesOf(state).filter(({ directory }) => directory.host === host);
+    if (here.length === 0) return void this.#recoveries.delete(formatServiceRef(ref));
+    const waits = [lookEveryMs];
+    for (const group of groupsOf(state, here)) waits.push(await this.#lookAt(state, group));
+    return Math.min(...waits);
   }
 
   async #lookAt(state: ServiceState, group: readonly Series[]): Promise<number> {
@@ -169,9 +154,11 @@ export class BackupKeeper {
     if (isChanging(state, this.#context.host) && -leftMs < patienceMs) return busyMs;
     this.#failed.delete(key);
     try {
-      await makeQueuedBackup(this.#context, state, group, { signal: this.#ended.signal });
+      await makeQueuedBackup(this.#context, state, group, {
+        signal: this.#context.shutdown.signal,
+      });
     } catch {
-      this.#ended.signal.throwIfAborted();
+      this.#context.shutdown.signal.throwIfAborted();
       const retryMs = retriesMs.at(count);
       const now = timeText(clock.nowMs());
       if (retryMs) {
@@ -197,7 +184,7 @@ export class BackupKeeper {
     const records = group.flatMap((each) => series[keyOf(each)] ?? []);
     const underway = records.find((each) => each.underway)?.underway;
     if (underway) {
-      const { signal } = this.#ended;
+      const { signal } = this.#context.shutdown;
       const run = new BackupRun(this.#context, state, group, signal);
       if (underway.needsAfter) await run.runAfter(underway.backup);
       await this.#context.queue.hold(claimOf(group), signal, () => run.discard(underway.backup));
@@ -215,18 +202,12 @@ export class BackupKeeper {
       for (const group of groupsOf(state, here)) {
         const { underway } = await readRecord(this.#context.store, group[0]) ?? {};
         if (!underway?.needsAfter) continue;
-        await new BackupRun(this.#context, state, group, this.#ended.signal)
+        await new BackupRun(this.#context, state, group, this.#context.shutdown.signal)
           .runAfter(underway.backup);
       }
     };
     const name = formatServiceRef(state.ref);
     if (!this.#recoveries.has(name)) this.#recoveries.set(name, run().catch(() => {}));
     return this.#recoveries.get(name)!;
-  }
-
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(work);
-    this.#last = done.catch(() => {});
-    return done;
   }
 }

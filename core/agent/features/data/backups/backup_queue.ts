@@ -16,7 +16,9 @@ import {
   type Store,
 } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { Nudge } from "../../../runtime/context/nudge.ts";
+import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 
 const pollIntervalMs = 1_000;
 /** A release can fail, and a write that timed out can still arrive. A periodic sync removes the leftover claim. */
@@ -37,24 +39,28 @@ export class BackupQueue {
   readonly #random: Random;
   /** The claims of this agent process, by id. */
   readonly #local = new Map<string, BackupClaimSpec>();
-  readonly #nudge = new Nudge();
+  readonly #resyncs: WorkQueue;
   #wasUsed = false;
-  #lastSync: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(context: QueueContext, random: Random) {
     this.#context = context;
     this.#random = random;
+    this.#resyncs = new WorkQueue(context.clock);
   }
 
   /** Removes this host's leftover claims, including those of the previous agent process. */
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#context;
-    while (!signal.aborted) {
-      const isSynced = await this.#sync().then(() => true, () => false);
-      await (isSynced && !this.#wasUsed
-        ? this.#nudge.only(signal)
-        : this.#nudge.unless((woken) => clock.sleep(resyncIntervalMs, woken), signal));
-    }
+  controller(): Controller {
+    return {
+      name: "backup-queue",
+      action: "update the backup queue",
+      queue: this.#resyncs,
+      triggers: [onStart],
+      reconcile: async () => {
+        const isSynced = await this.#sync().then(() => true, () => false);
+        return isSynced && !this.#wasUsed ? undefined : { ms: resyncIntervalMs };
+      },
+    };
   }
 
   /** Waits until the claim is granted, runs `work`, and releases the claim. */
@@ -76,7 +82,7 @@ export class BackupQueue {
     } finally {
       this.#local.delete(claim.id);
       await this.#sync().catch(() => {});
-      this.#nudge.now();
+      this.#resyncs.add();
     }
   }
 
@@ -92,7 +98,7 @@ export class BackupQueue {
 
   /** Writes this agent's claims to the queue, and removes stale claims. Returns the queue. */
   #sync(): Promise<readonly BackupClaimSpec[]> {
-    const synced = this.#lastSync.then(async () => {
+    return this.#mutex.run(async () => {
       const document = this.#context.store.upkeep.backupQueue();
       const written = await changeDocument(
         document,
@@ -113,8 +119,6 @@ export class BackupQueue {
       );
       return written?.spec.claims ?? [];
     });
-    this.#lastSync = synced.catch(() => {});
-    return synced;
   }
 
   /** Whether a claim belongs to another host that may still be running. */

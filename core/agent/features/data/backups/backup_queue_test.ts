@@ -1,5 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { MemoryState } from "../../../../../tests/support/memory_store.ts";
+import { runController } from "../../../../../tests/support/run_controllers.ts";
 import type { Liveness } from "../../../../gossip/mod.ts";
 import { openStore } from "../../../../store/mod.ts";
 import { BackupQueue, type ClaimRequest, describeWait, readClaims } from "./backup_queue.ts";
@@ -20,7 +21,7 @@ async function createQueues() {
     const { options, faults } = state.life({}, { host, boot: "b1" });
     const store = await clock.run(openStore(options));
     const queue = new BackupQueue({ clock, host, store, membership }, options.random);
-    void queue.run(stop.signal);
+    void runController(clock, queue.controller(), stop.signal);
     const claim = async (request: Partial<ClaimRequest> = {}, waitsFor?: string) => {
       const done = Promise.withResolvers<void>();
       queue.hold({ ...nightly, ...request }, stop.signal, async (reportWait) => {

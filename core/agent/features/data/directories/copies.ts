@@ -15,11 +15,14 @@ import {
   type Store,
 } from "../../../../store/mod.ts";
 import type { Recorder } from "../../../runtime/context/recorder.ts";
+import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { asidePath, copyName } from "./aside_path.ts";
 import { hourMs, keptHours } from "./kept_hours.ts";
 import { isDiskMissing, isUnreadable, readMounts } from "./read_mounts.ts";
 import { isFull, Records } from "./records.ts";
-import { measureCopies, tellCopies } from "./tell_copies.ts";
+import { type KeptCopy, measureCopies, tellCopies } from "./tell_copies.ts";
 
 /** How long `tell()` waits for the sizes of new copies; larger ones are measured later. */
 const quickMeasureMs = 2_000;
@@ -30,9 +33,6 @@ const purgeMsMax = 6 * 60 * 60 * 1_000;
 
 /** A copy that was added: its name, and when. */
 export type Brought = Pick<AsideSpec, "copy" | "at">;
-
-/** Data that this host has set aside; while its disk is not mounted, `unmounted` is the mount point. */
-export type KeptCopy = AsideSpec & { readonly unmounted?: string };
 
 export interface CopiesParts {
   readonly clock: Clock;
@@ -58,15 +58,16 @@ export class Copies {
   readonly #bringing = new Set<string>();
   /** Whether a copy is on a disk that is not mounted. No event says when a disk is back, so the agent looks every 30 seconds. */
   #isDiskAway = false;
-  #kick = Promise.withResolvers<void>();
+  readonly #queue: WorkQueue;
   #areNamesKept = false;
   /** When (monotonic) the hour began that is counted next. */
   #hourBeganMs: number;
-  #telling: Promise<void> = Promise.resolve();
-  #taking: Promise<void> = Promise.resolve();
+  readonly #publishMutex = new Mutex();
+  readonly #returnMutex = new Mutex();
 
   constructor(parts: CopiesParts) {
     this.#parts = parts;
+    this.#queue = new WorkQueue(parts.clock);
     this.#records = new Records(parts.own.aside);
     this.#hourBeganMs = parts.clock.monotonicMs();
   }
@@ -150,7 +151,7 @@ export class Copies {
 
   /** Sets aside noted directories whose disk is mounted again. Call it before a directory is made or a program started there. */
   takeReturned(): Promise<void> {
-    const done = this.#taking.catch(() => {}).then(async () => {
+    return this.#returnMutex.run(async () => {
       await this.#keepNames();
       const awaited = (await this.#records.all()).filter(({ isAwaited }) => isAwaited);
       if (awaited.length === 0) return;
@@ -163,8 +164,6 @@ export class Copies {
         });
       }
     });
-    this.#taking = done;
-    return done;
   }
 
   /**
@@ -201,7 +200,7 @@ export class Copies {
     const at = new Date(clock.nowMs()).toISOString();
     const hours = await this.#hours();
     await this.#records.change(copy, { at, hours, inode: undefined, isAwaited: undefined });
-    this.#kick.resolve();
+    this.#queue.add();
     const ref = { namespace, service };
     const data = { path: aside, isDiskBack: true } as const;
     await recorder.record({ ref, item, type: "set-aside", data });
@@ -235,7 +234,7 @@ export class Copies {
       if (!isTrial) await this.#records.add(record);
     } finally {
       this.#bringing.delete(copy);
-      this.#kick.resolve();
+      this.#queue.add();
     }
     await this.tell();
     return { copy, at };
@@ -289,17 +288,17 @@ export class Copies {
     return found && { path: found.aside };
   }
 
-  /** Measures new copies, and tells the other hosts. `run()` tries again what fails. */
+  /** Measures new copies, and tells the other hosts. The controller retries after a failure. */
   async tell(): Promise<void> {
     try {
       await this.#measureAndTell({ timeoutMs: quickMeasureMs });
     } catch (error) {
       this.#warn(error, "list the data that was set aside");
     }
-    this.#kick.resolve();
+    this.#queue.add();
   }
 
-  /** Marks copies for deletion by `run()`. Returns those that exist. */
+  /** Marks copies for deletion by the controller. Returns those that exist. */
   async purge(copies: readonly string[]): Promise<string[]> {
     const found = (await this.list()).filter(({ copy }) => copies.includes(copy));
     for (const { copy } of found) await this.#records.change(copy, { purging: true });
@@ -307,30 +306,27 @@ export class Copies {
     return found.map(({ copy }) => copy);
   }
 
-  /** Measures, ages and deletes until the signal is given. */
-  async run(signal: AbortSignal): Promise<void> {
+  /** Measures, ages and deletes copies. */
+  controller(): Controller {
     const { clock } = this.#parts;
-    while (!signal.aborted) {
-      this.#kick = Promise.withResolvers<void>();
-      let isDone = false;
-      try {
+    return {
+      name: "set-aside-data",
+      action: "check the data that was set aside",
+      queue: this.#queue,
+      triggers: [onStart],
+      retryDelay: { ms: againMs },
+      runsWhileIsolated: true,
+      reconcile: async (_, signal) => {
         if (clock.monotonicMs() - this.#hourBeganMs >= hourMs) {
           this.#hourBeganMs = clock.monotonicMs();
           await this.#age();
         }
         await this.#deletePurged(signal);
         await this.#measureAndTell({ timeoutMs: measureMsMax, signal });
-        isDone = true;
-      } catch (error) {
-        this.#warn(error, "check the data that was set aside");
-      }
-      const waiting = new AbortController();
-      const both = AbortSignal.any([signal, waiting.signal]);
-      const leftMs = Math.max(0, this.#hourBeganMs + hourMs - clock.monotonicMs());
-      const waitMs = isDone && !this.#isDiskAway ? leftMs : Math.min(againMs, leftMs);
-      await Promise.race([clock.sleep(waitMs, both).catch(() => {}), this.#kick.promise]);
-      waiting.abort();
-    }
+        const leftMs = this.#hourBeganMs + hourMs - clock.monotonicMs();
+        return { ms: this.#isDiskAway ? Math.min(againMs, leftMs) : leftMs };
+      },
+    };
   }
 
   /** Returns for how long the agent has run. Data that is set aside late in an hour is not an hour old when that is counted. */
@@ -379,7 +375,7 @@ export class Copies {
     this.#isDiskAway = copies.some(({ unmounted }) => unmounted !== undefined);
     await measureCopies(this.#records, copies, processes, options);
     // One at a time: the last one to write has looked last.
-    const done = this.#telling.catch(() => {}).then(async () =>
+    await this.#publishMutex.run(async () =>
       tellCopies(
         (await this.list()).filter(({ copy, purging, unmounted }) =>
           // A copy that is to be deleted is not listed while its disk is missing. It is deleted when the disk is back.
@@ -390,8 +386,6 @@ export class Copies {
         clock,
       )
     );
-    this.#telling = done;
-    await done;
   }
 
   /** Renames a copy's directory. Copies below it move with it; `list()` does not take them for deleted meanwhile. */

@@ -1,4 +1,5 @@
 import { deepEqual, equal, match, rejects } from "node:assert/strict";
+import { runController } from "../../../../../tests/support/run_controllers.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import {
   type FakeCommand,
@@ -128,7 +129,7 @@ Deno.test("Copies tells soon what it could not tell while the state was away", a
   const { clock, life, aside, write, told, setStateAway } = host();
   const copies = life();
   const over = new AbortController();
-  const running = copies.run(over.signal);
+  const running = runController(clock, copies.controller(), over.signal);
   setStateAway(true);
   await write("/srv/db/log", "rows");
   await clock.run(aside(copies, "/srv/db", "c1"));
@@ -160,7 +161,7 @@ Deno.test("Copies counts only hours in which the agent runs, whatever the clock 
   await write("/srv/db/log");
   await clock.run(aside(copies, "/srv/db", "c1"));
   const stop = new AbortController();
-  const running = copies.run(stop.signal);
+  const running = runController(clock, copies.controller(), stop.signal);
   await clock.advance(100 * hourMs);
   clock.stepWall(400 * 24 * hourMs); // somebody sets the clock a year ahead
   await clock.advance(600 * hourMs);
@@ -176,7 +177,7 @@ Deno.test("Copies tells ages by hours in which the agent ran, and never too much
   const { clock, life, aside, write, told } = host();
   const copies = life();
   const stop = new AbortController();
-  const running = copies.run(stop.signal);
+  const running = runController(clock, copies.controller(), stop.signal);
   const ages = () => Object.fromEntries(told()!.aside.map((each) => [each.copy, each.ageHours]));
   await write("/srv/a/log");
   await clock.run(aside(copies, "/srv/a", "a"));
@@ -213,7 +214,7 @@ Deno.test("Copies keeps what is on a disk that is not mounted, and forgets what 
   files.stat = stat;
   deepEqual(await clock.run(copies.purge(["b"])), ["b"]);
   const stop = new AbortController();
-  const running = copies.run(stop.signal);
+  const running = runController(clock, copies.controller(), stop.signal);
   await clock.advance(2 * hourMs);
   deepEqual([await names(), events], [["/srv/db.aside-b"], []]);
   await files.rename("/elsewhere", "/srv/db.aside-b");
@@ -251,7 +252,7 @@ Deno.test("purge() deletes at once what is named, and nothing else", async () =>
     true,
   ]]);
   const stop = new AbortController();
-  const running = life().run(stop.signal); // the next life of the agent goes on with it
+  const running = runController(clock, life().controller(), stop.signal); // the next life of the agent goes on with it
   await clock.advance(1_000);
   deepEqual(await files.list("/srv"), ["a.aside-a"]);
   deepEqual(told()?.aside.map(({ copy }) => copy), ["a"]);
@@ -270,7 +271,7 @@ Deno.test("purge() deletes what a user's container has written, which the user m
   await clock.run(aside(copies, "/srv/a", "a"));
   await clock.run(copies.purge(["a"]));
   const stop = new AbortController();
-  const running = life().run(stop.signal);
+  const running = runController(clock, life().controller(), stop.signal);
   await clock.advance(1_000);
   deepEqual(await files.list("/srv"), []);
   stop.abort();
@@ -302,7 +303,7 @@ Deno.test("Copies says on a full disk what frees room, and deletes what it is to
   equal(await files.readText("/srv/db/log"), "x");
   deepEqual(await clock.run(copies.purge(["c1"])), ["c1"]);
   const stop = new AbortController();
-  const running = copies.run(stop.signal);
+  const running = runController(clock, copies.controller(), stop.signal);
   await clock.advance(1_000);
   deepEqual(await files.list("/srv"), ["db"]);
   stop.abort();

@@ -1,6 +1,7 @@
 import { isMemoryFileSystem, isSharedFileSystem, toProblem } from "../../../../base/mod.ts";
 import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
 import { type DiskSpec, mountOf, type OwnStore, skipDamaged } from "../../../../store/mod.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { realPathOf } from "./local_directories.ts";
 import { readMounts } from "./read_mounts.ts";
 
@@ -28,7 +29,7 @@ export interface DataDisksParts {
 export class DataDisks {
   readonly #parts: DataDisksParts;
   #known: readonly DiskSpec[] | undefined;
-  #lastUpdate: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(parts: DataDisksParts) {
     this.#parts = parts;
@@ -83,15 +84,13 @@ export class DataDisks {
 
   /** Applies changes one at a time, because services are reconciled concurrently. */
   #update(change: (known: readonly DiskSpec[]) => readonly DiskSpec[]): Promise<void> {
-    const done = this.#lastUpdate.then(async () => {
+    return this.#mutex.run(async () => {
       const known = await this.#knownDisks();
       const disks = change(known);
       if (disks === known) return;
       await this.#parts.own.disks.write({ disks });
       this.#known = disks;
     });
-    this.#lastUpdate = done.catch(() => {});
-    return done;
   }
 
   async #knownDisks(): Promise<readonly DiskSpec[]> {

@@ -1,6 +1,9 @@
 import type { Problem, ServiceRef } from "../../../../base/mod.ts";
-import { type Instance, isMountedByService, mayHoldData } from "../../../../plan/mod.ts";
+import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
 import type { HoldSpec, MarkSpec } from "../../../../store/mod.ts";
+import type { PathOf } from "../../../engine/hooks.ts";
+import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
+import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
 import type { DataDisk } from "./data_disks.ts";
@@ -9,8 +12,6 @@ import { LocalDirectories } from "./local_directories.ts";
 import { MarkEnds } from "./mark_ends.ts";
 import { MarkRecords, withMark } from "./mark_records.ts";
 import { missingData } from "./missing_data.ts";
-import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
-import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
 
 type Parts = Pick<
   DataContext,
@@ -25,9 +26,6 @@ type Parts = Pick<
   | "recorder"
   | "store"
 >;
-
-/** Returns the path of a directory instance, or `undefined` if the path is not known yet. */
-export type PathOf = (directory: string) => string | undefined;
 
 /**
  * The directories on this host that one service has written to, or is about to.
@@ -339,19 +337,6 @@ export class DataMarks {
 
 function notMounted(mount: string): string {
   return `It is on the file system of "${mount}", which is not mounted or cannot be read`;
-}
-
-/** Returns the directories here that no instance uses now, and that wait for their users to come back. */
-export async function dataAtRest(
-  { own }: Pick<DataContext, "own">,
-  { ref, graph }: ServiceState,
-): Promise<ReadonlySet<string>> {
-  const marks = (await own.marks(ref).read())?.marks ?? [];
-  const resting = marks.filter(({ rests, directory }) => {
-    const node = graph?.spec.clout.vertexes.get(directory.vertex);
-    return rests && node !== undefined && mayHoldData(node);
-  });
-  return new Set(resting.map(({ directory }) => directory.id));
 }
 
 /** Returns the mount point that must be mounted before a program uses a directory, or `undefined` if there is none. */

@@ -2,6 +2,7 @@ import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../
 import {
   contentKind,
   type DirectoryEnd,
+  keepData,
   removedDirectories,
   type Step,
 } from "../../../../plan/mod.ts";
@@ -15,6 +16,7 @@ import {
   type OwnStore,
   skipDamaged,
 } from "../../../../store/mod.ts";
+import type { PlannedRemovals } from "../../../engine/hooks.ts";
 import { asidePath, copyName } from "./aside_path.ts";
 import { isUnreadable, readMounts } from "./read_mounts.ts";
 
@@ -25,19 +27,6 @@ export interface DirectoryEndsParts {
   readonly own: Pick<OwnStore, "ledger" | "placements">;
   /** Where directories are that were given no path. */
   readonly dataDirectory: string;
-}
-
-/** Steps that plugins answered for items of one service. */
-export interface PlannedRemovals {
-  readonly ref: ServiceRef;
-  readonly steps: readonly Step[];
-  readonly items: readonly Item[];
-  /** Items that go from here because another host has them now. */
-  readonly moved: ReadonlySet<string>;
-  /** Items whose data somebody wants deleted. */
-  readonly purged: ReadonlySet<string>;
-  /** Items whose data stays in its place, as what uses it may come back. */
-  readonly resting?: ReadonlySet<string>;
 }
 
 /**
@@ -76,6 +65,12 @@ export class DirectoryEnds {
 
   constructor(parts: DirectoryEndsParts) {
     this.#parts = parts;
+  }
+
+  /** Returns steps that keep the data of services, whatever their plugins would remove. */
+  async protect(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>> {
+    const steps = [...planned.steps, ...removalsOfKept(planned)];
+    return keepData(steps, await this.of({ ...planned, steps }));
   }
 
   /** Returns what becomes of each directory; those that are nobody's data are left out. */

@@ -1,4 +1,5 @@
 import { deepEqual, match } from "node:assert/strict";
+import { stepDoing } from "../../../../../tests/support/plain_step.ts";
 import type { DirectoryEnd, Effect } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import {
@@ -9,7 +10,6 @@ import {
   VirtualClock,
 } from "../../../../sim/mod.ts";
 import { openOwnStore } from "../../../../store/mod.ts";
-import { stepDoing } from "../../../../../tests/support/plain_step.ts";
 import { DirectoryEnds, removalsOfKept } from "./directory_ends.ts";
 
 const ref = { namespace: "default", service: "shop" };

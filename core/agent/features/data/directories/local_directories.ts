@@ -1,6 +1,6 @@
 import { FileError, type Files } from "../../../../ports/mod.ts";
 import { isInMemory, isShared, type MarkSpec, type Mount, mountOf } from "../../../../store/mod.ts";
-import type { DataContext } from "./data_context.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
 
 /**
@@ -18,12 +18,12 @@ async function namesIn(files: Pick<Files, "list">, path: string): Promise<readon
 
 /** The directories on this host and the file systems that they are on, as they are now. */
 export class LocalDirectories {
-  readonly #parts: Pick<DataContext, "files" | "options">;
+  readonly #parts: Pick<AgentContext, "files" | "options">;
   #mounts: readonly Mount[] | undefined;
   /** The paths whose disks were missing when they were looked at last. */
   readonly #away = new Set<string>();
 
-  constructor(parts: Pick<DataContext, "files" | "options">) {
+  constructor(parts: Pick<AgentContext, "files" | "options">) {
     this.#parts = parts;
   }
 

@@ -1,6 +1,8 @@
 import { fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { Clock, Random } from "../../../../ports/mod.ts";
 import type { Bus } from "../../../runtime/context/bus.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
+import { type Delay, WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 
 /** A host that copies and is silent for so long has given up, or cannot be reached: what was stopped for it starts again. */
 const silenceMs = 60_000;
@@ -40,14 +42,16 @@ const idBytes = 6;
  */
 export class OutgoingMoves {
   readonly #clock: Clock;
-  readonly #bus: Pick<Bus, "publish">;
+  readonly #bus: Pick<Bus, "requestReconcile">;
   readonly #random: Random;
+  readonly #expiries: WorkQueue<Pick<MoveRef, "ref" | "instance">>;
   readonly #holds = new Map<string, Hold>();
 
-  constructor(clock: Clock, bus: Pick<Bus, "publish">, random: Random) {
+  constructor(clock: Clock, bus: Pick<Bus, "requestReconcile">, random: Random) {
     this.#clock = clock;
     this.#bus = bus;
     this.#random = random;
+    this.#expiries = new WorkQueue(clock, ({ ref, instance }) => keyOf(ref, instance));
   }
 
   /** Has instances stopped for a move, or goes on with that. Returns what names the time since when they are. */
@@ -62,8 +66,8 @@ export class OutgoingMoves {
     const id = this.#random.bytes(idBytes).toHex();
     const hold = { id, move, instances, untilMs, isSeen: false, isFinishing: false };
     this.#holds.set(key, hold);
-    this.#bus.publish({ kind: "graph", ref });
-    void this.#watch(ref, key, hold);
+    this.#bus.requestReconcile(ref, "move");
+    this.#expiries.addAfter({ ref, instance }, { ms: silenceMs });
     return id;
   }
 
@@ -79,7 +83,7 @@ export class OutgoingMoves {
     const hold = this.#holds.get(key);
     if (hold?.move !== move || hold.isFinishing) return;
     this.#holds.delete(key);
-    this.#bus.publish({ kind: "graph", ref });
+    this.#bus.requestReconcile(ref, "move");
   }
 
   /** Returns which instances of a service are to be stopped now. */
@@ -114,7 +118,7 @@ export class OutgoingMoves {
     try {
       const done = await work();
       this.#holds.delete(key);
-      this.#bus.publish({ kind: "graph", ref });
+      this.#bus.requestReconcile(ref, "move");
       return done;
     } finally {
       hold.isFinishing = false;
@@ -122,17 +126,24 @@ export class OutgoingMoves {
     }
   }
 
-  async #watch(ref: ServiceRef, key: string, hold: Hold): Promise<void> {
-    const { signal } = new AbortController();
-    while (this.#holds.get(key) === hold) {
-      const leftMs = hold.untilMs - this.#clock.monotonicMs();
-      if (leftMs <= 0) {
-        this.#holds.delete(key);
-        this.#bus.publish({ kind: "graph", ref });
-        return;
-      }
-      await this.#clock.sleep(Math.min(leftMs, silenceMs), signal);
-    }
+  /** Releases the holds that the copying host has not renewed. */
+  controller(): Controller<Pick<MoveRef, "ref" | "instance">> {
+    return {
+      name: "outgoing-moves",
+      action: "start the instances that were stopped for a move",
+      queue: this.#expiries,
+      runsWhileIsolated: true,
+      reconcile: ({ ref, instance }) => Promise.resolve(this.#expire(ref, keyOf(ref, instance))),
+    };
+  }
+
+  #expire(ref: ServiceRef, key: string): Delay | undefined {
+    const hold = this.#holds.get(key);
+    if (hold === undefined) return;
+    const leftMs = hold.untilMs - this.#clock.monotonicMs();
+    if (leftMs > 0) return { ms: Math.min(leftMs, silenceMs) };
+    this.#holds.delete(key);
+    this.#bus.requestReconcile(ref, "move");
   }
 }
 

@@ -7,7 +7,10 @@ const move = { ref, instance: "db-0", move: "7f3c" };
 
 function agent(seed = 1) {
   const clock = new VirtualClock();
-  return { clock, moves: new OutgoingMoves(clock, { publish: () => {} }, new SeededRandom(seed)) };
+  return {
+    clock,
+    moves: new OutgoingMoves(clock, { requestReconcile: () => {} }, new SeededRandom(seed)),
+  };
 }
 
 Deno.test("finish() refuses a copy where the instance may have run since it was made", async () => {

@@ -1,12 +1,13 @@
 import { ProblemError } from "../../../../base/mod.ts";
 import type { AsideSpec, SetAside } from "../../../../store/mod.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
 /** The records of what this host has set aside, kept in mind: nobody else writes them. */
 export class Records {
   readonly #disk: SetAside;
   #known: Promise<Map<string, AsideSpec>> | undefined;
   #hours: number | undefined;
-  #changing: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(disk: SetAside) {
     this.#disk = disk;
@@ -65,9 +66,7 @@ export class Records {
   }
 
   #inTurn(work: (known: Map<string, AsideSpec>) => Promise<void>): Promise<void> {
-    const done = this.#changing.catch(() => {}).then(async () => work(await this.#load()));
-    this.#changing = done;
-    return done;
+    return this.#mutex.run(async () => work(await this.#load()));
   }
 }
 

@@ -13,6 +13,8 @@ import { type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
 import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
 import { type OwnStore, skipDamaged, type StaleFolderSpec } from "../../../../store/mod.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { asidePath, copyName } from "./aside_path.ts";
 import type { Copies } from "./copies.ts";
 import type { DataDisks } from "./data_disks.ts";
@@ -37,10 +39,22 @@ const removalOperations = ["delete", "remove_source", "remove_target"];
 export class StaleScriptFolders {
   readonly #parts: StaleScriptFoldersParts;
   #folders: readonly StaleFolderSpec[] | undefined;
-  #lastTask: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(parts: StaleScriptFoldersParts) {
     this.#parts = parts;
+  }
+
+  /** Cleans up once a minute, in case no plugin is called after a disk has returned. */
+  controller(): Controller {
+    const interval = { beats: 30 };
+    return {
+      name: "stale-script-folders",
+      action: "remove stale script records",
+      initialDelay: interval,
+      interval,
+      reconcile: () => this.cleanUp(),
+    };
   }
 
   /** Call before a step runs. Does nothing unless the step runs a script. */
@@ -158,13 +172,11 @@ export class StaleScriptFolders {
   }
 
   #serialize(task: (folders: readonly StaleFolderSpec[]) => Promise<void>): Promise<void> {
-    const done = this.#lastTask.then(async () => {
+    return this.#mutex.run(async () => {
       this.#folders ??= (await this.#parts.own.staleFolders.read().catch(skipDamaged))?.folders ??
         [];
       await task(this.#folders);
     });
-    this.#lastTask = done.catch(() => {});
-    return done;
   }
 }
 

@@ -1,7 +1,6 @@
 import { compareStrings, sameJson } from "../../../../base/mod.ts";
 import type { Clock, Processes } from "../../../../ports/mod.ts";
-import type { HostDataSpec, OwnDocument } from "../../../../store/mod.ts";
-import type { KeptCopy } from "./copies.ts";
+import type { AsideSpec, HostDataSpec, OwnDocument } from "../../../../store/mod.ts";
 import { hourMs, keptHours } from "./kept_hours.ts";
 import type { Records } from "./records.ts";
 
@@ -60,3 +59,6 @@ export async function tellCopies(
 function dayIn(hours: number, clock: Clock): string {
   return new Date(clock.nowMs() + hours * hourMs).toISOString().slice(0, "2027-01-17".length);
 }
+
+/** Data that this host has set aside; while its disk is not mounted, `unmounted` is the mount point. */
+export type KeptCopy = AsideSpec & { readonly unmounted?: string };

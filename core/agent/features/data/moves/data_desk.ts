@@ -8,24 +8,24 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import { timeText } from "../../../runtime/context/agent_context.ts";
-import type { Asking } from "../../../runtime/context/progress.ts";
-import { takeBackup } from "../directories/backups.ts";
-import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
-import { hourMs } from "../directories/kept_hours.ts";
-import { hostsReportingMissing } from "../directories/missing_data.ts";
-import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
+import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import {
   isDirectory,
   readServiceState,
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import { takeBackup } from "../directories/backups.ts";
+import type { DataContext } from "../directories/data_context.ts";
+import { hourMs } from "../directories/kept_hours.ts";
+import { hostsReportingMissing } from "../directories/missing_data.ts";
 import { viewCopy, viewData } from "./data_views.ts";
 import type { DataView, PurgeDataAnswer, PurgeDataFilter, RestoreDataOptions } from "./requests.ts";
 import {
@@ -39,12 +39,16 @@ import {
 
 /** Lists, restores and deletes the data of services, as users ask. */
 export class DataDesk {
-  readonly #context: DeployContext;
+  readonly #context: DataContext;
   readonly #deployer: Deployer;
-  readonly #here: () => PeerUseCases;
+  readonly #here: Pick<PeerUseCases, "purgeData" | "takeBackup">;
 
   /** `here` answers for this host as `peers` do for theirs. */
-  constructor(context: DeployContext, deployer: Deployer, here: () => PeerUseCases) {
+  constructor(
+    context: DataContext,
+    deployer: Deployer,
+    here: Pick<PeerUseCases, "purgeData" | "takeBackup">,
+  ) {
     this.#here = here;
     this.#context = context;
     this.#deployer = deployer;
@@ -152,7 +156,7 @@ export class DataDesk {
     // A trial plan tells whether the host takes it, before anything is unpacked.
     const trial = await restore(emptyKey("trial"), true);
     if (hasErrors(trial.problems)) return trial;
-    const peer = isHere ? this.#here() : peers.of({ id: host, api: api! });
+    const peer = isHere ? this.#here : peers.of({ id: host, api: api! });
     const request = { id: from!.id, ref, directory, from: from!.path };
     const brought = await takeBackup((each) => peer.takeBackup(each), request);
     if (brought.copy === undefined || brought.at === undefined) {

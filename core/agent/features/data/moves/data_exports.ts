@@ -5,24 +5,24 @@ import {
   formatServiceRef,
   parseEndpoint,
   type ServiceRef,
-  toProblem,
 } from "../../../../base/mod.ts";
-import { type CopyRequest, receiveAnswer } from "../../../../copy/mod.ts";
+import { type CopyRequest, CopySource, receiveAnswer } from "../../../../copy/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
-import type { Asking } from "../../../runtime/context/progress.ts";
-import { sharedId } from "../directories/moved_data.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import type { PeerUseCases } from "../../../runtime/members/peers.ts";
-import { usersOfData } from "../restore/restore_data.ts";
 import {
   phaseOf,
   readServiceState,
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import type { DataContext } from "../directories/data_context.ts";
+import { findShared, sharedId } from "../directories/moved_data.ts";
+import { usersOfData } from "../restore/restore_data.ts";
 import type { ExportOptions } from "./requests.ts";
 
 const idBytes = 6;
@@ -44,29 +44,29 @@ interface Hold {
  * was started.
  */
 export class DataExports {
-  readonly #context: DeployContext;
+  readonly #context: DataContext;
   readonly #deployer: Pick<Deployer, "change">;
-  readonly #random: Random;
-  readonly #here: () => PeerUseCases;
+  readonly #source: CopySource;
   /** How many archives of a directory are being read here, by its id. */
   readonly #reads = new Map<string, number>();
-  /** Exports whose holds are watched here. */
-  readonly #watched = new Set<string>();
-  readonly #over = new AbortController();
+  /** The holds that this host watches, by id, with the monotonic time of their last activity. */
+  readonly #watched = new Map<string, { readonly ref: ServiceRef; activeMs: number }>();
+  readonly #queue: WorkQueue<string>;
 
-  /** `here` answers for this host what others are asked for theirs. */
-  constructor(
-    context: DeployContext,
-    { deployer, random, here }: {
-      readonly deployer: Pick<Deployer, "change">;
-      readonly random: Random;
-      readonly here: () => PeerUseCases;
-    },
-  ) {
+  constructor(context: DataContext, deployer: Pick<Deployer, "change">) {
     this.#context = context;
     this.#deployer = deployer;
-    this.#random = random;
-    this.#here = here;
+    this.#source = new CopySource(
+      context.copying,
+      async (id) => await findShared(context, id) ?? await context.copies.find(id),
+    );
+    this.#queue = new WorkQueue(context.clock);
+  }
+
+  /** Serves a directory of this host to a move or an export. */
+  async copyData(id: string, request: CopyRequest): Promise<ReadableStream<Uint8Array>> {
+    const answer = await this.#source.answer(id, request);
+    return request.ask === "archive" ? this.#watching(id, answer) : answer;
   }
 
   /** Yields a tar archive of a directory; fails in the end where it is not whole. What uses it runs again by then. */
@@ -134,7 +134,7 @@ export class DataExports {
   }
 
   /** Notes that an archive is read here for as long as the stream is open. */
-  watching(id: string, archive: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
+  #watching(id: string, archive: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
     const end = this.#noteRead(id);
     const reader = archive.getReader();
     // Also where it is given up because nobody takes it.
@@ -153,40 +153,41 @@ export class DataExports {
   see(state: ServiceState): void {
     for (const hold of holdsIn(state, this.#context.host)) {
       if (this.#watched.has(hold)) continue;
-      this.#watched.add(hold);
-      void this.#watch(state.ref, hold).finally(() => this.#watched.delete(hold));
+      this.#watched.set(hold, { ref: state.ref, activeMs: this.#context.clock.monotonicMs() });
+      this.#queue.addAfter(hold, { ms: watchEveryMs });
     }
   }
 
-  /** Ends the watching: the agent's next life takes it up. */
-  stop(): void {
-    this.#over.abort();
+  controller(): Controller<string> {
+    return {
+      name: "exports",
+      action: "start the instances that were stopped for an export",
+      queue: this.#queue,
+      concurrency: Infinity,
+      retryDelay: { ms: watchEveryMs },
+      isDetached: true,
+      reconcile: async (hold) => {
+        if (await this.#releaseIfAbandoned(hold)) this.#watched.delete(hold);
+        else return { ms: watchEveryMs };
+      },
+    };
   }
 
-  async #watch(ref: ServiceRef, hold: string): Promise<void> {
-    const { clock, host, logger, membership, store } = this.#context;
-    const { signal } = this.#over;
-    const prefix = sharedId(ref, "").replace(/[^.]*$/, "");
-    for (let readMs = clock.monotonicMs(); !signal.aborted;) {
-      await clock.sleep(watchEveryMs, signal).catch(() => {});
-      if (signal.aborted) return;
-      try {
-        const state = await readServiceState(store, ref, membership);
-        if (!holdsIn(state, host).includes(hold)) return;
-        const isStopping = state.instances.some((each) =>
-          each.host === host && each.stopped?.hold === hold && phaseOf(state, each) !== "stopped"
-        );
-        const isRead = [...this.#reads.keys()].some((each) => each.startsWith(prefix));
-        if (isStopping || isRead) readMs = clock.monotonicMs();
-        else if (clock.monotonicMs() - readMs >= silenceMs) return await this.#start(ref, hold);
-      } catch (error) {
-        const { what, why } = toProblem(
-          error,
-          "start the instances that were stopped for an export",
-        );
-        logger.log("warning", what, { ...ref, why });
-      }
-    }
+  /** Returns true if the hold has ended. */
+  async #releaseIfAbandoned(hold: string): Promise<boolean> {
+    const { clock, host, membership, store } = this.#context;
+    const watched = this.#watched.get(hold)!;
+    const state = await readServiceState(store, watched.ref, membership);
+    if (!holdsIn(state, host).includes(hold)) return true;
+    const isStopping = state.instances.some((each) =>
+      each.host === host && each.stopped?.hold === hold && phaseOf(state, each) !== "stopped"
+    );
+    const prefix = sharedId(watched.ref, "").replace(/[^.]*$/, "");
+    const isRead = [...this.#reads.keys()].some((each) => each.startsWith(prefix));
+    if (isStopping || isRead) watched.activeMs = clock.monotonicMs();
+    if (clock.monotonicMs() - watched.activeMs < silenceMs) return false;
+    await this.#start(watched.ref, hold);
+    return true;
   }
 
   async #stop(
@@ -195,7 +196,7 @@ export class DataExports {
     by: string | undefined,
   ): Promise<Hold | undefined> {
     const { ref } = state;
-    const id = this.#random.bytes(idBytes).toHex();
+    const id = this.#context.random.bytes(idBytes).toHex();
     const stopped = { ...askedNow(this.#context, by), hold: id };
     const { plan } = await this.#deployer.change(ref, { action: "stop-for-export" }, (now) => {
       const users = directories
@@ -251,10 +252,10 @@ export class DataExports {
     });
   }
 
-  async #peerOf(directory: Instance): Promise<PeerUseCases> {
+  async #peerOf(directory: Instance): Promise<Pick<PeerUseCases, "copyData">> {
     const { host: self, membership, peers, store } = this.#context;
     const { host } = directory;
-    if (host === self) return this.#here();
+    if (host === self) return this;
     const api = parseEndpoint((await store.host(host).read())?.api ?? "");
     const liveness = membership.liveness(host);
     if (api === undefined || liveness === "dead" || liveness === "left") refuseDown(directory);

@@ -11,11 +11,14 @@ import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import type { MarkSpec } from "../../../../store/mod.ts";
 import type { MoveStage } from "../../../runtime/context/happenings.ts";
-import { type CopiedService, copyOf, pathOf } from "../directories/copy_of.ts";
-import { movedKey, movedWith, sharedId } from "../directories/moved_data.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import { Backoff } from "../../../runtime/controllers/backoff.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import type { PeerUseCases } from "../../../runtime/members/peers.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import { type CopiedService, copyOf, pathOf } from "../directories/copy_of.ts";
+import type { DataContext } from "../directories/data_context.ts";
+import { movedKey, movedWith, sharedId } from "../directories/moved_data.ts";
 import type { MoveDesk } from "./move_desk.ts";
 
 /** So many moves copy to a host at the same time; others wait for their turn. */
@@ -28,8 +31,7 @@ const comparisonsMax = 3;
 const holdEveryMs = 10_000;
 const stopEveryMs = 200;
 const tellEveryMs = 30_000;
-const againMinMs = 5_000;
-const againMaxMs = 5 * 60_000;
+const backoff = new Backoff(5_000, 5 * 60_000);
 
 /** Nothing comes of trying again: somebody has to do something, and to ask for the move again. */
 const finalCodes: ReadonlySet<string> = new Set([
@@ -43,9 +45,14 @@ const finalCodes: ReadonlySet<string> = new Set([
 ]);
 
 interface Task {
-  readonly key: string;
+  readonly state: ServiceState;
+  readonly instance: Instance;
   readonly over: AbortController;
-  readonly ended: Promise<void>;
+  failures: number;
+  /** The cause of the last failure that was recorded as an event. */
+  why?: string;
+  /** Set while an attempt runs. */
+  attempt?: Promise<unknown>;
 }
 
 /**
@@ -56,18 +63,18 @@ interface Task {
  * All of it may be cut short anywhere: the next look at the service takes it up again.
  */
 export class IncomingMoves {
-  readonly #context: DeployContext;
+  readonly #context: DataContext;
   readonly #desk: Pick<MoveDesk, "giveUp">;
   /** By move. */
   readonly #tasks = new Map<string, Task>();
   /** Copies that are being removed, by their names. */
   readonly #clearing = new Map<string, Promise<void>>();
-  #underway = 0;
-  readonly #waiting: (() => void)[] = [];
+  readonly #queue: WorkQueue<string>;
 
-  constructor(context: DeployContext, desk: Pick<MoveDesk, "giveUp">) {
+  constructor(context: DataContext, desk: Pick<MoveDesk, "giveUp">) {
     this.#context = context;
     this.#desk = desk;
+    this.#queue = new WorkQueue(context.clock);
   }
 
   /** Takes up what a service's graph wants moved here, and leaves off what it no longer wants. */
@@ -79,7 +86,9 @@ export class IncomingMoves {
     );
     for (const [id, task] of this.#tasks) {
       const isWanted = wanted.some(({ moves }) => moves!.id === id);
-      if (task.key === key && !isWanted) task.over.abort();
+      if (formatServiceRef(task.state.ref) !== key || isWanted) continue;
+      task.over.abort();
+      if (task.attempt === undefined) this.#tasks.delete(id);
     }
     void this.#clear(state).catch((error) => {
       const { what, why } = toProblem(error, "remove the copy of a cancelled move");
@@ -88,9 +97,8 @@ export class IncomingMoves {
     for (const instance of wanted) {
       const { id } = instance.moves!;
       if (this.#tasks.has(id)) continue;
-      const over = new AbortController();
-      const ended = this.#run(state, instance, over.signal).finally(() => this.#tasks.delete(id));
-      this.#tasks.set(id, { key, over, ended });
+      this.#tasks.set(id, { state, instance, over: new AbortController(), failures: 0 });
+      this.#queue.add(id);
     }
   }
 
@@ -102,38 +110,52 @@ export class IncomingMoves {
     });
   }
 
-  /** Ends all that is under way, for now. */
-  stop(): void {
-    for (const { over } of this.#tasks.values()) over.abort();
+  controller(): Controller<string> {
+    return {
+      name: "incoming-moves",
+      action: "move an instance here",
+      queue: this.#queue,
+      concurrency: movesMax,
+      isDetached: true,
+      reconcile: async (id, shutdown) => {
+        const task = this.#tasks.get(id);
+        if (task === undefined) return;
+        const signal = AbortSignal.any([shutdown, task.over.signal]);
+        const isDone = await (task.attempt = this.#attempt(task, signal));
+        task.attempt = undefined;
+        if (isDone || signal.aborted) this.#tasks.delete(id);
+        else return { ms: backoff.delayMs(++task.failures) };
+      },
+    };
   }
 
-  async #run(state: ServiceState, instance: Instance, signal: AbortSignal): Promise<void> {
-    const { clock, logger } = this.#context;
-    let said = "";
-    for (let waitMs = againMinMs; !signal.aborted; waitMs = Math.min(waitMs * 2, againMaxMs)) {
-      try {
-        // What an earlier move has left may be in the same place, or on a disk that is not mounted.
-        await this.#clear(state);
-        await this.#inTurn(() => this.#move(state, instance, signal));
-        return;
-      } catch (error) {
-        if (signal.aborted) break;
-        const found = toProblem(error, `move ${instance.id} here`);
-        if (finalCodes.has(found.code)) {
-          await this.#discard(state, instance).catch(() => {});
-          const why = [found.what, found.why, found.fix].filter(Boolean).join(". ");
-          await this.#desk.giveUp(state, instance, why).catch((failure) => {
-            logger.log("warning", toProblem(failure, "cancel a move").what, { ...state.ref });
+  /** Returns false if the move has to be retried. */
+  async #attempt(task: Task, signal: AbortSignal): Promise<boolean> {
+    const { state, instance } = task;
+    try {
+      // Leftovers of an earlier move may be in the same place, or on a disk that is not mounted.
+      await this.#clear(state);
+      await this.#move(state, instance, signal);
+      return true;
+    } catch (error) {
+      if (signal.aborted) return true;
+      const found = toProblem(error, `move ${instance.id} here`);
+      if (finalCodes.has(found.code)) {
+        await this.#discard(state, instance).catch(() => {});
+        const why = [found.what, found.why, found.fix].filter(Boolean).join(". ");
+        await this.#desk.giveUp(state, instance, why).catch((failure) => {
+          this.#context.logger.log("warning", toProblem(failure, "cancel a move").what, {
+            ...state.ref,
           });
-          return;
-        }
-        const why = found.why ?? found.what;
-        if (why !== said) {
-          await this.#tell(state, instance, { stage: "waiting", why: `${found.what}; ${why}` });
-        }
-        said = why;
-        await clock.sleep(waitMs, signal).catch(() => {});
+        });
+        return true;
       }
+      const why = found.why ?? found.what;
+      if (why !== task.why) {
+        await this.#tell(state, instance, { stage: "waiting", why: `${found.what}; ${why}` });
+      }
+      task.why = why;
+      return false;
     }
   }
 
@@ -264,7 +286,7 @@ export class IncomingMoves {
     state: ServiceState,
     { move, directory }: { readonly move: string; readonly directory: Instance },
   ): Promise<void> {
-    await this.#tasks.get(move)?.ended;
+    await this.#tasks.get(move)?.attempt;
     const { membership, store } = this.#context;
     if (wants(await requireService(store, state.ref, membership, "newest"), move)) return;
     const copy = copyOf(this.#context, serviceOf(state), { move, directory: directory.id });
@@ -333,20 +355,6 @@ export class IncomingMoves {
       toldMs = clock.monotonicMs();
       void this.#tell(state, instance, { stage, bytes, bytesDone, bytesPerSecond });
     };
-  }
-
-  /** Waits until fewer others are under way. */
-  async #inTurn(work: () => Promise<void>): Promise<void> {
-    while (this.#underway >= movesMax) {
-      await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    }
-    this.#underway++;
-    try {
-      await work();
-    } finally {
-      this.#underway--;
-      this.#waiting.shift()?.();
-    }
   }
 }
 

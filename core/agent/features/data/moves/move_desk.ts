@@ -8,33 +8,33 @@ import {
 } from "../../../../base/mod.ts";
 import { followsOf, type Instance, mountedType } from "../../../../plan/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
-import type { GenerationCause } from "../../../runtime/context/happenings.ts";
-import type { Asking } from "../../../runtime/context/progress.ts";
-import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
-import { movedWith, restoredBy } from "../directories/moved_data.ts";
-import type { MoveRef } from "../directories/outgoing_moves.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { Redraft } from "../../../engine/deploy/draft.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
+import type { GenerationCause } from "../../../runtime/context/happenings.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { MoveAnswer, MoveStep } from "../../../runtime/members/peers.ts";
+import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
 import {
   observedItem,
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import type { DataContext } from "../directories/data_context.ts";
+import { movedWith, restoredBy } from "../directories/moved_data.ts";
+import type { MoveRef } from "../directories/outgoing_moves.ts";
 import type { MoveOptions } from "./requests.ts";
 
 const idBytes = 6;
 
 /** What is done about a move beside the copying: it is asked for, and written into the graph when the data has arrived. */
 export class MoveDesk {
-  readonly #context: DeployContext;
+  readonly #context: DataContext;
   readonly #deployer: Pick<Deployer, "change">;
   readonly #random: Random;
 
-  constructor(context: DeployContext, deployer: Pick<Deployer, "change">, random: Random) {
+  constructor(context: DataContext, deployer: Pick<Deployer, "change">, random: Random) {
     this.#context = context;
     this.#deployer = deployer;
     this.#random = random;

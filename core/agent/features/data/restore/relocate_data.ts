@@ -1,9 +1,9 @@
 import { parentOf, type Problem, problem, toProblem } from "../../../../base/mod.ts";
 import { contentKind, type Instance, mountedType, type Step } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
+import type { DataContext } from "../directories/data_context.ts";
 import type { DataMarks } from "../directories/data_marks.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
-import type { ServiceSnapshot } from "../../../services/items/items.ts";
 import { Restore, usersOfData } from "./restore_data.ts";
 
 /**
@@ -11,7 +11,7 @@ import { Restore, usersOfData } from "./restore_data.ts";
  * and started by the pass that follows. Returns why that cannot be done, by instance: nothing may be started then.
  */
 export async function relocateData(
-  context: PlanContext,
+  context: DataContext,
   snapshot: ServiceSnapshot,
   marks: DataMarks,
   signal: AbortSignal,
@@ -55,7 +55,7 @@ export async function relocateData(
 }
 
 /** Nothing is mounted for a service whose files are in a directory: it would go on without them. */
-function notMounted({ options }: PlanContext, { id }: Instance, left: string): Problem {
+function notMounted({ options }: DataContext, { id }: Instance, left: string): Problem {
   return problem("AGENT_DATA_MISSING", {
     what: `Cannot mount the source of ${id}: the service has its files elsewhere`,
     where: { host: options.hostName, subject: id },
@@ -66,7 +66,7 @@ function notMounted({ options }: PlanContext, { id }: Instance, left: string): P
 
 /** Returns the step that tells people of such a rename before it is done. */
 export async function plannedRenames(
-  { files, own }: Pick<PlanContext, "files" | "own">,
+  { files, own }: Pick<DataContext, "files" | "own">,
   snapshot: ServiceSnapshot,
   host: string,
 ): Promise<Step[]> {
@@ -111,7 +111,7 @@ function isScratch({ clout }: ServiceSnapshot, { vertex }: Instance): boolean {
 }
 
 async function rename(
-  context: PlanContext,
+  context: DataContext,
   snapshot: ServiceSnapshot,
   instance: Instance,
   { from, to }: { readonly from: string; readonly to: string },

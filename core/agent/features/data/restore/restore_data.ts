@@ -4,16 +4,16 @@ import { followsOf, type HostPlan, type Instance, type Step } from "../../../../
 import type { Item } from "../../../../plugin/mod.ts";
 import type { Files } from "../../../../ports/mod.ts";
 import type { AsideSpec } from "../../../../store/mod.ts";
+import { executePlan } from "../../../engine/execute/execute_plan.ts";
 import type { EventValues } from "../../../runtime/context/happenings.ts";
+import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
+import { placeOf, wire } from "../../../services/state/wiring.ts";
 import { copyOf, pathOf } from "../directories/copy_of.ts";
+import type { DataContext } from "../directories/data_context.ts";
 import type { DataMarks } from "../directories/data_marks.ts";
 import { LocalDirectories } from "../directories/local_directories.ts";
 import { movedKey, moveOf } from "../directories/moved_data.ts";
-import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
-import { executePlan } from "../../../engine/execute/execute_plan.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../../services/items/items.ts";
-import { placeOf, wire } from "../../../services/state/wiring.ts";
 
 /**
  * Puts data that was set aside on this host in the place of what its users have now, where the graph wants that. They are
@@ -23,7 +23,7 @@ import { placeOf, wire } from "../../../services/state/wiring.ts";
  * done, by instance; what was there is there then.
  */
 export async function restoreData(
-  context: PlanContext,
+  context: DataContext,
   snapshot: ServiceSnapshot,
   marks: DataMarks,
   signal: AbortSignal,
@@ -63,7 +63,7 @@ export async function restoreData(
 
 /** Takes the copy that a move has made for the directory of an instance. */
 async function takeMoved(
-  context: PlanContext,
+  context: DataContext,
   { ref, clout, instances }: ServiceSnapshot,
   instance: Instance,
   { move, marks }: { readonly move: string; readonly marks: DataMarks },
@@ -81,7 +81,7 @@ async function takeMoved(
 }
 
 /** Nothing may start without its data: it would begin anew. */
-function notTaken({ options }: PlanContext, { id }: Instance, { what, why }: Problem): Problem {
+function notTaken({ options }: DataContext, { id }: Instance, { what, why }: Problem): Problem {
   return problem("AGENT_DATA_MISSING", {
     what: `The data of ${id} is missing`,
     where: { host: options.hostName, subject: id },
@@ -93,7 +93,7 @@ function notTaken({ options }: PlanContext, { id }: Instance, { what, why }: Pro
 }
 
 export class Restore {
-  readonly #context: PlanContext;
+  readonly #context: DataContext;
   readonly #snapshot: ServiceSnapshot;
   readonly #instance: Instance;
   /** Nothing takes the place of what is there where absent. */
@@ -102,7 +102,7 @@ export class Restore {
   readonly #items: readonly BuiltItem[];
 
   constructor(
-    context: PlanContext,
+    context: DataContext,
     snapshot: ServiceSnapshot,
     instance: Instance,
     copy: AsideSpec | undefined,

@@ -1,9 +1,14 @@
-import { ProblemError, toProblem } from "../../../../base/mod.ts";
-import { takeoverRank, takeoverStepMs } from "../../../../plan/mod.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import { ProblemError } from "../../../../base/mod.ts";
+import { takeoverStepMs } from "../../../../plan/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import {
+  afterMs,
+  type Controller,
+  onMembership,
+  onStart,
+} from "../../../runtime/controllers/controller.ts";
+import { leaderRank, liveHosts } from "../../../runtime/controllers/leader_order.ts";
 import type { MemberFacts } from "../../../runtime/members/membership.ts";
-import type { HostsContext } from "./hosts_context.ts";
-import { memberChanges } from "./member_changes.ts";
 import { tellBack, tellDead, tellOwnReturn } from "./tell_absence.ts";
 
 /** So many live hosts see to it that the absence of one is told: the first at once, each next one where those before it did not. */
@@ -20,41 +25,36 @@ interface Absence {
   isDone: boolean;
 }
 
-/** Sees to it that the cluster's events tell of each host that is down, and is back: once, whoever dies over it. */
-export async function keepTellingAbsences(
-  context: HostsContext,
-  isolation: Pick<Isolation, "problem">,
+/** Records one event when a host goes down and one when it returns, even if the recording host crashes. */
+export function absenceController(
+  context: EngineContext,
   heartbeatBefore: string | undefined,
-  signal: AbortSignal,
-): Promise<void> {
+): Controller {
   const absences = new Map<string, Absence>();
-  let returned = () => attempt(context, () => tellOwnReturn(context, heartbeatBefore));
-  while (!signal.aborted) {
-    const changed = memberChanges(context, signal);
-    let waitMs: number | undefined = takeoverStepMs;
-    if (!isolation.problem) {
-      try {
-        await returned();
-        returned = () => Promise.resolve();
-        waitMs = await lookOnce(context, absences, signal);
-      } catch (error) {
-        note(context, error);
-      }
-    }
-    await changed.within(waitMs);
-  }
+  let hasRecordedReturn = false;
+  return {
+    name: "absences",
+    action: "tell that a host is down or back",
+    triggers: [onStart, onMembership(context.membership)],
+    retryDelay: { ms: takeoverStepMs },
+    async reconcile(_, signal) {
+      if (!hasRecordedReturn) await attempt(context, () => tellOwnReturn(context, heartbeatBefore));
+      hasRecordedReturn = true;
+      return afterMs(await lookOnce(context, absences, signal));
+    },
+  };
 }
 
 /** Tells what is this host's to tell. Returns after how long there is more; nothing where only a change brings more. */
 async function lookOnce(
-  context: HostsContext,
+  context: EngineContext,
   absences: Map<string, Absence>,
   signal: AbortSignal,
 ): Promise<number | undefined> {
   const { clock, membership } = context;
   const members = membership.list();
   update(context, members, absences);
-  const alive = members.filter(({ liveness }) => liveness === "alive").map(({ id }) => id);
+  const alive = liveHosts(membership);
   let waitMs: number | undefined;
   for (const [host, absence] of absences) {
     if (absence.isDone) continue;
@@ -81,23 +81,19 @@ async function lookOnce(
 }
 
 /** Tells of one host. Where what the state has of that is damaged, the others are told of all the same. */
-async function attempt(context: HostsContext, work: () => Promise<void>): Promise<void> {
+async function attempt(context: EngineContext, work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {
     if (!(error instanceof ProblemError) || !damages.has(error.problem.code)) throw error;
-    note(context, error);
+    const { what, why } = error.problem;
+    context.logger.log("warning", what, { why });
   }
-}
-
-function note({ logger }: HostsContext, error: unknown): void {
-  const { what, why } = toProblem(error, "tell that a host is down or back");
-  logger.log("warning", what, { why });
 }
 
 /** Takes note of who is dead, and who is alive again: one that has left, or was removed, is told as that. */
 function update(
-  { clock, membership }: HostsContext,
+  { clock, membership }: EngineContext,
   members: readonly MemberFacts[],
   absences: Map<string, Absence>,
 ): void {
@@ -126,7 +122,7 @@ function turnOf(
   { news }: Pick<Absence, "news">,
 ): number {
   const others = alive.filter((id) => id !== host);
-  const rank = takeoverRank({ namespace: "", service: host }, others, self) +
+  const rank = leaderRank(host, others, self) +
     (news === "back" ? 1 : 0);
   return rank < tellersMax ? rank * takeoverStepMs : Infinity;
 }

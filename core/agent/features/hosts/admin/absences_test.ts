@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
+import { runController } from "../../../../../tests/support/run_controllers.ts";
 import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { takeoverOrder } from "../../../../plan/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import { openStore } from "../../../../store/mod.ts";
-import { takeoverOrder } from "../../../../plan/mod.ts";
-import { keepTellingAbsences } from "./absences.ts";
-import type { HostsContext } from "./hosts_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { absenceController } from "./absences.ts";
 
 const downMs = 60_000;
 
@@ -111,10 +112,9 @@ Deno.test("a host that still writes its heartbeat is not reported as down", asyn
       heartbeat: () => Promise.resolve("boot-1 7 now"),
       host: (name: string) => ({ read: () => Promise.resolve({ name }) }),
     },
-  } as unknown as HostsContext;
+  } as unknown as EngineContext;
   const ended = new AbortController();
-  const isolation = { problem: undefined, consider() {} };
-  const telling = keepTellingAbsences(context, isolation, undefined, ended.signal);
+  const telling = runController(clock, absenceController(context, undefined), ended.signal);
   await clock.advance(20_000);
   ended.abort();
   await clock.run(telling);

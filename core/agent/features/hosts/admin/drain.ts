@@ -6,16 +6,16 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import {
   isRemoved,
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import type { HostsContext } from "./hosts_context.ts";
 import type { HostAnswer, HostView } from "./views.ts";
 
 /** Returns the services with something on a host, or something that is still to go from it. */
-export async function servicesOn(context: HostsContext, host: string): Promise<ServiceState[]> {
+export async function servicesOn(context: EngineContext, host: string): Promise<ServiceState[]> {
   const { store } = context;
   const states = await readServiceStates(store, await store.services(), context.membership);
   return states.filter((state) =>
@@ -31,7 +31,7 @@ export function isWantedOn(state: ServiceState, host: string): boolean {
 }
 
 /** Refuses to drain a host whose agent is of the first version: that deletes the directories of what leaves it. */
-export async function refuseDeletion(context: HostsContext, host: HostView): Promise<void> {
+export async function refuseDeletion(context: EngineContext, host: HostView): Promise<void> {
   const spec = await context.store.host(host.id).read();
   if (!context.options.builtIn || spec === undefined || spec.brings !== undefined) return;
   const losing = (await servicesOn(context, host.id)).filter(({ instances }) =>
@@ -86,7 +86,7 @@ export function asSeenBy(host: string, found: Problem): Problem {
  * drain may have died. `said` is kept between calls, by service: why something of it stays is told once.
  */
 export async function drainOwn(
-  context: HostsContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "replan" | "isUnderway">,
   said: Map<string, string>,
 ): Promise<void> {

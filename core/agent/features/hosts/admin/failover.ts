@@ -5,20 +5,19 @@ import {
   type ServiceRef,
   toProblem,
 } from "../../../../base/mod.ts";
-import {
-  failoverDuty,
-  type Instance,
-  isRefusal,
-  mayBeTakenOver,
-  takeoverOrder,
-} from "../../../../plan/mod.ts";
-import { because } from "../../../runtime/context/event_text.ts";
+import { failoverDuty, type Instance, isRefusal, mayBeTakenOver } from "../../../../plan/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { because } from "../../../runtime/context/event_text.ts";
+import {
+  afterMs,
+  type Controller,
+  type ControllerTrigger,
+  onStart,
+} from "../../../runtime/controllers/controller.ts";
+import { leaderOrder, liveHosts } from "../../../runtime/controllers/leader_order.ts";
 import type { MemberFacts } from "../../../runtime/members/membership.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
-import type { HostsContext } from "./hosts_context.ts";
-import { memberChanges } from "./member_changes.ts";
 
 /** What found no other host is tried again so often, and whenever a host comes or goes. */
 const retryEveryMs = 30_000;
@@ -34,35 +33,34 @@ interface Memory {
   readonly stranded: Map<string, { readonly untilMs: number; readonly why: string }>;
 }
 
-/**
- * Places what dead hosts ran on others: at once where this host is the first in the service's order, after a while where
- * those before it did not.
- */
-export async function keepFailingOver(
-  context: HostsContext,
+/** Failover: places the instances of dead hosts on live hosts. The first host in a service's leader order acts at once. */
+export function failoverController(
+  context: EngineContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
-  isolation: Pick<Isolation, "problem">,
-  signal: AbortSignal,
-): Promise<void> {
+): Controller {
   const memory: Memory = { goneSince: new Map(), stranded: new Map() };
-  while (!signal.aborted) {
-    const changed = memberChanges(context, signal);
-    let waitMs: number | undefined = lookEveryMs;
-    if (!isolation.problem) {
-      try {
-        waitMs = await lookOnce(context, deployer, memory, signal);
-      } catch (error) {
-        const { what, why } = toProblem(error, "move the instances of a host that is down");
-        context.logger.log("warning", what, { why });
-      }
-    }
-    if (await changed.within(waitMs)) memory.stranded.clear();
-  }
+  let hasMembershipChanged = false;
+  const onChange: ControllerTrigger = (enqueue) =>
+    context.membership.onChange(() => {
+      hasMembershipChanged = true;
+      enqueue();
+    });
+  return {
+    name: "failover",
+    action: "move the instances of a host that is down",
+    triggers: [onStart, onChange],
+    retryDelay: { ms: lookEveryMs },
+    async reconcile(_, signal) {
+      if (hasMembershipChanged) memory.stranded.clear();
+      hasMembershipChanged = false;
+      return afterMs(await lookOnce(context, deployer, memory, signal));
+    },
+  };
 }
 
 /** Goes over all services once. Returns after how long to look again; nothing where no host is gone. */
 async function lookOnce(
-  context: HostsContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
   memory: Memory,
   signal: AbortSignal,
@@ -93,7 +91,7 @@ async function lookOnce(
 
 /** Returns the services that have instances on hosts that are gone; all where one cannot be read, which keeps no other from its place. */
 async function affected(
-  { store, summaries }: HostsContext,
+  { store, summaries }: EngineContext,
   gone: Memory["goneSince"],
 ): Promise<ServiceRef[]> {
   try {
@@ -107,7 +105,7 @@ async function affected(
 
 /** Does what is this host's to do about one service. Returns after how long there is more to do, where it is too soon now. */
 async function lookAt(
-  context: HostsContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
   memory: Memory,
   { ref, members }: { readonly ref: ServiceRef; readonly members: readonly MemberFacts[] },
@@ -135,7 +133,7 @@ function noteGone({ goneSince }: Memory, away: readonly string[], nowMs: number)
 }
 
 async function takeOver(
-  context: HostsContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "takeOver">,
   memory: Memory,
   { ref, lost }: { readonly ref: ServiceRef; readonly lost: readonly Instance[] },
@@ -157,7 +155,7 @@ async function takeOver(
 
 /** Leaves a service alone for a while, and says once why. */
 async function leave(
-  context: HostsContext,
+  context: EngineContext,
   { stranded }: Memory,
   ref: ServiceRef,
   found: Problem | undefined,
@@ -169,9 +167,7 @@ async function leave(
   if (found === undefined || before?.why === why) return;
   context.logger.log("warning", found.what, { ...ref, why: found.why });
   // All hosts find the same; the first in the service's order tells of it.
-  const { host, membership } = context;
-  const alive = membership.list().filter(({ liveness }) => liveness === "alive");
-  if (takeoverOrder(ref, alive.map(({ id }) => id))[0] !== host) return;
+  if (leaderOrder(ref, liveHosts(context.membership))[0] !== context.host) return;
   const item = found.where?.subject;
   const { code } = found;
   await context.recorder.record({ ref, item, type: "stranded", data: { code, why } });

@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
+import { runController } from "../../../../../tests/support/run_controllers.ts";
 import { fail, type ServiceRef } from "../../../../base/mod.ts";
 import { RecordingLogger, VirtualClock } from "../../../../sim/mod.ts";
-import { keepFailingOver } from "./failover.ts";
-import type { HostsContext } from "./hosts_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { failoverController } from "./failover.ts";
 
 const names = ["aged", "broken", "cared"];
 
 /** An agent beside a dead host that ran three services. */
-function besideDead(clock: VirtualClock, told: string[]): HostsContext {
+function besideDead(clock: VirtualClock, told: string[]): EngineContext {
   const instances = [{ id: "web-0", host: "bravo", want: "running" }];
   const graph = { spec: { clout: { service: { policies: [] } }, instances } };
   return {
@@ -38,10 +39,10 @@ function besideDead(clock: VirtualClock, told: string[]): HostsContext {
         return Promise.resolve();
       },
     },
-  } as unknown as HostsContext;
+  } as unknown as EngineContext;
 }
 
-Deno.test("keepFailingOver() takes over the services after one that cannot be placed, and tells of that once", async () => {
+Deno.test("the failover controller takes over the services after one that cannot be placed, and tells of that once", async () => {
   const clock = new VirtualClock();
   const told: string[] = [];
   const taken: string[] = [];
@@ -57,9 +58,8 @@ Deno.test("keepFailingOver() takes over the services after one that cannot be pl
     },
   };
   const ended = new AbortController();
-  const isolation = { problem: undefined, consider() {} };
   const context = besideDead(clock, told);
-  const running = keepFailingOver(context, deployer, isolation, ended.signal);
+  const running = runController(clock, failoverController(context, deployer), ended.signal);
   await clock.advance(25_000);
   assert.deepEqual(taken.slice(0, 3), names);
   assert(!taken.slice(3).includes("broken"), "it is left alone for a while");
@@ -71,11 +71,10 @@ Deno.test("keepFailingOver() takes over the services after one that cannot be pl
   await running;
 });
 
-Deno.test("keepFailingOver() has one host tell of what none can place", async () => {
+Deno.test("the failover controller has one host tell of what none can place", async () => {
   const clock = new VirtualClock();
   const told: string[] = [];
   const ended = new AbortController();
-  const isolation = { problem: undefined, consider() {} };
   const deployer = {
     isUnderway: () => false,
     // deno-lint-ignore require-await -- rejects
@@ -89,8 +88,8 @@ Deno.test("keepFailingOver() has one host tell of what none can place", async ()
   const running = hosts.map((host) => {
     const context = besideDead(clock, told);
     const membership = { ...context.membership, list: () => members };
-    const own = { ...context, host, membership } as unknown as HostsContext;
-    return keepFailingOver(own, deployer, isolation, ended.signal);
+    const own = { ...context, host, membership } as unknown as EngineContext;
+    return runController(clock, failoverController(own, deployer), ended.signal);
   });
   await clock.advance(60_000);
   assert.deepEqual(told.sort(), names.map((name) => `${name} stranded`));
@@ -99,7 +98,7 @@ Deno.test("keepFailingOver() has one host tell of what none can place", async ()
   await Promise.all(running);
 });
 
-Deno.test("keepFailingOver() takes over services beside one whose documents cannot be read", async () => {
+Deno.test("the failover controller takes over services beside one whose documents cannot be read", async () => {
   for (const code of ["STATE_DAMAGED", "STATE_IO", "STATE_DENIED", "STATE_FORMAT_NEWER"] as const) {
     const clock = new VirtualClock();
     const taken: string[] = [];
@@ -117,8 +116,7 @@ Deno.test("keepFailingOver() takes over services beside one whose documents cann
     context.store.services = () =>
       Promise.resolve(names.map((service) => ({ namespace: "default", service })));
     const ended = new AbortController();
-    const isolation = { problem: undefined, consider() {} };
-    const running = keepFailingOver(context, deployer, isolation, ended.signal);
+    const running = runController(clock, failoverController(context, deployer), ended.signal);
     await clock.advance(15_000);
     assert.deepEqual(taken.slice(0, names.length), names, code);
     ended.abort();

@@ -7,19 +7,19 @@ import {
   toProblem,
 } from "../../../../base/mod.ts";
 import { changeDocument, type HostWantedSpec } from "../../../../store/mod.ts";
-import { freeLostClaims } from "../../../services/claims/free_claims.ts";
+import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { EventValues } from "../../../runtime/context/happenings.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { askOwned } from "../../../runtime/members/owned_there.ts";
-import type { MoveDesk } from "../../data/moves/move_desk.ts";
+import { freeLostClaims } from "../../../services/claims/free_claims.ts";
 import { viewInstances } from "../../../services/state/make_views.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
+import type { MoveDesk } from "../../data/moves/move_desk.ts";
 import { isWantedOn, placeAnew, refuseDeletion, servicesOn } from "./drain.ts";
 import { findHost } from "./find_host.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
-import type { HostsContext } from "./hosts_context.ts";
 import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
 
 /** A host whose heartbeat does not change for so long while we look does not live. It is written every two seconds. */
@@ -31,7 +31,7 @@ const unasked: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
 
 /** What the desk asks of others. */
 export interface HostAdminParts {
-  readonly context: HostsContext;
+  readonly context: EngineContext;
   readonly deployer: Deployer;
   readonly move: MoveDesk["move"];
   /** Every host, as `host list` shows them. */

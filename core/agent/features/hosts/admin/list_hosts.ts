@@ -1,11 +1,11 @@
 import { formatServiceRef } from "../../../../base/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
-import type { HostsContext } from "./hosts_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostView } from "./views.ts";
 
 /** Returns every host that the state has, with what is wanted of it and what it holds. */
 export async function listHosts(
-  { loads, membership, store, summaries }: HostsContext,
+  { loads, membership, store, summaries }: EngineContext,
 ): Promise<HostView[]> {
   const shares = (await summaries.all()).flatMap(({ hosts }) => hosts);
   const views: HostView[] = [];

@@ -7,9 +7,9 @@ import {
   ProblemError,
 } from "../../../../base/mod.ts";
 import { isAway } from "../../../../plan/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { UsedMemory } from "../../../runtime/members/peers.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import type { HostsContext } from "./hosts_context.ts";
 
 const commandMsMax = 10_000;
 const hostsAtOnceMax = 16;
@@ -18,7 +18,7 @@ const unitsMax = 500;
 
 /** Returns how much memory the programs on this host have used at most, or use now, as far as systemd counts it. */
 export async function memoryUsedHere(
-  { options: { systemd }, own, processes }: Pick<HostsContext, "options" | "own" | "processes">,
+  { options: { systemd }, own, processes }: Pick<EngineContext, "options" | "own" | "processes">,
 ): Promise<readonly UsedMemory[]> {
   if (systemd === "none") return [];
   const owners = new Map<string, Omit<UsedMemory, "bytes">>();
@@ -75,7 +75,7 @@ export interface MeasuredMemory {
   readonly problems: readonly Problem[];
 }
 
-export async function measureMemory(context: HostsContext): Promise<MeasuredMemory> {
+export async function measureMemory(context: EngineContext): Promise<MeasuredMemory> {
   const { host: here, membership, peers, store } = context;
   const problems: Problem[] = [];
   const ids = (await store.hosts()).filter((id) => !isAway({ liveness: membership.liveness(id) }));

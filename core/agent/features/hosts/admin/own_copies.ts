@@ -2,16 +2,16 @@ import { sameJson, type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import { type CopyHost, isCopyDue } from "../../../../plan/mod.ts";
 import type { HostWantedSpec } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 import { placeAnew } from "./drain.ts";
-import type { HostsContext } from "./hosts_context.ts";
 
 /**
  * What was not there, or could not be, at the first look is looked for again after so long, and then ever less often: whoever places
  * a service reads what is known of all hosts.
  */
-const againMinMs = 60_000;
-const againMaxMs = 600_000;
+const backoff = new Backoff(60_000, 600_000);
 
 /** How often it is looked without a reason: a host that stood still may have been passed over meanwhile. */
 const lookEveryMs = 3_600_000;
@@ -21,13 +21,13 @@ const lookEveryMs = 3_600_000;
  * what is wanted of the host has changed. Each host does so for itself, so that none has to know who is new.
  */
 export class OwnCopies {
-  readonly #context: HostsContext;
+  readonly #context: EngineContext;
   readonly #deployer: Pick<Deployer, "replan" | "isUnderway">;
   #wish: HostWantedSpec | undefined;
   #nextMs = 0;
-  #againMs = againMinMs;
+  #againMs = backoff.minMs;
 
-  constructor(context: HostsContext, deployer: Pick<Deployer, "replan" | "isUnderway">) {
+  constructor(context: EngineContext, deployer: Pick<Deployer, "replan" | "isUnderway">) {
     this.#context = context;
     this.#deployer = deployer;
   }
@@ -42,12 +42,12 @@ export class OwnCopies {
     if (!isNew && nowMs < this.#nextMs) return;
     // One that fails is tried again like one that finds no room.
     this.#wish = wish;
-    this.#againMs = isNew ? againMinMs : Math.min(2 * this.#againMs, againMaxMs);
+    this.#againMs = isNew ? backoff.minMs : backoff.nextMs(this.#againMs);
     this.#nextMs = nowMs + this.#againMs;
     const due = await this.#due(wish);
     await placeAnew(this.#deployer, due, { host: this.#context.host });
     if (isNew || due.length > 0) return;
-    this.#againMs = againMinMs;
+    this.#againMs = backoff.minMs;
     this.#nextMs = nowMs + lookEveryMs;
   }
 

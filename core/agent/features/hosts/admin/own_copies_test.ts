@@ -2,7 +2,7 @@ import { deepEqual } from "node:assert/strict";
 import { helloGraph } from "../../../../../tests/support/hello_graph.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
-import type { HostsContext } from "./hosts_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { OwnCopies } from "./own_copies.ts";
 
 const policies = [{
@@ -22,7 +22,7 @@ Deno.test("look() has a service placed again ever less often while this host has
     options: { hostName: "alpha" },
     store: { graph: () => ({ listed: () => Promise.resolve({ spec: { clout, instances: [] } }) }) },
     summaries: { all: () => Promise.resolve([{ view: { ref, phase: "ready", eachHost: [{}] } }]) },
-  } as unknown as HostsContext;
+  } as unknown as EngineContext;
   const minutes: number[] = [];
   const copies = new OwnCopies(context, {
     isUnderway: () => false,

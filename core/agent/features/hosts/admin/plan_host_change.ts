@@ -10,14 +10,14 @@ import {
 import { type HostInventory, isCopyDue } from "../../../../plan/mod.ts";
 import { World } from "../../../../rehearse/mod.ts";
 import type { HostWantedSpec } from "../../../../store/mod.ts";
-import { movedWith } from "../../data/directories/moved_data.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { Redraft } from "../../../engine/deploy/draft.ts";
 import { refuseStale, withProblems } from "../../../engine/deploy/plan_view.ts";
 import type { DeployAnswer, PlanView, SavedPlan } from "../../../engine/deploy/requests.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
+import { movedWith } from "../../data/directories/moved_data.ts";
 import { asSeenBy, isWantedOn, servicesOn } from "./drain.ts";
-import type { HostsContext } from "./hosts_context.ts";
 import type { HostAnswer, HostChange, HostView } from "./views.ts";
 
 /** A host with what is wanted of it now, and what would be. */
@@ -32,7 +32,7 @@ interface PlannedHost {
  * after the other, as they are placed: the next sees what the one before takes.
  */
 export async function planHostChange(
-  context: HostsContext,
+  context: EngineContext,
   deployer: Pick<Deployer, "change">,
   planned: PlannedHost,
 ): Promise<Required<Pick<HostAnswer, "services" | "plans">>> {
@@ -135,7 +135,7 @@ function withWish(
 
 /** Returns the services that are placed again: those that are to leave the host, and those that are to have a copy on it or no more. */
 async function concernedBy(
-  context: HostsContext,
+  context: EngineContext,
   { host, wish }: PlannedHost,
 ): Promise<ServiceState[]> {
   const leaving = wish.drained ? await servicesOn(context, host.id) : [];

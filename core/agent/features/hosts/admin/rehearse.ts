@@ -18,8 +18,8 @@ import {
   shortageOf,
 } from "../../../../rehearse/mod.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { addDependents } from "./add_dependents.ts";
-import type { HostsContext } from "./hosts_context.ts";
 import { measureMemory } from "./memory_used.ts";
 import { changesOf, nameIn, roomOf } from "./rehearsal_hosts.ts";
 import type { RehearsalRequest, RehearsalView } from "./rehearsal_views.ts";
@@ -38,7 +38,7 @@ class TakesTooLong extends Error {}
 
 /** Returns what would become of services if hosts were gone, drained or new. Nothing is changed. */
 export async function rehearse(
-  context: HostsContext,
+  context: EngineContext,
   request: RehearsalRequest,
 ): Promise<RehearsalView> {
   const { clock } = context;
@@ -59,7 +59,7 @@ export async function rehearse(
 }
 
 async function rehearseAll(
-  context: HostsContext,
+  context: EngineContext,
   request: RehearsalRequest,
   checkTime: () => void,
 ): Promise<RehearsalView> {
@@ -121,7 +121,7 @@ function nothingRehearsed(problems: readonly Problem[]): RehearsalView {
 
 /** Plays a rehearsal in several orders, where there are any. */
 async function playAll(
-  { clock }: HostsContext,
+  { clock }: EngineContext,
   input: RehearsalInput,
   checkTime: () => void,
 ): Promise<readonly Played[]> {

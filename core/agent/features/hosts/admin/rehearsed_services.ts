@@ -5,14 +5,14 @@ import { Drafter, type Prepared } from "../../../engine/deploy/draft.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
 import { askPlacing } from "../../../engine/deploy/placing.ts";
 import type { DeployRequest } from "../../../engine/deploy/requests.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 import {
   isRemoved,
   readServiceState,
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import type { ServiceSummary } from "../../../services/state/summaries.ts";
-import type { HostsContext } from "./hosts_context.ts";
 import type { MeasuredMemory } from "./memory_used.ts";
 
 /** A service with what the agent knows of it besides. */
@@ -25,7 +25,7 @@ export interface PreparedService {
 /** Prepares services for a rehearsal as their next plan would. One that cannot be read keeps no other from it. */
 export class ServicePreparer {
   readonly problems: Problem[] = [];
-  readonly #context: HostsContext;
+  readonly #context: EngineContext;
   readonly #drafter: Drafter;
   readonly #memory: MeasuredMemory | undefined;
   readonly #withData: boolean;
@@ -33,7 +33,7 @@ export class ServicePreparer {
 
   /** With `memory`, that counts where templates are silent; `withData` lets data move with its users. `checkTime` throws once it takes too long. */
   constructor(
-    context: HostsContext,
+    context: EngineContext,
     { memory, withData = false, checkTime }: {
       memory?: MeasuredMemory;
       withData?: boolean;

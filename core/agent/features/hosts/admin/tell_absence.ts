@@ -1,9 +1,9 @@
 import { type AbsenceSpec, isConflict } from "../../../../store/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Happening } from "../../../runtime/context/happenings.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
-import type { HostsContext } from "./hosts_context.ts";
 
-type Told = Pick<HostsContext, "recorder" | "store">;
+type Told = Pick<EngineContext, "recorder" | "store">;
 
 /** Writes the event that a host is down; nothing where another host has written it. */
 export async function tellDead(context: Told, host: string): Promise<void> {
@@ -32,7 +32,7 @@ export async function tellBack(context: Told, host: string): Promise<void> {
  * @param heartbeat The last one of its life before.
  */
 export async function tellOwnReturn(
-  context: Told & Pick<HostsContext, "host" | "options">,
+  context: Told & Pick<EngineContext, "host" | "options">,
   heartbeat: string | undefined,
 ): Promise<void> {
   const { host, options } = context;

@@ -1,9 +1,9 @@
 import { formatServiceRef, livenessText } from "../../../../base/mod.ts";
 import { askedBy } from "../../../../plan/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
 import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
 import type { ServiceView } from "../../../services/state/views.ts";
-import type { HostsContext } from "./hosts_context.ts";
 import type { ClusterStatus, HostView } from "./views.ts";
 
 /** How many stopped instances of a service are named. */
@@ -11,7 +11,7 @@ const stoppedNamedMax = 5;
 
 /** Tells how the cluster is as a whole. */
 export async function tellCluster(
-  context: HostsContext,
+  context: EngineContext,
   { hosts, services, causes }: {
     readonly hosts: readonly HostView[];
     readonly services: readonly ServiceView[];

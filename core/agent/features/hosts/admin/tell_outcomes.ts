@@ -8,9 +8,9 @@ import {
   hostsAfter,
   type Outcome,
 } from "../../../../rehearse/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { lossKnownMs } from "../../../runtime/members/loss_known.ts";
 import { phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
-import type { HostsContext } from "./hosts_context.ts";
 import { lastStartMs } from "./last_start.ts";
 import { nameIn } from "./rehearsal_hosts.ts";
 import type { RehearsedInstance } from "./rehearsal_views.ts";
@@ -33,7 +33,7 @@ const eventsMax = 500;
 
 /** Says of each instance where it goes, for how long it is away, and why. */
 export async function tellOutcomes(
-  context: HostsContext,
+  context: EngineContext,
   outcomes: readonly Outcome[],
   around: Surroundings,
 ): Promise<readonly RehearsedInstance[]> {

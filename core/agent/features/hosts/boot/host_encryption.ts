@@ -1,5 +1,5 @@
 import type { Logger, Processes } from "../../../../ports/mod.ts";
-import { describeFailure } from "../../../engine/execute/effects.ts";
+import { describeFailure } from "../../../runtime/context/commands.ts";
 
 /** The commands by which secrets are encrypted for this host alone, and opened without Khutulun. */
 export interface Encryption {

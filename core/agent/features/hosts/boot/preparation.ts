@@ -6,8 +6,8 @@ import {
   mayHoldData,
 } from "../../../../plan/mod.ts";
 import type { BootNeeds, Item } from "../../../../plugin/mod.ts";
+import type { BuiltItem } from "../../../services/items/built_item.ts";
 import type { HealthCheck } from "../../../services/items/health.ts";
-import type { BuiltItem } from "../../../services/items/items.ts";
 import { secretNamesOf } from "../../../services/state/secrets_read.ts";
 
 /** The name of a start script in the directory of its item. */

@@ -5,8 +5,9 @@ import type { HostFacts, Item } from "../../../../plugin/mod.ts";
 import { FileError, type Files, type Processes } from "../../../../ports/mod.ts";
 import type { SecretRef } from "../../../../store/mod.ts";
 import { emptyFiles } from "../../../engine/execute/empty_host.ts";
-import { type CheckPorts, commandOf, readHealthChecks } from "../../../services/items/health.ts";
-import type { BuiltItem } from "../../../services/items/items.ts";
+import type { PlannedItems } from "../../../engine/hooks.ts";
+import type { BuiltItem } from "../../../services/items/built_item.ts";
+import { commandOf, readHealthChecks } from "../../../services/items/health.ts";
 import {
   secretReaderOf,
   secretsDirectory,
@@ -111,14 +112,7 @@ export class StartFiles {
    */
   async around(
     steps: readonly Step[],
-    { asked, items, clout, enter }: {
-      /** Those of the items that the plugins were asked about. */
-      readonly asked: readonly BuiltItem[];
-      readonly items: readonly BuiltItem[];
-      readonly clout: Clout;
-      /** Has a health check's command run as its instance would run it. */
-      readonly enter: CheckPorts["enter"];
-    },
+    { asked, items, clout, enter }: PlannedItems,
   ): Promise<readonly Step[]> {
     if (this.#parts.host.systemd === "none") return steps;
     const checks = readHealthChecks(clout);

@@ -6,7 +6,7 @@ import type { HostFacts, Item } from "../../../../plugin/mod.ts";
 import type { CommandResult } from "../../../../ports/mod.ts";
 import { FakeMachine, MemoryFiles, VirtualClock } from "../../../../sim/mod.ts";
 import { runStep } from "../../../engine/execute/effects.ts";
-import type { BuiltItem } from "../../../services/items/items.ts";
+import type { BuiltItem } from "../../../services/items/built_item.ts";
 import { HostEncryption } from "./host_encryption.ts";
 import { StartFiles } from "./start_files.ts";
 

@@ -1,15 +1,15 @@
 import { formatDurationMs, formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
-import { listOf } from "../../../services/overview/cause_text.ts";
-import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
-import { servicesOn } from "../admin/drain.ts";
-import type { HostAdmin } from "../admin/host_admin.ts";
-import type { HostsContext } from "../admin/hosts_context.ts";
-import { OwnCopies } from "../admin/own_copies.ts";
-import { rehearse } from "../admin/rehearse.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { HostControl } from "../../../runtime/context/host_control.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { hasData } from "../../../services/state/why_not_ready.ts";
+import { servicesOn } from "../admin/drain.ts";
+import type { HostAdmin } from "../admin/host_admin.ts";
+import { OwnCopies } from "../admin/own_copies.ts";
+import { rehearse } from "../admin/rehearse.ts";
 import { describeMoves, describeUnhealthy } from "./wait_causes.ts";
 
 export interface TurnParts {
@@ -26,7 +26,7 @@ export type TurnNews = Partial<RebootTurnSpec> | { readonly why: string };
 
 /** Does this host's turn in a round of reboots. Each step may be taken again: the agent ends in the middle of it. */
 export class OwnTurn {
-  readonly #context: HostsContext;
+  readonly #context: EngineContext;
   readonly #parts: TurnParts;
   /** The stage whose change this life of the agent has made. */
   #begun: string | undefined;
@@ -34,7 +34,7 @@ export class OwnTurn {
   /** The errors of the last drain, by service. */
   #drainErrors: ReadonlyMap<string, Problem | undefined> = new Map();
 
-  constructor(context: HostsContext, parts: TurnParts) {
+  constructor(context: EngineContext, parts: TurnParts) {
     this.#context = context;
     this.#parts = parts;
   }

@@ -1,14 +1,14 @@
 import { compareStrings, fail, mapAtOnce } from "../../../../base/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
+import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import { askToLook, askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import { findHost } from "../admin/find_host.ts";
-import type { HostsContext } from "../admin/hosts_context.ts";
 import { listHosts } from "../admin/list_hosts.ts";
-import { askToLook, askUpkeep } from "../../../runtime/members/upkeep_requests.ts";
 import type { RebootKeeper } from "./reboot_keeper.ts";
 import type { RebootRequest, RebootUseCases, RebootView } from "./reboot_use_cases.ts";
 import { failureKey, findUnwell, hostsAround, turnNow, viewOf } from "./round.ts";
@@ -24,10 +24,10 @@ interface DeskParts {
 
 /** Begins, shows and cancels rounds of reboots, as users ask. */
 export class RebootDesk implements RebootUseCases {
-  readonly #context: HostsContext;
+  readonly #context: EngineContext;
   readonly #parts: DeskParts;
 
-  constructor(context: HostsContext, parts: DeskParts) {
+  constructor(context: EngineContext, parts: DeskParts) {
     this.#context = context;
     this.#parts = parts;
   }

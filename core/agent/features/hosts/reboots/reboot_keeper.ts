@@ -1,11 +1,11 @@
-import { formatDurationMs, sameJson, toProblem } from "../../../../base/mod.ts";
+import { formatDurationMs, ProblemError, sameJson, toProblem } from "../../../../base/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { Ages } from "../../../runtime/context/ages.ts";
-import { Nudge } from "../../../runtime/context/nudge.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
-import type { HostsContext } from "../admin/hosts_context.ts";
-import { askToLook } from "../../../runtime/members/upkeep_requests.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
+import { askToLook } from "../../../runtime/members/ask_peer.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import { OwnTurn, type TurnNews, type TurnParts } from "./own_turn.ts";
 import { failureKey, fixOf, hostsAround, turnNow } from "./round.ts";
 
@@ -15,39 +15,42 @@ const farBeats = 60;
 
 /** Takes part in rounds of reboots. No host leads: each does its own turn, and its neighbours stop the round where that does not end. */
 export class RebootKeeper {
-  readonly #context: HostsContext;
-  readonly #isolation: Pick<Isolation, "problem">;
+  readonly #context: EngineContext;
   readonly #turn: OwnTurn;
-  readonly #nudge = new Nudge();
+  readonly #queue: WorkQueue;
   readonly #ages: Ages;
 
   constructor(
-    context: HostsContext,
-    { isolation, ...parts }: TurnParts & {
-      readonly isolation: Pick<Isolation, "problem">;
-    },
+    context: EngineContext,
+    parts: TurnParts,
   ) {
     this.#context = context;
-    this.#isolation = isolation;
+    this.#queue = new WorkQueue(context.clock);
     this.#turn = new OwnTurn(context, parts);
     this.#ages = new Ages(context.clock);
   }
 
   look(): void {
-    this.#nudge.now();
+    this.#queue.add();
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { heartbeat, logger } = this.#context;
-    while (!signal.aborted) {
-      const isNear = this.#isolation.problem !== undefined || await this.#look().catch((error) => {
-        const { what, why, code } = toProblem(error, "take part in a round of reboots");
-        logger.log("warning", what, { why });
-        return code !== "STATE_DAMAGED";
-      });
-      const beats = isNear ? nearBeats : farBeats;
-      await this.#nudge.unless((woken) => heartbeat.after(beats, woken), signal);
-    }
+  controller(): Controller {
+    return {
+      name: "reboots",
+      action: "take part in a round of reboots",
+      queue: this.#queue,
+      interval: { beats: nearBeats },
+      reconcile: async () => {
+        const isNear = await this.#look().catch((error) => {
+          if (!(error instanceof ProblemError) || error.problem.code !== "STATE_DAMAGED") {
+            throw error;
+          }
+          // A damaged document is not repaired soon, so a fast retry would only flood the log.
+          this.#context.logger.log("warning", error.problem.what, { why: error.problem.why });
+        });
+        return { beats: isNear ? nearBeats : farBeats };
+      },
+    };
   }
 
   /** Returns whether this host is near the turn. */

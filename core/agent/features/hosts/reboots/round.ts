@@ -1,7 +1,7 @@
 import { formatServiceRef } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
-import type { HostsContext } from "../admin/hosts_context.ts";
 import type { RebootView } from "./reboot_use_cases.ts";
 
 /** Names a round that has stopped among the failures of the upkeep. */
@@ -20,7 +20,7 @@ export function hostsAround(round: RebootSpec): string[] {
 
 /** Returns all that is not as it should be: `service shop`, `host beta`. */
 export async function findUnwell(
-  { membership, store, summaries }: HostsContext,
+  { membership, store, summaries }: EngineContext,
 ): Promise<string[]> {
   const services = (await summaries.all()).map(({ view }) => view)
     .filter(({ phase }) => phase !== "ready" && phase !== "stopped");
@@ -33,7 +33,7 @@ export async function findUnwell(
 
 /** Leaves out that a host is down whose turn it is to reboot: the round tells if it does not come back. */
 export async function withoutRebooting(
-  { store }: HostsContext,
+  { store }: EngineContext,
   causes: readonly CauseView[],
 ): Promise<readonly CauseView[]> {
   if (!causes.some(({ kind }) => kind === "host")) return causes;

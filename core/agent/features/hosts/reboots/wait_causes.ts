@@ -1,8 +1,8 @@
 /** Describes why a round of reboots waits. Each text continues a sentence about the host: `waits for …`. */
 import { formatServiceRef, lowerFirst } from "../../../../base/mod.ts";
 import { type Instance, isProgram } from "../../../../plan/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { listOf } from "../../../services/overview/cause_text.ts";
-import type { HostsContext } from "../admin/hosts_context.ts";
 import {
   isAsWanted,
   isOnTrial,
@@ -39,7 +39,7 @@ export function describeMoves(states: readonly ServiceState[], host: string): st
 
 /** Returns the wait for unhealthy hosts and services, except those in `ignored`; `undefined` if there are none. */
 export async function describeUnhealthy(
-  context: HostsContext,
+  context: EngineContext,
   ignored: readonly string[],
 ): Promise<string | undefined> {
   const { membership, store } = context;

@@ -14,11 +14,13 @@ import {
   issueForEdge,
   readCertificate,
 } from "../../../../trust/mod.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
-import type { NodeCertificate } from "../trust/mod.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import { phaseOf, readServiceState } from "../../../services/state/service_state.ts";
 import type { CertificateNeed } from "../../../services/state/trusted_ends.ts";
+import type { NodeCertificate } from "../trust/trusted_files.ts";
 import { AcmeClient, AcmeError } from "./acme_client.ts";
 import { orderCertificate, type OrderParts } from "./order_certificate.ts";
 import { type CertificateNode, findPrevious } from "./previous_certificate.ts";
@@ -55,13 +57,14 @@ const usersLooksMax = 60;
 export class CertificateKeeper {
   readonly #context: AgentContext;
   readonly #parts: KeeperParts;
-  readonly #ended = new AbortController();
-  /** Background work with ACME servers, by key name. */
-  readonly #tasks = new Map<string, Promise<void>>();
+  /** Pending work with ACME servers, by key name. */
+  readonly #tasks = new Map<string, () => Promise<void>>();
+  readonly #queue: WorkQueue<string>;
 
   constructor(context: AgentContext, parts: KeeperParts) {
     this.#context = context;
     this.#parts = parts;
+    this.#queue = new WorkQueue(context.clock);
   }
 
   /** Returns a certificate at once. Where an ACME server is to issue one, that is ordered meanwhile, and its users are told then. */
@@ -78,10 +81,10 @@ export class CertificateKeeper {
     const infoMs = renewalInfoDueMs(known, nowMs);
     if (!isDue) await noteFailure(this.#context, failureKey(subject), undefined);
     if (need.wish.acme && (isDue || infoMs <= nowMs) && !this.#tasks.has(subject.name)) {
-      const task =
-        (isDue ? this.#order(subject) : this.#checkRenewalInfo(subject, known.certificate!))
-          .catch((error) => this.#warn(subject, error));
-      this.#tasks.set(subject.name, task.finally(() => this.#tasks.delete(subject.name)));
+      const task = () =>
+        isDue ? this.#order(subject) : this.#checkRenewalInfo(subject, known.certificate!);
+      this.#tasks.set(subject.name, () => task().catch((error) => this.#warn(subject, error)));
+      this.#queue.add(subject.name);
     }
     const dueMs = isDue
       ? Math.min(orderDueMs(known, nowMs), nowMs + overdueMs)
@@ -122,9 +125,17 @@ export class CertificateKeeper {
     await this.#tellUsers(ref);
   }
 
-  async close(): Promise<void> {
-    this.#ended.abort();
-    await this.#parts.server.close();
+  /** Talks to ACME servers in the background, so that no pass waits for an order. */
+  controller(): Controller<string> {
+    return {
+      name: "certificates",
+      action: "renew a certificate",
+      queue: this.#queue,
+      concurrency: Infinity,
+      isDetached: true,
+      reconcile: (name) => this.#tasks.get(name)!().finally(() => this.#tasks.delete(name)),
+      stop: () => this.#parts.server.close(),
+    };
   }
 
   async #issueOwn({ ref, node, wish }: Subject, before: KeySpec | undefined) {
@@ -147,10 +158,10 @@ export class CertificateKeeper {
   /** Stores the renewal time that the server suggests. A CA moves that time forward before it revokes a certificate. */
   async #checkRenewalInfo(subject: Subject, certificate: string): Promise<void> {
     const { clock } = this.#context;
-    const parts = { http: this.#parts.http, clock, signal: this.#ended.signal };
+    const parts = { http: this.#parts.http, clock, signal: this.#context.shutdown.signal };
     const window = await new AcmeClient(subject.wish.acme!.directory, parts)
       .renewalWindow(certificate).catch((error) => void this.#warn(subject, error));
-    if (this.#ended.signal.aborted) return;
+    if (this.#context.shutdown.signal.aborted) return;
     const pauseMs = Math.min(
       Math.max(window?.retryAfterMs ?? Infinity, overdueMs),
       renewalInfoEveryMs,
@@ -187,7 +198,7 @@ export class CertificateKeeper {
     });
     if (!before) return;
     try {
-      const parts = { ...this.#parts, signal: this.#ended.signal };
+      const parts = { ...this.#parts, signal: this.#context.shutdown.signal };
       const made = await orderCertificate(this.#context, parts, subject, { before, hosts });
       await this.#change(subject, () => made);
       const issuer = new URL(wish.acme!.directory).host;
@@ -204,7 +215,7 @@ export class CertificateKeeper {
     for (let look = 1;; look++) {
       const { hosts, isStarting } = await this.#users(subject);
       if (!isStarting || look >= usersLooksMax) return hosts;
-      await this.#context.clock.sleep(1_000, this.#ended.signal);
+      await this.#context.clock.sleep(1_000, this.#context.shutdown.signal);
     }
   }
 
@@ -232,7 +243,7 @@ export class CertificateKeeper {
     const why = reason ? `${what}: ${reason}` : what;
     const { attempts, isStandIn } = begun.served!;
     const nowMs = clock.nowMs();
-    const isInterrupted = this.#ended.signal.aborted;
+    const isInterrupted = this.#context.shutdown.signal.aborted;
     const retryAfterMs = Math.min(error instanceof AcmeError && error.retryAfterMs || 0, dayMs);
     const backoffMs = isInterrupted ? 0 : retryMs(begun, attempts!.count, nowMs);
     const pauseMs = Math.ceil(Math.max(backoffMs, retryAfterMs));
@@ -285,13 +296,15 @@ export class CertificateKeeper {
     const { bus, membership, store } = this.#context;
     const generation = (await store.graph(ref).listed())?.generation;
     if (generation === undefined) return;
-    bus.publish({ kind: "graph", ref });
+    bus.requestReconcile(ref, "certificate");
     membership.hint({ ref, generation });
   }
 
   #warn({ ref }: Subject, error: unknown): void {
     const { what, why } = toProblem(error, "renew a certificate");
-    if (!this.#ended.signal.aborted) this.#context.logger.log("warning", what, { ...ref, why });
+    if (!this.#context.shutdown.signal.aborted) {
+      this.#context.logger.log("warning", what, { ...ref, why });
+    }
   }
 }
 

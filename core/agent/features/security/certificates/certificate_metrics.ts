@@ -1,7 +1,10 @@
 import { mapAtOnce } from "../../../../base/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { servicesMax } from "../../status/metrics/cluster_metrics.ts";
-import type { MetricFamily, MetricSample } from "../../../runtime/context/metric_family.ts";
+import {
+  type MetricFamily,
+  type MetricSample,
+  servicesMax,
+} from "../../../runtime/context/metric_family.ts";
 import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 import { viewCertificate } from "./tell_certificates.ts";
 

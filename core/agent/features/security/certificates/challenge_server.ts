@@ -1,5 +1,6 @@
 import { fail, toProblem } from "../../../../base/mod.ts";
 import type { Clock, Connection, Transport, Transports } from "../../../../ports/mod.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { Challenges } from "../../../runtime/members/upkeep_requests.ts";
 
 /** An answer is dropped after so long: the host that has asked for it may have died. */
@@ -24,7 +25,7 @@ export class ChallengeServer {
   readonly #doors = new Map<number, Door>();
   readonly #ended = new AbortController();
   #visitors = 0;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(ports: { readonly clock: Clock; readonly transports: Transports }, host: string) {
     this.#clock = ports.clock;
@@ -33,14 +34,12 @@ export class ChallengeServer {
   }
 
   change(challenges: Challenges): Promise<void> {
-    const done = this.#last.then(() => this.#change(challenges));
-    this.#last = done.catch(() => {});
-    return done;
+    return this.#mutex.run(() => this.#change(challenges));
   }
 
   async close(): Promise<void> {
     this.#ended.abort();
-    await this.#last;
+    await this.#mutex.idle();
     for (const { transport } of this.#doors.values()) await transport.close();
   }
 

@@ -1,8 +1,8 @@
 import { fail, visibleLine } from "../../../../base/mod.ts";
 import type { Processes } from "../../../../ports/mod.ts";
 import { dnsValueOf } from "../../../../trust/mod.ts";
+import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import { askUpkeep } from "../../../runtime/members/upkeep_requests.ts";
 import type { Proof, Prover } from "./acme_client.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
 

@@ -2,7 +2,7 @@ import { fail, ProblemError } from "../../../../base/mod.ts";
 import { changeDocument, isConflict, type KeySpec } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { type HostSeals, reachOf } from "../trust/mod.ts";
+import { type HostSeals, reachOf } from "../trust/host_seals.ts";
 
 /** A key, and what goes with it. */
 export type OpenKey = Omit<KeySpec, "sealed" | "to"> & { readonly key: string };

@@ -2,8 +2,9 @@ import { fail, mapAtOnce, ProblemError } from "../../../../base/mod.ts";
 import type { RotationSpec, StateDocument } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import { otherHosts } from "../../../runtime/members/other_hosts.ts";
-import { askUpkeep, type UpkeepRequest } from "../../../runtime/members/upkeep_requests.ts";
+import type { UpkeepRequest } from "../../../runtime/members/upkeep_requests.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { AuthorityView } from "./trust_use_cases.ts";
 

@@ -6,6 +6,7 @@
  * ejected service or an administrator may rely on one.
  */
 import type { FileInfo, Files, Logger, Processes } from "../../../../ports/mod.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { HostUsers } from "./workload_users.ts";
 
 export interface DataDirectoryParts {
@@ -31,7 +32,7 @@ export class DataDirectory {
   #stamp = "";
   #admitted = new Set<number>();
   #isTraversable = false;
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(parts: DataDirectoryParts) {
     this.#parts = parts;
@@ -39,9 +40,7 @@ export class DataDirectory {
 
   /** Closes the directory if it is open, and lets these users traverse it. */
   admit(users: HostUsers): Promise<void> {
-    const done = this.#queue.then(() => this.#admit(users));
-    this.#queue = done.catch(() => {});
-    return done;
+    return this.#mutex.run(() => this.#admit(users));
   }
 
   async #admit(users: HostUsers): Promise<void> {

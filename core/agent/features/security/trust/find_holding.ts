@@ -1,15 +1,15 @@
 import { formatServiceRef } from "../../../../base/mod.ts";
 import { isOpenToServices } from "../../../../plan/mod.ts";
 import { isDamaged } from "../../../../store/mod.ts";
-import type { FindHolding } from "./issue_ends.ts";
-import type { TargetNode } from "./target_authorities.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { holdingOf } from "../../../services/state/trusted_holders.ts";
-import type { ReconcileContext } from "../../../engine/reconcile/reconcile_context.ts";
+import type { FindHolding } from "./issue_ends.ts";
+import type { TargetNode } from "./target_authorities.ts";
 
 /** Returns what says of the certificates for nodes of a service whether their holders, of this service or another, still connect. */
 export function findHolding(
-  { store, membership }: Pick<ReconcileContext, "store" | "membership">,
+  { store, membership }: Pick<EngineContext, "store" | "membership">,
   own: ServiceState,
 ): (target: TargetNode) => FindHolding {
   const read = new Map<string, Promise<ServiceState | "damaged">>();

@@ -20,6 +20,7 @@ import {
   renewalOf,
   type SealKey,
 } from "../../../../trust/mod.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { type Authorities, readAuthorities, writeAuthorities } from "./authority_files.ts";
 import {
   issueOwn,
@@ -90,7 +91,8 @@ export class HostTrust {
   #refusal: Problem | undefined;
   /** Files that could not be read. */
   readonly #lost: readonly string[];
-  #last: Promise<unknown> = Promise.resolve();
+  /** Serializes changes, so that each change is decided on the result of the previous change. */
+  readonly #mutex = new Mutex();
 
   private constructor(
     ports: TrustPorts,
@@ -281,7 +283,7 @@ export class HostTrust {
    * it is not for the host's address. Returns whether it was.
    */
   renewWhereDue(): Promise<boolean> {
-    return this.#inTurn(() => this.#renewWhereDue());
+    return this.#mutex.run(() => this.#renewWhereDue());
   }
 
   async #renewWhereDue(): Promise<boolean> {
@@ -302,7 +304,7 @@ export class HostTrust {
    * certificates of the old one, which is still accepted.
    */
   takeAuthorities(authorities: Authorities): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#mutex.run(async () => {
       const { clock, files } = this.#ports;
       const [authority] = authorities;
       await writeAuthorities(files, this.#owner, authorities);
@@ -325,7 +327,7 @@ export class HostTrust {
 
   /** Takes a ring that is newer than what the host has. Returns the ring that it has then. */
   takeRing(ring: KeyRing): Promise<KeyRing> {
-    return this.#inTurn(async () => {
+    return this.#mutex.run(async () => {
       const newer = newerRing(this.ring, ring);
       if (formatRing(newer) !== formatRing(this.ring)) await this.#putRing(newer);
       return this.ring;
@@ -334,7 +336,7 @@ export class HostTrust {
 
   /** Takes the ring that follows `before`, unless the host has another one by now. */
   followRing(before: KeyRing, next: KeyRing): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#mutex.run(async () => {
       if (formatRing(this.ring) === formatRing(before)) await this.#putRing(next);
     });
   }
@@ -348,13 +350,6 @@ export class HostTrust {
   async #putRing(ring: KeyRing): Promise<void> {
     await this.#replace("gossip.keys", formatRing(ring));
     this.#change({ ring });
-  }
-
-  /** One change after the other: what is decided on what the host has is written before the next is decided. */
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
-    const done = this.#last.then(change);
-    this.#last = done.catch(() => {});
-    return done;
   }
 
   #change(parts: Partial<Parts>): void {

@@ -11,8 +11,8 @@ import {
   ringKeys,
 } from "../../../../trust/mod.ts";
 import { examineAuthority, examineCertificate } from "../../status/inspect/examine_trust.ts";
-import { followRing } from "./follow_ring.ts";
 import { HostTrust, openTrust, type TrustPorts } from "./host_trust.ts";
+import { followRing } from "./keep_trust.ts";
 
 const dayMs = 86_400_000;
 const cluster = "0123456789abcdef0123456789abcdef";

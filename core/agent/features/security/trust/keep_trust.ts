@@ -1,37 +1,51 @@
+import { formatRing, ringKeys } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
-import type { TrustDesk } from "./trust_desk.ts";
+import {
+  type Controller,
+  type ControllerTrigger,
+  onStart,
+} from "../../../runtime/controllers/controller.ts";
+import type { Membership } from "../../../runtime/members/membership.ts";
+import type { HostTrust } from "./host_trust.ts";
 
-const everyMs = 60_000;
-/** Who has just come publishes its key for secrets, and may have been away while others were changed. */
-const afterChangeMs = 2_000;
-const changesFollowedMs = 30_000;
+const intervalMs = 60_000;
+/** A host that has just joined or returned needs secrets and keys soon, so maintenance runs more often after a membership change. */
+const fastIntervalMs = 2_000;
+const fastPeriodMs = 30_000;
 
-/** Keeps what a host shows and knows from growing old, from the start of its agent to its end. */
-export async function keepTrust(
+/** Renews the host's certificate, learns new gossip keys, and seals secrets and keys for new hosts. */
+export function trustController(
   { clock, logger, membership }: AgentContext,
-  trust: Pick<TrustDesk, "keep">,
-  isolation: Isolation,
-  signal: AbortSignal,
-): Promise<void> {
-  let changedMs = -Infinity;
-  let woken = new AbortController();
-  const stopListening = membership.onChange(() => {
-    changedMs = clock.monotonicMs();
-    woken.abort();
-  });
-  while (!signal.aborted) {
-    if (!isolation.problem) {
-      await trust.keep().catch((error) => {
+  maintain: () => Promise<void>,
+): Controller {
+  let fastUntilMs = -Infinity;
+  const onChange: ControllerTrigger = (enqueue) =>
+    membership.onChange(() => {
+      if (clock.monotonicMs() >= fastUntilMs) enqueue();
+      fastUntilMs = clock.monotonicMs() + fastPeriodMs;
+    });
+  return {
+    name: "trust",
+    action: "maintain certificates, keys and secrets",
+    triggers: [onStart, onChange],
+    async reconcile() {
+      await maintain().catch((error) => {
         logger.log("warning", "Certificates, keys or secrets could not be kept up", {
           error: String(error),
         });
       });
-    }
-    const isFollowing = clock.monotonicMs() - changedMs < changesFollowedMs;
-    woken = new AbortController();
-    const wake = isFollowing ? signal : AbortSignal.any([signal, woken.signal]);
-    await clock.sleep(isFollowing ? afterChangeMs : everyMs, wake).catch(() => {});
-  }
-  stopListening();
+      return { ms: clock.monotonicMs() < fastUntilMs ? fastIntervalMs : intervalMs };
+    },
+  };
+}
+
+/** Updates the keys of the running gossip if the host's key ring changes. Returns the function that unsubscribes. */
+export function followRing(trust: HostTrust, membership: Pick<Membership, "setKeys">): () => void {
+  let before = formatRing(trust.ring);
+  return trust.onChange(() => {
+    const after = formatRing(trust.ring);
+    if (after === before) return;
+    before = after;
+    membership.setKeys(ringKeys(trust.ring));
+  });
 }

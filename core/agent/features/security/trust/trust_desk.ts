@@ -14,7 +14,7 @@ import {
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { liveEndpoints, type OtherHost, otherHosts } from "../../../runtime/members/other_hosts.ts";
 import { refuseOlderHost } from "../../../services/packages/built_in.ts";
-import type { PackagesContext } from "../../../services/packages/packages_context.ts";
+import type { ServicesContext } from "../../../services/services_context.ts";
 import { usersOfSecret } from "../../../services/state/secrets_read.ts";
 import { AuditTrail } from "./audit_trail.ts";
 import { AuthorityDesk } from "./authority_desk.ts";
@@ -52,14 +52,14 @@ interface Desks {
 
 /** What an agent does about who may speak in its cluster. An agent without trust (in a simulation) refuses all of it. */
 export class TrustDesk implements TrustUseCases {
-  readonly #context: PackagesContext;
+  readonly #context: ServicesContext;
   readonly #audit: AuditTrail;
   readonly #desks: Desks | undefined;
   readonly #random: Random;
   readonly #onLeft: () => void;
 
   constructor(
-    context: PackagesContext,
+    context: ServicesContext,
     trust: HostTrust | undefined,
     random: Random,
     onLeft: () => void,
@@ -259,7 +259,7 @@ export class TrustDesk implements TrustUseCases {
     for (const ref of await usersOfSecret(secret, store)) {
       const generation = (await store.graph(ref).listed())?.generation;
       if (generation === undefined) continue;
-      bus.publish({ kind: "graph", ref });
+      bus.requestReconcile(ref, "secret");
       membership.hint({ ref, generation });
     }
   }

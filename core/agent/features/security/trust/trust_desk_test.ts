@@ -6,8 +6,8 @@ import type { ProblemError } from "../../../../base/mod.ts";
 import { LocalFiles, systemClock, systemRandom } from "../../../../platform/mod.ts";
 import { openStore } from "../../../../store/mod.ts";
 import { hashSecret } from "../../../../trust/mod.ts";
-import type { PackagesContext } from "../../../services/packages/packages_context.ts";
 import { PluginCatalog } from "../../../services/packages/plugin_catalog.ts";
+import type { ServicesContext } from "../../../services/services_context.ts";
 import { HostTrust } from "./host_trust.ts";
 import { proofPath, proofText } from "./proof.ts";
 import { TrustDesk } from "./trust_desk.ts";
@@ -40,7 +40,7 @@ Deno.test("join() refuses a host that does not know the contract of a plugin, an
       catalog: new PluginCatalog(store),
       cluster: await store.cluster(),
       options: { state: options.root },
-    } as unknown as PackagesContext;
+    } as unknown as ServicesContext;
     const desk = new TrustDesk(context, trust, systemRandom, () => {});
     const register = (contract: number) => {
       const files = [...modelPackages.get("tcp")!].map(([path, bytes]) => {

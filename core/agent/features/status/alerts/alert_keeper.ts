@@ -1,12 +1,15 @@
 import { defaultNamespace, type Problem, toProblem } from "../../../../base/mod.ts";
 import type { HttpClient } from "../../../../ports/mod.ts";
 import { changeDocument, type ReceiverSpec, type SecretRef } from "../../../../store/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
+import { liveHosts } from "../../../runtime/controllers/leader_order.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
+import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import { askToLook } from "../../../runtime/members/ask_peer.ts";
+import type { UpkeepAnswer } from "../../../runtime/members/upkeep_requests.ts";
 import { nodePaths } from "../../../services/overview/cause_text.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
-import { Nudge } from "../../../runtime/context/nudge.ts";
-import type { FencingContext } from "../../../runtime/fencing/fencing_context.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
-import { askToLook, type UpkeepAnswer } from "../../../runtime/members/upkeep_requests.ts";
 import { AlertBook, type Content, noAlerts } from "./alert_book.ts";
 import type { AlertCause } from "./find_news.ts";
 import { tellersAmong, tellLostState } from "./lost_state.ts";
@@ -44,9 +47,11 @@ const lineCharactersMax = 400;
 
 /** Tells receivers of causes. What they know is in the state; that the state is lost, one host tells from its memory. */
 export class AlertKeeper {
-  readonly #context: FencingContext;
+  readonly #context: AgentContext;
   readonly #parts: KeeperParts;
-  readonly #nudge = new Nudge();
+  readonly #queue: WorkQueue;
+  /** The monotonic time before which no check starts. */
+  #restUntilMs = 0;
   readonly #shared: AlertBook;
   readonly #own: AlertBook;
   #ownAlerts = noAlerts;
@@ -54,9 +59,10 @@ export class AlertKeeper {
   #receivers: readonly OpenReceiver[] = [];
   #rarelyAtMs = 0;
 
-  constructor(context: FencingContext, parts: KeeperParts) {
+  constructor(context: AgentContext, parts: KeeperParts) {
     this.#context = context;
     this.#parts = parts;
+    this.#queue = new WorkQueue(context.clock);
     const { clock, host, store } = context;
     const common = {
       clock,
@@ -77,33 +83,42 @@ export class AlertKeeper {
     });
   }
 
-  async run(signal: AbortSignal): Promise<void> {
-    const { clock, heartbeat, logger, membership } = this.#context;
-    const stop = membership.onChange(() => this.#receivers.length > 0 && this.#nudge.now());
+  controller(): Controller {
+    const { clock, membership } = this.#context;
     const settledMs = clock.monotonicMs() + settlesMs;
-    while (!signal.aborted) {
-      const beganMs = clock.monotonicMs();
-      await this.#look(beganMs >= settledMs).catch((error) => {
-        const { what, why } = toProblem(error, "tell receivers of alerts");
-        logger.log("warning", what, { why });
-      });
-      if (this.#receivers.length === 0) {
-        await this.#nudge.unless((woken) => heartbeat.after(rarelyBeats, woken), signal);
-        this.#rarelyAtMs = 0;
-        continue;
-      }
-      const restMs = Math.min(restsPerLook * (clock.monotonicMs() - beganMs), restMaxMs);
-      await clock.sleep(restMinMs, signal).catch(() => {});
-      const leftMs = Math.max(lookEveryMs, restMs) - restMinMs;
-      await this.#nudge.unless((woken) => clock.sleep(leftMs, woken), signal);
-    }
-    stop();
+    return {
+      name: "alerts",
+      action: "tell receivers of alerts",
+      queue: this.#queue,
+      triggers: [
+        onStart,
+        () => membership.onChange(() => this.#receivers.length > 0 && this.#requestCheck()),
+      ],
+      retryDelay: { ms: lookEveryMs },
+      runsWhileIsolated: true,
+      reconcile: async () => {
+        const beganMs = clock.monotonicMs();
+        if (this.#receivers.length === 0) this.#rarelyAtMs = 0;
+        else this.#restUntilMs = beganMs + restMinMs;
+        await this.#look(beganMs >= settledMs);
+        if (this.#receivers.length === 0) return { beats: rarelyBeats };
+        this.#restUntilMs = clock.monotonicMs() + restMinMs;
+        const restMs = Math.min(restsPerLook * (clock.monotonicMs() - beganMs), restMaxMs);
+        return { ms: Math.max(lookEveryMs, restMs) };
+      },
+    };
+  }
+
+  #requestCheck(): void {
+    const ms = this.#restUntilMs - this.#context.clock.monotonicMs();
+    if (ms > 0) this.#queue.addAfter(undefined, { ms });
+    else this.#queue.add();
   }
 
   /** Reads the receivers again at once. */
   look(): void {
     this.#rarelyAtMs = 0;
-    this.#nudge.now();
+    this.#requestCheck();
   }
 
   /** Has this host, and those that tell, read the receivers again. */
@@ -213,11 +228,7 @@ export class AlertKeeper {
   }
 
   #tellers(): string[] {
-    const { host, membership } = this.#context;
-    const alive = membership.list().filter(({ id, liveness }) =>
-      id !== host && liveness === "alive"
-    );
-    return tellersAmong([host, ...alive.map(({ id }) => id)]).slice(0, tellersMax);
+    return tellersAmong(liveHosts(this.#context.membership)).slice(0, tellersMax);
   }
 }
 

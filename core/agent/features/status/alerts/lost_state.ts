@@ -1,8 +1,8 @@
 import type { Problem } from "../../../../base/mod.ts";
-import { takeoverOrder } from "../../../../plan/mod.ts";
-import { listOf } from "../../../services/overview/cause_text.ts";
+import { leaderOrder } from "../../../runtime/controllers/leader_order.ts";
+import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import { askUpkeep } from "../../../runtime/members/upkeep_requests.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
 import type { AlertCause } from "./find_news.ts";
 
 /** So many hosts before this one are asked at a time: mostly the first of them has the answer. */
@@ -10,7 +10,7 @@ const askedMax = 3;
 
 /** Returns hosts in the order in which they tell receivers. */
 export function tellersAmong(hosts: readonly string[]): string[] {
-  return takeoverOrder({ namespace: "", service: "alerts" }, hosts);
+  return leaderOrder("alerts", hosts);
 }
 
 /**

@@ -1,16 +1,15 @@
 import { toLocal } from "../../../../plan/mod.ts";
 import type { NewsSpec, OutboxSpec, ReceiverSpec } from "../../../../store/mod.ts";
+import { Backoff } from "../../../runtime/controllers/backoff.ts";
 
 const minuteMs = 60_000;
 
 /** The pause after a message doubles while messages follow each other, and is gone after a calm. */
-const pauseMinMs = minuteMs;
-const pauseMaxMs = 15 * minuteMs;
+const pauseBackoff = new Backoff(minuteMs, 15 * minuteMs);
 const calmMs = 30 * minuteMs;
 
 /** The first is longer than an attempt may take, so that two hosts do not send the same. */
-const retryMinMs = minuteMs;
-const retryMaxMs = 10 * minuteMs;
+const retryBackoff = new Backoff(minuteMs, 10 * minuteMs);
 
 /** For so long a host that has failed leaves the next attempt to others: they may have what it lacks. */
 const othersFirstMs = 130_000;
@@ -49,7 +48,7 @@ export function isDue(
 ): boolean {
   if (news.length === 0 && !repeats) return false;
   if (attempts === undefined) return ageMs >= Math.min(pauseMs, repeats ? repeatEveryMs : Infinity);
-  const retryMs = Math.min(retryMinMs * 2 ** (attempts.count - 1), retryMaxMs);
+  const retryMs = retryBackoff.delayMs(attempts.count);
   return ageMs >= retryMs + (hasOthers && attempts.host === host ? othersFirstMs : 0);
 }
 
@@ -69,7 +68,7 @@ export function delivered(now: OutboxSpec, sent: OutboxSpec, at: string): Outbox
     news: now.news.slice(passed - now.passed),
     passed,
     serial: now.serial + 1,
-    pauseMs: Math.min(Math.max(2 * now.pauseMs, pauseMinMs), pauseMaxMs),
+    pauseMs: pauseBackoff.nextMs(now.pauseMs),
     sent: at,
   };
 }

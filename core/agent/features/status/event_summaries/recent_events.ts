@@ -1,5 +1,6 @@
 import type { Clock } from "../../../../ports/mod.ts";
 import type { EventTail, StateEvent, Store } from "../../../../store/mod.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
 /** Of how many of the newest events stories are made. */
 const eventsMax = 2_000;
@@ -15,7 +16,7 @@ export class RecentEvents {
   #tail: EventTail | undefined;
   #events: readonly StateEvent[] = [];
   #askedMs = 0;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   constructor(store: Pick<Store, "events">, clock: Pick<Clock, "monotonicMs">) {
     this.#store = store;
@@ -24,9 +25,7 @@ export class RecentEvents {
 
   /** Returns them, oldest first. In turns: each reads on where the one before has ended. */
   read(): Promise<readonly StateEvent[]> {
-    const reading = this.#turn.then(() => this.#read());
-    this.#turn = reading.catch(() => {});
-    return reading;
+    return this.#mutex.run(() => this.#read());
   }
 
   async #read(): Promise<readonly StateEvent[]> {

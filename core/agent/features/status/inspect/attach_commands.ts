@@ -7,15 +7,15 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { ItemResponse } from "../../../../plugin/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
-import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { AttachCommand, ExecOptions } from "../../../runtime/members/attach.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { findElsewhere } from "./elsewhere.ts";
 
 /** Returns the command that runs another one inside an instance. */
 export async function findExec(
-  context: PlanContext,
+  context: EngineContext,
   ref: ServiceRef,
   instance: string,
   argv: readonly string[],
@@ -30,7 +30,7 @@ export async function findExec(
 
 /** Asks the plugins of instances on this host: once for each instance if their options differ. */
 export async function findHere(
-  context: PlanContext,
+  context: EngineContext,
   ref: ServiceRef,
   instance: string | undefined,
   verb: "logs" | "interact",

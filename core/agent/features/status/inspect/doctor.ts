@@ -1,31 +1,29 @@
 import { formatBytes, toProblem } from "../../../../base/mod.ts";
 import { probeMount } from "../../../../store/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { AgentPorts } from "../../../runtime/context/agent_ports.ts";
 import { refusedLog } from "../../../runtime/context/refused_log.ts";
 import type { Isolation } from "../../../runtime/fencing/isolation.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
-import type { HostTrust } from "../../security/trust/mod.ts";
 import { readServiceState } from "../../../services/state/service_state.ts";
+import type { DataContext } from "../../data/directories/data_context.ts";
+import type { HostTrust } from "../../security/trust/host_trust.ts";
 import { examineContainers } from "./examine_containers.ts";
 import { examineMachines } from "./examine_machines.ts";
 import { examineShareServer } from "./examine_share.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
-import type { DoctorFinding } from "./views.ts";
 
 /**
  * Looks at everything that has to be right for the agent to do its work, and says of each thing how it is and what would
  * mend it. It changes nothing but for a probe of the mount, which leaves nothing behind.
  */
-export async function examine(
-  context: PlanContext,
-  { isolation, ports, trust }: {
-    readonly isolation: Isolation;
-    readonly ports: AgentPorts;
-    readonly trust: HostTrust | undefined;
-  },
-): Promise<DoctorFinding[]> {
+export async function examine(context: DataContext, { isolation, ports, trust }: {
+  readonly isolation: Isolation;
+  readonly ports: AgentPorts;
+  readonly trust: HostTrust | undefined;
+}): Promise<DoctorFinding[]> {
   const findings: DoctorFinding[] = [
     ...await examineSystem(context),
     ...examineMachine(context),
@@ -68,7 +66,7 @@ export async function examine(
 }
 
 /** Data that is kept on this host though nothing uses it: it takes room. */
-async function examineData({ copies }: PlanContext): Promise<DoctorFinding> {
+async function examineData({ copies }: DataContext): Promise<DoctorFinding> {
   const kept = await copies.list();
   const check = "data set aside";
   if (kept.length === 0) return { check, status: "ok", message: "None on this host" };
@@ -81,7 +79,7 @@ async function examineData({ copies }: PlanContext): Promise<DoctorFinding> {
   };
 }
 
-function examineMachine({ options }: PlanContext): DoctorFinding[] {
+function examineMachine({ options }: EngineContext): DoctorFinding[] {
   const provider: DoctorFinding = options.systemd === "none"
     ? {
       check: "systemd",
@@ -102,7 +100,7 @@ function examineMachine({ options }: PlanContext): DoctorFinding[] {
 }
 
 /** Plugins and profiles of a new version wait until every host can use them. */
-async function examineVersions(context: PlanContext): Promise<DoctorFinding[]> {
+async function examineVersions(context: EngineContext): Promise<DoctorFinding[]> {
   if (!context.options.builtIn) return [];
   const others = await hostsOfOtherVersions(context);
   const check = "versions";
@@ -119,7 +117,7 @@ async function examineVersions(context: PlanContext): Promise<DoctorFinding[]> {
 }
 
 /** Commands that the included plugins may need; a service that needs one that is missing is refused when it is planned. */
-async function examineCommands({ options, processes }: PlanContext): Promise<DoctorFinding> {
+async function examineCommands({ options, processes }: EngineContext): Promise<DoctorFinding> {
   const wanted = ["sh", "install", "ss", ...(options.systemd === "none" ? [] : ["systemctl"])];
   const missing: string[] = [];
   for (const name of wanted) {
@@ -136,7 +134,7 @@ async function examineCommands({ options, processes }: PlanContext): Promise<Doc
 }
 
 /** Root reads every journal; what a user may read depends on how the journal is kept, and on the user. */
-async function examineLogs({ host, options, processes }: PlanContext): Promise<DoctorFinding[]> {
+async function examineLogs({ host, options, processes }: EngineContext): Promise<DoctorFinding[]> {
   if (options.systemd !== "user") return [];
   const argv = ["journalctl", "--quiet", "--no-pager", "--lines=1", "--output=cat"];
   const refused = refusedLog(argv, await processes.run({ argv, timeoutMs: 10_000 }), host);
@@ -152,7 +150,7 @@ async function examineLogs({ host, options, processes }: PlanContext): Promise<D
 }
 
 /** Documents that read well and are not as khutulun wrote them. */
-async function examineHandEdits({ store }: PlanContext): Promise<DoctorFinding[]> {
+async function examineHandEdits({ store }: EngineContext): Promise<DoctorFinding[]> {
   const edits = await store.handEdits();
   if (edits.length === 0) {
     const message = "No document was edited by hand";
@@ -171,7 +169,7 @@ async function examineHandEdits({ store }: PlanContext): Promise<DoctorFinding[]
 }
 
 /** Documents that cannot be understood, or do not fit each other: a deploy that was cut short, or an edit by hand. */
-async function examineServices({ membership, store }: PlanContext): Promise<DoctorFinding[]> {
+async function examineServices({ membership, store }: EngineContext): Promise<DoctorFinding[]> {
   const wrong: string[] = [];
   const unreadable: DoctorFinding[] = [];
   const services = await store.services();
@@ -211,7 +209,7 @@ function unreadableService(error: unknown): DoctorFinding {
 }
 
 /** Things on the host whose services are no longer in the state. */
-async function examineLedger({ own, store }: PlanContext): Promise<DoctorFinding> {
+async function examineLedger({ own, store }: EngineContext): Promise<DoctorFinding> {
   const known = new Set((await store.services()).map((ref) => `${ref.namespace}/${ref.service}`));
   const lost: string[] = [];
   for (const ref of await own.ledger.services()) {
@@ -232,7 +230,7 @@ async function examineLedger({ own, store }: PlanContext): Promise<DoctorFinding
 }
 
 /** Names what has outlived its instance on the share, such as the state of a module that no host could destroy. */
-async function examineRescued({ store }: PlanContext): Promise<DoctorFinding[]> {
+async function examineRescued({ store }: EngineContext): Promise<DoctorFinding[]> {
   return (await store.rescued()).map((path) => ({
     check: "rescued state",
     status: "warning",

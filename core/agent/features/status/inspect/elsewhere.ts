@@ -1,13 +1,14 @@
 import { fail, formatServiceRef, parseEndpoint, type ServiceRef } from "../../../../base/mod.ts";
 import { followsOf, type Instance } from "../../../../plan/mod.ts";
 import type { AttachedProcess, Processes, TerminalWish } from "../../../../ports/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import {
   type AttachCommand,
   type AttachElsewhere,
   logName,
 } from "../../../runtime/members/attach.ts";
-import type { PeerAddress, Peers } from "../../../runtime/members/peers.ts";
+import type { PeerAddress } from "../../../runtime/members/membership.ts";
+import type { Peers } from "../../../runtime/members/peers.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { placeIn } from "./log_place.ts";
 
@@ -16,7 +17,7 @@ import { placeIn } from "./log_place.ts";
  * run something of their own.
  */
 export async function findElsewhere(
-  context: PlanContext,
+  context: EngineContext,
   ref: ServiceRef,
   instance: string | undefined,
   show: AttachElsewhere["show"],
@@ -53,7 +54,7 @@ export async function findElsewhere(
 
 /** Whether any instance of a service that runs something is on this host. */
 export async function hasSomethingHere(
-  { store, host }: PlanContext,
+  { store, host }: EngineContext,
   ref: ServiceRef,
 ): Promise<boolean> {
   const state = await requireService(store, ref);
@@ -83,7 +84,7 @@ function isActivity({ graph }: ServiceState, { vertex }: Instance): boolean {
 }
 
 async function addressOf(
-  { store, membership }: PlanContext,
+  { store, membership }: EngineContext,
   ref: ServiceRef,
   instance: string,
   host: string,

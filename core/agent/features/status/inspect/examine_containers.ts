@@ -1,12 +1,12 @@
 import { formatBytes, formatServiceRef } from "../../../../base/mod.ts";
 import { hasType } from "../../../../clout/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { containerType } from "../../../services/state/secrets_read.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 import { ownName } from "./examine_system.ts";
-import type { DoctorFinding } from "./views.ts";
 
-type Parts = Pick<PlanContext, "files" | "host" | "options" | "processes" | "store">;
+type Parts = Pick<EngineContext, "files" | "host" | "options" | "processes" | "store">;
 
 /** What `podman info` says, as far as it is read here. */
 interface PodmanInfo {

@@ -6,7 +6,7 @@ import {
   MemoryFiles,
   VirtualClock,
 } from "../../../../sim/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { examineContainers, firstFreeId } from "./examine_containers.ts";
 
 interface Machine {
@@ -84,7 +84,7 @@ async function examine(
       graph: () => ({ listed: () => Promise.resolve({ spec }) }),
     },
   };
-  const findings = await clock.run(examineContainers(parts as unknown as PlanContext));
+  const findings = await clock.run(examineContainers(parts as unknown as EngineContext));
   return findings.map(({ check, status, message, fix }) =>
     `${check} ${status} ${message}${fix ? ` > ${fix}` : ""}`
   );

@@ -1,9 +1,9 @@
 import { lowerFirst } from "../../../../base/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { installing, isBefore } from "./examine_containers.ts";
-import type { DoctorFinding } from "./views.ts";
 
-type Parts = Pick<PlanContext, "options" | "processes">;
+type Parts = Pick<EngineContext, "options" | "processes">;
 
 /** The package that has a command. */
 type Packages = Readonly<Record<string, { readonly debian: string; readonly fedora: string }>>;

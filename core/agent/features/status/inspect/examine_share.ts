@@ -1,9 +1,9 @@
 import { mountAt } from "../../../../store/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
-import type { DoctorFinding } from "./views.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
 
 /** Warns if a host of the cluster serves the shared state, because the loss of that host then stops every failover. */
-export async function examineShareServer(context: PlanContext): Promise<DoctorFinding[]> {
+export async function examineShareServer(context: EngineContext): Promise<DoctorFinding[]> {
   const server = await servingHost(context);
   if (server === undefined) return [];
   return [{
@@ -16,7 +16,7 @@ export async function examineShareServer(context: PlanContext): Promise<DoctorFi
 }
 
 async function servingHost(
-  { files, options, stateFiles, store }: PlanContext,
+  { files, options, stateFiles, store }: EngineContext,
 ): Promise<string | undefined> {
   const path = await stateFiles.realPath(options.state).catch(() => options.state);
   const mount = await mountAt(files, path);

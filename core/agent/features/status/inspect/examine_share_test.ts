@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryDisk, MemoryFiles } from "../../../../sim/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { examineShareServer } from "./examine_share.ts";
 
 /** Returns the host that the warning names, for a mount of `/mnt/khutulun` and the active exports of this host. */
@@ -17,7 +17,7 @@ async function serverOf(mount: string, exports = ""): Promise<string | undefined
     host: (name: string) => ({ read: () => Promise.resolve({ name, address: addresses[name] }) }),
   };
   const options = { state: "/mnt/khutulun", hostName: "alpha" };
-  const context = { files, stateFiles: files, options, store } as unknown as PlanContext;
+  const context = { files, stateFiles: files, options, store } as unknown as EngineContext;
   const [finding] = await examineShareServer(context);
   return finding && /^Host "(\w+)" of this cluster serves/.exec(finding.message)![1];
 }

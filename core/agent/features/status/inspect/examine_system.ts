@@ -1,8 +1,8 @@
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { installedPaths } from "../../hosts/install/installed_paths.ts";
-import type { DoctorFinding } from "./views.ts";
 
-type Parts = Pick<PlanContext, "files" | "options" | "processes">;
+type Parts = Pick<EngineContext, "files" | "options" | "processes">;
 
 /** Says on which system the agent runs, and what of it stands in its way. */
 export async function examineSystem(parts: Parts): Promise<DoctorFinding[]> {
@@ -97,7 +97,7 @@ async function examineLinger({ files, options, processes }: Parts): Promise<Doct
 }
 
 /** Returns the name of the agent's own user; empty where it has none. */
-export async function ownName(processes: PlanContext["processes"]): Promise<string> {
+export async function ownName(processes: EngineContext["processes"]): Promise<string> {
   const { stdout } = await processes.run({ argv: ["id", "-un"], timeoutMs: 10_000 });
   return stdout.trim();
 }

@@ -6,7 +6,7 @@ import {
   MemoryFiles,
   VirtualClock,
 } from "../../../../sim/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { distributionOf, examineSystem } from "./examine_system.ts";
 
 const releases: readonly [told: string, release: string][] = [
@@ -74,7 +74,7 @@ async function examine({ systemd = "system", version, texts = {}, label }: Machi
     id: () => ({ stdout: "alice\n" }),
   });
   const parts = { files: new MemoryFiles(machine.disk), options: { systemd }, processes };
-  const findings = await clock.run(examineSystem(parts as unknown as PlanContext));
+  const findings = await clock.run(examineSystem(parts as unknown as EngineContext));
   return findings.map(({ check, status, message }) => `${check} ${status} ${message}`);
 }
 

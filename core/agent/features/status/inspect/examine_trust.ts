@@ -1,9 +1,9 @@
 import { formatDurationMs, type Problem } from "../../../../base/mod.ts";
 import { type CertificateFacts, renewalOf } from "../../../../trust/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { clocksOfOthers } from "../../../runtime/members/other_hosts.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
-import type { DoctorFinding } from "./views.ts";
 
 const dayMs = 86_400_000;
 /** The authority's certificate is replaced only by a person: a person should have time. */
@@ -21,7 +21,7 @@ const unfinished: DoctorFinding = {
 
 /** Says how long certificates last, and whether clocks agree: long before either stops anything. */
 export async function examineTrust(
-  context: PlanContext,
+  context: EngineContext,
   trust: HostTrust | undefined,
 ): Promise<DoctorFinding[]> {
   if (!trust) return [];
@@ -45,7 +45,7 @@ function examineRefusal({ what, why, fix }: Problem): DoctorFinding {
 
 /** Names hosts that were removed and whose agents were started again: nobody hears them, and nothing is placed on them. */
 async function examineRemoved(
-  { store, membership }: PlanContext,
+  { store, membership }: EngineContext,
   { ring: { revoked = [] } }: HostTrust,
 ): Promise<DoctorFinding[]> {
   const removed = new Set(revoked.filter(({ role }) => role === "host").map(({ name }) => name));
@@ -103,7 +103,7 @@ export function examineAuthority(facts: CertificateFacts, nowMs: number): Doctor
 }
 
 async function examineClocks(
-  context: PlanContext,
+  context: EngineContext,
   nowMs: number,
 ): Promise<DoctorFinding> {
   const wrong: string[] = [];

@@ -1,20 +1,22 @@
 import type { Problem, ServiceRef } from "../../../../base/mod.ts";
 import { isAbout } from "../../../../plan/mod.ts";
-import type { FoundElsewhere } from "../../../services/items/find_elsewhere.ts";
+import type { StatusSource } from "../../../engine/feature.ts";
+import { HookChain } from "../../../engine/hook_chain.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import type { DataView } from "../../data/moves/requests.ts";
+import type { FoundElsewhere } from "../../../services/items/find_elsewhere.ts";
 import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
+import { readServices } from "../../../services/state/read_services.ts";
 import {
   isAsWanted,
   readServiceStates,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import type { DataView } from "../../data/moves/requests.ts";
 import { explainElsewhere, viewElsewhere } from "./connections_elsewhere.ts";
 import { dataNotes } from "./data_notes.ts";
 import { explain, explainRefusal, sentenceOf } from "./explain.ts";
 import { explainConnection, findConnection } from "./explain_connection.ts";
 import { findSubject, type Subject } from "./find_subject.ts";
-import { readServices } from "./read_services.ts";
 import { tellEvents } from "./tell_events.ts";
 import type { Explanation } from "./views.ts";
 
@@ -31,14 +33,7 @@ interface Sources {
   readonly data: (state: ServiceState) => Promise<DataView[]>;
   /** The nodes of other services that a service names. */
   readonly elsewhere: (state: ServiceState) => Promise<FoundElsewhere>;
-  /** Why nodes of a service lack a DNS name. */
-  readonly unnamed: (state: ServiceState) => Promise<readonly string[]>;
-  /** What to report of scripts and workflows that users have run. */
-  readonly runs: (
-    state: ServiceState,
-  ) => Promise<{ readonly lines: readonly string[]; readonly fix?: string }>;
-  /** What to report of its backups and certificates. A fix comes before others: it is there where a backup is the way out. */
-  readonly upkeep: Sources["runs"];
+  readonly features: readonly StatusSource[];
 }
 
 /** Explains a service or an instance, by its name. */
@@ -46,7 +41,7 @@ export async function explainByName(
   context: MembersContext,
   name: string,
   namespace: string,
-  { refusals, data, elsewhere, unnamed, runs, upkeep }: Sources,
+  { refusals, data, elsewhere, features }: Sources,
 ): Promise<Explanation> {
   const states = await readMeant(context, name, namespace);
   const placeless = await explainPlaceless(name, states, refusals);
@@ -69,12 +64,13 @@ export async function explainByName(
     : [];
   const notes = dataNotes(subject.state, await data(subject.state), item);
   const told = explain(subject, events, refused, notes);
-  const nameless = subject.kind === "service" ? await unnamed(subject.state) : [];
-  const run = subject.kind === "service" ? await runs(subject.state) : { lines: [] };
-  const kept = subject.kind === "service" ? await upkeep(subject.state) : { lines: [] };
+  const added = subject.kind === "service"
+    ? await new HookChain(features).run("why", subject.state)
+    : [];
   const secrets = await explainOutdatedSecrets(subject.state, context.store, item);
-  const fix = kept.fix ?? told.fix ?? run.fix ?? secrets.fix;
-  const lines = [...told.lines, ...secrets.lines, ...nameless, ...run.lines, ...kept.lines];
+  const fix = added.find((each) => each.preferredFix)?.preferredFix ?? told.fix ??
+    added.find((each) => each.fix)?.fix ?? secrets.fix;
+  const lines = [...told.lines, ...secrets.lines, ...added.flatMap((each) => each.lines)];
   const others = await elsewhere(subject.state);
   const waitsFor = [...told.waitsFor ?? [], ...awaitedElsewhere(subject, others)];
   const { problems } = others;

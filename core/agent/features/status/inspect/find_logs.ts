@@ -1,7 +1,5 @@
 import type { JsonObject, ServiceRef } from "../../../../base/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
-import { findJob } from "../../tasks/jobs/job_desk.ts";
-import { findRunSpan } from "../../tasks/jobs/run_span.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import {
   type AttachCommand,
   logName,
@@ -10,6 +8,8 @@ import {
   type LogPlaces,
 } from "../../../runtime/members/attach.ts";
 import { requireService } from "../../../services/state/service_state.ts";
+import { findJob } from "../../tasks/jobs/job_desk.ts";
+import { findRunSpan } from "../../tasks/jobs/run_span.ts";
 import { findHere } from "./attach_commands.ts";
 import { findElsewhere, hasSomethingHere } from "./elsewhere.ts";
 import { fromPlaceInFile } from "./log_files.ts";
@@ -19,7 +19,7 @@ const logLinesDefault = 100;
 
 /** Returns the commands that show the logs of an instance, or of all that a service has. */
 export async function findLogs(
-  context: PlanContext,
+  context: EngineContext,
   ref: ServiceRef,
   name: string | undefined,
   { here, ...options }: LogOptions,

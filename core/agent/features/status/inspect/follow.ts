@@ -1,8 +1,8 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
 import { type Instance, readUpdateRules, scheduleOf } from "../../../../plan/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
 import { notRestarted, rollingBackProblem } from "../../../services/state/rolled_back.ts";
 import {
   haveActed,
@@ -34,7 +34,7 @@ interface Reconciler {
  * waits for one that was replaced waits for what replaced it.
  */
 export async function* follow(
-  context: PlanContext,
+  context: EngineContext,
   loop: Reconciler,
   { ref, generation }: { readonly ref: ServiceRef; readonly generation: number },
   signal: AbortSignal,
@@ -47,7 +47,7 @@ export async function* follow(
 
 /** Yields a warning for each node that loses what it writes. The volumes of an image are known only after its pull. */
 async function* losses(
-  context: PlanContext,
+  context: EngineContext,
   ref: ServiceRef,
   settled: Progress,
 ): AsyncIterable<Progress> {
@@ -60,7 +60,7 @@ async function* losses(
 }
 
 async function* untilSettled(
-  context: PlanContext,
+  context: EngineContext,
   loop: Reconciler,
   ref: ServiceRef,
   generation: number,
@@ -122,7 +122,7 @@ async function* untilSettled(
   }
 }
 
-async function* tick(context: PlanContext, signal: AbortSignal): AsyncIterableIterator<"tick"> {
+async function* tick(context: EngineContext, signal: AbortSignal): AsyncIterableIterator<"tick"> {
   while (!signal.aborted) {
     await context.clock.sleep(readEveryMs, signal).catch(() => {});
     if (!signal.aborted) yield "tick";
@@ -131,7 +131,7 @@ async function* tick(context: PlanContext, signal: AbortSignal): AsyncIterableIt
 
 /** Returns the end of the story where the state already tells it. */
 function endOf(
-  context: PlanContext,
+  context: EngineContext,
   state: ServiceState,
   generation: number,
 ): Progress | undefined {

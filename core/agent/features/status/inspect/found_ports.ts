@@ -1,7 +1,7 @@
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { parseListeners } from "../../../services/claims/listeners.ts";
 
-type Parts = Pick<PlanContext, "files" | "processes">;
+type Parts = Pick<EngineContext, "files" | "processes">;
 
 /** Programs that ask others by UDP have such a port for each question, as the kernel gives it (ip_local_port_range). */
 const firstPassingPort = 32_768;

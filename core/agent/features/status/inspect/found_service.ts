@@ -1,9 +1,9 @@
 import { fail } from "../../../../base/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { portsOfContainer, portsOfUnit } from "./found_ports.ts";
 import type { FoundService } from "./views.ts";
 
-type Parts = Pick<PlanContext, "files" | "options" | "processes">;
+type Parts = Pick<EngineContext, "files" | "options" | "processes">;
 
 const lookMsMax = 10_000;
 

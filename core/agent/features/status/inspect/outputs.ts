@@ -1,5 +1,5 @@
 import { type JsonObject, type Problem, problem } from "../../../../base/mod.ts";
-import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { evaluateAll } from "../../../services/state/values.ts";
 import { wire } from "../../../services/state/wiring.ts";

@@ -1,6 +1,6 @@
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import { readNamedServices } from "./read_services.ts";
+import { readNamedServices } from "../../../services/state/read_services.ts";
 import type { EventFilter } from "./views.ts";
 
 const eventsDefault = 100;

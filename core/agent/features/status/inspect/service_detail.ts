@@ -1,9 +1,9 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
-import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
-import { checkFilters } from "../../../services/items/run_time_filters.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { askOwned } from "../../../runtime/members/owned_there.ts";
 import type { OwnedWanted } from "../../../runtime/members/peers.ts";
+import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
+import { checkFilters } from "../../../services/items/run_time_filters.ts";
 import { viewInstances, viewService } from "../../../services/state/make_views.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
@@ -12,7 +12,7 @@ import { evaluateOutputs } from "./outputs.ts";
 import type { ServiceDetail } from "./views.ts";
 
 /** Returns all that is known of one service. */
-export async function showService(context: PlanContext, ref: ServiceRef): Promise<ServiceDetail> {
+export async function showService(context: EngineContext, ref: ServiceRef): Promise<ServiceDetail> {
   const { store, membership } = context;
   const state = await requireService(store, ref, membership);
   const history: { generation: number; at: string; by: string }[] = [];
@@ -36,14 +36,14 @@ export async function showService(context: PlanContext, ref: ServiceRef): Promis
 }
 
 /** Returns a service's outputs as far as they are known. */
-export async function readOutputs(context: PlanContext, ref: ServiceRef): Promise<JsonObject> {
+export async function readOutputs(context: EngineContext, ref: ServiceRef): Promise<JsonObject> {
   const state = await requireService(context.store, ref, context.membership);
   return (await outputsOf(context, state)).outputs;
 }
 
 /** Returns the instances of services, with what each has made on its host. */
 export async function showInstances(
-  context: PlanContext,
+  context: EngineContext,
   states: readonly ServiceState[],
   wanted: OwnedWanted,
 ): Promise<InstanceView[]> {
@@ -54,7 +54,7 @@ export async function showInstances(
   );
 }
 
-async function outputsOf(context: PlanContext, state: ServiceState) {
+async function outputsOf(context: EngineContext, state: ServiceState) {
   if (state.graph === undefined) return { outputs: {}, waiting: {}, problems: [] };
   const snapshot = await currentSnapshot(context, state);
   const { outputs, waiting, problems } = evaluateOutputs(snapshot, state);

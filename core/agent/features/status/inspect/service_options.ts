@@ -1,11 +1,11 @@
 import type { ServiceRef } from "../../../../base/mod.ts";
 import { scalableNodes } from "../../../../plan/mod.ts";
-import type { PackagesContext } from "../../../services/packages/packages_context.ts";
+import type { ServicesContext } from "../../../services/services_context.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { valueToJson } from "../../../services/state/values.ts";
 import type { ServiceInput, ServiceOptions } from "./views.ts";
 
-type Context = Pick<PackagesContext, "store" | "membership" | "profiles" | "language">;
+type Context = Pick<ServicesContext, "store" | "membership" | "profiles" | "language">;
 
 /**
  * Returns what can be changed about a service without another template. Inputs name secrets: none has the value of one.

@@ -104,10 +104,3 @@ export interface ToldEvent extends StateEvent {
   /** When it was there first, RFC 3339. */
   readonly firstAt?: string;
 }
-
-export interface DoctorFinding {
-  readonly check: string;
-  readonly status: "ok" | "warning" | "failed" | "skipped";
-  readonly message: string;
-  readonly fix?: string;
-}

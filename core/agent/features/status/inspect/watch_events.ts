@@ -1,5 +1,5 @@
 import type { StateEvent } from "../../../../store/mod.ts";
-import type { PlanContext } from "../../../engine/host_plan/plan_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 
 /** How soon what other hosts write is seen where none of them says anything. */
 const lookEveryMs = 2_000;
@@ -15,7 +15,7 @@ const lateMsMax = lookEveryMs + 1_000;
  * @param after The last event that was seen before, by its id: those since then come first.
  */
 export function watchEvents(
-  context: PlanContext,
+  context: EngineContext,
   isWanted: (event: StateEvent) => boolean,
   signal: AbortSignal,
   after?: string,
@@ -25,7 +25,7 @@ export function watchEvents(
   const news = context.bus.stream<StateEvent | "look">((each) => {
     if (each.kind === "event") return isWanted(each.event) ? each.event : undefined;
     // Who has something to tell of a service has often written events of it as well.
-    return each.kind === "observed" || each.kind === "graph" ? "look" : undefined;
+    return ["observed", "graph", "run", "reconcile"].includes(each.kind) ? "look" : undefined;
   }, stop);
   const tail = context.store.events.tail();
   const look = () => tail.next().catch(() => []);
@@ -60,7 +60,7 @@ export function watchEvents(
  * Returns the events after one, in the order of all hosts; the newest where that was too long ago. None is left out: those that other
  * hosts have written shortly before may have been told already.
  */
-async function eventsSince({ store }: PlanContext, id: string): Promise<StateEvent[]> {
+async function eventsSince({ store }: EngineContext, id: string): Promise<StateEvent[]> {
   const events = await store.events.read({ limit: missedMax }).catch(() => []);
   const at = events.findIndex((each) => each.id === id);
   if (at < 0) return events;
@@ -69,6 +69,6 @@ async function eventsSince({ store }: PlanContext, id: string): Promise<StateEve
   return events.filter((each, index) => index > at || each.host !== host && each.at > lateAt);
 }
 
-function pause({ clock }: PlanContext, signal: AbortSignal): Promise<undefined> {
+function pause({ clock }: EngineContext, signal: AbortSignal): Promise<undefined> {
   return clock.sleep(lookEveryMs, signal).then(() => undefined, () => undefined);
 }

@@ -1,12 +1,14 @@
 import { compareStrings, defaultNamespace } from "../../../../base/mod.ts";
+import {
+  gauge,
+  gaugeBy,
+  type MetricFamily,
+  servicesMax,
+} from "../../../runtime/context/metric_family.ts";
 import type { BoardService, BoardView } from "../../../services/overview/views.ts";
 import type { State } from "../../../services/state/views.ts";
-import { gauge, gaugeBy, type MetricFamily } from "../../../runtime/context/metric_family.ts";
 
 export type Board = Pick<BoardView, "hosts" | "services" | "causes">;
-
-/** So many services have values of their own, where a request asks for those. */
-export const servicesMax = 1_000;
 
 const states: readonly State[] = ["ready", "waits", "failed", "stopped", "moved"];
 const phases = ["ready", "working", "degraded", "failed", "stopped", "deleting"];

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { SimulatedHost } from "../../../../../tests/support/simulated_host.ts";
 import { deployHello } from "../../../../../tests/support/simulated_service.ts";
+import { type MetricFamily, servicesMax } from "../../../runtime/context/metric_family.ts";
 import { Counts, Durations } from "../../../runtime/context/tallies.ts";
-import { type Board, clusterMetrics, serviceMetrics, servicesMax } from "./cluster_metrics.ts";
-import type { MetricFamily } from "../../../runtime/context/metric_family.ts";
+import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
 
 /** Returns the samples by what text has of them: `khutulun_instances{state="ready"}`. */
 function samplesOf(families: readonly MetricFamily[]): Record<string, number> {

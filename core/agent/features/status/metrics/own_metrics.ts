@@ -1,7 +1,13 @@
 import type { Gauges } from "../../../../ports/mod.ts";
+import {
+  counter,
+  counterBy,
+  gauge,
+  type MetricFamily,
+  type MetricSample,
+} from "../../../runtime/context/metric_family.ts";
 import type { Durations, Tallies } from "../../../runtime/context/tallies.ts";
 import type { HostLoad } from "../../../runtime/members/host_load.ts";
-import { counter, counterBy, gauge, type MetricFamily, type MetricSample } from "../../../runtime/context/metric_family.ts";
 
 /** What an agent knows of itself and its host without asking the shared state. */
 export interface OwnFacts {
@@ -51,6 +57,7 @@ export function ownMetrics(facts: OwnFacts): MetricFamily[] {
     ),
     ...stateMetrics(tallies),
     ...pluginMetrics(tallies),
+    ...controllerMetrics(tallies),
   ];
 }
 
@@ -146,4 +153,22 @@ function boundText(boundMs: number | undefined): string {
   if (boundMs === undefined) return "+Inf";
   const text = String(boundMs / 1_000);
   return text.includes(".") ? text : `${text}.0`;
+}
+
+function controllerMetrics({ controllerRuns, controllerFailures }: Tallies): MetricFamily[] {
+  const runs = counter({
+    name: "khutulun_controller_runs",
+    help: "Runs of the agent's background controllers",
+  }, controllerRuns);
+  const failed = controllerFailures.names().map((name) => [name, controllerFailures.of(name)]);
+  if (failed.length === 0) return [runs];
+  const help = "Runs of background controllers that failed";
+  return [
+    runs,
+    counterBy(
+      { name: "khutulun_controller_failures", help },
+      "controller",
+      Object.fromEntries(failed),
+    ),
+  ];
 }

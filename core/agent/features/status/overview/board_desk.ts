@@ -6,15 +6,16 @@ import {
   sameJson,
 } from "../../../../base/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
-import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { timeText } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
-import type { ServiceSummaries, ServiceSummary } from "../../../services/state/summaries.ts";
+import type { HostFacts } from "../../../services/overview/cause.ts";
 import { failuresAsCauses } from "../../../services/overview/failures.ts";
-import { findCauses, type HostFacts } from "../../../services/overview/find_causes.ts";
+import { findCauses } from "../../../services/overview/find_causes.ts";
+import type { BoardHost, BoardView, CauseView } from "../../../services/overview/views.ts";
+import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
+import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 import { makeBoard } from "./make_board.ts";
 import { Refusals, type RefusalsOf } from "./refusals.ts";
-import type { BoardHost, BoardView, CauseView } from "../../../services/overview/views.ts";
 
 interface BoardContext extends AgentContext {
   readonly summaries: Pick<ServiceSummaries, "all">;

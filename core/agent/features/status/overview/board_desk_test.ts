@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fail, problem } from "../../../../base/mod.ts";
-import type { ServiceSummary } from "../../../services/state/summaries.ts";
+import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 import { BoardDesk, type BoardParts } from "./board_desk.ts";
 
 const summary = (service: string) =>

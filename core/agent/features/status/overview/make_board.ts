@@ -1,7 +1,12 @@
 import { defaultNamespace } from "../../../../base/mod.ts";
-import type { ServiceSummary } from "../../../services/state/summaries.ts";
+import type {
+  BoardCopies,
+  BoardHost,
+  BoardService,
+  BoardView,
+} from "../../../services/overview/views.ts";
+import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 import type { State } from "../../../services/state/views.ts";
-import type { BoardCopies, BoardHost, BoardService, BoardView } from "../../../services/overview/views.ts";
 
 /** Puts services and hosts on the board: those in trouble first, then those that were changed last. */
 export function makeBoard(

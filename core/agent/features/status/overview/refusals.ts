@@ -1,8 +1,8 @@
 import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
 import type { Clock } from "../../../../ports/mod.ts";
-import type { ServiceSummary } from "../../../services/state/summaries.ts";
 import type { Refusal } from "../../../services/overview/find_causes.ts";
 import type { BoardHost } from "../../../services/overview/views.ts";
+import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 
 /** Returns why instances of a service find no place but the one that they have. To find out, it plans the service once more. */
 export type RefusalsOf = (ref: ServiceRef) => Promise<readonly Problem[]>;

@@ -3,7 +3,7 @@ import { hostZone, scheduleOf } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import type { BeginningRun, JobRequestSpec, JobRunSpec, JobSpec } from "../../../../store/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
-import type { BuiltItem, ServiceSnapshot } from "../../../services/items/items.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { jobVersion } from "./job_version.ts";
 import { nextDueMs, nextRun } from "./next_run.ts";
 import {

@@ -2,7 +2,7 @@ import type { JsonObject, ServiceRef } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
-import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { jobVersion } from "./job_version.ts";
 import { firstRun } from "./next_run.ts";
 import { readJobs, runsOf } from "./read_jobs.ts";

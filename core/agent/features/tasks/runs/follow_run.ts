@@ -1,8 +1,8 @@
 import { sameJson, type ServiceRef } from "../../../../base/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import { endText } from "../../../runtime/context/event_text.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import type { RunTaskView, RunView } from "./requests.ts";
 
 /** How often the state is read for what other hosts did, where no word of it comes. */
@@ -10,7 +10,7 @@ const readEveryMs = 2_000;
 
 /** Yields each change of a run's tasks, then how it has ended. */
 export async function* followRun(
-  { bus, clock }: Pick<DeployContext, "bus" | "clock">,
+  { bus, clock }: Pick<EngineContext, "bus" | "clock">,
   ref: ServiceRef,
   read: () => Promise<RunView>,
   signal: AbortSignal,
@@ -19,7 +19,9 @@ export async function* followRun(
   while (!signal.aborted) {
     const news = Promise.withResolvers<void>();
     const stop = bus.listen((each) => {
-      if (each.kind === "observed" && sameJson(each.ref, ref)) news.resolve();
+      if ((each.kind === "run" || each.kind === "observed") && sameJson(each.ref, ref)) {
+        news.resolve();
+      }
     });
     const waiting = new AbortController();
     try {

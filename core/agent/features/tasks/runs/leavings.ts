@@ -1,16 +1,17 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
 import { type LeftOfInstance, type LeftSpec, skipDamaged } from "../../../../store/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 
 /** Keeps what runs leave on this host for the time after them. */
 export class Leavings {
-  readonly #context: Pick<DeployContext, "bus" | "host" | "recent" | "store">;
-  /** One change after the other for each service. */
-  readonly #writing = new Map<string, Promise<void>>();
+  readonly #context: Pick<EngineContext, "bus" | "host" | "recent" | "store">;
+  /** Serializes the changes of each service. */
+  readonly #mutex = new Mutex();
 
-  constructor(context: Pick<DeployContext, "bus" | "host" | "recent" | "store">) {
+  constructor(context: Pick<EngineContext, "bus" | "host" | "recent" | "store">) {
     this.#context = context;
   }
 
@@ -26,7 +27,7 @@ export class Leavings {
       return { ...spec, instances: { ...spec.instances, [id]: { ...decide(before), epoch } } };
     });
     this.#context.recent.forget(ref);
-    this.#context.bus.publish({ kind: "ended", ref });
+    this.#context.bus.requestReconcile(ref, "run-output");
   }
 
   /** Notes which event a trigger has seen last. */
@@ -39,10 +40,8 @@ export class Leavings {
     return await store.runs.left(ref, host).read().catch(skipDamaged) ?? { instances: {} };
   }
 
-  async #write(ref: ServiceRef, decide: (before: LeftSpec) => LeftSpec): Promise<void> {
-    const key = formatServiceRef(ref);
-    const before = this.#writing.get(key) ?? Promise.resolve();
-    const writing = before.catch(() => {}).then(async () => {
+  #write(ref: ServiceRef, decide: (before: LeftSpec) => LeftSpec): Promise<void> {
+    return this.#mutex.run(async () => {
       const { host, store } = this.#context;
       const graph = await store.graph(ref).listed();
       if (graph === undefined) return; // of a service that is gone nothing may be written
@@ -54,12 +53,6 @@ export class Leavings {
         Object.entries(spec.instances).filter(([id]) => here.has(id)),
       );
       await store.runs.left(ref, host).write({ ...spec, instances });
-    });
-    this.#writing.set(key, writing);
-    try {
-      await writing;
-    } finally {
-      if (this.#writing.get(key) === writing) this.#writing.delete(key);
-    }
+    }, formatServiceRef(ref));
   }
 }

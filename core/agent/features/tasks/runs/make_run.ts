@@ -1,7 +1,7 @@
 import { didYouMean, fail, Float, formatServiceRef, type Json } from "../../../../base/mod.ts";
 import type { Value, ValueMap, Workflow } from "../../../../clout/mod.ts";
 import { type Instance, type RunStep, topologicalOrder } from "../../../../plan/mod.ts";
-import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { Language } from "../../../services/packages/language.ts";
 import type { EvaluationPlace } from "../../../services/state/evaluation.ts";
 import { jsonToValue } from "../../../services/state/values.ts";

@@ -17,7 +17,7 @@ import {
   type RunStep,
   type RunTask,
 } from "../../../../plan/mod.ts";
-import type { ServiceSnapshot } from "../../../services/items/items.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { Language } from "../../../services/packages/language.ts";
 import { placeOf, type Wiring } from "../../../services/state/wiring.ts";
 

@@ -1,7 +1,8 @@
 import { formatDurationMs, problem } from "../../../../base/mod.ts";
 import type { RunTask } from "../../../../plan/mod.ts";
 import type { TaskResult } from "../../../../store/mod.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { RunState } from "./run_state.ts";
 import { tellRuns } from "./tell_runs.ts";
 
@@ -11,15 +12,15 @@ const valueMsMax = 60_000;
 /** What this host does for one run: the results that it has written, and what it is doing at this moment. */
 export class OwnPart {
   readonly active = new Set<string>();
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #run: Pick<RunState, "ref" | "id">;
   readonly #results: Record<string, TaskResult>;
   /** Since when (monotonic) tasks wait for a value. */
   readonly #waitingSince = new Map<string, number>();
-  #writing: Promise<void> = Promise.resolve();
+  readonly #mutex = new Mutex();
 
   private constructor(
-    context: DeployContext,
+    context: EngineContext,
     { ref, id }: RunState,
     results: Readonly<Record<string, TaskResult>>,
   ) {
@@ -29,7 +30,7 @@ export class OwnPart {
   }
 
   /** Takes up what an earlier life of the agent has written. */
-  static async read(context: DeployContext, run: RunState): Promise<OwnPart> {
+  static async read(context: EngineContext, run: RunState): Promise<OwnPart> {
     const known = await context.store.runs.results(run.ref, run.id, context.host).read();
     return new OwnPart(context, run, known?.tasks ?? {});
   }
@@ -61,10 +62,10 @@ export class OwnPart {
     if (isWaiting && before.why === result.why || !before && !result) return false;
     if (result) this.#results[task.id] = result;
     else delete this.#results[task.id];
-    this.#writing = this.#writing.catch(() => {}).then(() =>
+    await this.#mutex.run(() =>
       store.runs.results(ref, id, host).write({ tasks: { ...this.#results } })
     );
-    await this.#writing;
+
     await tellRuns(this.#context, this.#run);
     return true;
   }

@@ -8,9 +8,9 @@ import {
 import { hasOperations, type RunStep, tasksOf } from "../../../../plan/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, isConflict, type RunSpec } from "../../../../store/mod.ts";
-import { type Asking, knownAsker, type Progress } from "../../../runtime/context/progress.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { type Asking, knownAsker, type Progress } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import {
   awayAmong,
@@ -36,10 +36,10 @@ const runsMax = 500;
 
 /** Takes requests to carry out something once. The hosts of its instances do it. */
 export class RunDesk {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #random: Random;
 
-  constructor(context: DeployContext, random: Random) {
+  constructor(context: EngineContext, random: Random) {
     this.#context = context;
     this.#random = random;
   }

@@ -7,20 +7,21 @@ import {
 } from "../../../../base/mod.ts";
 import { hasOperations, isEnded, type RunTask } from "../../../../plan/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
+import type { Signal } from "../../../runtime/context/bus.ts";
+import { Backoff } from "../../../runtime/controllers/backoff.ts";
+import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { instancesOf, type ServiceState } from "../../../services/state/service_state.ts";
 import { hostsNow } from "./hosts_now.ts";
 import { OwnPart } from "./own_part.ts";
 import { pruneRuns } from "./prune_runs.ts";
 import { readRun, type RunState, whatOf } from "./run_state.ts";
 import type { TaskRunner } from "./task_runner.ts";
-import { runIn } from "./tell_runs.ts";
 
-/** How soon it is looked again for what other hosts have done, where no word of it comes; longer each time. */
-const againMinMs = 5_000;
-const againMaxMs = 60_000;
+/** The delay between polls for the progress of other hosts, because the gossip notification can be lost. */
+const pollBackoff = new Backoff(5_000, 60_000);
 
 /** How many scripts run on this host at a time. */
 const tasksAtOnceMax = 16;
@@ -32,22 +33,16 @@ const overMax = 10_000;
 const heardOfMax = 1_000;
 const namedMax = 20;
 
-interface Look {
-  readonly ref: ServiceRef;
-  isAgain: boolean;
-  waitedMs: number;
-  cancelTimer?: () => void;
-}
-
 /**
  * Does this host's part of each run: a task of an instance here, as soon as those before it have ended, wherever that was. Nobody
  * leads; what came of a task is in the state before anything follows from it.
  */
 export class Runner {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #tasks: TaskRunner;
-  readonly #isolation: Pick<Isolation, "problem" | "onLifted">;
-  readonly #looks = new Map<string, Look>();
+  readonly #queue: WorkQueue<ServiceRef>;
+  /** By service with an unfinished run: the number of polls since the last notification. */
+  readonly #polls = new Map<string, number>();
   readonly #parts = new Map<string, OwnPart>();
   /** Since when (monotonic) runs are known to be over. */
   readonly #over = new RecentlyUsed<number>({ entriesMax: overMax });
@@ -58,42 +53,48 @@ export class Runner {
   /** Instances that a script of a run is busy with. */
   readonly #busy = new Set<string>();
   readonly #working = new Set<Promise<void>>();
-  #signal = AbortSignal.abort();
 
-  constructor(
-    context: DeployContext,
-    tasks: TaskRunner,
-    isolation: Pick<Isolation, "problem" | "onLifted">,
-  ) {
+  constructor(context: EngineContext, tasks: TaskRunner) {
     this.#context = context;
     this.#tasks = tasks;
-    this.#isolation = isolation;
+    this.#queue = new WorkQueue(context.clock, formatServiceRef);
   }
 
-  /** Works until the signal is given. A script that runs by then is ended, and begun again by the agent's next life. */
-  async run(signal: AbortSignal): Promise<void> {
-    this.#signal = signal;
-    const stopListening = this.#context.bus.listen((each) => {
-      if (each.kind !== "observed" && each.kind !== "graph") return;
-      if (!this.#concerned.has(formatServiceRef(each.ref))) return;
-      if (each.kind === "graph") void this.#forgetGone(each.ref).catch(() => {});
-      const id = each.kind === "observed" ? runIn(each.host) : undefined;
-      if (id !== undefined) this.#hearOf(each.ref, id);
-      this.look(each.ref);
-    });
-    const stopLifted = this.#isolation.onLifted(() => {
-      for (const ref of this.#concerned.values()) this.look(ref);
-    });
-    for (const ref of this.#concerned.values()) this.look(ref);
-    this.#work(() => this.#tidy().catch(() => {}));
-    await new Promise<void>((resolve) => {
-      if (signal.aborted) resolve();
-      signal.addEventListener("abort", () => resolve(), { once: true });
-    });
-    stopListening();
-    stopLifted();
-    for (const look of this.#looks.values()) look.cancelTimer?.();
-    while (this.#working.size > 0) await Promise.all(this.#working);
+  /** A script that is running at shutdown is stopped, and runs again after the agent restarts. */
+  controllers(): [Controller<ServiceRef>, Controller] {
+    const { bus, isolation } = this.#context;
+    return [{
+      name: "runs",
+      action: "go over the runs of a service",
+      queue: this.#queue,
+      concurrency: Infinity,
+      triggers: [
+        () => bus.listen((signal) => this.#onSignal(signal)),
+        () => isolation.onLifted(() => this.#concerned.forEach((ref) => this.look(ref))),
+      ],
+      reconcile: async (ref) => {
+        const key = formatServiceRef(ref);
+        const polls = (this.#polls.get(key) ?? 0) + 1;
+        this.#polls.set(key, polls);
+        const isOpen = await this.#lookAt(ref).catch((error) => this.#note(error, ref));
+        if (isOpen) return { ms: pollBackoff.delayMs(polls) };
+        this.#polls.delete(key);
+      },
+      stop: () => Promise.all(this.#working),
+    }, {
+      name: "run-folders",
+      action: "remove the folders of old runs",
+      triggers: [onStart],
+      reconcile: () => this.#tidy().catch(() => {}),
+    }];
+  }
+
+  #onSignal(signal: Signal): void {
+    if (signal.kind !== "observed" && signal.kind !== "graph" && signal.kind !== "run") return;
+    if (!this.#concerned.has(formatServiceRef(signal.ref))) return;
+    if (signal.kind === "graph") void this.#forgetGone(signal.ref).catch(() => {});
+    if (signal.kind === "run") this.#hearOf(signal.ref, signal.id);
+    this.look(signal.ref);
   }
 
   /** Is told of a service each time that it is gone over. */
@@ -102,7 +103,7 @@ export class Runner {
     const isHere = instances.some(({ host }) => host === this.#context.host) ||
       // It has begun something of a run, and says what has come of that.
       [...this.#parts.keys()].some((each) => each.startsWith(`${key} `));
-    if (!isHere || !graph || !hasOperations(graph.spec.clout)) return void this.#forget(key);
+    if (!isHere || !graph || !hasOperations(graph.spec.clout)) return void this.#forget(ref);
     this.#concerned.set(key, ref);
     this.look(ref);
   }
@@ -115,30 +116,21 @@ export class Runner {
 
   /** Looks soon whether there is anything to do for a service. */
   look(ref: ServiceRef): void {
-    const key = formatServiceRef(ref);
-    if (this.#signal.aborted || this.#isolation.problem) return;
-    const known = this.#looks.get(key);
-    if (known) {
-      known.isAgain = true;
-      known.waitedMs = 0;
-      if (known.cancelTimer) this.#begin(ref, known);
-      return;
-    }
-    const look = { ref, isAgain: true, waitedMs: 0 };
-    this.#looks.set(key, look);
-    this.#begin(ref, look);
+    this.#polls.delete(formatServiceRef(ref));
+    this.#queue.add(ref);
   }
 
-  #forget(key: string): void {
+  #forget(ref: ServiceRef): void {
+    const key = formatServiceRef(ref);
     this.#concerned.delete(key);
     for (const each of this.#parts.keys()) if (each.startsWith(`${key} `)) this.#parts.delete(each);
-    this.#looks.get(key)?.cancelTimer?.();
-    this.#looks.delete(key);
+    this.#polls.delete(key);
+    this.#queue.remove(ref);
   }
 
   async #forgetGone(ref: ServiceRef): Promise<void> {
     if (await this.#context.store.graph(ref).listed() === undefined) {
-      this.#forget(formatServiceRef(ref));
+      this.#forget(ref);
     }
   }
 
@@ -164,35 +156,9 @@ export class Runner {
     }
   }
 
-  #begin(ref: ServiceRef, look: Look): void {
-    look.cancelTimer?.();
-    look.cancelTimer = undefined;
-    this.#work(async () => {
-      let isOpen = false;
-      while (look.isAgain && !this.#signal.aborted) {
-        look.isAgain = false;
-        isOpen = await this.#lookAt(ref).catch((error) => this.#note(error, ref));
-      }
-      if (this.#signal.aborted) return;
-      if (!isOpen) return void this.#looks.delete(formatServiceRef(ref));
-      look.waitedMs = Math.min(Math.max(againMinMs, look.waitedMs * 2), againMaxMs);
-      look.cancelTimer = this.#after(look.waitedMs, () => {
-        look.isAgain = true;
-        this.#begin(ref, look);
-      });
-    });
-  }
-
   #work(work: () => Promise<void>): void {
     const working = work().finally(() => this.#working.delete(working));
     this.#working.add(working);
-  }
-
-  #after(durationMs: number, callback: () => void): () => void {
-    const cancelled = new AbortController();
-    const signal = AbortSignal.any([this.#signal, cancelled.signal]);
-    this.#context.clock.sleep(durationMs, signal).then(callback, () => {});
-    return () => cancelled.abort();
   }
 
   /** Goes over the runs of a service. Returns whether any of them is under way. */
@@ -261,7 +227,7 @@ export class Runner {
       part.active.delete(task.id);
       this.#busy.delete(instance);
       // Others may have waited for their turn.
-      if (isNews) { for (const { ref } of [...this.#looks.values()]) this.look(ref); }
+      if (isNews) { for (const ref of this.#queue.keys()) this.look(ref); }
     });
   }
 
@@ -287,9 +253,9 @@ export class Runner {
       }
     }
     const sinceMs = clock.monotonicMs();
-    const outcome = await prepared.begin(this.#signal);
+    const outcome = await prepared.begin(this.#context.shutdown.signal);
     // What was cut short with the agent is noted as running: its next life begins it again.
-    if (this.#signal.aborted && outcome.state !== "done") return false;
+    if (this.#context.shutdown.signal.aborted && outcome.state !== "done") return false;
     const tookMs = Math.round(clock.monotonicMs() - sinceMs);
     const { ref, id } = run;
     const text = `${whatOf(task)} of ${task.instance}: ${outcome.state}`;
@@ -335,7 +301,7 @@ function keyOf(ref: ServiceRef, id: string): string {
 }
 
 /** Removes a folder with the scripts of a run. */
-async function removeFolder(files: DeployContext["files"], path: string): Promise<void> {
+async function removeFolder(files: EngineContext["files"], path: string): Promise<void> {
   const info = await files.stat(path);
   if (info === undefined) return;
   if (info.kind !== "directory") return await files.remove(path);

@@ -10,10 +10,11 @@ import { jsonToValue, type Vertex } from "../../../../clout/mod.ts";
 import type { RunTask, Step } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
 import type { LeftOfInstance, TaskResult } from "../../../../store/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
 import { runStep } from "../../../engine/execute/effects.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { ItemValues } from "../../../services/items/item_values.ts";
-import type { ServiceSnapshot } from "../../../services/items/items.ts";
 import { leftOf, readLeft, withLeft } from "../../../services/items/left_values.ts";
 import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
@@ -22,7 +23,6 @@ import { hostsNow } from "./hosts_now.ts";
 import type { Leavings } from "./leavings.ts";
 import { scriptOf } from "./make_steps.ts";
 import type { RunState } from "./run_state.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import { doneFile, readOutputs, scriptSteps } from "./script_steps.ts";
 
 type Outcome = Omit<TaskResult, "at" | "tookMs">;
@@ -40,10 +40,10 @@ const variableName = /^[A-Za-z_]\w*$/;
 
 /** Does the tasks of runs that are this host's. */
 export class TaskRunner {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #leavings: Leavings;
 
-  constructor(context: DeployContext, leavings: Leavings) {
+  constructor(context: EngineContext, leavings: Leavings) {
     this.#context = context;
     this.#leavings = leavings;
   }
@@ -185,7 +185,7 @@ export class TaskRunner {
 
 /** Returns the service as it is, with what runs have left: other hosts may not have observed that yet. */
 export async function snapshotWithLeft(
-  context: DeployContext,
+  context: EngineContext,
   state: ServiceState,
 ): Promise<ServiceSnapshot> {
   const snapshot = await currentSnapshot(context, state);

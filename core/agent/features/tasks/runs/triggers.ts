@@ -5,13 +5,14 @@ import {
   sameJson,
   type ServiceRef,
   stableJson,
-  toProblem,
 } from "../../../../base/mod.ts";
 import { type Policy, type Trigger, vertexToJson } from "../../../../clout/mod.ts";
 import { type Instance, triggerEventOf } from "../../../../plan/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
-import type { DeployContext } from "../../../engine/deploy/deploy_context.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import {
   observedHere,
   readServiceState,
@@ -50,29 +51,38 @@ interface Occurrence {
 
 /** Starts runs as the triggers of policies say, each for what happens to instances of this host. */
 export class Triggers {
-  readonly #context: DeployContext;
+  readonly #context: EngineContext;
   readonly #desk: Pick<RunDesk, "write">;
   readonly #leavings: Leavings;
   readonly #fired = new RecentlyUsed<Fired>({ entriesMax: firedMax });
-  /** Services with triggers, as far as passes have told; each with what is being done for it. */
-  readonly #services = new Map<string, { isAgain: boolean; isBusy: boolean }>();
+  /** The services that have triggers. */
+  readonly #services = new Set<string>();
+  readonly #queue: WorkQueue<ServiceRef>;
 
-  constructor(context: DeployContext, desk: Pick<RunDesk, "write">, leavings: Leavings) {
+  constructor(context: EngineContext, desk: Pick<RunDesk, "write">, leavings: Leavings) {
     this.#context = context;
     this.#desk = desk;
     this.#leavings = leavings;
+    this.#queue = new WorkQueue(context.clock, formatServiceRef);
   }
 
-  /** Looks at instances whenever a pass has ended, until the signal is given. */
-  async run(signal: AbortSignal): Promise<void> {
-    const stop = this.#context.bus.listen((each) => {
-      if (each.kind === "progress" && !signal.aborted) this.#look(each.ref);
-    });
-    await new Promise<void>((resolve) => {
-      if (signal.aborted) resolve();
-      signal.addEventListener("abort", () => resolve(), { once: true });
-    });
-    stop();
+  /** Checks a service's triggers whenever a pass reports progress. */
+  controller(): Controller<ServiceRef> {
+    const onProgress = (enqueue: (ref: ServiceRef) => void) =>
+      this.#context.bus.listen((signal) => {
+        if (signal.kind === "progress" && this.#services.has(formatServiceRef(signal.ref))) {
+          enqueue(signal.ref);
+        }
+      });
+    return {
+      name: "triggers",
+      action: "look for what triggers wait for",
+      queue: this.#queue,
+      triggers: [onProgress],
+      concurrency: Infinity,
+      isDetached: true,
+      reconcile: (ref) => this.#check(ref),
+    };
   }
 
   /** Is told of a service each time that it is gone over. */
@@ -83,27 +93,9 @@ export class Triggers {
     );
     if (!isConcerned) this.#services.delete(key);
     else if (!this.#services.has(key)) {
-      this.#services.set(key, { isAgain: false, isBusy: false });
-      this.#look(ref);
+      this.#services.add(key);
+      this.#queue.add(ref);
     }
-  }
-
-  #look(ref: ServiceRef): void {
-    const service = this.#services.get(formatServiceRef(ref));
-    if (service === undefined) return;
-    service.isAgain = true;
-    if (service.isBusy) return;
-    service.isBusy = true;
-    void (async () => {
-      while (service.isAgain) {
-        service.isAgain = false;
-        await this.#check(ref).catch((error) => {
-          const { what, why } = toProblem(error, "look for what triggers wait for");
-          this.#context.logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
-        });
-      }
-      service.isBusy = false;
-    })();
   }
 
   async #check(ref: ServiceRef): Promise<void> {

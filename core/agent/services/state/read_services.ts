@@ -1,6 +1,6 @@
-import { didYouMean, fail } from "../../../../base/mod.ts";
-import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
+import { didYouMean, fail } from "../../../base/mod.ts";
+import type { MembersContext } from "../../runtime/members/members_context.ts";
+import { readServiceStates, type ServiceState } from "./service_state.ts";
 
 type Filter = { readonly namespace?: string; readonly service?: string };
 
@@ -31,4 +31,13 @@ export async function readNamedServices(
     what: `There is no service "${service}"${among}`,
     fix: didYouMean(service, all) ?? "See: khutulun service list",
   });
+}
+
+/** Returns the concatenated views of all services that match the filter. */
+export async function viewEachService<View>(
+  context: MembersContext,
+  filter: Parameters<typeof readServices>[1],
+  view: (state: ServiceState) => Promise<View[]>,
+): Promise<View[]> {
+  return (await Promise.all((await readServices(context, filter)).map(view))).flat();
 }

@@ -1,0 +1,45 @@
+import type { MetricFamily } from "../runtime/context/metric_family.ts";
+import type { AnyController } from "../runtime/controllers/controller.ts";
+import type { PeerUseCases } from "../runtime/members/peers.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "../runtime/members/upkeep_requests.ts";
+import type { DoctorFinding } from "../services/overview/views.ts";
+import type { ServiceState } from "../services/state/service_state.ts";
+import type { ReconcileHooks } from "./hooks.ts";
+
+/** A part of the agent that plugs into the kernel. Each `features/X/mod.ts` exports one factory that returns a `Feature`. */
+export interface Feature {
+  /** Background work. */
+  readonly controllers?: readonly AnyController[];
+  readonly hooks?: ReconcileHooks;
+  /** The feature's part of `UseCases`. */
+  readonly handlers?: object;
+  /** The feature's part of `PeerUseCases`. */
+  readonly peerHandlers?: Partial<PeerUseCases>;
+  /** Handlers for the `upkeep` peer operation, by request kind. Several features may handle `look`. */
+  readonly peerRequests?: PeerRequestHandlers;
+  readonly status?: StatusSource;
+  /** Subscribes to events when the agent starts. Returns the functions that unsubscribe. */
+  subscribe?(): readonly (() => void)[];
+}
+
+export type PeerRequestHandlers = {
+  readonly [Kind in UpkeepRequest["ask"]]?: (
+    request: Extract<UpkeepRequest, { ask: Kind }>,
+  ) => Promise<UpkeepAnswer | void> | UpkeepAnswer | void;
+};
+
+/** Lines that a feature adds to `why` for a service. */
+export interface StatusNotes {
+  readonly lines: readonly string[];
+  /** Shown if the service's own status suggests no fix. */
+  readonly fix?: string;
+  /** Shown instead of any other fix. */
+  readonly preferredFix?: string;
+}
+
+/** A feature's contributions to `why`, `doctor` and the metrics. They may read shared storage. */
+export interface StatusSource {
+  why?(state: ServiceState): Promise<StatusNotes>;
+  doctor?(): Promise<readonly DoctorFinding[]>;
+  metrics?(perService: boolean): Promise<readonly MetricFamily[]>;
+}

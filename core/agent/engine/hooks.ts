@@ -1,0 +1,149 @@
+/**
+ * The extension points of the engine. The engine calls features only through these hooks, in the order of the list in
+ * `create_agent.ts`. Hooks return values, and only the reconciler writes these values to an `ItemRecord`.
+ */
+
+import type { JsonObject, Problem, ServiceRef } from "../../base/mod.ts";
+import type { Clout } from "../../clout/mod.ts";
+import type { keepData, RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
+import type { Item, Phase } from "../../plugin/mod.ts";
+import type { HoldSpec } from "../../store/mod.ts";
+import type { BuiltItem, ServiceSnapshot } from "../services/items/built_item.ts";
+import type { CheckPorts } from "../services/items/health.ts";
+import type { ServiceState } from "../services/state/service_state.ts";
+
+/** Problems by item id. */
+export type ItemProblems = ReadonlyMap<string, Problem>;
+
+/** Returns the path of a directory instance, or `undefined` if the path is not known yet. */
+export type PathOf = (directory: string) => string | undefined;
+
+/** The steps that plugins returned for the items of one service. */
+export interface PlannedRemovals {
+  readonly ref: ServiceRef;
+  readonly steps: readonly Step[];
+  readonly items: readonly Item[];
+  /** Items that are removed from this host because they have moved to another host. */
+  readonly moved: ReadonlySet<string>;
+  /** Items whose data is to be deleted. */
+  readonly purged: ReadonlySet<string>;
+  /** Items whose data stays in place, because their users may return. */
+  readonly resting?: ReadonlySet<string>;
+}
+
+export interface PlannedItems {
+  /** The items that the plugins were asked about. */
+  readonly asked: readonly BuiltItem[];
+  readonly items: readonly BuiltItem[];
+  readonly clout: Clout;
+  /** Wraps a health check's command, so that it runs inside its instance. */
+  readonly enter: CheckPorts["enter"];
+}
+
+/** Hooks of the planner. They run both for printed and for executed plans. */
+export interface PlanHooks {
+  /** Adds facts to items that only this host knows. Called often, so it does no I/O. */
+  describeItems?(items: readonly BuiltItem[], clout: Clout): readonly BuiltItem[];
+  /** Like `describeItems`, but called once for each plan. */
+  beforePlan?(
+    items: readonly BuiltItem[],
+    snapshot: ServiceSnapshot,
+  ): Promise<readonly BuiltItem[]>;
+  beforePluginCall?(): Promise<void>;
+  /** Rewrites the steps that would delete data. */
+  protectData?(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>>;
+  /** Adds steps before and after the steps of the plugins. */
+  wrapSteps?(steps: readonly Step[], planned: PlannedItems): Promise<readonly Step[]>;
+}
+
+export interface ReconcileHooks extends PlanHooks {
+  /** Replaces the plan hooks in plans for an empty host (`service script`). */
+  readonly onEmptyHost?: PlanHooks;
+  /** Returns steps for a printed plan that the feature would carry out by itself. */
+  previewSteps?(snapshot: ServiceSnapshot): Promise<readonly Step[]>;
+  /** Returns the `jobOrders` for a printed plan. */
+  previewJobOrders?(snapshot: ServiceSnapshot): Promise<ReadonlyMap<string, JsonObject>>;
+
+  /** Returns services with leftovers on this host. They are reconciled at the start even if no instance is placed here. */
+  localServices?(): Promise<readonly ServiceRef[]>;
+  /** Called once for each service, for hooks that keep state between passes. */
+  forService?(ref: ServiceRef): ServiceHooks;
+  /** Called after a service was read. Throws if the host must not act on that state. */
+  verifyState?(state: ServiceState): Promise<void>;
+  /** Called at the start of each pass over an existing service. */
+  onService?(state: ServiceState): void;
+  /** Returns instances that this pass must keep stopped. `seen` is called after the pass has reported their status. */
+  stoppedInstances?(ref: ServiceRef): { readonly ids: ReadonlySet<string>; seen(): void };
+  /** Creates only the secret files: before the boot gate opens, and before an image is pulled ahead of a replacement. */
+  provideSecrets?(items: readonly Item[]): Promise<unknown>;
+  /** Called once for each pass, for hooks that keep state during the pass. */
+  forPass?(state: ServiceState): Promise<PassHooks>;
+
+  /** Creates the files that instances need before they start. An instance with a problem is held. */
+  provideFiles?(
+    items: readonly BuiltItem[],
+    state: ServiceState,
+  ): Promise<{ readonly problems: ItemProblems; readonly requeueAfterMs?: number }>;
+  /** Removes the files of instances that a pass has removed. */
+  releaseFiles?(items: readonly Item[]): Promise<ItemProblems>;
+  /** Removes the files of an instance that is in no graph any more, by the item's name. */
+  removeOrphanFiles?(name: string): Promise<void>;
+  /** Whether the feature rewrites this file by itself, so that the write is not reported as a repair. */
+  ownsFile?(path: string): boolean;
+  /** Called before the ledger releases removed items. */
+  beforeRelease?(ref: ServiceRef, items: readonly string[]): Promise<void>;
+
+  /** Called immediately before a step's effect. */
+  beforeEffect?(ref: ServiceRef, step: Step): Promise<void>;
+  /** Gives an item's user access to the item's data. Called before the item starts, and after a file was written for it. */
+  grantAccess?(item: string, items: readonly Item[]): Promise<void>;
+  openSecret?(source: SecretSource): Promise<Uint8Array>;
+  /** Renames a directory instead of deleting it. Returns false if the directory was empty. */
+  setAside?(
+    ref: ServiceRef,
+    item: string,
+    effect: RemoveEffect & { readonly aside: string },
+    facts: { readonly wasNewest?: boolean },
+  ): Promise<boolean>;
+  /** Called after a plan that has set directories aside. */
+  afterSetAside?(): Promise<void>;
+}
+
+export interface ServiceHooks {
+  onUnitChanged?(unit: string): void;
+  /** Called after the items were observed, if the service has or had jobs. Returns the delay before the next pass. */
+  afterObserve?(
+    snapshot: ServiceSnapshot,
+    items: readonly BuiltItem[],
+  ): Promise<number | undefined>;
+  /** Returns the instructions that plugins receive for jobs, by instance. */
+  jobOrders?(): ReadonlyMap<string, JsonObject>;
+  /** Returns the status of a job, which replaces the status that its plugin has observed. */
+  jobStatus?(
+    item: string,
+  ): { readonly phase: Phase; readonly why?: string; readonly fix?: string } | undefined;
+  afterStart?(item: string): void;
+  /** Called at the end of each pass. */
+  requeueAfterMs?(): number | undefined;
+}
+
+export interface PassHooks {
+  /** Called first. An item with `isHeld` is left unchanged for the rest of the pass. */
+  beforeObserve?(
+    snapshot: () => Promise<ServiceSnapshot>,
+    signal: AbortSignal,
+  ): Promise<
+    readonly { readonly item: string; readonly problem: Problem; readonly isHeld: boolean }[]
+  >;
+  /** Returns the reasons why items must not be changed or started. */
+  holdReasons?(items: ReadonlySet<string>, pathOf?: PathOf): Promise<ItemProblems>;
+  /** Called with the items that have run before, and with the items that a plan is about to start. */
+  beforeStart?(items: ReadonlySet<string>, pathOf: PathOf): Promise<void>;
+  /** Whether the graph may be too old to start these items. The pass then ends, and is repeated. */
+  isOutdated?(starting: ReadonlySet<string>): Promise<boolean>;
+  /** Called immediately before a start step. A problem fails the step. */
+  checkStart?(item: string, pathOf: PathOf): Promise<Problem | undefined>;
+  /** Returns the data directories for this host's status. */
+  heldData?(): readonly HoldSpec[];
+  afterPass?(): Promise<void>;
+}

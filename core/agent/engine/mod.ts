@@ -1,0 +1,76 @@
+/**
+ * The engine turns requests into graphs (`deploy/`), and makes this host match the graphs (`reconcile/`). It asks plugins for steps
+ * (`host_plan/`) and runs them (`execute/`). It imports no feature: features extend it through `Feature` and `ReconcileHooks`.
+ */
+
+import type { HostFacts } from "../../plugin/mod.ts";
+import { fileClock } from "../../store/mod.ts";
+import type { AgentPorts } from "../runtime/context/agent_ports.ts";
+import { filesAt } from "../runtime/context/files_at.ts";
+import { PeerAddresses } from "../runtime/members/peer_addresses.ts";
+import { httpService } from "../services/plugins/http_service.ts";
+import type { HostServices } from "../services/plugins/invocation.ts";
+import { PluginInvoker } from "../services/plugins/plugin_invoker.ts";
+import type { ServicesContext } from "../services/services_context.ts";
+import { Deployer } from "./deploy/deployer.ts";
+import type { EngineContext } from "./engine_context.ts";
+import { emptyFiles, idleProcesses } from "./execute/empty_host.ts";
+import { LastingCommands } from "./execute/lasting_commands.ts";
+import type { Feature } from "./feature.ts";
+import { HookChain } from "./hook_chain.ts";
+import type { ReconcileHooks } from "./hooks.ts";
+import { HostPlanner } from "./host_plan/host_planner.ts";
+import { lookupService } from "./host_plan/lookup_service.ts";
+import { RecentAnswers } from "./host_plan/recent_answers.ts";
+import { RenderedFiles } from "./host_plan/rendered_files.ts";
+
+/** The context that a feature's factory receives. */
+export interface Kernel extends EngineContext {
+  readonly ports: AgentPorts;
+  readonly deployer: Deployer;
+}
+
+export function createKernel(
+  services: ServicesContext,
+  ports: AgentPorts,
+  { facts, writer }: {
+    readonly facts: HostFacts;
+    readonly writer: Parameters<typeof fileClock>[0]["writer"];
+  },
+): Kernel & { readonly peerAddresses: PeerAddresses } {
+  const { catalog, clock, files, logger, options, processes, random, stateFiles, store, tallies } =
+    services;
+  const peerAddresses = new PeerAddresses(services);
+  const ownClock = fileClock({ clock, random, files, writer, root: options.own });
+  const stateClock = fileClock({ clock, random, files: stateFiles, writer, root: options.state });
+  const hostServices: HostServices = {
+    kept: (ref) => store.kept(ref),
+    peers: (but) => peerAddresses.but(but),
+    http: httpService(ports.http),
+    fileNowMs: (path) => path.startsWith(`${options.state}/`) ? stateClock() : ownClock(),
+    lookup: lookupService(services, facts),
+    measure: (plugin, call) => tallies.timePlugin(plugin, clock, call),
+  };
+  const shared = [ports.pluginRuntime, logger, catalog, hostServices] as const;
+  const roots = { files, stateFiles, state: options.state };
+  const invoker = new PluginInvoker((path) => filesAt(path, roots), processes, ...shared);
+  const freshInvoker = new PluginInvoker(emptyFiles, idleProcesses(processes), ...shared);
+  const renderedFiles = new RenderedFiles(ports, facts);
+  const recent = new RecentAnswers(clock);
+  const hooks = new HookChain<ReconcileHooks>();
+  const context: EngineContext = {
+    ...services,
+    hooks,
+    recent,
+    planner: new HostPlanner(invoker, facts, { recent, renderedFiles, hooks }),
+    freshPlanner: new HostPlanner(freshInvoker, facts, { renderedFiles }),
+    lasting: new LastingCommands({ ...services, background: ports.background, recent }),
+  };
+  return { ...context, ports, peerAddresses, deployer: new Deployer(context) };
+}
+
+/** Installs the hooks of the features. Hooks run in the order of `features`. */
+export function installHooks(context: EngineContext, features: readonly Feature[]): void {
+  context.hooks.all.push(...features.flatMap(({ hooks }) => hooks ?? []));
+  context.freshPlanner.hooks.all.push(...features.flatMap(({ hooks }) => hooks?.onEmptyHost ?? []));
+}

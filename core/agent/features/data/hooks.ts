@@ -1,0 +1,54 @@
+import type { PassHooks, ReconcileHooks } from "../../engine/hooks.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import type { DataContext } from "./directories/data_context.ts";
+import { DataMarks } from "./directories/data_marks.ts";
+import { DirectoryEnds } from "./directories/directory_ends.ts";
+import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
+import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
+import { restoreData } from "./restore/restore_data.ts";
+
+/** The hooks that protect data directories while the engine plans and executes steps. */
+export function directoryHooks(
+  context: DataContext,
+  staleFolders: StaleScriptFolders,
+): ReconcileHooks {
+  const { copies, host, options } = context;
+  const ends = new DirectoryEnds({ ...context, dataDirectory: options.paths.data });
+  return {
+    // A disk can return at any moment, and no plugin may read the stale records on it.
+    beforePluginCall: () => staleFolders.cleanUp(),
+    protectData: (planned) => ends.protect(planned),
+    previewSteps: (snapshot) => plannedRenames(context, snapshot, host),
+    forPass: (state) => passHooks(context, state),
+    beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
+    beforeRelease: (ref, items) => staleFolders.beforeRelease(ref, items),
+    setAside: (ref, item, effect, facts) => copies.setAside(ref, item, effect, facts),
+    afterSetAside: () => copies.tell(),
+  };
+}
+
+async function passHooks(context: DataContext, state: ServiceState): Promise<PassHooks> {
+  const marks = await DataMarks.of(context, state);
+  return {
+    async beforeObserve(snapshot, signal) {
+      if (!marks.hasAny && state.instances.every(({ restores }) => restores === undefined)) {
+        return [];
+      }
+      const problems = [
+        ...await restoreData(context, await snapshot(), marks, signal),
+        ...await relocateData(context, await snapshot(), marks, signal),
+      ];
+      return problems.map(([item, problem]) => ({
+        item,
+        problem,
+        isHeld: problem.code === "AGENT_DATA_MISSING",
+      }));
+    },
+    holdReasons: (items, pathOf) => marks.missing(items, pathOf),
+    beforeStart: (items, pathOf) => marks.bind(items, pathOf),
+    isOutdated: (starting) => marks.isOutdated(starting),
+    checkStart: (item, pathOf) => marks.unmounted(item, pathOf),
+    heldData: () => marks.holds,
+    afterPass: async () => await marks.settle(await context.own.ledger.of(state.ref)),
+  };
+}

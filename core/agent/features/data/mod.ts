@@ -1,0 +1,109 @@
+/**
+ * Data: the directories that services write to (`directories/`), their moves and exports (`moves/`), restores (`restore/`) and backups
+ * (`backups/`). Its hooks keep an instance from starting without its data, and keep steps from deleting data.
+ */
+
+import { ProblemError } from "../../../base/mod.ts";
+import type { Feature } from "../../engine/feature.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import { readServices, viewEachService } from "../../services/state/read_services.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import type { BackupContext } from "./backups/backup_context.ts";
+import { BackupDesk } from "./backups/backup_desk.ts";
+import { BackupKeeper } from "./backups/backup_keeper.ts";
+import { backupMetrics } from "./backups/backup_metrics.ts";
+import { BackupQueue } from "./backups/backup_queue.ts";
+import type { BackupUseCases } from "./backups/backup_use_cases.ts";
+import { backupAges, backupNotes, examineBackups, viewBackups } from "./backups/tell_backups.ts";
+import { Backups } from "./directories/backups.ts";
+import { Copies } from "./directories/copies.ts";
+import { copyParts } from "./directories/copy_parts.ts";
+import type { DataContext } from "./directories/data_context.ts";
+import { DataDisks } from "./directories/data_disks.ts";
+import { OutgoingMoves } from "./directories/outgoing_moves.ts";
+import { StaleScriptFolders } from "./directories/stale_script_folders.ts";
+import { directoryHooks } from "./hooks.ts";
+import { DataDesk } from "./moves/data_desk.ts";
+import { DataExports } from "./moves/data_exports.ts";
+import type { DataUseCases } from "./moves/data_use_cases.ts";
+import { IncomingMoves } from "./moves/incoming_moves.ts";
+import { MoveDesk } from "./moves/move_desk.ts";
+
+export type DataFeature = Awaited<ReturnType<typeof dataFeature>>;
+
+export async function dataFeature(
+  kernel: Kernel,
+  parts: Pick<BackupContext, "openSecret" | "inside">,
+) {
+  const { bus, clock, deployer, isolation, options: { paths }, random } = kernel;
+  const disks = new DataDisks(kernel);
+  await disks.remember(paths.data);
+  const copies = new Copies(kernel);
+  const outgoing = new OutgoingMoves(clock, bus, random);
+  const context: DataContext = {
+    ...kernel,
+    copies,
+    disks,
+    outgoing,
+    copying: copyParts(kernel.ports, paths.runtime),
+  };
+  const staleFolders = new StaleScriptFolders({ ...context, newId: () => random.bytes(6).toHex() });
+  const moves = new MoveDesk(context, deployer, random);
+  const incoming = new IncomingMoves(context, moves);
+  const exports = new DataExports(context, deployer);
+  const archives = new Backups(context);
+  const queue = new BackupQueue(context, random);
+  const backups = new BackupKeeper({ ...context, ...parts, exports, queue });
+  const peerHandlers = {
+    purgeData: (names) => copies.purge(names),
+    copyData: (id, request) => exports.copyData(id, request),
+    takeBackup: (request) => archives.take(request),
+    moveStep: (request) => moves.step(request),
+  } satisfies Feature["peerHandlers"];
+  const data = new DataDesk(context, deployer, peerHandlers);
+  const backupDesk = new BackupDesk(context, deployer, backups);
+  return {
+    context,
+    moves,
+    locate: (state: ServiceState) => data.list([state], state.ref),
+    controllers: [copies, staleFolders, incoming, outgoing, exports, backups, queue].map((each) =>
+      each.controller()
+    ),
+    hooks: {
+      ...directoryHooks(context, staleFolders),
+      localServices: () => incoming.copied(),
+      stoppedInstances: (ref) => outgoing.stopped(ref),
+      onService(state) {
+        for (const each of [incoming, exports, backups]) each.see(state);
+      },
+    },
+    handlers: {
+      data: {
+        ...isolation.guardAll<Omit<DataUseCases, "export">>({
+          list: async (filter) => data.list(await readServices(context, filter), filter),
+          restore: (ref, options) => data.restore(ref, options),
+          purge: (filter) => data.purge(filter),
+        }),
+        async *export(ref, options, signal) {
+          if (isolation.problem) throw new ProblemError(isolation.problem);
+          yield* exports.read(ref, options, signal);
+        },
+      } satisfies DataUseCases,
+      backups: isolation.guardAll<BackupUseCases>({
+        list: (filter) => viewEachService(context, filter, (state) => viewBackups(context, state)),
+        make: (ref, options) => backupDesk.make(ref, options),
+        trial: (ref, options) => backupDesk.trial(ref, options),
+        restore: (ref, options) => backupDesk.restore(ref, options),
+      }),
+    },
+    peerHandlers,
+    peerRequests: { backup: async ({ task }) => ({ backups: await backups.answer(task) }) },
+    status: {
+      why: (state) =>
+        backupNotes(context, state).then(({ lines, fix }) => ({ lines, preferredFix: fix })),
+      doctor: () => examineBackups(context),
+      metrics: async (perService) =>
+        backupMetrics(await backupAges(context, backups.services()), perService),
+    },
+  } satisfies Feature & Record<string, unknown>;
+}

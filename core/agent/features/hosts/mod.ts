@@ -1,0 +1,110 @@
+/**
+ * Hosts: labels, cordon, drain, failover and removal (`admin/`), rolling reboots (`reboots/`), and the files with which systemd starts
+ * instances without the agent (`boot/`). `install/` installs the agent, and runs outside of it.
+ */
+
+import type { Feature } from "../../engine/feature.ts";
+import type { PlanHooks, ReconcileHooks } from "../../engine/hooks.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import type { DataContext } from "../data/directories/data_context.ts";
+import { requiredMount } from "../data/directories/data_marks.ts";
+import type { DataFeature } from "../data/mod.ts";
+import type { SecurityFeature } from "../security/mod.ts";
+import { absenceController } from "./admin/absences.ts";
+import { failoverController } from "./admin/failover.ts";
+import { HostAdmin } from "./admin/host_admin.ts";
+import type { HostUseCases } from "./admin/host_use_cases.ts";
+import { listHosts } from "./admin/list_hosts.ts";
+import { memoryUsedHere } from "./admin/memory_used.ts";
+import { desiredStateController } from "./admin/own_wish.ts";
+import { rehearse } from "./admin/rehearse.ts";
+import { HostEncryption } from "./boot/host_encryption.ts";
+import { StartFiles } from "./boot/start_files.ts";
+import { RebootDesk } from "./reboots/reboot_desk.ts";
+import { RebootKeeper } from "./reboots/reboot_keeper.ts";
+import type { RebootUseCases } from "./reboots/reboot_use_cases.ts";
+import { SystemdControl } from "./reboots/systemd_control.ts";
+
+export type HostsFeature = Awaited<ReturnType<typeof hostsFeature>>;
+
+interface HostsParts {
+  readonly data: DataFeature;
+  readonly security: SecurityFeature;
+  /** The last heartbeat of the previous agent process. */
+  readonly heartbeatBefore: string | undefined;
+}
+
+export async function hostsFeature(
+  kernel: Kernel,
+  { data, security, heartbeatBefore }: HostsParts,
+) {
+  const { deployer, isolation, random } = kernel;
+  const { hostControl: control = new SystemdControl(kernel) } = kernel.ports;
+  const admin = new HostAdmin({
+    context: kernel,
+    deployer,
+    move: (ref, options) => data.moves.move(ref, options),
+    hosts: () => isolation.guard(() => listHosts(kernel)),
+    evict: (host) => security.trust.evict(host),
+  });
+  const keeper = new RebootKeeper(kernel, { admin, deployer, control });
+  const reboots = new RebootDesk(kernel, { keeper, control, random });
+  return {
+    controllers: [
+      failoverController(kernel, deployer),
+      absenceController(kernel, heartbeatBefore),
+      desiredStateController(kernel, deployer),
+      keeper.controller(),
+    ],
+    hooks: await bootHooks(data.context),
+    handlers: {
+      hosts: isolation.guardAll<HostUseCases>({
+        list: () => listHosts(kernel),
+        get: (host) => admin.show(host),
+        change: (host, change) => admin.change(host, change),
+        lose: (host, asking) => admin.lose(host, asking),
+        remove: (host, asking) => admin.remove(host, asking),
+        rehearse: (request) => rehearse(kernel, request),
+      }),
+      reboots: isolation.guardAll<RebootUseCases>({
+        begin: (request) => reboots.begin(request),
+        get: () => reboots.get(),
+        cancel: (asking) => reboots.cancel(asking),
+      }),
+    },
+    peerHandlers: { memoryUsed: () => memoryUsedHere(kernel) },
+    peerRequests: {
+      look: () => keeper.look(),
+      reboot: async () => ({ needsReboot: await control.needsReboot() }),
+    },
+  } satisfies Feature & Record<string, unknown>;
+}
+
+async function bootHooks(context: DataContext): Promise<ReconcileHooks> {
+  const { files, logger, options, planner, processes, store } = context;
+  const directory = `${options.own}/boot`;
+  // The directory contains secrets.
+  if (options.systemd !== "none") {
+    await files.makeDirectory(directory, { parents: true, mode: 0o700 });
+  }
+  const startFiles = new StartFiles({
+    files,
+    processes,
+    host: planner.host,
+    directory,
+    encryption: new HostEncryption(processes, logger, options),
+    secretSetAt: async (ref) => (await store.secret(ref).listed())?.spec.at,
+    requiredMount: (ref, path) => requiredMount(context, ref, path),
+  });
+  const planHooks = (each: StartFiles): PlanHooks => ({
+    describeItems: (items, clout) => each.describe(items, clout),
+    beforePlan: (items, snapshot) => each.withMountChecks(items, snapshot),
+    wrapSteps: (steps, planned) => each.around(steps, planned),
+  });
+  return {
+    ...planHooks(startFiles),
+    onEmptyHost: planHooks(startFiles.onNewHost()),
+    ownsFile: (path) => startFiles.has(path),
+    removeOrphanFiles: (name) => startFiles.remove(name),
+  };
+}

@@ -1,0 +1,27 @@
+/** The mesh: DNS names for instances, and the sockets through which an instance reads its service's state and proposes changes. */
+
+import type { Feature } from "../../engine/feature.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import { namesController } from "./keep_names.ts";
+import { type Audit, MeshDesk } from "./mesh_desk.ts";
+import { type MakeDoors, MeshSockets } from "./mesh_sockets.ts";
+import { whyUnnamed } from "./name_sources.ts";
+
+export function meshFeature(
+  kernel: Kernel,
+  { doors, audit }: { readonly doors?: MakeDoors; readonly audit: Audit },
+) {
+  const { deployer, isolation, options: { listen, paths }, processes, shutdown } = kernel;
+  const mesh = new MeshDesk(kernel, { deployer, isolation, audit, signal: shutdown.signal });
+  const sockets = new MeshSockets(processes, paths.runtime, doors?.(() => mesh));
+  return {
+    mesh,
+    controllers: listen.names ? [namesController(kernel, listen.names)] : [],
+    hooks: {
+      provideFiles: async (items) => ({ problems: await sockets.provide(items) }),
+      releaseFiles: (items) => sockets.provide(items.map((item) => ({ item }))),
+      removeOrphanFiles: (name) => sockets.remove(name),
+    },
+    status: { why: async (state) => ({ lines: await whyUnnamed(kernel, state) }) },
+  } satisfies Feature & Record<string, unknown>;
+}

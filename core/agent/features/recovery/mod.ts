@@ -1,0 +1,27 @@
+/**
+ * Recovery from the loss of shared storage: backups of the state, a local mirror of this host's services, and the protocol that adds
+ * the mirrored changes to a restored state.
+ */
+
+import type { Feature } from "../../engine/feature.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import { Mirror } from "./mirror.ts";
+import { RestoreController } from "./restore_controller.ts";
+import { StateBackupController } from "./state_backup_controller.ts";
+
+/** @param publishHost Writes this host's own documents. */
+export async function recoveryFeature(kernel: Kernel, publishHost: () => Promise<void>) {
+  const { isolation, random } = kernel;
+  const mirror = await Mirror.open(kernel);
+  const restore = new RestoreController(kernel, { mirror, isolation, random, publishHost });
+  const stateBackups = new StateBackupController(kernel, isolation);
+  const checkRestore = () => restore.check();
+  isolation.beforeReconnect(checkRestore);
+  await checkRestore();
+  return {
+    controllers: [mirror.controller(checkRestore), restore.controller(), stateBackups.controller()],
+    hooks: { verifyState: (state) => restore.verify(state) },
+    handlers: { stateBackups },
+    peerRequests: { look: () => isolation.problem ? undefined : checkRestore() },
+  } satisfies Feature;
+}

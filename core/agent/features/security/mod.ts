@@ -1,0 +1,127 @@
+/**
+ * Security: the cluster's certificate authority, join tokens, gossip keys, secrets and the audit log (`trust/`), and the certificates
+ * of Certificate nodes, including ACME (`certificates/`). Its hooks give instances their secrets, certificates and access to their data.
+ */
+
+import type { SecretRef } from "../../../store/mod.ts";
+import type { Feature } from "../../engine/feature.ts";
+import type { ReconcileHooks } from "../../engine/hooks.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import type { GossipMembership } from "../../runtime/members/gossip_membership.ts";
+import { viewEachService } from "../../services/state/read_services.ts";
+import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
+import { certificateMetrics } from "./certificates/certificate_metrics.ts";
+import { ChallengeServer } from "./certificates/challenge_server.ts";
+import { renewCertificates } from "./certificates/renew_certificates.ts";
+import { isOver } from "./certificates/renewal.ts";
+import { SealedKeys } from "./certificates/sealed_keys.ts";
+import {
+  certificateNotes,
+  type CertificateUseCases,
+  viewCertificates,
+} from "./certificates/tell_certificates.ts";
+import { auditOfGossip } from "./trust/audit_of_gossip.ts";
+import { DataAccess } from "./trust/data_access.ts";
+import { findHolding } from "./trust/find_holding.ts";
+import type { HostTrust } from "./trust/host_trust.ts";
+import { followRing, trustController } from "./trust/keep_trust.ts";
+import { ReaderFiles } from "./trust/reader_files.ts";
+import { SecretFiles } from "./trust/secret_files.ts";
+import { TrustDesk } from "./trust/trust_desk.ts";
+import { TrustedFiles } from "./trust/trusted_files.ts";
+
+export type SecurityFeature = Awaited<ReturnType<typeof securityFeature>>;
+
+/** @param hostTrust The host's keys and certificates. A simulated host has none. */
+export async function securityFeature(
+  kernel: Kernel,
+  hostTrust: HostTrust | undefined,
+  gossip: Pick<GossipMembership, "onRefusal">,
+) {
+  const { clock, host, isolation, membership, ports, random, shutdown } = kernel;
+  const trust = new TrustDesk(kernel, hostTrust, random, () => shutdown.abort());
+  const openSecret = (ref: SecretRef) => trust.openSecret(ref);
+  const keys = new SealedKeys(kernel, () => trust.seals());
+  const server = new ChallengeServer(ports, host);
+  const certificates = new CertificateKeeper(kernel, {
+    keys,
+    server,
+    http: ports.http,
+    random,
+    openSecret,
+  });
+  const maintain = () => trust.keep().then(() => keys.keep((spec) => isOver(spec, clock.nowMs())));
+  return {
+    trust,
+    openSecret,
+    controllers: [
+      certificates.controller(),
+      ...hostTrust ? [trustController(kernel, maintain)] : [],
+    ],
+    hooks: await securityHooks(kernel, trust, certificates),
+    handlers: {
+      trust,
+      certificates: isolation.guardAll<CertificateUseCases>({
+        list: (filter) =>
+          viewEachService(kernel, filter, (state) => viewCertificates(kernel, state)),
+        renew: (ref, { node }) => renewCertificates(kernel, certificates, ref, node),
+        authority: async () => ({ certificate: (await keys.authority()).certificate }),
+      }),
+    },
+    peerHandlers: { ring: () => trust.ring(), offerRing: (ring) => trust.ring(ring) },
+    peerRequests: {
+      challenges: ({ challenges }) => server.change(challenges),
+      authority: (request) => trust.takeAuthority(request),
+    },
+    status: {
+      why: async (state) => ({ lines: await certificateNotes(kernel, state) }),
+      metrics: (perService) => certificateMetrics(kernel, perService),
+    },
+    subscribe: () => [
+      gossip.onRefusal((refusal) => void trust.audit(auditOfGossip(refusal))),
+      ...hostTrust ? [followRing(hostTrust, membership)] : [],
+    ],
+  } satisfies Feature & Record<string, unknown>;
+}
+
+async function securityHooks(
+  kernel: Kernel,
+  trust: TrustDesk,
+  certificates: CertificateKeeper,
+): Promise<ReconcileHooks> {
+  const { mode, paths: { data, runtime }, systemd } = kernel.options;
+  const dataAccess = new DataAccess({ ...kernel, mode, path: data });
+  await dataAccess.open();
+  const secrets = new SecretFiles({ ...kernel, runtime, open: (ref) => trust.openSecret(ref) });
+  const trustedFiles = new TrustedFiles({
+    ...kernel,
+    readers: new ReaderFiles(kernel),
+    data,
+    systemd,
+    authorities: () => trust.authorities,
+    certificateOf: (ref, need) => certificates.current(ref, need),
+  });
+  return {
+    describeItems: (items) => trustedFiles.describe(items),
+    provideSecrets: (items) => secrets.provide(items),
+    async provideFiles(built, state) {
+      const items = built.map(({ item }) => item);
+      const problems = new Map([
+        ...await secrets.provide(items),
+        ...await trustedFiles.provide(built, findHolding(kernel, state)),
+      ]);
+      await dataAccess.updateModes(items);
+      return { problems, requeueAfterMs: trustedFiles.againMs(built) };
+    },
+    async releaseFiles(items) {
+      for (const { name } of items) await trustedFiles.remove(name);
+      return await secrets.provide(items);
+    },
+    async removeOrphanFiles(name) {
+      await secrets.remove(name);
+      await trustedFiles.remove(name);
+    },
+    grantAccess: (item, items) => dataAccess.grant(item, items),
+    openSecret: (source) => secrets.open(source),
+  };
+}

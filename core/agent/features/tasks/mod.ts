@@ -1,0 +1,56 @@
+/** Tasks: jobs, which run once or on a schedule (`jobs/`), and runs of operations and workflows, with their triggers (`runs/`). */
+
+import type { Feature } from "../../engine/feature.ts";
+import type { ServiceHooks } from "../../engine/hooks.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import { readNamedServices } from "../../services/state/read_services.ts";
+import { JobDesk } from "./jobs/job_desk.ts";
+import { JobKeeper } from "./jobs/job_keeper.ts";
+import type { JobUseCases } from "./jobs/job_use_cases.ts";
+import { plannedJobs } from "./jobs/planned_jobs.ts";
+import { Leavings } from "./runs/leavings.ts";
+import { RunDesk } from "./runs/run_desk.ts";
+import { Runner } from "./runs/runner.ts";
+import { TaskRunner } from "./runs/task_runner.ts";
+import { Triggers } from "./runs/triggers.ts";
+
+export function tasksFeature(kernel: Kernel) {
+  const { isolation, random, store } = kernel;
+  const jobs = new JobDesk(kernel, random);
+  const runs = new RunDesk(kernel, random);
+  const leavings = new Leavings(kernel);
+  const runner = new Runner(kernel, new TaskRunner(kernel, leavings));
+  const triggers = new Triggers(kernel, runs, leavings);
+  return {
+    runs,
+    controllers: [...runner.controllers(), triggers.controller()],
+    hooks: {
+      forService: (ref) => jobHooks(new JobKeeper(kernel, ref)),
+      previewJobOrders: (snapshot) => plannedJobs(store, snapshot.ref, snapshot),
+      onService(state) {
+        runner.see(state);
+        triggers.see(state);
+      },
+    },
+    handlers: {
+      jobs: isolation.guardAll<JobUseCases>({
+        list: async (filter) => jobs.list(await readNamedServices(kernel, filter)),
+        history: (ref, job) => jobs.history(ref, job),
+        run: (ref, job, by) => jobs.run(ref, job, by),
+        cancel: (ref, job, by) => jobs.cancel(ref, job, by),
+      }),
+    },
+    status: { why: (state) => runs.notes(state) },
+  } satisfies Feature & Record<string, unknown>;
+}
+
+function jobHooks(jobs: JobKeeper): ServiceHooks {
+  return {
+    onUnitChanged: (unit) => jobs.noteChange(unit),
+    afterObserve: (snapshot, items) => jobs.settle(snapshot, items),
+    jobOrders: () => jobs.orders,
+    jobStatus: (item) => jobs.tell(item),
+    afterStart: (item) => jobs.started(item),
+    requeueAfterMs: () => jobs.againMs,
+  };
+}

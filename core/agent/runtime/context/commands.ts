@@ -1,0 +1,43 @@
+import { formatDurationMs } from "../../../base/mod.ts";
+import { type CommandResult, FileError, type Files } from "../../../ports/mod.ts";
+
+/** How many last lines of a failed command's standard error are shown. */
+export const stderrLinesShown = 5;
+
+/** Returns one sentence on how a command failed, with the end of what it said. */
+export function describeFailure(
+  argv: readonly string[],
+  result: CommandResult,
+  timeoutMs: number,
+): string {
+  const how = result.failure === "timeout"
+    ? `did not end within ${formatDurationMs(timeoutMs)}`
+    : result.failure === "aborted"
+    ? "was stopped because it is no longer needed"
+    : result.failure !== undefined
+    ? `could not be started (${result.failure})`
+    : `ended with exit code ${result.exit}`;
+  const lines = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-stderrLinesShown);
+  // What comes before the error is how far it had come.
+  const error = lines.findIndex((line) => /^error: /i.test(line));
+  const said = lines.slice(Math.max(error, 0)).join("\n").trim();
+  return `"${argv.join(" ")}" ${how}${said ? `: ${said}` : ""}`;
+}
+
+/** Reads `PID STARTTICKS NOTE`, whatever comes below it; nothing where there is no such file or it says something else. */
+export async function readPidFile(
+  files: Files,
+  path: string,
+): Promise<{ pid: number; startTicks: number; note: string } | undefined> {
+  let text: string;
+  try {
+    text = await files.readText(path);
+  } catch (error) {
+    if (error instanceof FileError && error.code === "ENOENT") return undefined;
+    throw error;
+  }
+  const match = /^(\d+) (\d+)(?: (.*))?$/m.exec(text.trim());
+  return match
+    ? { pid: Number(match[1]), startTicks: Number(match[2]), note: match[3] ?? "" }
+    : undefined;
+}

@@ -1,0 +1,40 @@
+import type { AgentContext } from "../runtime/context/agent_context.ts";
+import { Listeners } from "./claims/listeners.ts";
+import { SnapshotMaker } from "./items/snapshots.ts";
+import type { Language } from "./packages/language.ts";
+import { PluginCatalog } from "./packages/plugin_catalog.ts";
+import { PluginServers } from "./packages/plugin_servers.ts";
+import { ProfileCatalog } from "./packages/profiles.ts";
+import { SubstituteCatalog } from "./packages/substitutes.ts";
+import { KeptSummaries } from "./state/kept_summaries.ts";
+import { ServiceSummaries } from "./state/summaries.ts";
+
+/** The runtime's context, with the registered packages and the read models of services. */
+export interface ServicesContext extends AgentContext {
+  readonly catalog: PluginCatalog;
+  readonly profiles: ProfileCatalog;
+  readonly substitutes: SubstituteCatalog;
+  readonly language: Language;
+  readonly snapshots: SnapshotMaker;
+  readonly summaries: ServiceSummaries;
+  /** The sockets that listen on this host. */
+  readonly listeners: Listeners;
+}
+
+export function createServicesContext(context: AgentContext, language: Language): ServicesContext {
+  const { cluster, files, membership, options: { own, version }, processes, store } = context;
+  return {
+    ...context,
+    catalog: new PluginCatalog(store, new PluginServers(context)),
+    profiles: new ProfileCatalog(store),
+    substitutes: new SubstituteCatalog(store),
+    language,
+    snapshots: new SnapshotMaker(store, language, membership, cluster.name),
+    summaries: new ServiceSummaries(
+      store,
+      membership,
+      new KeptSummaries(files, { own, version, cluster: cluster.id }),
+    ),
+    listeners: new Listeners(files, processes),
+  };
+}
