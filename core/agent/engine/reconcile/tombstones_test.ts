@@ -4,6 +4,7 @@ import type { BuiltItem } from "../../services/items/built_item.ts";
 import { edgeItemId } from "../../services/state/evaluation.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { HookChain } from "../hook_chain.ts";
 import { ItemRecords } from "./item_records.ts";
 import { finishTombstones, isWantedOn } from "./tombstones.ts";
 
@@ -48,7 +49,7 @@ Deno.test("finishTombstones() leaves on the share what an instance has that is w
   const nothing = () => Promise.resolve();
   const context = {
     host: "a",
-    staleFolders: { beforeRelease: () => Promise.resolve() },
+    hooks: new HookChain(),
     own: { ledger: { set: nothing } },
     fence: { forget: nothing },
     recorder: { record: nothing },

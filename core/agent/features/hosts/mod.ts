@@ -25,8 +25,6 @@ import { RebootKeeper } from "./reboots/reboot_keeper.ts";
 import type { RebootUseCases } from "./reboots/reboot_use_cases.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
 
-export type HostsFeature = Awaited<ReturnType<typeof hostsFeature>>;
-
 interface HostsParts {
   readonly data: DataFeature;
   readonly security: SecurityFeature;

@@ -7,7 +7,7 @@ import { commonNamespace, type ServiceRef } from "../../../base/mod.ts";
 import type { Feature, StatusSource } from "../../engine/feature.ts";
 import { HookChain } from "../../engine/hook_chain.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import type { FoundElsewhere } from "../../services/items/find_elsewhere.ts";
+import type { FoundElsewhere } from "../../services/items/built_item.ts";
 import { closedElsewhere } from "../../services/state/ports_elsewhere.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { DataFeature } from "../data/mod.ts";

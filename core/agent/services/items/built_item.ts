@@ -1,6 +1,6 @@
-import type { JsonObject, ServiceRef } from "../../../base/mod.ts";
+import type { JsonObject, Problem, ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Edge, Value } from "../../../clout/mod.ts";
-import type { CopiesElsewhere, Steadiness, Zone } from "../../../mesh/mod.ts";
+import type { CopiesElsewhere, ObservedService, Steadiness, Zone } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
 import type { PinnedPlugin, Realisers } from "../packages/realisers.ts";
@@ -9,7 +9,6 @@ import type { CallerElsewhere, Callers } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { TrustedNeeds } from "../state/trusted_ends.ts";
 import type { KnownValues } from "../state/values.ts";
-import type { FoundElsewhere, RemoteService } from "./find_elsewhere.ts";
 import type { MeshSocket } from "./mesh_socket.ts";
 
 /** An item with what the agent has to know beside it. */
@@ -97,4 +96,20 @@ export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
   readonly services: readonly RemoteService[];
   /** The vertexes whose service cannot be read. Such a node may have replicas, unlike a node that is known to be missing. */
   readonly unreadable: ReadonlySet<string>;
+}
+
+/** The nodes of other services that a graph names, by the vertexes that stand for them. */
+export interface FoundElsewhere {
+  readonly copies: ReadonlyMap<string, CopiesElsewhere>;
+  /** The ports there that relationships open to the hosts of their sources, as `SERVICE/INSTANCE`. */
+  readonly openedBy: ReadonlyMap<Edge, readonly string[]>;
+  /** Why nodes cannot be used: they do not exist, or their template lets no other service connect. */
+  readonly problems: readonly Problem[];
+}
+
+export interface RemoteService {
+  readonly state: ServiceState;
+  readonly observed: ObservedService;
+  /** The names of its nodes that can be connected to, by the vertexes that stand for them. */
+  readonly nodes: ReadonlyMap<string, string>;
 }

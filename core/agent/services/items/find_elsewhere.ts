@@ -11,7 +11,7 @@ import { isDamaged, type Store } from "../../../store/mod.ts";
 import { copiesLedTo, portOpenedBy } from "../state/open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
 import { wire } from "../state/wiring.ts";
-import type { RemoteServices } from "./built_item.ts";
+import type { FoundElsewhere, RemoteService, RemoteServices } from "./built_item.ts";
 import { observedService } from "./known_service.ts";
 import { observedAttributes } from "./observed_attributes.ts";
 
@@ -20,22 +20,6 @@ export interface ElsewhereSources {
   readonly store: Store;
   readonly presence: Presence;
   readonly addressesOf: (instances: readonly Instance[]) => Promise<ReadonlyMap<string, string>>;
-}
-
-/** The nodes of other services that a graph names, by the vertexes that stand for them. */
-export interface FoundElsewhere {
-  readonly copies: ReadonlyMap<string, CopiesElsewhere>;
-  /** The ports there that relationships open to the hosts of their sources, as `SERVICE/INSTANCE`. */
-  readonly openedBy: ReadonlyMap<Edge, readonly string[]>;
-  /** Why nodes cannot be used: they do not exist, or their template lets no other service connect. */
-  readonly problems: readonly Problem[];
-}
-
-export interface RemoteService {
-  readonly state: ServiceState;
-  readonly observed: ObservedService;
-  /** The names of its nodes that can be connected to, by the vertexes that stand for them. */
-  readonly nodes: ReadonlyMap<string, string>;
 }
 
 /** Finds the nodes of other services that a graph names. Where there are none, nothing is read. */

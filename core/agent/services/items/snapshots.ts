@@ -16,10 +16,10 @@ import type { Realisers } from "../packages/realisers.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 import type { ServiceState } from "../state/service_state.ts";
-import type { RemoteServices, ServiceSnapshot } from "./built_item.ts";
+import type { FoundElsewhere, RemoteServices, ServiceSnapshot } from "./built_item.ts";
 import { readConsumerServices } from "./consumer_services.ts";
 import { findCallers } from "./find_callers.ts";
-import { copiesOf, findElsewhere, type FoundElsewhere } from "./find_elsewhere.ts";
+import { copiesOf, findElsewhere } from "./find_elsewhere.ts";
 
 /** Files of a package with where they are in the state. */
 export type ArtifactIndex = ReadonlyMap<string, { readonly path: string; readonly digest: string }>;

@@ -7,7 +7,6 @@ import type {
   Request,
   SeenInstance,
 } from "../../../plugin/mod.ts";
-import type { PluginCallOptions } from "./plugin_invoker.ts";
 import type { LoadedPlugin } from "./plugin_source.ts";
 
 /** Host functions that need more than files and processes; one that is absent is refused with a problem. */
@@ -46,3 +45,11 @@ export interface PluginRef {
 }
 
 export type PluginRequest = Omit<Request, "contract">;
+
+export interface PluginCallOptions {
+  /** Digests to which the service is pinned, by plugin, for the plugins that this one calls. */
+  readonly pinned?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal;
+  /** The instances of the items' own service, as they are planned. */
+  readonly seen?: () => readonly SeenInstance[];
+}

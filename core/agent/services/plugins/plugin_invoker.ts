@@ -14,14 +14,19 @@ import {
   readResponse,
   type Request,
   type Response,
-  type SeenInstance,
   ShapeError,
   type Verb,
 } from "../../../plugin/mod.ts";
 import type { Logger, PluginRuntime } from "../../../ports/mod.ts";
 import { FileDigests } from "../../../store/mod.ts";
 import { HostFunctions, ItemProblemError } from "./host_functions.ts";
-import type { HostServices, Invocation, PluginRef, PluginRequest } from "./invocation.ts";
+import type {
+  HostServices,
+  Invocation,
+  PluginCallOptions,
+  PluginRef,
+  PluginRequest,
+} from "./invocation.ts";
 import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
 import { Permissions } from "./permissions.ts";
 import type { PluginSource } from "./plugin_source.ts";
@@ -38,14 +43,6 @@ const refusals: Partial<Record<Verb, (item: string) => string>> = {
   reconcile: (item) => `Cannot make instance ${item} from its template`,
   interact: (item) => `Cannot run a command in ${item}`,
 };
-
-export interface PluginCallOptions {
-  /** Digests to which the service is pinned, by plugin, for the plugins that this one calls. */
-  readonly pinned?: Readonly<Record<string, string>>;
-  readonly signal?: AbortSignal;
-  /** The instances of the items' own service, as they are planned. */
-  readonly seen?: () => readonly SeenInstance[];
-}
 
 /** What a plugin answered, and the steps that it and the plugins it called appended, in their order. */
 export interface PluginAnswer {

@@ -2,7 +2,7 @@ import { formatEndpoint, formatServiceRef, type Problem } from "../../../../base
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
 import { type Copy, ledElsewhere } from "../../../../mesh/mod.ts";
 import { leadsToAll, type OtherNode, otherNodesIn } from "../../../../plan/mod.ts";
-import type { FoundElsewhere } from "../../../services/items/find_elsewhere.ts";
+import type { FoundElsewhere } from "../../../services/items/built_item.ts";
 import type { SnapshotMaker } from "../../../services/items/snapshots.ts";
 import { shortType } from "../../../services/state/make_views.ts";
 import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";

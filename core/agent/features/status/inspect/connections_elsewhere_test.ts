@@ -3,7 +3,7 @@ import { problem } from "../../../../base/mod.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import type { Copy } from "../../../../mesh/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
-import type { FoundElsewhere } from "../../../services/items/find_elsewhere.ts";
+import type { FoundElsewhere } from "../../../services/items/built_item.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { explainElsewhere, viewElsewhere } from "./connections_elsewhere.ts";
 

@@ -3,7 +3,7 @@ import { isAbout } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import type { FoundElsewhere } from "../../../services/items/find_elsewhere.ts";
+import type { FoundElsewhere } from "../../../services/items/built_item.ts";
 import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
 import { readServices } from "../../../services/state/read_services.ts";
 import {
