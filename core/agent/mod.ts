@@ -1,11 +1,12 @@
 /**
  * What runs on each host: observe, plan, act, report; and the use cases that the API calls.
  *
- * The agent decides nothing that a plan does not say, and touches the world through `ports/` alone. A request becomes a
- * draft and is written (`deploy/`), and a pass over the service (`reconcile/`) makes the host so. A plan that is printed and
- * one that is carried out come from the same questions to plugins (`host_plan/`) about the same items (`items/`).
+ * The agent is a kernel of three layers, and features that plug into it. It reaches the outside world only through `ports/`.
  *
- * `docs/architecture.md` has a row for each room, and `scripts/checks/import_rules.ts` what each may import.
+ * - `runtime/`: the controller runner, membership, the heartbeat and fencing.
+ * - `services/`: packages, plugins, and the read models of services.
+ * - `engine/`: deploys and the reconciler. It defines `Feature` and `ReconcileHooks`.
+ * - `features/`: one folder for each feature. `create_agent.ts` lists them.
  *
  *     await seedCluster(ports, options, { name: "home", address: "127.0.0.1" }, embedded);
  *     const agent = await createAgent(ports, options, toscaLanguage());

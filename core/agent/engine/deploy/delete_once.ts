@@ -1,17 +1,30 @@
-import { type JsonObject, sameJson } from "../../../base/mod.ts";
-import { planService } from "../../../plan/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  type JsonObject,
+  mapAtOnce,
+  sameJson,
+  type ServiceRef,
+} from "../../../base/mod.ts";
+import { otherNodesIn, planService } from "../../../plan/mod.ts";
+import { skipDamaged, type Store } from "../../../store/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { announce } from "./announce.ts";
+import { servicesAbove } from "./child_services.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placing.ts";
 import { refuseStale, unchangedPlan, viewOf } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
-import { refuseUsedElsewhere } from "./users_elsewhere.ts";
 import { askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
 
+/** How many graphs are read at the same time. */
+const readsMax = 16;
+
+/** How many services are named. */
+const namedMax = 5;
 /** How a service is deleted, by whom and why. */
 export interface Deletion extends DeleteOptions, RequestOrigin {
   /** The hosts of the service leave all that they have of it. */
@@ -106,4 +119,35 @@ export async function deleteOnce(
   const cause = { action: "delete", ...(why !== undefined && { why }) } as const;
   await announce(context, state, { generation: written.generation, cause, changes, by });
   return { generation: written.generation, changed: true, plan, problems };
+}
+
+/** Refuses to delete a service that others connect to, unless they are below it and go too. Where it lets none connect, no other is read. */
+async function refuseUsedElsewhere(
+  { ref, graph }: ServiceState,
+  store: Pick<Store, "services" | "graph" | "asked">,
+): Promise<void> {
+  const nodes = [...graph?.spec.clout.vertexes.values() ?? []];
+  if (!nodes.some((each) => [...each.capabilities.values()].some(({ isExternal }) => isExternal))) {
+    return;
+  }
+  const others = (await store.services(ref.namespace)).filter((each) =>
+    each.service !== ref.service
+  );
+  const used = await mapAtOnce(others, readsMax, async (other): Promise<ServiceRef[]> => {
+    // A damaged service cannot be read. It must not keep others from being deleted.
+    const clout = (await store.graph(other).listed().catch(skipDamaged))?.spec.clout;
+    const named = clout ? [...otherNodesIn(clout).values()] : [];
+    const isUser = named.some(({ service }) => service === ref.service);
+    return isUser && !(await servicesAbove({ store }, other)).includes(ref.service) ? [other] : [];
+  });
+  const users = used.flat().map((each) => `"${formatServiceRef(each)}"`);
+  if (users.length === 0) return;
+  const more = users.length > namedMax ? ` and ${users.length - namedMax} more` : "";
+  const name = formatServiceRef(ref);
+  fail("AGENT_SERVICE_USED", {
+    what: `Cannot delete service "${name}"`,
+    why: `Other services connect to it: ${users.slice(0, namedMax).join(", ")}${more}`,
+    fix:
+      `Delete those first; or, to delete it all the same: khutulun service delete ${name} --confirm`,
+  });
 }

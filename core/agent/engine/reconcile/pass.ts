@@ -1,4 +1,10 @@
-import { problem, ProblemError, sameJson, type WaitReason } from "../../../base/mod.ts";
+import {
+  type Problem,
+  problem,
+  ProblemError,
+  sameJson,
+  type WaitReason,
+} from "../../../base/mod.ts";
 import { type HostPlan, type Instance, stepText } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { needingStopped } from "../../services/items/needing_stopped.ts";
@@ -8,8 +14,7 @@ import { HookChain } from "../hook_chain.ts";
 import type { PassHooks } from "../hooks.ts";
 import type { Answers } from "../host_plan/recent_answers.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
-import { reasonOf } from "./item_records.ts";
-import { neverGone } from "./never_gone.ts";
+import { type ItemRecord, reasonOf } from "./item_records.ts";
 import { provideFiles, removeFiles } from "./pass_files.ts";
 import { PassNotes } from "./pass_notes.ts";
 import { PassPlanner } from "./pass_planner.ts";
@@ -337,4 +342,26 @@ export class Pass {
       ...(isOnTrial && { trial: request }),
     });
   }
+}
+
+/** Returns what is wrong with a plugin that neither removes an item nor says that it is gone: its service would stay for ever. */
+function neverGone(
+  { item, plugin, leaving }: BuiltItem,
+  { answer, busy, held, outdated, problem: known, waiting }: ItemRecord,
+  host: string,
+): Problem | undefined {
+  if (item.want !== "absent" || answer === undefined || leaving) return undefined;
+  if (answer.again || busy || held || known || outdated || waiting) return undefined;
+  const { owned = [], phase = "absent" } = answer;
+  if (phase === "absent" && owned.length === 0) return undefined;
+  const { name } = plugin.manifest;
+  return problem("AGENT_NEVER_DONE", {
+    what: `Plugin "${name}" does not finish the removal of "${item.id}"`,
+    where: { host, subject: item.id },
+    why: `It has no more steps, but says that the phase is "${phase}"${
+      owned.length > 0 ? ` and that "${item.id}" still has ${owned.join(", ")}` : ""
+    }`,
+    fix:
+      `Report it to the author of the plugin: its last answer to "remove" has to be "absent", with nothing owned`,
+  });
 }

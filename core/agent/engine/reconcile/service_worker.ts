@@ -20,7 +20,6 @@ import { bringFirst } from "./bring_first.ts";
 import { CheckHistory } from "./check_history.ts";
 import { ItemLogs } from "./item_logs.ts";
 import { leftScripts } from "./left_scripts.ts";
-import { isEjectedHere, letGo } from "./let_go.ts";
 import { MadeRecord } from "./made_record.ts";
 import { OrphanCleanup } from "./orphan_cleanup.ts";
 import { ParentWatch } from "./parent_watch.ts";
@@ -30,7 +29,7 @@ import type { PassMemory, PassResult } from "./pass_types.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
 import { Runs } from "./restarts/runs.ts";
 import { Trials } from "./rolling_update/trials.ts";
-import { isWantedOn } from "./tombstones.ts";
+import { isPartOf, isWantedOn } from "./tombstones.ts";
 
 /** What passes ask of the part of the agent that writes new generations. */
 export type WorkersDeployer = Pick<
@@ -307,4 +306,31 @@ function without(snapshot: ServiceSnapshot, barred: readonly Instance[]): Servic
     each.want === "running" && barred.includes(each) ? { ...each, want: "stopped" } : each
   );
   return { ...snapshot, instances };
+}
+
+/** Whether an instance is to stay on its host as it runs, and to be nobody's but the administrator's. */
+function isEjectedHere(
+  { host }: Pick<EngineContext, "host">,
+  each: ServiceState["instances"][number],
+): boolean {
+  return each.ejected === true && each.host === host;
+}
+
+/**
+ * Forgets what this host has made for instances that were ejected. From then on nothing here takes them away: not this pass, which only
+ * says that they are gone, and not the clean-up of what the state has no more. Doing it again is harmless.
+ */
+async function letGo(
+  context: Pick<EngineContext, "host" | "own">,
+  { instances, ref }: Pick<ServiceState, "instances" | "ref">,
+): Promise<void> {
+  const ejected = instances.filter(({ ejected }) => ejected);
+  if (ejected.length === 0) return;
+  const staying = instances.filter(({ want, host }) => want !== "absent" && host === context.host);
+  const known = await context.own.ledger.of(ref);
+  // The far side of a relationship is here for an instance of another host.
+  const items = [...known.keys()].filter((item) =>
+    ejected.some(({ id }) => isPartOf(item, id)) && !staying.some(({ id }) => isPartOf(item, id))
+  );
+  await context.own.ledger.set(ref, items.map((item) => ({ item, resources: [] })));
 }

@@ -1,4 +1,11 @@
-import { formatServiceRef, type JsonObject, problem, ProblemError } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type JsonObject,
+  mapAtOnce,
+  problem,
+  ProblemError,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import type { ChildRequest, Proposal, View } from "../../../mesh/mod.ts";
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AuditEntry } from "../../../store/mod.ts";
@@ -16,10 +23,11 @@ import type {
   ProposalAnswer,
   ProposalOptions,
 } from "./mesh_use_cases.ts";
-import { Reports } from "./reports.ts";
-import { viewChildren } from "./view_children.ts";
+import type { Reports } from "./reports.ts";
 import { Views } from "./views.ts";
 
+/** How many requests are read at the same time. */
+const readsMax = 16;
 /** When a proposal is worth another try that has met another one of its service. */
 const busyMs = 1_000;
 
@@ -40,12 +48,11 @@ export class MeshDesk implements MeshUseCases {
 
   constructor(
     context: EngineContext,
-    { deployer, isolation, audit, signal }: {
+    { deployer, isolation, audit, reports }: {
       readonly deployer: Deployer;
       readonly isolation: Isolation;
       readonly audit: Audit;
-      /** Given when the agent ends. */
-      readonly signal: AbortSignal;
+      readonly reports: Reports;
     },
   ) {
     this.#audit = audit;
@@ -53,7 +60,7 @@ export class MeshDesk implements MeshUseCases {
     this.#context = context;
     this.#proposals = new Proposals(context, deployer);
     this.#children = new ChildProposals(context, deployer);
-    this.#reports = new Reports(context, signal);
+    this.#reports = reports;
     this.#views = new Views(context, isolation, this.#reports);
   }
 
@@ -182,4 +189,20 @@ function sentenceOf({ id, change, host, reasons }: InstanceChange): string {
     default:
       return [`${id} changes`, ...reasons.slice(0, 1)].join(": ");
   }
+}
+
+/** Returns the child services of a service, by name. */
+async function viewChildren(
+  { store, summaries }: Pick<EngineContext, "store" | "summaries">,
+  parent: ServiceRef,
+): Promise<readonly ChildView[]> {
+  const children = (await summaries.all(parent.namespace)).flatMap(({ view }) =>
+    view.parent?.service === parent.service ? [{ ...view, parent: view.parent }] : []
+  );
+  return await mapAtOnce(children, readsMax, async (view): Promise<ChildView> => {
+    const { ref, template, parent: { by }, generation, phase, why } = view;
+    const { inputs = {} } = (await store.asked(ref).listed())?.spec ?? {};
+    const facts = { service: ref.service, template, inputs, by, generation, phase };
+    return { ...facts, ...(why !== undefined && { why }) };
+  });
 }

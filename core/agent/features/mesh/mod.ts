@@ -6,17 +6,22 @@ import { namesController } from "./keep_names.ts";
 import { type Audit, MeshDesk } from "./mesh_desk.ts";
 import { type MakeDoors, MeshSockets } from "./mesh_sockets.ts";
 import { whyUnnamed } from "./name_sources.ts";
+import { Reports } from "./reports.ts";
 
 export function meshFeature(
   kernel: Kernel,
   { doors, audit }: { readonly doors?: MakeDoors; readonly audit: Audit },
 ) {
-  const { deployer, isolation, options: { listen, paths }, processes, shutdown } = kernel;
-  const mesh = new MeshDesk(kernel, { deployer, isolation, audit, signal: shutdown.signal });
+  const { deployer, isolation, options: { listen, paths }, processes } = kernel;
+  const reports = new Reports(kernel);
+  const mesh = new MeshDesk(kernel, { deployer, isolation, audit, reports });
   const sockets = new MeshSockets(processes, paths.runtime, doors?.(() => mesh));
   return {
     mesh,
-    controllers: listen.names ? [namesController(kernel, listen.names)] : [],
+    controllers: [
+      reports.controller(),
+      ...listen.names ? [namesController(kernel, listen.names)] : [],
+    ],
     hooks: {
       provideFiles: async (items) => ({ problems: await sockets.provide(items) }),
       releaseFiles: (items) => sockets.provide(items.map((item) => ({ item }))),

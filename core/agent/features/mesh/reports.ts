@@ -4,10 +4,11 @@ import {
   type JsonObject,
   sameJson,
   type ServiceRef,
-  toProblem,
 } from "../../../base/mod.ts";
 import { type ReportedSpec, skipDamaged } from "../../../store/mod.ts";
 import type { EngineContext } from "../../engine/engine_context.ts";
+import type { Controller } from "../../runtime/controllers/controller.ts";
+import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { instancesOf, type ServiceState } from "../../services/state/service_state.ts";
 import type { InstanceRef } from "./mesh_use_cases.ts";
 
@@ -32,14 +33,13 @@ interface Entry {
  */
 export class Reports {
   readonly #context: EngineContext;
-  readonly #signal: AbortSignal;
+  readonly #queue: WorkQueue<ServiceRef>;
   /** By service: those that are being written. What was written before is read again, as the service may be another one by now. */
   readonly #entries = new Map<string, Entry>();
 
-  /** Nothing is written once `signal` is given. */
-  constructor(context: EngineContext, signal: AbortSignal) {
+  constructor(context: EngineContext) {
     this.#context = context;
-    this.#signal = signal;
+    this.#queue = new WorkQueue(context.clock, formatServiceRef);
   }
 
   /** Takes what an instance tells of itself now, in place of what it told before. It is written soon. */
@@ -64,7 +64,7 @@ export class Reports {
     entry.attributes = { ...entry.attributes, [instance]: attributes };
     if (this.#entries.has(key)) return;
     this.#entries.set(key, entry);
-    void this.#writeLater(ref, entry);
+    this.#queue.add(ref);
   }
 
   /** Returns what the instances of a service have told of themselves, by instance, each as its own host has it. */
@@ -91,20 +91,27 @@ export class Reports {
     return spec?.attributes ?? {};
   }
 
-  /** Writes at once, and again after a while if there is more by then. */
-  async #writeLater(ref: ServiceRef, entry: Entry): Promise<void> {
-    const { clock, logger } = this.#context;
-    try {
-      while (!this.#signal.aborted && !sameJson(entry.attributes, entry.written)) {
-        await this.#write(ref, entry);
-        await clock.sleep(writeEveryMs, this.#signal).catch(() => {});
-      }
-    } catch (error) {
-      const { what, why } = toProblem(error, "write what instances report");
-      logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
-    } finally {
-      this.#entries.delete(formatServiceRef(ref));
-    }
+  /** Writes a service's reports at once, and again after a delay if they have changed meanwhile. */
+  controller(): Controller<ServiceRef> {
+    return {
+      name: "mesh-reports",
+      action: "write what instances report",
+      queue: this.#queue,
+      concurrency: Infinity,
+      isDetached: true,
+      reconcile: async (ref) => {
+        const key = formatServiceRef(ref);
+        const entry = this.#entries.get(key);
+        if (entry === undefined || sameJson(entry.attributes, entry.written)) {
+          return void this.#entries.delete(key);
+        }
+        await this.#write(ref, entry).catch((error) => {
+          this.#entries.delete(key);
+          throw error;
+        });
+        return { ms: writeEveryMs };
+      },
+    };
   }
 
   async #write(ref: ServiceRef, entry: Entry): Promise<void> {

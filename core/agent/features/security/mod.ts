@@ -20,7 +20,7 @@ import {
   type CertificateUseCases,
   viewCertificates,
 } from "./certificates/tell_certificates.ts";
-import { auditOfGossip } from "./trust/audit_of_gossip.ts";
+import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
 import { findHolding } from "./trust/find_holding.ts";
 import type { HostTrust } from "./trust/host_trust.ts";

@@ -22,6 +22,7 @@ export class DoubtedHosts {
   /** When the heartbeat of each of them was read last. */
   readonly #readMs = new Map<string, number>();
   readonly #queue: WorkQueue;
+  #isReading = false;
 
   /** @param isSlow Whether the heartbeat of a host need not be read often. */
   constructor(clock: Clock, store: Pick<Store, "heartbeat">, isSlow: (host: string) => boolean) {
@@ -56,7 +57,7 @@ export class DoubtedHosts {
 
   /** Ends the pause between two rounds. */
   wake(): void {
-    if (!this.#queue.isActive()) this.#queue.add();
+    if (!this.#isReading) this.#queue.add();
   }
 
   /** Reads the heartbeats in rounds, and calls `onRead` after each round. Needs no timer while no host is suspect. */
@@ -68,7 +69,9 @@ export class DoubtedHosts {
       triggers: [onStart],
       runsWhileIsolated: true,
       reconcile: async () => {
+        this.#isReading = true;
         await Promise.all(this.#due().map((host) => this.read(host)));
+        this.#isReading = false;
         onRead();
         if (this.#hosts.size === 0) return;
         const isAllSlow = [...this.#hosts].every((host) => this.#isSlow(host));

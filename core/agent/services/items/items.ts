@@ -1,6 +1,8 @@
 import { compareStrings, type JsonObject } from "../../../base/mod.ts";
+import { hasType } from "../../../clout/mod.ts";
 import {
   type Instance,
+  isInside,
   isRun,
   leadsToAll,
   type ResourceId,
@@ -10,13 +12,18 @@ import {
 import type { HostFacts, Item, SeenInstance } from "../../../plugin/mod.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
 import { valuesFile } from "../state/secret_values.ts";
-import { secretPath, secretsOf } from "../state/secrets_read.ts";
+import { containerType, secretPath, secretsOf } from "../state/secrets_read.ts";
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
-import { socketOf } from "./find_socket.ts";
 import { toldOfTrusted, trustedObstacle, trustedOf } from "./find_trusted.ts";
 import { ItemValues, obstacleOf, withParts } from "./item_values.ts";
-import { withSocket } from "./mesh_socket.ts";
+import {
+  hasMeshSocket,
+  type MeshSocket,
+  socketInContainer,
+  socketOnHost,
+  withSocket,
+} from "./mesh_socket.ts";
 import { previewOf } from "./module_files.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
 import { tellOwn, tellValues } from "./tell_values.ts";
@@ -166,4 +173,28 @@ function withoutDoubles(items: BuiltItem[]): BuiltItem[] {
     if (known === undefined || known.item.want === "absent") kept.set(each.item.id, each);
   }
   return kept.size === items.length ? items : [...kept.values()];
+}
+
+/** Returns where an instance asks the agent, if it may. A program in a container has its socket there, if that has one itself. */
+function socketOf(known: ItemValues, instance: Instance): MeshSocket | undefined {
+  if (!mayAsk(known, instance)) return undefined;
+  const { runtime } = known.host.paths;
+  const { nameOf } = known.snapshot;
+  if (isContainer(known, instance)) return socketInContainer(runtime, nameOf(instance.id));
+  const around = known.outgoing(instance).find(({ edge }) => isInside(edge))?.target;
+  if (around === undefined) return socketOnHost(runtime, nameOf(instance.id));
+  return isContainer(known, around) && mayAsk(known, around)
+    ? socketInContainer(runtime, nameOf(around.id), instance.id)
+    : undefined;
+}
+
+function mayAsk(known: ItemValues, instance: Instance): boolean {
+  const { vertex, plugin } = known.parts(instance);
+  if (vertex === undefined || plugin === undefined) return false;
+  const properties = tellValues(known.properties(instance).json, vertex, plugin);
+  return hasMeshSocket({ types: vertex.types, ...tellOwn(vertex, plugin), properties });
+}
+
+function isContainer(known: ItemValues, instance: Instance): boolean {
+  return hasType({ types: known.parts(instance).vertex?.types ?? [] }, containerType);
 }

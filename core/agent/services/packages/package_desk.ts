@@ -10,6 +10,7 @@ import {
   ProblemError,
   type ServiceRef,
 } from "../../../base/mod.ts";
+import type { Manifest } from "../../../plugin/mod.ts";
 import type { PluginRuntime } from "../../../ports/mod.ts";
 import { packageDigest, type PackageRef, sizeOfFile } from "../../../store/mod.ts";
 import type { Asking } from "../../runtime/context/progress.ts";
@@ -17,7 +18,6 @@ import type { ServicesContext } from "../services_context.ts";
 import { refuseUnknownContract } from "./built_in.ts";
 import { callFirst, moduleOf } from "./first_call.ts";
 import { manifestOf, moduleFile } from "./plugin_catalog.ts";
-import { compareReach } from "./plugin_reach.ts";
 import { substitutesIn } from "./substitutes.ts";
 import { entryOf, type PackageFiles, readUpload } from "./upload.ts";
 import type {
@@ -262,4 +262,33 @@ function checkName(
     what: name === undefined ? `The ${kind} has no name` : `Invalid ${kind} name "${name}"`,
     fix: `Name it with letters, digits, ".", ":", "+" and "-"`,
   });
+}
+
+/**
+ * Returns what a plugin may do beyond what it might before, as lines such as `may run (change): systemctl start *`. Without an
+ * earlier version that is all that it may do.
+ */
+function compareReach(before: Manifest | undefined, now: Manifest): string[] {
+  const had = new Set(before ? reachOf(before) : []);
+  return reachOf(now).filter((line) => !had.has(line));
+}
+
+const sights = {
+  service: "instances of its service",
+  namespace: "instances of every service of its namespace",
+} as const;
+
+function reachOf(manifest: Manifest): string[] {
+  return [
+    ...(manifest.servedBy === undefined ? [] : [
+      `is served by: ${manifest.servedBy.node} of ${formatServiceRef(manifest.servedBy.ref)}`,
+    ]),
+    ...manifest.commands.map(({ kind, words }) => `may run (${kind}): ${words.join(" ")}`),
+    ...manifest.reads.map((path) => `may read: ${path}`),
+    ...manifest.writes.map((path) => `may write: ${path}`),
+    ...manifest.calls.map((plugin) => `may call plugin: ${plugin}`),
+    ...manifest.reaches.map((place) => `may reach: ${place}`),
+    ...(manifest.sees === undefined ? [] : [`may look up: ${sights[manifest.sees]}`]),
+    ...manifest.environment.map((name) => `may set the variable: ${name}`),
+  ];
 }

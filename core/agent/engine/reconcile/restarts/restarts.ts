@@ -1,8 +1,10 @@
-import { formatServiceRef, type Problem, problem } from "../../../../base/mod.ts";
+import { formatServiceRef, parseDurationMs, type Problem, problem } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import { type Instance, readRunningRules } from "../../../../plan/mod.ts";
+import type { Item } from "../../../../plugin/mod.ts";
 import type { PassState } from "../pass_state.ts";
 import type { StartNotes } from "../start_notes.ts";
 import type { RestartPace } from "./restart_backoff.ts";
-import { restartPace } from "./restart_pace.ts";
 
 /**
  * Decides about restarts: of what has ended by itself, and of what runs and fails its health check. Both come later and later, and
@@ -92,4 +94,32 @@ export class Restarts {
           `${formatServiceRef(this.#state.subject.state.ref)} ${id}`,
       });
   }
+}
+
+/**
+ * Returns how an instance is to be started again, as its node and its policies say.
+ *
+ * @param isManaged Whether a service manager starts again what ends, waits between its restarts and counts them.
+ */
+function restartPace(
+  clout: Clout,
+  instance: Instance | undefined,
+  item: Item | undefined,
+  isManaged: boolean,
+): RestartPace {
+  const name = instance && clout.vertexes.get(instance.vertex)?.name;
+  const rule = readRunningRules(clout).restart.get(name ?? "");
+  const delay = item?.properties.restart_delay;
+  const delayMs = typeof delay === "string" ? parseDurationMs(delay) : undefined;
+  return {
+    ...(delayMs !== undefined && !isManaged && { delayMs }),
+    ...(rule?.limit !== undefined && {
+      limit: {
+        policy: rule.policy,
+        starts: rule.limit,
+        withinMs: rule.withinMs,
+        isCounted: isManaged,
+      },
+    }),
+  };
 }

@@ -2,12 +2,19 @@ import {
   formatDurationMs,
   formatServiceRef,
   hasErrors,
+  mapAtOnce,
   type Problem,
   problem,
   sameJson,
 } from "../../../../base/mod.ts";
-import { type HostInventory, isAway } from "../../../../plan/mod.ts";
 import {
+  type HostInventory,
+  isAway,
+  isOpenToServices,
+  partsOfInstanceId,
+} from "../../../../plan/mod.ts";
+import {
+  DependencyGraph,
   type HostChanges,
   hostsAfter,
   type Outcome,
@@ -17,15 +24,16 @@ import {
   type RehearsalInput,
   shortageOf,
 } from "../../../../rehearse/mod.ts";
+import { skipDamaged, type Store } from "../../../../store/mod.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { addDependents } from "./add_dependents.ts";
 import { measureMemory } from "./memory_used.ts";
 import { changesOf, nameIn, roomOf } from "./rehearsal_hosts.ts";
-import type { RehearsalRequest, RehearsalView } from "./rehearsal_views.ts";
+import type { RehearsalRequest, RehearsalView, RehearsedInstance } from "./rehearsal_views.ts";
 import { concerned, type PreparedService, ServicePreparer } from "./rehearsed_services.ts";
 import { tellOutcomes } from "./tell_outcomes.ts";
 
+const readsMax = 16;
 /** In how many orders hosts may take over what others ran. */
 const ordersMax = 12;
 /** So many plans are made in all, unless there are more services. */
@@ -158,5 +166,42 @@ function shortagesOf(
     if (!waiting.has(formatServiceRef(ref))) return [];
     const found = shortageOf(service, played.services[at], played, changes);
     return found ? [{ ref, ...found, host: nameIn(hosts, changes)(found.host) }] : [];
+  });
+}
+
+/** Adds to each instance with downtime the nodes that depend on it. `checkTime` throws if the rehearsal has timed out. */
+async function addDependents(
+  store: Pick<Store, "services" | "graph">,
+  instances: readonly RehearsedInstance[],
+  services: readonly PreparedService[],
+  checkTime: () => void,
+): Promise<RehearsedInstance[]> {
+  const down = instances.filter(({ awayMs }) => awayMs !== 0);
+  const graphs = new Map<string, DependencyGraph>();
+  for (const [namespace, rows] of Map.groupBy(down, ({ ref }) => ref.namespace)) {
+    const names = new Set(rows.map(({ ref }) => ref.service));
+    const clouts = new Map(
+      services.map(({ rehearsed }) => rehearsed.placing)
+        .filter(({ ref }) => ref.namespace === namespace && names.has(ref.service))
+        .map(({ ref, clout }) => [ref.service, clout!]),
+    );
+    const isShared = clouts.values().some(({ vertexes }) =>
+      vertexes.values().some(isOpenToServices)
+    );
+    const others = isShared ? await store.services(namespace) : [];
+    await mapAtOnce(others.filter(({ service }) => !names.has(service)), readsMax, async (ref) => {
+      checkTime();
+      const graph = await store.graph(ref).listed().catch(skipDamaged);
+      if (graph) clouts.set(ref.service, graph.spec.clout);
+    });
+    graphs.set(namespace, new DependencyGraph([...clouts].sort(([a], [b]) => a < b ? -1 : 1)));
+  }
+  return instances.map((each) => {
+    const { ref: { namespace, service }, instance, awayMs } = each;
+    if (awayMs === 0) return each;
+    const dependents = graphs.get(namespace)!
+      .dependentsOf({ service, node: partsOfInstanceId(instance).node })
+      .map(({ service, node }) => ({ ref: { namespace, service }, node }));
+    return dependents.length > 0 ? { ...each, dependents } : each;
   });
 }

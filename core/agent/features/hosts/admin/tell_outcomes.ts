@@ -8,14 +8,17 @@ import {
   hostsAfter,
   type Outcome,
 } from "../../../../rehearse/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { lossKnownMs } from "../../../runtime/members/loss_known.ts";
 import { phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
-import { lastStartMs } from "./last_start.ts";
 import { nameIn } from "./rehearsal_hosts.ts";
 import type { RehearsedInstance } from "./rehearsal_views.ts";
 import type { PreparedService } from "./rehearsed_services.ts";
 
+/** After one of these, an instance is about to start; the last ones are of its whole service. */
+const ownBegins = ["starting", "restarted", "moved", "changed"];
+const serviceBegins = ["deployed", "changed", "failed-over", "rolled-back"];
 /** What is known of the cluster before the changes. */
 interface Surroundings {
   readonly hosts: readonly HostInventory[];
@@ -164,4 +167,19 @@ function whyOf({ to, left, problem }: Outcome, absence: Absence): string {
     default:
       return `${formatDurationMs(absence.waitMs ?? 0)} until the loss is known, ${start}`;
   }
+}
+
+/** Returns how long the last start of an instance took, by the events of its service; nothing where they do not tell. */
+function lastStartMs(events: readonly StateEvent[], instance: string): number | undefined {
+  const known = events.filter(({ item, type }) =>
+    item === instance || item === undefined && serviceBegins.includes(type)
+  );
+  for (let at = known.length - 1; at > 0; at--) {
+    if (known[at].item !== instance || known[at].type !== "ready") continue;
+    const begin = known[at - 1];
+    if (begin.item === undefined || ownBegins.includes(begin.type)) {
+      return Math.max(0, Date.parse(known[at].at) - Date.parse(begin.at));
+    }
+  }
+  return undefined;
 }

@@ -85,6 +85,7 @@ export class AlertKeeper {
 
   controller(): Controller {
     const { clock, membership } = this.#context;
+    const hasReceivers = () => this.#receivers.length > 0;
     const settledMs = clock.monotonicMs() + settlesMs;
     return {
       name: "alerts",
@@ -92,9 +93,11 @@ export class AlertKeeper {
       queue: this.#queue,
       triggers: [
         onStart,
-        () => membership.onChange(() => this.#receivers.length > 0 && this.#requestCheck()),
+        () => membership.onChange(() => hasReceivers() && this.#requestCheck()),
       ],
-      retryDelay: { ms: lookEveryMs },
+      get retryDelay() {
+        return hasReceivers() ? { ms: lookEveryMs } : { beats: rarelyBeats };
+      },
       runsWhileIsolated: true,
       reconcile: async () => {
         const beganMs = clock.monotonicMs();

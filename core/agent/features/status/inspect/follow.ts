@@ -20,7 +20,6 @@ import { unkeptVolumes } from "../../../services/state/unkept_volumes.ts";
 import { waitingForOthers } from "../../../services/state/waiting.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { newsElsewhere, seenElsewhere } from "./news_elsewhere.ts";
-import { describeWaits } from "./wait_progress.ts";
 
 /** How often the state is read for what other hosts did; this host's own doing is told at once. */
 const readEveryMs = 2_000;
@@ -219,4 +218,32 @@ function isTakenBack(state: ServiceState, instance: Instance): boolean {
 
 function isSame(a: ServiceRef, b: ServiceRef): boolean {
   return a.namespace === b.namespace && a.service === b.service;
+}
+
+type WaitProgress = Pick<Progress, "item" | "message">;
+
+/**
+ * Returns why a change is not complete: at most one instance that waits for others, then at most one instance that is not ready. The
+ * cause comes last, because a terminal and the timeout error show only the last message.
+ */
+function describeWaits(state: ServiceState): WaitProgress[] {
+  const reported = state.instances.flatMap((instance) => {
+    const seen = observedHere(state, instance);
+    return seen ? [{ instance, seen, phase: phaseOf(state, instance) }] : [];
+  });
+  const held = reported.find(({ seen, phase }) => seen.outdated !== undefined && phase === "ready");
+  const unready = ["starting", "degraded", "pending"].flatMap((wanted) =>
+    reported.filter(({ instance, seen, phase }) =>
+      instance.want === "running" && phase === wanted && seen.why !== undefined &&
+      seen.busy === undefined // A running step reports its own progress.
+    )
+  ).at(0);
+  return [
+    ...held ? [progressOf(held.instance, "is not changed yet", held.seen.outdated!)] : [],
+    ...unready ? [progressOf(unready.instance, `is ${unready.phase}`, unready.seen.why!)] : [],
+  ];
+}
+
+function progressOf({ id, host }: Instance, status: string, reason: string): WaitProgress {
+  return { item: id, message: `${id} on host "${host}" ${status}: ${reason.split("\n")[0]}` };
 }

@@ -1,14 +1,22 @@
-import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  type JsonObject,
+  type Problem,
+  problem,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { askOwned } from "../../../runtime/members/owned_there.ts";
 import type { OwnedWanted } from "../../../runtime/members/peers.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { checkFilters } from "../../../services/items/run_time_filters.ts";
 import { viewInstances, viewService } from "../../../services/state/make_views.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
+import { evaluateAll } from "../../../services/state/values.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
+import { wire } from "../../../services/state/wiring.ts";
 import { readConnections } from "./connections_elsewhere.ts";
-import { evaluateOutputs } from "./outputs.ts";
 import type { ServiceDetail } from "./views.ts";
 
 /** Returns all that is known of one service. */
@@ -59,4 +67,30 @@ async function outputsOf(context: EngineContext, state: ServiceState) {
   const snapshot = await currentSnapshot(context, state);
   const { outputs, waiting, problems } = evaluateOutputs(snapshot, state);
   return { outputs, waiting, problems: [...problems, ...checkFilters(snapshot, state)] };
+}
+
+/** Returns a service's outputs as far as they are known; those that never will be are problems. */
+function evaluateOutputs(
+  snapshot: ServiceSnapshot,
+  state: ServiceState,
+): {
+  readonly outputs: JsonObject;
+  /** What those without a value yet wait for, by name. */
+  readonly waiting: Readonly<Record<string, string>>;
+  readonly problems: readonly Problem[];
+} {
+  const { clout, instances, attributes, elsewhere } = snapshot;
+  const wiring = wire(clout, instances);
+  const place = { clout, wiring, instances, attributes, elsewhere, artifactPath: () => undefined };
+  const known = evaluateAll(clout.service.outputs, (value) => snapshot.evaluate(value, place));
+  const problems = [...known.problems].map(([name, why]) =>
+    problem("AGENT_VALUE_WRONG", {
+      severity: "warning",
+      what: `Cannot evaluate output "${name}"`,
+      where: { subject: state.ref.service },
+      why,
+      fix: "Correct the template, then deploy again",
+    })
+  );
+  return { outputs: known.json, waiting: Object.fromEntries(known.waits), problems };
 }

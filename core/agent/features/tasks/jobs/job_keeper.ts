@@ -16,10 +16,11 @@ import {
 } from "./note_runs.ts";
 import { readJobs, runsOf } from "./read_jobs.ts";
 import { readJournal, readSeenRun, runsCommand, type SeenRun } from "./seen_runs.ts";
-import { withoutFuture } from "./set_clock.ts";
 import { type AskedJob, strikeRequests } from "./strike_requests.ts";
 import { type JobState, tellJob } from "./tell_job.ts";
 
+/** What another host has run is not in the future because its clock is ahead a little. */
+const aheadMsMax = 30_000;
 /** How soon it is looked again for the end of a run that nobody has told yet: the journal is a moment late. */
 const doubtMs = 500;
 
@@ -306,4 +307,13 @@ function foundJob(
   const schedule = scheduleOf(vertex);
   if (vertex === undefined || schedule === undefined) return undefined;
   return { item, schedule, version: jobVersion(vertex, (file) => artifact(file)?.digest) };
+}
+
+/**
+ * Returns what is known of a job, where a part of that is in the future: the clock was set back since. What is due from now on
+ * counts, also where the clock has shown that time before: a timer of systemd takes it so, too.
+ */
+function withoutFuture(job: JobSpec, nowMs: number): JobSpec {
+  const past = (time: string) => Date.parse(time) > nowMs + aheadMsMax ? timeText(nowMs) : time;
+  return { ...job, at: past(job.at), ...(job.since !== undefined && { since: past(job.since) }) };
 }

@@ -7,7 +7,7 @@ import {
 } from "../../../../base/mod.ts";
 import { hasOperations, type RunStep, tasksOf } from "../../../../plan/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
-import { changeDocument, isConflict, type RunSpec } from "../../../../store/mod.ts";
+import { changeDocument, isConflict, type RunSpec, type Store } from "../../../../store/mod.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { type Asking, knownAsker, type Progress } from "../../../runtime/context/progress.ts";
@@ -20,12 +20,13 @@ import {
 import { followRun } from "./follow_run.ts";
 import { makeSteps } from "./make_run.ts";
 import type { RunChange, RunRequest, RunView } from "./requests.ts";
-import { hostNames, refuseOlder } from "./run_hosts.ts";
 import { type RunNotes, runNotes } from "./run_notes.ts";
 import { readRun, RunState } from "./run_state.ts";
 import { snapshotWithLeft } from "./task_runner.ts";
 import { tellRuns } from "./tell_runs.ts";
 
+/** How many hosts are read at the same time. */
+const hostsAtOnceMax = 16;
 const idBytes = 4;
 
 /** How many documents are read at the same time. */
@@ -193,4 +194,36 @@ export class RunDesk {
   async #hostsOf(names: readonly string[] = []): Promise<string[]> {
     return await Promise.all(names.map((each) => findHost(this.#context.store, each)));
   }
+}
+
+/** Refuses a run that would wait for a host whose agent does not know what a run is. */
+async function refuseOlder(
+  store: Pick<Store, "host">,
+  steps: readonly RunStep[],
+  forgotten: readonly string[],
+): Promise<void> {
+  const hosts = new Set(tasksOf(steps).map(({ host }) => host)).difference(new Set(forgotten));
+  for (const host of hosts) {
+    const spec = await store.host(host).read();
+    if (spec === undefined || spec.runs) continue;
+    fail("AGENT_HOST_OLDER", {
+      what: `Cannot run anything on host "${spec.name}" yet`,
+      where: { host: spec.name },
+      why: `Its agent has version ${spec.version}`,
+      fix: "Upgrade it: run the new executable there, with: khutulun install",
+    });
+  }
+}
+
+/** Returns how people name hosts. */
+async function hostNames(
+  store: Pick<Store, "host" | "hosts">,
+): Promise<(host: string) => string> {
+  const names = new Map(
+    await mapAtOnce(await store.hosts(), hostsAtOnceMax, async (id) => {
+      const spec = await store.host(id).read().catch(() => undefined);
+      return [id, spec?.name ?? id] as const;
+    }),
+  );
+  return (host) => names.get(host) ?? host;
 }
