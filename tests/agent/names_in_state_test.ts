@@ -58,6 +58,7 @@ Deno.test("an agent answers names of its services and hosts, and others than the
   const { transports, ask, isListening } = asking();
   host.surroundings = { transports: () => transports };
   const { agent, stop } = await host.start();
+  await host.clock.advance(0); // The DNS controller opens the port in the background.
   const found = async (name: string, type?: number) => {
     const { code, answers } = readReply(await host.clock.run(ask(name, type)));
     return code === 0 ? answers.map((each) => each.split(" ").slice(2).join(" ")) : code;
