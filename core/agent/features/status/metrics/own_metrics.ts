@@ -160,8 +160,10 @@ function controllerMetrics({ controllerRuns, controllerFailures }: Tallies): Met
     name: "khutulun_controller_runs",
     help: "Runs of the agent's background controllers",
   }, controllerRuns);
-  const failed = controllerFailures.names().map((name) => [name, controllerFailures.of(name)]);
-  if (failed.length === 0) return [runs];
+  const failed = [...controllerFailures.names(), "other"].map((
+    name,
+  ) => [name, controllerFailures.of(name)]);
+
   const help = "Runs of background controllers that failed";
   return [
     runs,
