@@ -25,7 +25,7 @@ service_template:
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
 
-    # A process that visits a container.
+    # A process that connects to a container.
     caller:
       type: Process
       properties:
@@ -57,7 +57,7 @@ service_template:
       requirements:
         - port: page
 
-    # A container that visits a process.
+    # A container that connects to a process.
     visitor:
       type: Container
       properties:
@@ -71,7 +71,7 @@ service_template:
     data:
       type: Directory
 
-    # Its image fills the directory, and writes there as a user of its own.
+    # The image initialises the directory, and writes to it as a non-root user.
     writer:
       type: Container
       properties:

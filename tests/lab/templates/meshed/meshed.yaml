@@ -46,7 +46,7 @@ service_template:
         files: { /etc/list: list }
         reload_signal: USR1
         mesh: true
-        # The host's curl, with all that it needs.
+        # The host's curl, with its libraries.
         podman_arguments:
           - --volume=/usr:/usr:ro
           - --volume=/usr/lib:/lib:ro

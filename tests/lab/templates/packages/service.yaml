@@ -5,10 +5,10 @@ imports:
 
 service_template:
   node_templates:
-    # From where the host gets its own packages.
+    # Installed from the host's package sources.
     clock: { type: Package, properties: { names: { debian: lab-clock } } }
 
-    # There on each Debian.
+    # Preinstalled on every Debian host.
     editor: { type: Package, properties: { names: { debian: sed } } }
 
     app:

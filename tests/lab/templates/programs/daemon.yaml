@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    # It puts itself into the background.
+    # The program forks into the background.
     web:
       type: Process
       properties:

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    # What it needs is never there.
+    # The program always fails, because its prerequisite never exists.
     web:
       type: Process
       properties:

@@ -9,7 +9,7 @@ service_template:
       type: Port
       properties: { port: 80 }
 
-    # It is nobody's, and listens on a port that is root's.
+    # The program runs as user "nobody" and listens on a privileged port.
     web:
       type: Process
       properties:

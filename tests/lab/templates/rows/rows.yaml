@@ -42,7 +42,7 @@ service_template:
         type: Redundancy
         targets: [db]
         properties: { min: 1, max: 1 }
-    # The client is on h1, which never loses its power.
+    # The client runs on h1, which never loses power.
     - away:
         type: Placement
         targets: [db]

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes a user, and takes its time where somebody wants that.
+# Creates a user. A scenario can slow the script down with /root/slow.
 set -e
 echo "began" >>/var/log/lab-backup
 [ ! -e /root/slow ] || sleep 10

@@ -1,2 +1,2 @@
-# Notes which operation ran, in this order, with what it was told. It says nothing of what runs it, as many such scripts.
+# Logs each operation with its inputs, in order. Like many such scripts, this one has no shebang line.
 [[ -n $NOTE ]] && echo "$NOTE" >>/var/log/simple

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Writes a heartbeat that names the host and the process; whoever counts them sees how many serve.
+# Writes a heartbeat file named after the host and the process, so that a scenario can count the serving replicas.
 for old in "$BEATS/$(hostname)".*; do
   kill -0 "${old##*.}" 2>/dev/null || rm -f "$old"
 done

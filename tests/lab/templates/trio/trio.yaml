@@ -39,7 +39,7 @@ service_template:
         type: HealthCheck
         targets: [web]
         properties:
-          # What a process before it wrote last does not count.
+          # Ignore the last heartbeat of a previous process.
           command:
             - sh
             - -c

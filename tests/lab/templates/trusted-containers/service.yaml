@@ -18,7 +18,7 @@ service_template:
         command: [/usr/bin/python3, /server.py]
         files: { /server.py: program }
         reload_signal: HUP
-        # The host's programs, with all that they need.
+        # The host's programs, with their libraries.
         podman_arguments:
           - --volume=/usr:/usr:ro
           - --volume=/usr/lib:/lib:ro

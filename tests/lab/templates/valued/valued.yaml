@@ -14,7 +14,7 @@ service_template:
           - sh
           - -c
           - |
-              # The shell says it itself: of one that has ended at once, the journal may not know whose unit it was in.
+              # The shell prints the line itself, because journald may not attribute the output of a short-lived child to the unit.
               echo "$(printf %s "$PASSWORD" | sha256sum)"
               exec sleep 100000
         secret_values:

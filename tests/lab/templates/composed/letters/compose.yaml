@@ -1,4 +1,4 @@
-# A document archive: a server, what it asks, a database, and a converter.
+# A document archive: a web server, its backing service, a database and a converter.
 services:
   broker:
     image: localhost/web:one
