@@ -9,7 +9,7 @@ import { whyNoLab } from "./machine.ts";
 import { ensureRoot } from "./root.ts";
 import { stageCheckout } from "./stage.ts";
 
-/** What is measured on one host where no filter is given: what depends on who runs the units. */
+/** The default filters: the benchmarks whose results depend on systemd running the units. */
 const filtersUsual = ["cli:", "deploy:", "idle agent"];
 
 const about =
@@ -17,8 +17,8 @@ const about =
 first are those that depend on who runs the units.`;
 
 /**
- * Measures on one host of the lab what a checkout measures, with the checkout's own program; then the rows that three hosts
- * are booted for. It prints one table of all, and ends the process.
+ * Runs this checkout's benchmarks inside one lab host, then the benchmarks that need three hosts. Prints one combined
+ * table and exits the process.
  */
 export async function benchInLab(args: readonly string[]): Promise<never> {
   const { wishes, modules } = await readWishes({ task: "deno task lab --bench", about }, args);
@@ -28,12 +28,12 @@ export async function benchInLab(args: readonly string[]): Promise<never> {
   const run = new BenchRun(wishes);
   run.watch();
   if (ofOne.length > 0) run.add(await measureOnHost(ofOne, { ...wishes, filters }));
-  // Whoever asks the lab for them need not ask by name.
+  // With `lab --bench`, the cluster benchmarks run without being named in a filter.
   await run.measure({ rows: rows.map((row) => ({ ...row, askedBy: undefined })), close });
   return await run.end();
 }
 
-/** Where that cannot be, each row says why. */
+/** If the benchmarks cannot run on a host, each result carries the reason. */
 async function measureOnHost(
   wanted: readonly BenchRow[],
   wishes: BenchWishes,

@@ -3,7 +3,7 @@ import { labCache } from "./laboratory.ts";
 import { aptSources, suites } from "./machine.ts";
 import { ensureFolder, lockRoots, tied } from "./root.ts";
 
-/** What a scenario needs whose guests boot as cloud images do: by BIOS or UEFI, with cloud-init. */
+/** The `needs:` entry of scenarios whose guests boot a cloud image, by BIOS or UEFI, with cloud-init. */
 export const cloudImageNeed = "cloud-image";
 
 const debian = "13";
@@ -14,7 +14,7 @@ const packages = [
   ...["grub-pc-bin", "grub-efi-amd64-bin", "grub-common", "mtools", "fdisk"],
 ];
 
-/** Makes, in the new root, the first 8 MiB of the disk: GRUB for both kinds of firmware, and the table of partitions. */
+/** Runs in the new root, and builds the first 8 MiB of the disk: GRUB for BIOS and UEFI, and the partition table. */
 const arrange = `
 set -eu
 systemctl --quiet enable systemd-networkd.service

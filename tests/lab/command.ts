@@ -1,4 +1,4 @@
-/** How a command of the lab ended. `exit` is absent where it passed its deadline. */
+/** The result of a command. `exit` is absent if the command timed out. */
 export interface Ended {
   readonly exit?: number;
   readonly stdout: string;
@@ -6,17 +6,16 @@ export interface Ended {
 }
 
 export interface RunOptions {
-  /** Passed, the command is killed; a minute unless told. */
+  /** The command is killed after this time. Default: one minute. */
   readonly timeoutMs?: number;
   readonly stdin?: string;
   readonly env?: Readonly<Record<string, string>>;
 }
 
 /**
- * Runs a command to its end or its deadline, whichever is first.
+ * Runs a command until it exits or times out.
  *
- * Past the deadline nothing more is awaited, not even the ends of its streams: in a paused host a grandchild may hold
- * them for ever.
+ * After a timeout the output streams are not awaited, because a grandchild in a paused host may keep them open forever.
  */
 export async function run(argv: readonly string[], options: RunOptions = {}): Promise<Ended> {
   const { timeoutMs = 60_000, stdin, env } = options;
@@ -45,7 +44,7 @@ export async function run(argv: readonly string[], options: RunOptions = {}): Pr
   return { exit: status?.code, stdout: stdout.text(), stderr: stderr.text() };
 }
 
-/** Runs a command that has to succeed; throws with its words where it does not. Returns what it printed. */
+/** Runs a command and returns its stdout. If the command fails, throws an error that includes its output. */
 export async function must(argv: readonly string[], options?: RunOptions): Promise<string> {
   const { exit, stdout, stderr } = await run(argv, options);
   if (exit === 0) return stdout;
@@ -72,7 +71,7 @@ function collect(stream: ReadableStream<Uint8Array>) {
   return { done, text: () => text, stop: () => reader.cancel().catch(() => {}) };
 }
 
-/** Starts a process in a session of its own, so that a Ctrl-C at the terminal does not reach it, and lets it be. */
+/** Starts a detached process in its own session, so that Ctrl-C at the terminal does not reach it. */
 export function startApart(argv: readonly string[], env?: Readonly<Record<string, string>>): void {
   new Deno.Command("setsid", {
     args: [...argv],

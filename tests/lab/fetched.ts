@@ -1,13 +1,16 @@
 import { must, run } from "./command.ts";
 import { labCache } from "./laboratory.ts";
 
-/** A package of conda-forge, and the file or folder of it that hosts get. */
+/** A conda-forge package, and the file or folder in the package that is copied to the hosts. */
 interface Fetched {
   readonly wanted: string;
   readonly path: string;
 }
 
-/** What scenarios need and Debian lacks, by its name in `/mnt/lab`. Terraform after 1.5 has another licence. */
+/**
+ * Programs that scenarios need and Debian lacks, by their name in `/mnt/lab`. Terraform is pinned because its licence
+ * changed after 1.5.
+ */
 const fetched: Readonly<Record<string, Fetched>> = {
   tofu: { wanted: "opentofu=1.11.5", path: "bin/tofu" },
   terraform: { wanted: "terraform=1.5.7", path: "bin/terraform" },
@@ -40,7 +43,7 @@ function keptAt(need: string): string {
   return `${labCache}/${fetched[need].wanted.replace("=", "-")}`;
 }
 
-/** The machine's own OpenTofu will do too. */
+/** Returns the path of a cached download. For OpenTofu, falls back to the program on the machine's `PATH`. */
 async function find(need: string): Promise<string | undefined> {
   const path = `${keptAt(need)}/${fetched[need].path}`;
   if (await Deno.stat(path).catch(() => undefined)) return path;

@@ -3,16 +3,19 @@ import { boot, type Ground, LabHost, loginEnvironment } from "./lab_host.ts";
 import { cgroupRootV1 } from "./machine.ts";
 import { killGroup, removeGroup } from "./reap.ts";
 
-/** What a host may do to the machine it is on is bounded: its clock and its modules are everybody's. */
+/** Capabilities dropped in hosts, because the clock and the kernel modules are shared with the machine. */
 const boundingSet = "-sys_time,-sys_module";
 
-/** Devices that hosts use: file systems in programs, and networks of containers that a user runs. */
+/** Devices that hosts need: FUSE, and TUN for the networks of rootless containers. */
 const devices = [
   { name: "fuse", path: "/dev/fuse", minor: 229 },
   { name: "tun", path: "/dev/net/tun", minor: 200 },
 ];
 
-/** Folders that lie on the host's disk itself: overlayfs, which podman uses for images, refuses one of its own kind below it. */
+/**
+ * Folders that are bind-mounted from the host's disk, because podman's overlayfs cannot be stacked on the host's
+ * overlayfs.
+ */
 const ownFolders = ["/home", "/var/lib/containers", "/var/lib/khutulun"];
 
 /** Creates the hosts `h1` to `h<count>`, adds them to `hosts` so that the caller can remove them after a failure, and boots them. */
@@ -37,15 +40,15 @@ export class Host extends LabHost {
     ]);
   }
 
-  /** The host's files, as the machine sees them. */
+  /** The path of the host's root directory on the machine. */
   get root(): string {
     return `${this.folder}/root`;
   }
 
   /**
-   * Files of a host lie on a disk of its own, so that it can be filled; 5 % reserved for root would hide that it is
-   * full. A machine id that is there already keeps systemd from taking the boot for the first, on which it enables
-   * every unit that has a preset.
+   * Gives the host its own disk, so that a scenario can fill it. No blocks are reserved for root, which would hide a
+   * full disk. The machine id is written in advance, because systemd would otherwise treat the boot as a first boot and
+   * enable every unit that has a preset.
    */
   async #makeDisk(size: string): Promise<void> {
     const [folder, disk] = [this.folder, `${this.folder}/disk`];
@@ -86,13 +89,14 @@ export class Host extends LabHost {
   override async start(): Promise<void> {
     const groups = [this.group];
     if (cgroupRootV1) groups.push(`${cgroupRootV1}/${this.unique}`);
-    // Made anew after a power loss: in groups that were killed, what systemd 257 starts is killed at its birth.
+    // Recreate the control groups after a power loss: with systemd 257, a process started in a killed group dies
+    // immediately.
     for (const group of groups) {
       await removeGroup(group);
       await Deno.mkdir(group, { recursive: true });
     }
-    // The shell enters the host's control groups before it becomes the container manager, so that killing or freezing
-    // the group reaches all of the host.
+    // The shell joins the host's control groups before it executes systemd-nspawn, so that killing or freezing the
+    // group affects the whole host.
     const enter = groups.map((group) => `echo $$ > ${group}/cgroup.procs`).join(" && ");
     const console = this.consolePath;
     startApart(
@@ -114,26 +118,26 @@ export class Host extends LabHost {
       `--bind=${this.ground.shared}:/mnt/lab`,
       ...devices.map(({ name, path }) => `--bind=${this.folder}/${name}:${path}`),
       ...["--capability=all", "--drop-capability=CAP_SYS_TIME,CAP_SYS_MODULE"],
-      // What starts containers: each has a keyring of its own, and a filter of devices.
+      // Container runtimes need these system calls for per-container keyrings and device filters.
       "--system-call-filter=add_key keyctl bpf",
     ];
   }
 
-  /** Returns where the machine finds a file of the running host, also one that is in the host's memory alone. */
+  /** Returns the machine's path to a file in the running host, including files on the host's in-memory file systems. */
   async seen(path: string): Promise<string> {
     const init = await this.#init();
     if (!init) throw new Error(`Host ${this.name} is not running`);
     return `/proc/${init}/root${path}`;
   }
 
-  /** Returns the control group of a system service, as the machine sees it: there while the host's systemd runs the unit. */
+  /** Returns the machine's path to the control group of a system service. The group exists while the unit runs. */
   unitGroup(unit: string): string {
     return `${this.group}/payload/system.slice/${unit}`;
   }
 
   /**
-   * Returns the system services that have a process now and whose name begins so, by their control groups: nobody in the
-   * host is asked.
+   * Returns the system services that start with `prefix` and have a process. Reads only control groups, so that no
+   * command runs in the host.
    */
   async unitsAtWork(prefix: string): Promise<string[]> {
     const units: string[] = [];
@@ -150,7 +154,7 @@ export class Host extends LabHost {
     return await this.#init() !== undefined;
   }
 
-  /** Returns the pid, on the machine, of the host's systemd. */
+  /** Returns the pid of the host's systemd in the machine's pid namespace. */
   async #init(): Promise<string | undefined> {
     const path = `${this.group}/payload/init.scope/cgroup.procs`;
     return (await Deno.readTextFile(path).catch(() => "")).split("\n")[0] || undefined;
@@ -168,18 +172,21 @@ export class Host extends LabHost {
     ];
   }
 
-  /** Puts a file of the machine into the host. */
+  /** Copies a file from the machine into the host. */
   async copyIn(from: string, to: string, mode = "0755"): Promise<void> {
     await must(["install", "-D", "-m", mode, from, `${this.root}${to}`]);
   }
 
-  /** Power loss. Its network stays, so peers see closed connections: `cut()` first for a silent loss. */
+  /**
+   * Simulates a power loss. The network link stays up, so peers see closed connections; call `cut()` first for a silent
+   * loss.
+   */
   override async kill(): Promise<void> {
     await killGroup(this.group);
     await this.#clearNetwork();
   }
 
-  /** Removes what the host has set up in its network, which is gone when a machine loses its power: bridges, tunnels, and rules of a firewall. */
+  /** Removes the network state that a real power loss would erase: bridges, tunnels and firewall rules. */
   async #clearNetwork(): Promise<void> {
     for (const type of ["vxlan", "bridge"]) {
       const links = ["ip", "-n", this.unique, "-brief", "link", "show", "type", type];

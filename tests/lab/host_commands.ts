@@ -53,7 +53,7 @@ export async function bootCommand(args: readonly string[]): Promise<void> {
   await exitIfNoLab();
   const laboratory = await openLaboratory(labCache);
   console.log(`lab ${laboratory.number}: in "${laboratory.folder}"`);
-  // Only the needs that this checkout provides: the others take minutes, or need more tools.
+  // Stage only the files that this checkout provides. The others take minutes to build, or need more tools.
   const needs = (await allScenarios()).filter(({ release }) => release === undefined)
     .flatMap(needsOf).filter((need) => !isFetched(need) && need !== cloudImageNeed);
   const { debian = defaultDebian, with: names = "" } = values;

@@ -4,7 +4,7 @@ import { addressOf, type Laboratory } from "./laboratory.ts";
 import { cgroupRoot } from "./machine.ts";
 import { reap } from "./reap.ts";
 
-/** A run of the lab, and the read-only root file system of its hosts (`ensureRoot()`). */
+/** The lab that a host belongs to, and the host's read-only root file system (`ensureRoot()`). */
 export type Ground = Omit<Laboratory, "lock"> & { readonly root: string };
 
 export const bootMsMax = 180_000;
@@ -57,7 +57,7 @@ export abstract class LabHost {
 
   /** Runs a command as a user in the host, inside the user's own systemd manager. */
   async execAs(user: string, argv: readonly string[], timeoutMs = 60_000): Promise<Ended> {
-    // The manager substitutes "${NAME}" in the words of a unit's command.
+    // Escape "$", because systemd substitutes "${NAME}" in a unit's arguments.
     const words = argv.map((word) => word.replaceAll("$", "$$$$"));
     return await this.exec([
       ...["systemd-run", "--user", `--machine=${user}@.host`, "--quiet", "--collect"],
@@ -65,7 +65,7 @@ export abstract class LabHost {
     ], timeoutMs);
   }
 
-  /** Shuts down in order and boots again. */
+  /** Shuts the host down cleanly and boots it again. */
   async reboot(): Promise<void> {
     await this.exec(["systemctl", "poweroff"]);
     await this.revive(bootMsMax);
@@ -88,7 +88,7 @@ export abstract class LabHost {
     await Deno.writeTextFile(`${this.group}/cgroup.freeze`, "0");
   }
 
-  /** Pulls the network cable. */
+  /** Disconnects the host from the network. */
   async cut(): Promise<void> {
     await must(["ip", "link", "set", this.unique, "down"]);
   }

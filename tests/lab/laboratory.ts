@@ -4,27 +4,28 @@ import { reap } from "./reap.ts";
 
 const laboratoriesMax = 10;
 
-/** Where runs of the lab, and the hosts' root file system, are kept. */
+/** The cache directory for lab runs and for the hosts' root file systems. */
 export const labCache = Deno.env.get("KHUTULUN_LAB_CACHE") ?? "/var/cache/khutulun-lab";
 
 /**
- * One run of the lab on this machine: a number, a folder and a network of its own, so that several runs do not meet.
+ * One lab run on this machine. Each run has its own number, folder and network, so that concurrent runs do not
+ * interfere.
  *
- * Whoever holds the lock of the folder owns it. The lock goes with the process, however it ends; then a watchdog, or
- * the next run, takes away what was left.
+ * The process that holds the lock owns the run. If that process dies, the lock is released, and the watchdog or the
+ * next run removes the leftovers.
  */
 export interface Laboratory {
   readonly number: number;
-  /** `…/runs/3`: all of this run is below it. */
+  /** The folder with all files of this run, such as `…/runs/3`. */
   readonly folder: string;
-  /** `khlab3`: begins the name of everything outside the folder (links, namespaces, control groups). */
+  /** The name prefix of the run's links, namespaces and control groups, such as `khlab3`. */
   readonly prefix: string;
   /** A folder that every host sees as `/mnt/lab`. */
   readonly shared: string;
   readonly lock: Deno.FsFile;
 }
 
-/** Takes a free number, cleaning up after whoever had it, and makes the network of the run. */
+/** Locks a free lab number, removes the leftovers of its previous owner, and creates the run's network. */
 export async function openLaboratory(cache: string): Promise<Laboratory> {
   const runs = `${cache}/runs`;
   await Deno.mkdir(runs, { recursive: true });
@@ -37,7 +38,7 @@ export async function openLaboratory(cache: string): Promise<Laboratory> {
       continue;
     }
     const prefix = prefixOf(number);
-    // Nothing of ours is there, but a network is: a run that keeps its files elsewhere has the number.
+    // A bridge without a folder means that a run with another cache directory uses this number.
     if (!await exists(folder) && await exists(`/sys/class/net/${prefix}`)) {
       lock.close();
       continue;
@@ -53,7 +54,7 @@ export async function openLaboratory(cache: string): Promise<Laboratory> {
   );
 }
 
-/** Takes everything of a run away, and lets its number go. Returns what could not be taken away. */
+/** Removes all resources of a run and releases its number. Returns the resources that could not be removed. */
 export async function closeLaboratory(laboratory: Laboratory): Promise<string[]> {
   const left = await reap(laboratory.folder, laboratory.prefix);
   laboratory.lock.close();
@@ -73,7 +74,9 @@ The hosts are still running. Each has ${shared} mounted at /mnt/lab.
   deno task lab --remove ${number}`;
 }
 
-/** Takes away the runs that were kept, and those that nobody owns: all, or those of `wanted`. Returns their numbers. */
+/**
+ * Removes kept and abandoned runs, limited to `wanted` unless that is empty. Returns the numbers of the removed runs.
+ */
 export async function removeKept(cache: string, wanted: readonly number[]): Promise<number[]> {
   const removed: number[] = [];
   for (let number = 0; number < laboratoriesMax; number++) {
@@ -89,12 +92,14 @@ export async function removeKept(cache: string, wanted: readonly number[]): Prom
   return removed;
 }
 
-/** Begins the names of what a run has outside its folder; links may have 15 bytes in all. */
+/**
+ * Returns the name prefix of a run's kernel objects. The prefix is short because link names are limited to 15 bytes.
+ */
 export function prefixOf(number: number): string {
   return `khlab${number}`;
 }
 
-/** Returns the address of a host, by its number in its run. */
+/** Returns the IP address of a host, given the number of its run and its own number. */
 export function addressOf(number: number, host: number): string {
   return `10.99.${70 + number}.${10 + host}`;
 }

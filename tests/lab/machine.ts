@@ -1,6 +1,6 @@
 import { run } from "./command.ts";
 
-/** Commands that the lab calls, with the Debian package that has each. */
+/** The commands that the lab needs, each with the Debian package that provides it. */
 const commands: Readonly<Record<string, string>> = {
   "systemd-nspawn": "systemd-container",
   "mmdebstrap": "mmdebstrap",
@@ -12,26 +12,26 @@ const commands: Readonly<Record<string, string>> = {
   "setpriv": "util-linux",
 };
 
-/** Bits of the effective capabilities that hosts cannot be made without. */
+/** The capabilities needed to create hosts, with their bit positions in `CapEff`. */
 const capabilities = { CAP_NET_ADMIN: 12n, CAP_SYS_ADMIN: 21n, CAP_MKNOD: 27n };
 
-/** Where the tree of control groups (version 2) is mounted; beside version 1 on a hybrid machine. */
+/** The mount point of the cgroup v2 hierarchy, which is a subdirectory on a hybrid machine. */
 export const cgroupRoot = isDirectory("/sys/fs/cgroup/unified")
   ? "/sys/fs/cgroup/unified"
   : "/sys/fs/cgroup";
 
-/** The named version 1 tree of a hybrid machine, which systemd in a host must have to itself too. */
+/** The named cgroup v1 hierarchy of a hybrid machine. Each host's systemd needs its own group there too. */
 export const cgroupRootV1 = cgroupRoot === "/sys/fs/cgroup/unified" &&
     isDirectory("/sys/fs/cgroup/systemd")
   ? "/sys/fs/cgroup/systemd"
   : undefined;
 
-/** Versions of Debian that hosts are made of, each with the name that its packages are kept under. */
+/** The Debian versions that hosts can run, with their suite names. */
 export const suites = { "12": "bookworm", "13": "trixie" } as const;
 
 export type Debian = keyof typeof suites;
 
-/** Oldest first. */
+/** The supported Debian versions, oldest first. */
 export const debians = Object.keys(suites) as readonly Debian[];
 
 /** The newest version, because every scenario supports it. */
@@ -40,8 +40,8 @@ export const defaultDebian: Debian = "13";
 const aptSourceFiles = ["/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list"];
 
 /**
- * Returns sources of a version of Debian, one-line entries or paragraphs: mmdebstrap reads either. They are the machine's
- * own, which may be of another version: a mirror has them all.
+ * Returns the machine's APT sources, rewritten for the given Debian version, because a mirror carries all versions. The
+ * result is in one-line or deb822 format; mmdebstrap reads both.
  */
 export async function aptSources(debian: Debian): Promise<string | undefined> {
   const known = new RegExp(`\\b(${Object.values(suites).join("|")})\\b`, "g");
@@ -52,7 +52,7 @@ export async function aptSources(debian: Debian): Promise<string | undefined> {
   return undefined;
 }
 
-/** Returns why hosts cannot be booted on this machine, or nothing where they can. */
+/** Returns the reason why this machine cannot boot hosts, or `undefined` if it can. */
 export async function whyNoLab(): Promise<string | undefined> {
   if (Deno.build.os !== "linux") return "the lab needs Linux";
   if (Deno.uid() !== 0) return "the lab needs root";
@@ -76,7 +76,7 @@ export async function whyNoLab(): Promise<string | undefined> {
   return await whyNoCgroup();
 }
 
-/** Returns why hosts cannot have network interfaces of a kind, or nothing where they can. */
+/** Returns the reason why hosts cannot create network interfaces of this type, or `undefined` if they can. */
 export async function whyNoInterface(kind: string): Promise<string | undefined> {
   const adding = ["ip", "link", "add", "type", kind, "id", "1", "dstport", "4789"];
   const { exit } = await run(["unshare", "--net", ...adding]);

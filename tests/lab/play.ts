@@ -6,20 +6,20 @@ import { isAsExpected, type LabEntry, type Mode, type TypedEntry } from "./trans
 const commandMsMax = 420_000;
 const pollMs = 200;
 
-/** A guard is stretched by this on a machine that does other things too. */
+/** `within` timeouts are multiplied by this factor, to allow for a busy machine. */
 const patience = 3;
 
-/** A line of a transcript that did not go as written. */
+/** Thrown if a transcript entry does not produce its expected result. */
 export class Mismatch extends Error {
   override readonly name = "Mismatch";
 }
 
-/** What the shell of a command prints around what the command prints. */
+/** Markers that the wrapping shell prints before and after a command's output. */
 const [began, ended] = ["=began=", "=ended="];
 const endPattern = new RegExp(`^([^]*)${ended} (\\d+)$`);
 const attemptsMax = 3;
 
-/** Typed first in every shell of alice in user mode: her systemd is the one that is meant. */
+/** Prepended to alice's commands in user mode, so that the systemd tools address her own manager. */
 const userPreamble = `
 systemctl() { command systemctl --user "$@"; }
 journalctl() { command journalctl --user "$@"; }
@@ -28,9 +28,9 @@ export -f systemctl journalctl systemd-run
 `;
 
 /**
- * Plays the entries of a transcript in order; throws a `Mismatch` at the first that does not go as written.
+ * Plays the entries of a transcript in order, and throws a `Mismatch` at the first unexpected result.
  *
- * `say` receives each command and its output. `signal` is checked before each command, which has its own time limit.
+ * `log` receives each command and its output. `signal` is checked before each command, which has its own time limit.
  */
 export async function play(
   scenario: Scenario,
@@ -91,8 +91,8 @@ async function playTyped(
 }
 
 /**
- * Types a command in a shell, which says itself that it began, and how the command ended: whoever starts the shell may
- * fail to, or lose sight of it, while a scenario has systemd reloaded or killed. What never began is begun again.
+ * Runs a command in a shell that prints a start marker and the exit code itself. While a scenario reloads or kills
+ * systemd, `systemd-run` may fail to start the shell or lose its exit code. A command that never started is retried.
  */
 async function typeIn(
   entry: TypedEntry,

@@ -13,7 +13,7 @@ export interface PlayOptions {
   readonly onLine?: (line: string) => void;
 }
 
-/** A scenario hangs if it exceeds its declared duration (`takes:`) by this much. */
+/** A scenario counts as hung if it exceeds its declared duration (`takes:`) by this much. */
 const hangTimeoutMs = 15 * 60_000;
 
 /** If `image` is given, the hosts boot their own kernels from that image. */

@@ -4,10 +4,10 @@ import { cgroupRoot, cgroupRootV1 } from "./machine.ts";
 const killMsMax = 10_000;
 
 /**
- * Takes away everything of a run: processes, mounts, loop devices, links, namespaces, control groups, files.
+ * Removes all resources of a run: processes, mounts, loop devices, links, namespaces, control groups and files.
  *
- * It looks for what is there instead of trusting what a run wrote down, so it serves both for a run that ends well and
- * for one that was killed at any moment. Returns what is still there afterwards: nothing, unless the kernel refuses.
+ * Inspects the machine instead of reading a record, so it also works for a run that was killed at any moment. Returns
+ * the resources that the kernel refused to remove.
  */
 export async function reap(folder: string, prefix: string): Promise<string[]> {
   for (const group of cgroupsOf(prefix, cgroupRoot)) await killGroup(group);
@@ -22,7 +22,7 @@ export async function reap(folder: string, prefix: string): Promise<string[]> {
   return await remains(folder, prefix);
 }
 
-/** Returns what is there of a run, a line each. */
+/** Returns one description for each remaining resource of a run. */
 export async function remains(folder: string, prefix: string): Promise<string[]> {
   return [
     ...(await mountsBelow(folder)).map((path) => `mount ${path}`),
@@ -46,12 +46,12 @@ export async function killGroup(group: string): Promise<void> {
   }
 }
 
-/** Removes a control group and all in it, where no process is left in them. */
+/** Removes a control group and its descendants, unless they still contain processes. */
 export async function removeGroup(group: string): Promise<void> {
   await run(["find", group, "-depth", "-type", "d", "-exec", "rmdir", "{}", ";"]);
 }
 
-/** The innermost come first; one that is busy for a moment longer is taken out of sight and goes by itself. */
+/** Unmounts everything below a folder, innermost first. A busy mount is detached lazily. */
 export async function unmountBelow(folder: string): Promise<void> {
   for (const path of await mountsBelow(folder)) {
     if ((await run(["umount", path])).exit !== 0) await run(["umount", "--lazy", path]);

@@ -4,8 +4,8 @@ import { formatTable } from "../../scripts/table.ts";
 import { idOf, type Result } from "./scenarios.ts";
 
 /**
- * Returns what a run of the lab says at its end: a table, how scenarios failed, and the counts. What was left behind counts as
- * one that failed.
+ * Returns the final report of a lab run: a result table, the failure details and the totals. Leftover resources count
+ * as one failure.
  */
 export function reportOf(
   results: readonly Result[],
@@ -36,7 +36,7 @@ export function reportOf(
   return { text, isFailed: failed > 0 };
 }
 
-/** Says again how a scenario failed, without the journals of its hosts. */
+/** Repeats a scenario's failure for the final report, without the journals of its hosts. */
 function failureOf({ scenario, outcome, detail }: Result): string[] {
   if (outcome !== "failed" || detail === undefined) return [];
   const [typed] = detail.split(/^--- /m);

@@ -11,7 +11,7 @@ const result = (name: string, outcome: Result["outcome"], detail?: string): Resu
   detail,
 });
 
-Deno.test("a report ends with how scenarios failed, without journals, and with the counts", () => {
+Deno.test("the report ends with the failure details, without journals, and the totals", () => {
   const typed = Array.from({ length: 30 }, (_, line) => `line ${line}`).join("\n");
   const detail = `${typed}\n--- end of the journal of h1\nnoise`;
   const { text, isFailed } = reportOf([
@@ -26,7 +26,7 @@ Deno.test("a report ends with how scenarios failed, without journals, and with t
   assert.doesNotMatch(text, /noise/);
 });
 
-Deno.test("a report counts what was left behind as one that failed", () => {
+Deno.test("the report counts leftover resources as one failure", () => {
   const { text, isFailed } = reportOf([result("a", "passed")], ["a process", "a directory"]);
   assert(isFailed);
   assert.match(text, /left behind: a directory\n\n1 passed, 1 failed, 0 skipped$/);

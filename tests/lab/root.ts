@@ -1,31 +1,34 @@
 import { must, run } from "./command.ts";
 import { aptSources, type Debian, suites } from "./machine.ts";
 
-/** What a bare Debian host has: systemd with its buses, and what a sysadmin looks with. Nothing of ours, and no network. */
+/**
+ * The packages of a bare Debian host: systemd, D-Bus and common diagnostic tools. Neither Khutulun nor network
+ * configuration is included.
+ */
 const packages = [
   ...["systemd", "systemd-sysv", "dbus", "dbus-user-session", "libpam-systemd", "polkitd"],
   ...["iproute2", "iputils-ping", "procps", "curl", "netcat-openbsd", "python3", "nftables"],
-  // A file system that can be frozen, as one of a server that hangs.
+  // A FUSE file system can be frozen, to imitate a hung file server.
   ...["fuse3", "bindfs"],
 ];
 
 /**
- * Runs a command so that it and all that it has started and mounted are gone when we are, however we end: in namespaces
- * of its own, the first process of which is killed with us.
+ * Command prefix that runs a command in its own mount and pid namespaces, with a parent-death signal. The command's
+ * processes and mounts therefore disappear with the lab, even after SIGKILL.
  */
 export const tied = [
   ...["setpriv", "--pdeathsig", "KILL"],
   ...["unshare", "--mount", "--pid", "--mount-proc", "--fork", "--kill-child=KILL"],
 ];
 
-/** Units that would wait for a network, a clock or a mirror that no host of the lab has. */
+/** Units that would wait for a network, time server or mirror, which lab hosts do not have. */
 const masked = [
   ...["systemd-networkd.service", "systemd-networkd-wait-online.service"],
   ...["systemd-timesyncd.service", "e2scrub_reap.service", "apt-daily.timer"],
   ...["apt-daily-upgrade.timer"],
 ];
 
-/** Made in the new root: a user who lingers, one who does not, and masks. */
+/** Runs in the new root: creates a user with linger and a user without, and masks units. */
 const arrange = `
 set -eu
 useradd -m -s /bin/bash -u 1000 -p '*' alice
@@ -36,18 +39,18 @@ rm -f /etc/resolv.conf; : > /etc/resolv.conf
 for unit in ${masked.join(" ")}; do ln -sf /dev/null /etc/systemd/system/$unit; done
 `;
 
-/** What else hosts have where they have a package, and what is then changed in their root file system. */
+/** The additional packages and the setup script that accompany a package in a scenario's `packages:` line. */
 interface Company {
   readonly packages: readonly string[];
-  /** Those that one version of Debian has besides. */
+  /** Further packages for one Debian version only. */
   readonly packagesOn?: Readonly<Partial<Record<Debian, readonly string[]>>>;
   readonly arrange: string;
 }
 
 /**
- * Podman with what it runs containers with, as root and as a user; busybox, which images are made from
- * (`tests/lab/files/image`); and a registry (`tests/lab/files/registry`), which each host may serve to all. Nobody else's
- * registry is asked for an image. What a kernel without limits for hosts lacks is not asked for either.
+ * Podman with its runtime for rootful and rootless containers, busybox to build images from (`tests/lab/files/image`),
+ * and a registry that any host can serve (`tests/lab/files/registry`). External registries are blocked. The pids limit
+ * is disabled because the hosts' control groups may not support it.
  */
 const podman: Company = {
   packages: [
@@ -81,8 +84,9 @@ END
 };
 
 /**
- * libvirt with QEMU, and the other kinds of machines. Guests are made of the host's own files (`tests/lab/files/guest`), and need
- * no initramfs of Debian's. A host of the lab can neither make namespaces with devices nor move what it starts to control groups.
+ * libvirt with QEMU, systemd-nspawn and distrobox. Guests are built from the host's own files (`tests/lab/files/guest`)
+ * and do not need Debian's initramfs. libvirt's namespaces and control groups are disabled because a lab host cannot
+ * create them.
  */
 const libvirt: Company = {
   packages: [
@@ -110,22 +114,21 @@ const companies: Readonly<Record<string, Company>> = {
   "libvirt-daemon-system": libvirt,
 };
 
-/** What nobody asked for in this time is removed. */
+/** A cached root file system or executable is removed after being unused for this long. */
 const unusedMsMax = 24 * 3_600_000;
 
 const installMsMax = 15 * 60_000;
 
-/** What the root file system of hosts is made of. */
 export interface RootWish {
   readonly debian: Debian;
-  /** Packages besides the usual ones. */
+  /** Packages in addition to the base packages. */
   readonly packages: readonly string[];
 }
 
 /**
- * Returns the root file system that hosts have below their own files, as overlayfs takes it (`FOLDER` or
- * `FOLDER:FOLDER`), and makes it where it is missing. Further packages are a layer over that of the usual ones. The name
- * of a folder has the digest of all that decides its content, so that a change of this file makes a new one.
+ * Returns the hosts' root file system as an overlayfs `lowerdir` (`FOLDER` or `FOLDER:FOLDER`), and builds it if it is
+ * not cached. Additional packages form a layer over the base packages. Each folder's name contains a digest of its
+ * recipe, so changing the recipe builds a new folder.
  */
 export async function ensureRoot(
   cache: string,
@@ -160,7 +163,7 @@ export async function ensureRoot(
   return `${layer}:${base}`;
 }
 
-/** Waits until no other run makes or removes a root file system of this version. */
+/** Takes the lock for building or removing root file systems of this Debian version. */
 export async function lockRoots(cache: string, debian: string): Promise<Disposable> {
   await Deno.mkdir(cache, { recursive: true });
   const file = await Deno.open(`${cache}/root-${debian}.lock`, { create: true, write: true });
@@ -168,7 +171,7 @@ export async function lockRoots(cache: string, debian: string): Promise<Disposab
   return file;
 }
 
-/** Returns the folder of a recipe, which is made where it is missing. */
+/** Returns the cache folder for a recipe, and builds the folder if it is missing. */
 export async function ensureFolder(
   cache: string,
   recipe: readonly unknown[],
@@ -185,7 +188,7 @@ export async function ensureFolder(
   return path;
 }
 
-/** Makes a root file system in a folder that is not there yet. */
+/** Builds a root file system at `path`, which must not exist. */
 async function makeRoot(path: string, debian: Debian): Promise<void> {
   await must([
     ...tied,
@@ -198,15 +201,15 @@ async function makeRoot(path: string, debian: Debian): Promise<void> {
 
 interface Layer {
   readonly debian: Debian;
-  /** The root file system below it. */
+  /** The root file system below this layer. */
   readonly base: string;
   readonly packages: readonly string[];
   readonly arrange: string;
 }
 
-/** Installs packages over a root file system, which stays as it is: `files` in the folder has what they add. */
+/** Installs packages into an overlay of `base`, which stays unchanged. The added files end up in `path/files`. */
 async function makeLayer(path: string, { debian, base, ...added }: Layer): Promise<void> {
-  // mmdebstrap makes the device nodes itself, and refuses those that are there.
+  // Empty /dev first, because mmdebstrap creates the device nodes itself and fails if they exist.
   const script = `
 set -eu
 mkdir -p "$1/files" "$1/work" "$1/root"
@@ -223,8 +226,8 @@ chroot "$1/root" sh -euc "$5"
 }
 
 /**
- * Removes root file systems, and executables of released versions, that nobody uses any more. It waits for those that are being
- * made: until they are done they have the date of a package that was unpacked in them.
+ * Removes unused root file systems and released executables from the cache. Waits for running builds first, because an
+ * unfinished folder has the old modification time of an unpacked package.
  */
 export async function pruneRoots(cache: string): Promise<void> {
   using locks = new DisposableStack();

@@ -12,19 +12,19 @@ import { ensureReleased, releasedCommits, releasedNeed, releaseName } from "./re
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 /**
- * Puts what scenarios need into the folder that all hosts see as `/mnt/lab`:
+ * Copies the files that scenarios need into the folder that all hosts mount at `/mnt/lab`:
  *
- * - `khutulun`: the executable of this machine's architecture, compiled from this checkout
- * - `khutulun-next`: another build of it, to upgrade to; for who needs `khutulun` too
+ * - `khutulun`: the executable for this machine's architecture, compiled from this checkout
+ * - `khutulun-next`: a second build to upgrade to; requires `khutulun`
  * - `khutulun-released-RELEASE`: the executable of a released commit
- * - `khutulun-packages`: folders that APT reads, `packages/1` with a package of `khutulun` and `packages/2` with one of
- *   `khutulun-next`; for who needs both
- * - `examples`: the templates of `examples/` and of `tests/lab/templates/`
+ * - `khutulun-packages`: the APT repositories `packages/1` (`khutulun`) and `packages/2` (`khutulun-next`); requires
+ *   both builds
+ * - `examples`: the templates of `examples/` and `tests/lab/templates/`
  * - `tofu`, `terraform`: these programs; `providers`: a mirror with the provider `random`
  * - `cloud-image`: `cloud.raw`, the disk of a guest with cloud-init
- * - `docs`: the manual, for what is pasted from it
- * - what is in `tests/lab/files/`, always
- * - `plugins`: the included plugins, and `plugin_worker.js`, which runs them for a program
+ * - `docs`: the manual, for scenarios that run its snippets
+ * - the contents of `tests/lab/files/`, always
+ * - `plugins`: the built-in plugins, and `plugin_worker.js`, which runs them for a helper program
  * - `NAME.js`: the program `tests/lab/programs/NAME.ts`, to be run by `/mnt/lab/deno`
  *
  * If `onError` is given, it receives each need that fails, and the remaining needs are still staged.
@@ -102,12 +102,14 @@ async function stageProgram(shared: string, name: string): Promise<void> {
   await must(["cp", "-n", Deno.execPath(), `${shared}/deno`]);
 }
 
-/** Puts the same into the folders of other runs. */
+/** Copies the staged files to the shared folder of another lab. */
 export async function stageAgain(from: string, to: string): Promise<void> {
   await must(["cp", "-a", "--reflink=auto", `${from}/.`, to]);
 }
 
-/** Takes away what scenarios have put beside what was there for them: each finds the folder as the first one did. */
+/**
+ * Removes the files that scenarios added to the shared folder, so that each scenario starts with only the staged files.
+ */
 export async function clearExcept(shared: string, staged: ReadonlySet<string>): Promise<void> {
   const others = namesIn(shared).filter((name) => !staged.has(name));
   if (others.length === 0) return;
@@ -118,7 +120,10 @@ export function namesIn(folder: string): string[] {
   return [...Deno.readDirSync(folder)].map(({ name }) => name);
 }
 
-/** Puts the checkout, and all that it needs without a network, beside; returns the command that runs its benchmarks. */
+/**
+ * Copies the checkout and its dependencies into the shared folder, for offline use. Returns the command that runs its
+ * benchmarks.
+ */
 export async function stageCheckout(shared: string): Promise<string[]> {
   await compile([Deno.build.arch]);
   const checkout = `${shared}/checkout`;
@@ -128,7 +133,8 @@ export async function stageCheckout(shared: string): Promise<string[]> {
   }
   await must(["cp", Deno.execPath(), `${shared}/deno`]);
   const { denoDir } = JSON.parse(await must([Deno.execPath(), "info", "--json"]));
-  // The packages alone: the rest belongs to the paths of this machine, and changes while others use it.
+  // Copy only the npm packages. The rest of Deno's cache depends on this machine's paths, and other processes may be
+  // changing it.
   await Deno.mkdir(`${shared}/deno-dir`);
   await must(["cp", "-r", `${denoDir}/npm`, `${shared}/deno-dir/`], { timeoutMs: 300_000 });
   const env = ["DENO_DIR=/mnt/lab/deno-dir", "DENO_NO_UPDATE_CHECK=1"];

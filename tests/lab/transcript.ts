@@ -1,13 +1,13 @@
 /**
- * Scenarios as a sysadmin would have noted them: what was typed on which host, and what came back.
+ * A lab scenario, written as a terminal transcript: commands on hosts, each followed by its expected output.
  *
- *     # A killed process comes back, and systemd alone brought it back.
+ *     # systemd restarts a killed process.
  *     hosts: 1
  *     modes: system user
  *
  *     h1% systemctl kill -s KILL khutulun.hello.web-0
  *
- *     # Within five seconds it runs again.
+ *     # The process runs again within five seconds.
  *     h1 within 5s% systemctl is-active khutulun.hello.web-0
  *     active
  *
@@ -16,36 +16,41 @@
  *     lab> revive h1
  *     lab> pause h1 for 3s
  *
- * A prompt ends in `#` (root), `$` (alice, in her own systemd manager) or `%` (the account that the mode of the run
- * says: root for `system`, alice for `user`, for whom `systemctl` and `journalctl` speak to her own manager).
- * The lines up to the next blank line are what has to come back: `…` stands for any text, alone on a line for any
- * lines; two spaces or more after a word for any such gap, as the columns of a table are as wide as their
- * values; `[nothing]` for no output; without any line, all is welcome. The command has to succeed, unless the last
- * line is `[exit N]`. Prose is what begins with `#` after a blank line. `within` guards against waiting for ever on what
- * never comes, and is no measure: a busy machine gets more.
+ * A prompt ends in `#` (root), `$` (alice, in her own systemd manager) or `%` (root in `system` mode; alice in `user`
+ * mode, with `systemctl` and `journalctl` addressing her own manager). A line that starts with `#` after a blank line
+ * is a comment.
+ *
+ * The expected output extends to the next blank line or prompt:
+ * - `…` matches any text, or any number of lines if it stands alone on a line.
+ * - Two or more spaces after a word match any such gap, because column widths depend on the values.
+ * - `[nothing]` requires empty output. If there are no expected lines, any output matches.
+ * - The command must succeed, unless the last line is `[exit N]`.
+ *
+ * `within` retries a command until its output matches. The time limit detects hangs and is not a performance check: it
+ * is extended to allow for a busy machine.
  *
  * A scenario that needs `khutulun-released` is played once per released commit, and `$RELEASE` names that commit. The
  * entries after `release> f2fce607` are played only for that commit, up to the line `release> all`.
  */
 export interface Transcript {
-  /** The first line of prose. */
+  /** The first comment line. */
   readonly title: string;
-  /** How many hosts boot for it. */
+  /** The number of hosts to boot. */
   readonly hosts: number;
   readonly modes: readonly Mode[];
-  /** What has to be in the hosts' `/mnt/lab`, by name: `khutulun`, or a program of `tests/lab/programs/`. */
+  /** The files to stage in `/mnt/lab`, such as `khutulun` or a program of `tests/lab/programs/`. */
   readonly needs: readonly string[];
-  /** Debian packages that its hosts have besides the usual ones. It is played only where it is named. */
+  /** Additional Debian packages for the hosts. Such a scenario is not part of the default selection. */
   readonly packages: readonly string[];
-  /** The first version of Debian on which it can be played. */
+  /** The oldest Debian version that the scenario supports. */
   readonly debian?: string;
-  /** A kind of network interface that the kernel of its hosts must have. */
+  /** A network interface type that the hosts' kernel must support. */
   readonly kernel?: string;
   /** `kernels: own`: each host runs User-Mode Linux, and can be an NFS client or server. */
   readonly hasOwnKernels: boolean;
   /** Size of each host's disk, as truncate(1) takes it. */
   readonly disk?: string;
-  /** About how long it takes on two cores: what takes long is begun first. */
+  /** The approximate duration on two cores, used to start long scenarios first. */
   readonly takesMs: number;
   /** `alone: yes`: the scenario saturates the processors, so no other scenario runs at the same time. */
   readonly isAlone: boolean;
@@ -61,32 +66,32 @@ export type Entry = (TypedEntry | LabEntry) & {
   readonly release?: string;
 };
 
-/** A command typed on a host. */
+/** A command that runs on a host. */
 export interface TypedEntry {
   readonly kind: "typed";
   readonly line: number;
   readonly host: string;
   readonly account: Account;
   readonly command: string;
-  /** Tried again until it answers as expected, for this long. */
+  /** The command is retried for this long until it produces the expected result. */
   readonly withinMs?: number;
   readonly expected: Expected;
 }
 
-/** Something done to a host from outside. */
+/** An action that the lab performs on a host from outside, such as cutting its power. */
 export interface LabEntry {
   readonly kind: "lab";
   readonly line: number;
   readonly action: LabAction;
   readonly host: string;
-  /** How long a pause or a cut lasts; it ends with the next action that undoes it where this is absent. */
+  /** The duration of a pause or a network cut. If absent, the fault lasts until `resume` or `heal`. */
   readonly forMs?: number;
 }
 
 export type LabAction = (typeof labActions)[number];
 
 export interface Expected {
-  /** Absent: any output will do. */
+  /** If absent, any output matches. */
   readonly lines?: readonly string[];
   readonly exit: number;
 }
@@ -95,7 +100,7 @@ const takesMsUsual = 20_000;
 const labActions = ["start", "kill", "reboot", "revive", "pause", "resume", "cut", "heal"] as const;
 const accounts: Readonly<Record<string, Account>> = { "#": "root", "$": "user", "%": "mode" };
 
-/** Reads a transcript; throws with the line that it does not understand. */
+/** Parses a transcript. A syntax error names its line number. */
 export function parseTranscript(text: string): Transcript {
   const lines = text.split("\n");
   const titleAt = lines.findIndex((line) => line.startsWith("# "));
@@ -196,7 +201,7 @@ function readExpected(lines: readonly string[]): Expected {
   };
 }
 
-/** Whether what came back is what was expected. */
+/** Whether a command's exit code and output match the expectation. */
 export function isAsExpected(
   expected: Expected,
   exit: number | undefined,

@@ -22,7 +22,7 @@ h1# true
 lab> pause h1 for 3s
 `;
 
-Deno.test("parseTranscript() reads header, prompts, actions and what has to come back", () => {
+Deno.test("parseTranscript() reads the header, prompts, lab actions and expected output", () => {
   const transcript = parseTranscript(text);
   assert.equal(transcript.title, "A killed process comes back.");
   const { hosts, modes, needs, takesMs } = transcript;
@@ -74,7 +74,7 @@ Deno.test("parseTranscript() reads header, prompts, actions and what has to come
   ]);
 });
 
-Deno.test("parseTranscript() names the line that it does not understand", () => {
+Deno.test("parseTranscript() reports the line number of a syntax error", () => {
   assert.throws(() => parseTranscript("# Title\n\nh9# true\n"), /Line 3: expected a prompt/);
   assert.throws(() => parseTranscript("# Title\n\nlab> explode h1\n"), /Line 3: "explode" is none/);
   assert.throws(() => parseTranscript("# Title\n\nlab> kill h1 for 3s\n"), /Line 3: "kill" has no/);
@@ -83,7 +83,7 @@ Deno.test("parseTranscript() names the line that it does not understand", () => 
   assert.throws(() => parseTranscript(prose), /Line 5: prose after an output/);
 });
 
-Deno.test("parseTranscript() understands every scenario, and hosts are there for what is typed", () => {
+Deno.test("every scenario parses and addresses only hosts that it declares", () => {
   const folder = new URL("./scenarios/", import.meta.url);
   for (const { name } of Deno.readDirSync(folder)) {
     const { hosts, entries } = parseTranscript(Deno.readTextFileSync(new URL(name, folder)));
@@ -94,7 +94,7 @@ Deno.test("parseTranscript() understands every scenario, and hosts are there for
   }
 });
 
-Deno.test("isAsExpected() holds exit code and lines against what came back", () => {
+Deno.test("isAsExpected() compares the exit code and matches the output against the line patterns", () => {
   const cases: [string[] | undefined, number, string, boolean][] = [
     [undefined, 0, "anything\n", true],
     [undefined, 1, "anything\n", false],

@@ -45,12 +45,14 @@ export class UmlHost extends LabHost {
     this.#image = image;
   }
 
-  /** Whether the folder of a host that was kept belongs to this kind of host. */
+  /** Whether the folder of a kept host belongs to a User-Mode Linux host. */
   static isAt(folder: string): Promise<boolean> {
     return Deno.stat(`${folder}/files/disk.raw`).then(() => true, () => false);
   }
 
-  /** The second interface carries the lab's commands, so that they also work while the cable is pulled. */
+  /**
+   * The second interface carries the lab's commands, so that they also work while the host is disconnected by `cut()`.
+   */
   override async create(): Promise<void> {
     for (const name of ["root", "files/shared"]) {
       await Deno.mkdir(`${this.folder}/${name}`, { recursive: true });
@@ -101,7 +103,7 @@ export class UmlHost extends LabHost {
     return /^(running|degraded)|khutulun\S*\.mount +start +running/.test(stdout);
   }
 
-  /** The page cache is lost, and peers get no answer. */
+  /** Simulates a power loss: the page cache is lost, and peers get no response. */
   override async kill(): Promise<void> {
     await killGroup(this.group);
   }

@@ -1,5 +1,5 @@
 /**
- * Takes away what a run of the lab left when it was killed: waits for the run's lock, which goes with its owner.
+ * Cleans up after a killed lab run. Waits for the run's lock, which is released when its owner exits.
  *
  *     deno run -A tests/lab/watchdog.ts RUNS NUMBER
  */
@@ -11,7 +11,7 @@ const [runs, number] = Deno.args;
 using lock = await Deno.open(`${runs}/${number}.lock`, { write: true });
 await lock.lock(true);
 const [folder, prefix] = [`${runs}/${number}`, prefixOf(Number(number))];
-// More than once: a command that the owner had started may still have been under way.
+// Repeat the cleanup, because a command that the owner started may still be creating resources.
 for (let attempt = 0; attempt < attemptsMax && !await isKept(folder); attempt++) {
   await reap(folder, prefix);
   await new Promise((resolve) => setTimeout(resolve, 500));

@@ -1,10 +1,11 @@
 /**
- * Lets the included plugins plan processes on this host, carries their steps out, and prints what was done, for the
- * scenarios.
+ * Scenario helper: plans two processes with the built-in plugins, executes the steps on this host, and prints the
+ * results.
  *
  *     deno run -A run_processes.js system|user reconcile|observe|remove [GREETING]
  *
- * Two processes print their arguments and environment as JSON: one with plain words, one with the worst there are.
+ * Both processes print their arguments and environment as JSON. One gets plain values, the other values that are hard
+ * to quote.
  */
 import { execute } from "../../../core/agent/engine/execute/execute.ts";
 import { runStep } from "../../../core/agent/engine/execute/effects.ts";
@@ -138,8 +139,8 @@ for (const { id, name } of verb === "remove" ? [] : items) {
 await runtime.close();
 
 /**
- * Returns what a process printed last, and nothing where that is what was meant. It may need a moment to get there, and the one before
- * it has said something too.
+ * Returns `undefined` if a process's last output line matches `wanted`, and otherwise that line. Polls, because the
+ * journal may still end with the output of the previous process.
  */
 async function lastSaid(name: string, wanted: string): Promise<string | undefined> {
   const unit = mode === "user" ? `--user-unit=${name}` : `--unit=${name}`;

@@ -1,5 +1,5 @@
 /**
- * Prints every unit change that the agent would be told of, for the scenarios.
+ * Scenario helper: prints every unit change that the agent would be notified of.
  *
  *     deno run -A watch_units.js system|user PREFIX
  */
