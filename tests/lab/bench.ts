@@ -10,7 +10,7 @@ import { ensureRoot } from "./root.ts";
 import { stageCheckout } from "./stage.ts";
 
 /** The default filters: the benchmarks whose results depend on systemd running the units. */
-const filtersUsual = ["cli:", "deploy:", "idle agent"];
+const defaultFilters = ["cli:", "deploy:", "idle agent"];
 
 const about =
   `Measures rows of "deno task bench" on a host with systemd, then those of three hosts. Without a FILTER the
@@ -22,12 +22,14 @@ first are those that depend on who runs the units.`;
  */
 export async function benchInLab(args: readonly string[]): Promise<never> {
   const { wishes, modules } = await readWishes({ task: "deno task lab --bench", about }, args);
-  const filters = wishes.filters.length > 0 ? wishes.filters : filtersUsual;
-  const ofOne = modules.flatMap((each) => each.rows)
+  const filters = wishes.filters.length > 0 ? wishes.filters : defaultFilters;
+  const singleHostRows = modules.flatMap((each) => each.rows)
     .filter((row) => isNamed(row, filters) && !rows.includes(row));
   const run = new BenchRun(wishes);
   run.watch();
-  if (ofOne.length > 0) run.add(await measureOnHost(ofOne, { ...wishes, filters }));
+  if (singleHostRows.length > 0) {
+    run.add(await measureOnHost(singleHostRows, { ...wishes, filters }));
+  }
   // With `lab --bench`, the cluster benchmarks run without being named in a filter.
   await run.measure({ rows: rows.map((row) => ({ ...row, askedBy: undefined })), close });
   return await run.end();

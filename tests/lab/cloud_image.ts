@@ -1,7 +1,7 @@
 import { must } from "./command.ts";
 import { labCache } from "./laboratory.ts";
 import { aptSources, suites } from "./machine.ts";
-import { ensureFolder, lockRoots, tied } from "./root.ts";
+import { diesWithLab, ensureFolder, lockRoots } from "./root.ts";
 
 /** The `needs:` entry of scenarios whose guests boot a cloud image, by BIOS or UEFI, with cloud-init. */
 export const cloudImageNeed = "cloud-image";
@@ -15,7 +15,7 @@ const packages = [
 ];
 
 /** Runs in the new root, and builds the first 8 MiB of the disk: GRUB for BIOS and UEFI, and the partition table. */
-const arrange = `
+const setupScript = `
 set -eu
 systemctl --quiet enable systemd-networkd.service
 systemctl --quiet mask apt-daily.timer apt-daily-upgrade.timer e2scrub_reap.service
@@ -45,7 +45,7 @@ export async function stageCloudImage(shared: string): Promise<void> {
 
 async function ensureImage(): Promise<string> {
   using _lock = await lockRoots(labCache, debian);
-  return `${await ensureFolder(labCache, [packages, debian, arrange], makeImage)}/disk.raw`;
+  return `${await ensureFolder(labCache, [packages, debian, setupScript], makeImage)}/disk.raw`;
 }
 
 async function makeImage(path: string): Promise<void> {
@@ -53,11 +53,11 @@ async function makeImage(path: string): Promise<void> {
   const [root, disk] = [`${path}.new/root`, `${path}.new/disk.raw`];
   await Deno.mkdir(`${path}.new`);
   await must([
-    ...[...tied, "mmdebstrap", "--quiet", "--variant=minbase", "--mode=root"],
+    ...[...diesWithLab, "mmdebstrap", "--quiet", "--variant=minbase", "--mode=root"],
     ...['--aptopt=Apt::Install-Recommends "false"', `--include=${packages.join(",")}`],
     ...[suites[debian], root],
   ], { timeoutMs: stepMsMax, stdin: await aptSources(debian) });
-  await must([...tied, "chroot", root, "sh", "-c", arrange]);
+  await must([...diesWithLab, "chroot", root, "sh", "-c", setupScript]);
   await Deno.rename(`${root}/disk.raw`, disk);
   const place = ["-E", `offset=${8 << 20},nodiscard`, disk, "2040M"];
   await must(["mkfs.ext4", "-q", "-F", "-d", root, ...place], { timeoutMs: stepMsMax });

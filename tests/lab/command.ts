@@ -1,5 +1,5 @@
 /** The result of a command. `exit` is absent if the command timed out. */
-export interface Ended {
+export interface CommandResult {
   readonly exit?: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -17,7 +17,10 @@ export interface RunOptions {
  *
  * After a timeout the output streams are not awaited, because a grandchild in a paused host may keep them open forever.
  */
-export async function run(argv: readonly string[], options: RunOptions = {}): Promise<Ended> {
+export async function run(
+  argv: readonly string[],
+  options: RunOptions = {},
+): Promise<CommandResult> {
   const { timeoutMs = 60_000, stdin, env } = options;
   const child = new Deno.Command(argv[0], {
     args: argv.slice(1),
@@ -72,7 +75,10 @@ function collect(stream: ReadableStream<Uint8Array>) {
 }
 
 /** Starts a detached process in its own session, so that Ctrl-C at the terminal does not reach it. */
-export function startApart(argv: readonly string[], env?: Readonly<Record<string, string>>): void {
+export function startDetached(
+  argv: readonly string[],
+  env?: Readonly<Record<string, string>>,
+): void {
   new Deno.Command("setsid", {
     args: [...argv],
     env,

@@ -2,7 +2,7 @@ import { must, run } from "./command.ts";
 import { labCache } from "./laboratory.ts";
 
 /** A conda-forge package, and the file or folder in the package that is copied to the hosts. */
-interface Fetched {
+interface CondaPackage {
   readonly wanted: string;
   readonly path: string;
 }
@@ -11,7 +11,7 @@ interface Fetched {
  * Programs that scenarios need and Debian lacks, by their name in `/mnt/lab`. Terraform is pinned because its licence
  * changed after 1.5.
  */
-const fetched: Readonly<Record<string, Fetched>> = {
+const fetched: Readonly<Record<string, CondaPackage>> = {
   tofu: { wanted: "opentofu=1.11.5", path: "bin/tofu" },
   terraform: { wanted: "terraform=1.5.7", path: "bin/terraform" },
   providers: { wanted: "terraform-provider-random=3.9.0", path: "plugins" },
@@ -35,17 +35,17 @@ async function download(need: string): Promise<string> {
     throw new Error(`${wanted} comes from conda-forge. Install micromamba and add it to PATH`);
   }
   const argv = ["micromamba", "create", "--quiet", "--yes", "--no-deps", "-c", "conda-forge"];
-  await must([...argv, "--prefix", keptAt(need), wanted], { timeoutMs: installMsMax });
-  return `${keptAt(need)}/${path}`;
+  await must([...argv, "--prefix", cachePath(need), wanted], { timeoutMs: installMsMax });
+  return `${cachePath(need)}/${path}`;
 }
 
-function keptAt(need: string): string {
+function cachePath(need: string): string {
   return `${labCache}/${fetched[need].wanted.replace("=", "-")}`;
 }
 
 /** Returns the path of a cached download. For OpenTofu, falls back to the program on the machine's `PATH`. */
 async function find(need: string): Promise<string | undefined> {
-  const path = `${keptAt(need)}/${fetched[need].path}`;
+  const path = `${cachePath(need)}/${fetched[need].path}`;
   if (await Deno.stat(path).catch(() => undefined)) return path;
   return need === "tofu" ? await pathOf(need) : undefined;
 }

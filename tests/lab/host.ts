@@ -1,5 +1,5 @@
-import { must, startApart } from "./command.ts";
-import { boot, type Ground, LabHost, loginEnvironment } from "./lab_host.ts";
+import { must, startDetached } from "./command.ts";
+import { boot, type HostContext, LabHost, loginEnvironment } from "./lab_host.ts";
 import { cgroupRootV1 } from "./machine.ts";
 import { killGroup, removeGroup } from "./reap.ts";
 
@@ -16,15 +16,17 @@ const devices = [
  * Folders that are bind-mounted from the host's disk, because podman's overlayfs cannot be stacked on the host's
  * overlayfs.
  */
-const ownFolders = ["/home", "/var/lib/containers", "/var/lib/khutulun"];
+const diskFolders = ["/home", "/var/lib/containers", "/var/lib/khutulun"];
 
 /** Creates the hosts `h1` to `h<count>`, adds them to `hosts` so that the caller can remove them after a failure, and boots them. */
 export async function bootHosts(
-  ground: Ground,
+  context: HostContext,
   count: number,
   hosts: Map<string, Host> = new Map(),
 ): Promise<Map<string, Host>> {
-  for (let number = 1; number <= count; number++) hosts.set(`h${number}`, new Host(ground, number));
+  for (let number = 1; number <= count; number++) {
+    hosts.set(`h${number}`, new Host(context, number));
+  }
   await boot([...hosts.values()]);
   return hosts;
 }
@@ -63,9 +65,9 @@ export class Host extends LabHost {
     ]);
     await must(["mount", "-o", "loop", `${folder}/disk.img`, disk]);
     for (const name of ["upper", "work"]) await Deno.mkdir(`${disk}/${name}`);
-    const layers = `lowerdir=${this.ground.root},upperdir=${disk}/upper,workdir=${disk}/work`;
-    await must(["mount", "-t", "overlay", this.unique, "-o", layers, this.root]);
-    for (const path of ownFolders) {
+    const layers = `lowerdir=${this.context.root},upperdir=${disk}/upper,workdir=${disk}/work`;
+    await must(["mount", "-t", "overlay", this.resourceName, "-o", layers, this.root]);
+    for (const path of diskFolders) {
       if (!await exists(`${this.root}${path}`)) continue;
       const own = `${disk}/${path.replaceAll("/", "-")}`;
       await must(["cp", "-a", `${this.root}${path}`, own]);
@@ -75,7 +77,10 @@ export class Host extends LabHost {
   }
 
   async #writeIdentity(): Promise<void> {
-    const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(this.unique));
+    const digest = await crypto.subtle.digest(
+      "SHA-256",
+      new TextEncoder().encode(this.resourceName),
+    );
     const files = {
       hostname: this.name,
       hosts: this.hostsFile.trimEnd(),
@@ -88,7 +93,7 @@ export class Host extends LabHost {
 
   override async start(): Promise<void> {
     const groups = [this.group];
-    if (cgroupRootV1) groups.push(`${cgroupRootV1}/${this.unique}`);
+    if (cgroupRootV1) groups.push(`${cgroupRootV1}/${this.resourceName}`);
     // Recreate the control groups after a power loss: with systemd 257, a process started in a killed group dies
     // immediately.
     for (const group of groups) {
@@ -99,7 +104,7 @@ export class Host extends LabHost {
     // group affects the whole host.
     const enter = groups.map((group) => `echo $$ > ${group}/cgroup.procs`).join(" && ");
     const console = this.consolePath;
-    startApart(
+    startDetached(
       ["sh", "-c", `${enter} && exec "$@" >>${console} 2>&1`, "sh", ...this.#bootCommand()],
       { SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1", SYSTEMD_NSPAWN_API_VFS_WRITABLE: "network" },
     );
@@ -112,10 +117,15 @@ export class Host extends LabHost {
   #bootCommand(): string[] {
     return [
       ...["systemd-nspawn", "--quiet", "--boot", `--directory=${this.root}`],
-      ...[`--machine=${this.unique}`, `--hostname=${this.name}`, "--register=no", "--keep-unit"],
-      ...[`--network-namespace-path=/run/netns/${this.unique}`, "--resolv-conf=off"],
+      ...[
+        `--machine=${this.resourceName}`,
+        `--hostname=${this.name}`,
+        "--register=no",
+        "--keep-unit",
+      ],
+      ...[`--network-namespace-path=/run/netns/${this.resourceName}`, "--resolv-conf=off"],
       ...["--timezone=off", "--link-journal=no", "--console=read-only"],
-      `--bind=${this.ground.shared}:/mnt/lab`,
+      `--bind=${this.context.shared}:/mnt/lab`,
       ...devices.map(({ name, path }) => `--bind=${this.folder}/${name}:${path}`),
       ...["--capability=all", "--drop-capability=CAP_SYS_TIME,CAP_SYS_MODULE"],
       // Container runtimes need these system calls for per-container keyrings and device filters.
@@ -151,11 +161,11 @@ export class Host extends LabHost {
   }
 
   protected override async isUp(): Promise<boolean> {
-    return await this.#init() !== undefined;
+    return await this.#systemdPid() !== undefined;
   }
 
   /** Returns the pid of the host's systemd in the machine's pid namespace. */
-  async #init(): Promise<string | undefined> {
+  async #systemdPid(): Promise<string | undefined> {
     const path = `${this.group}/payload/init.scope/cgroup.procs`;
     return (await Deno.readTextFile(path).catch(() => "")).split("\n")[0] || undefined;
   }
@@ -189,12 +199,12 @@ export class Host extends LabHost {
   /** Removes the network state that a real power loss would erase: bridges, tunnels and firewall rules. */
   async #clearNetwork(): Promise<void> {
     for (const type of ["vxlan", "bridge"]) {
-      const links = ["ip", "-n", this.unique, "-brief", "link", "show", "type", type];
+      const links = ["ip", "-n", this.resourceName, "-brief", "link", "show", "type", type];
       for (const line of (await must(links)).split("\n").filter(Boolean)) {
-        await must(["ip", "-n", this.unique, "link", "delete", line.split(/[\s@]/)[0]]);
+        await must(["ip", "-n", this.resourceName, "link", "delete", line.split(/[\s@]/)[0]]);
       }
     }
-    await must(["ip", "netns", "exec", this.unique, "nft", "flush", "ruleset"]);
+    await must(["ip", "netns", "exec", this.resourceName, "nft", "flush", "ruleset"]);
   }
 }
 

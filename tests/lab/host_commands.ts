@@ -78,14 +78,14 @@ export async function enterCommand(args: readonly string[]): Promise<void> {
   if (!host) refuse(usage, 'which host? RUN/HOST, as in "0/h1"');
   const folder = `${labCache}/runs/${number}`;
   const prefix = prefixOf(Number(number));
-  const ground = { number: Number(number), folder, prefix, shared: "", root: "" };
+  const context = { number: Number(number), folder, prefix, shared: "", root: "" };
   const hasOwnKernel = await UmlHost.isAt(`${folder}/h${host}`);
   if (hasOwnKernel && argv.length === 0) {
     refuse(usage, "a host with its own kernel needs a COMMAND");
   }
   const existing = hasOwnKernel
-    ? new UmlHost(ground, Number(host), "")
-    : new Host(ground, Number(host));
+    ? new UmlHost(context, Number(host), "")
+    : new Host(context, Number(host));
   const command = await existing.enterCommand(argv.length > 0 ? argv : ["bash", "--login"]);
   const { code } = await new Deno.Command(command[0], { args: command.slice(1) }).spawn().status;
   Deno.exit(code);

@@ -1,11 +1,11 @@
 /** The parts that container hosts and hosts with their own kernel share: a name, a network namespace and a control group. */
-import { type Ended, must, run } from "./command.ts";
+import { type CommandResult, must, run } from "./command.ts";
 import { addressOf, type Laboratory } from "./laboratory.ts";
 import { cgroupRoot } from "./machine.ts";
 import { reap } from "./reap.ts";
 
 /** The lab that a host belongs to, and the host's read-only root file system (`ensureRoot()`). */
-export type Ground = Omit<Laboratory, "lock"> & { readonly root: string };
+export type HostContext = Omit<Laboratory, "lock"> & { readonly root: string };
 
 export const bootMsMax = 180_000;
 
@@ -22,18 +22,18 @@ export const loginEnvironment: readonly string[] = [
 export abstract class LabHost {
   readonly name: string;
   readonly address: string;
-  protected readonly ground: Ground;
+  protected readonly context: HostContext;
   protected readonly folder: string;
-  protected readonly unique: string;
+  protected readonly resourceName: string;
   protected readonly group: string;
 
-  constructor(ground: Ground, number: number) {
+  constructor(context: HostContext, number: number) {
     this.name = `h${number}`;
-    this.address = addressOf(ground.number, number);
-    this.ground = ground;
-    this.folder = `${ground.folder}/${this.name}`;
-    this.unique = `${ground.prefix}-${this.name}`;
-    this.group = `${cgroupRoot}/${this.unique}`;
+    this.address = addressOf(context.number, number);
+    this.context = context;
+    this.folder = `${context.folder}/${this.name}`;
+    this.resourceName = `${context.prefix}-${this.name}`;
+    this.group = `${cgroupRoot}/${this.resourceName}`;
   }
 
   /** Creates the host's disk and network, without booting it. `diskSize` is in the form of truncate(1). */
@@ -51,12 +51,12 @@ export abstract class LabHost {
   protected abstract isUp(): Promise<boolean>;
 
   /** Runs a command as root in the host. */
-  async exec(argv: readonly string[], timeoutMs = 60_000): Promise<Ended> {
+  async exec(argv: readonly string[], timeoutMs = 60_000): Promise<CommandResult> {
     return await run(await this.enterCommand(argv), { timeoutMs });
   }
 
   /** Runs a command as a user in the host, inside the user's own systemd manager. */
-  async execAs(user: string, argv: readonly string[], timeoutMs = 60_000): Promise<Ended> {
+  async execAs(user: string, argv: readonly string[], timeoutMs = 60_000): Promise<CommandResult> {
     // Escape "$", because systemd substitutes "${NAME}" in a unit's arguments.
     const words = argv.map((word) => word.replaceAll("$", "$$$$"));
     return await this.exec([
@@ -90,16 +90,16 @@ export abstract class LabHost {
 
   /** Disconnects the host from the network. */
   async cut(): Promise<void> {
-    await must(["ip", "link", "set", this.unique, "down"]);
+    await must(["ip", "link", "set", this.resourceName, "down"]);
   }
 
   async heal(): Promise<void> {
-    await must(["ip", "link", "set", this.unique, "up"]);
+    await must(["ip", "link", "set", this.resourceName, "up"]);
   }
 
   /** Removes the host while the lab continues. */
   async destroy(): Promise<void> {
-    await reap(this.folder, this.unique);
+    await reap(this.folder, this.resourceName);
   }
 
   protected get gateway(): string {
@@ -109,17 +109,17 @@ export abstract class LabHost {
   /** The text of the host's `/etc/hosts`. */
   protected get hostsFile(): string {
     const numbers = Array.from({ length: hostsMax }, (_, index) => index + 1);
-    const lines = numbers.map((each) => `${addressOf(this.ground.number, each)} h${each}\n`);
+    const lines = numbers.map((each) => `${addressOf(this.context.number, each)} h${each}\n`);
     return `127.0.0.1 localhost\n${lines.join("")}`;
   }
 
   /** Creates a network namespace whose `eth0` is on the lab's bridge, then runs the `ip` commands in that namespace. */
   protected async createNetwork(commands: readonly string[]): Promise<void> {
-    const name = this.unique;
+    const name = this.resourceName;
     const lines = [
       `netns add ${name}`,
       `link add ${name} type veth peer name eth0 netns ${name}`,
-      `link set ${name} master ${this.ground.prefix} up`,
+      `link set ${name} master ${this.context.prefix} up`,
       ...["link set lo up", "link set eth0 up", ...commands].map((each) => `-n ${name} ${each}`),
     ];
     for (const line of lines) await must(["ip", ...line.split(" ")]);

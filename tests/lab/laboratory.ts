@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { must, startApart } from "./command.ts";
+import { must, startDetached } from "./command.ts";
 import { reap } from "./reap.ts";
 
 const laboratoriesMax = 10;
@@ -116,7 +116,7 @@ async function makeBridge(bridge: string, number: number): Promise<void> {
 
 function startWatchdog(runs: string, number: number): void {
   const script = fileURLToPath(new URL("./watchdog.ts", import.meta.url));
-  startApart([Deno.execPath(), "run", "-A", script, runs, String(number)]);
+  startDetached([Deno.execPath(), "run", "-A", script, runs, String(number)]);
 }
 
 async function tryLock(path: string): Promise<Deno.FsFile | undefined> {

@@ -1,13 +1,13 @@
-import type { Ended } from "./command.ts";
+import type { CommandResult } from "./command.ts";
 import type { LabHost } from "./lab_host.ts";
 import type { Scenario } from "./scenarios.ts";
-import { isAsExpected, type LabEntry, type Mode, type TypedEntry } from "./transcript.ts";
+import { type CommandEntry, isAsExpected, type LabEntry, type Mode } from "./transcript.ts";
 
 const commandMsMax = 420_000;
 const pollMs = 200;
 
 /** `within` timeouts are multiplied by this factor, to allow for a busy machine. */
-const patience = 3;
+const withinFactor = 3;
 
 /** Thrown if a transcript entry does not produce its expected result. */
 export class Mismatch extends Error {
@@ -35,7 +35,7 @@ export -f systemctl journalctl systemd-run
 export async function play(
   scenario: Scenario,
   hosts: ReadonlyMap<string, LabHost>,
-  say: (line: string) => void,
+  log: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   for (const entry of scenario.transcript.entries) {
@@ -43,43 +43,43 @@ export async function play(
     const host = hosts.get(entry.host);
     if (!host) throw new Mismatch(`Line ${entry.line}: there is no host ${entry.host}`);
     if (entry.kind === "lab") {
-      await playAction(entry, host, say);
-    } else await playTyped(entry, host, scenario, say, signal);
+      await playAction(entry, host, log);
+    } else await playCommand(entry, host, scenario, log, signal);
   }
 }
 
 async function playAction(
   { action, forMs }: LabEntry,
   host: LabHost,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<void> {
-  say(`lab> ${action} ${host.name}${forMs === undefined ? "" : ` for ${forMs / 1000}s`}`);
+  log(`lab> ${action} ${host.name}${forMs === undefined ? "" : ` for ${forMs / 1000}s`}`);
   await host[action]();
   if (forMs === undefined) return;
   await new Promise((resolve) => setTimeout(resolve, forMs));
   await (action === "cut" ? host.heal() : host.resume());
 }
 
-async function playTyped(
-  entry: TypedEntry,
+async function playCommand(
+  entry: CommandEntry,
   host: LabHost,
   scenario: Scenario,
-  say: (line: string) => void,
+  log: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
   const start = performance.now();
   const { expected } = entry;
-  const withinMs = (entry.withinMs ?? 0) * patience;
-  say(`${entry.host}${promptOf(entry, scenario.mode)} ${entry.command}`);
+  const withinMs = (entry.withinMs ?? 0) * withinFactor;
+  log(`${entry.host}${promptOf(entry, scenario.mode)} ${entry.command}`);
   for (;;) {
     signal.throwIfAborted();
-    const { exit, stdout, stderr } = await typeIn(entry, host, scenario);
+    const { exit, stdout, stderr } = await runInShell(entry, host, scenario);
     const isRight = isAsExpected(expected, exit, stdout);
     if (isRight || performance.now() - start > withinMs) {
-      if (stdout.trim() !== "") say(stdout.trimEnd());
-      if (exit !== 0) say(`[exit ${exit ?? "passed its deadline"}]`);
+      if (stdout.trim() !== "") log(stdout.trimEnd());
+      if (exit !== 0) log(`[exit ${exit ?? "timed out"}]`);
       if (isRight) return;
-      if (stderr.trim() !== "") say(`(on the way there: ${stderr.trim()})`);
+      if (stderr.trim() !== "") log(`(stderr of the shell's launcher: ${stderr.trim()})`);
       const wanted = [
         ...expected.lines ?? ["(any output)"],
         ...(expected.exit === 0 ? [] : [`[exit ${expected.exit}]`]),
@@ -94,11 +94,11 @@ async function playTyped(
  * Runs a command in a shell that prints a start marker and the exit code itself. While a scenario reloads or kills
  * systemd, `systemd-run` may fail to start the shell or lose its exit code. A command that never started is retried.
  */
-async function typeIn(
-  entry: TypedEntry,
+async function runInShell(
+  entry: CommandEntry,
   host: LabHost,
   { mode, release = "" }: Scenario,
-): Promise<Ended> {
+): Promise<CommandResult> {
   const isUser = entry.account === "user" || (entry.account === "mode" && mode === "user");
   const preamble = entry.account === "mode" && isUser ? userPreamble : "";
   const typed = `(MODE=${mode} RELEASE=${release}\n${preamble}${entry.command}\n)`;
@@ -118,7 +118,7 @@ async function typeIn(
   }
 }
 
-function promptOf({ account }: TypedEntry, mode: Mode): string {
+function promptOf({ account }: CommandEntry, mode: Mode): string {
   const isUser = account === "user" || (account === "mode" && mode === "user");
   return isUser ? "$" : "#";
 }

@@ -3,7 +3,7 @@ import { nearest } from "../../core/base/mod.ts";
 import { readArguments, refuse } from "../../scripts/read_arguments.ts";
 import { coreScenarios } from "./core_list.ts";
 import { debians, defaultDebian } from "./machine.ts";
-import { printIndented, printResult, reportOf } from "./report.ts";
+import { formatReport, printIndented, printResult } from "./report.ts";
 import { lanesMax, runScenarios } from "./run.ts";
 import { allScenarios, type Scenario, scenarioNames } from "./scenarios.ts";
 
@@ -54,7 +54,7 @@ export async function playCommand(args: readonly string[]): Promise<void> {
     keep,
     cold,
   });
-  const { text, isFailed } = reportOf(results, leftovers);
+  const { text, isFailed } = formatReport(results, leftovers);
   console.log(text);
   Deno.exitCode = isFailed ? 1 : 0;
 }

@@ -1,7 +1,7 @@
 /** Plays one scenario: boots its hosts, plays its transcript under a time limit, and removes the hosts. */
 import { formatDurationMs } from "../../core/base/mod.ts";
 import { Host } from "./host.ts";
-import { boot, type Ground, type LabHost } from "./lab_host.ts";
+import { boot, type HostContext, type LabHost } from "./lab_host.ts";
 import { play } from "./play.ts";
 import type { Result, Scenario } from "./scenarios.ts";
 import { UmlHost } from "./uml_host.ts";
@@ -18,7 +18,7 @@ const hangTimeoutMs = 15 * 60_000;
 
 /** If `image` is given, the hosts boot their own kernels from that image. */
 export async function playScenario(
-  { image, ...ground }: Ground & { readonly image?: string },
+  { image, ...context }: HostContext & { readonly image?: string },
   scenario: Scenario,
   { keep, onLine }: PlayOptions,
 ): Promise<Result> {
@@ -31,7 +31,7 @@ export async function playScenario(
   };
   const hosts = Array.from(
     { length: transcript.hosts },
-    (_, index) => image ? new UmlHost(ground, index + 1, image) : new Host(ground, index + 1),
+    (_, index) => image ? new UmlHost(context, index + 1, image) : new Host(context, index + 1),
   );
   const limitMs = transcript.takesMs + hangTimeoutMs;
   const timeout = AbortSignal.timeout(limitMs);

@@ -3,7 +3,7 @@ import { labCache, type Laboratory } from "./laboratory.ts";
 import { whyNoInterface } from "./machine.ts";
 import { ensureRoot, pruneRoots } from "./root.ts";
 import { needsOf, type Scenario } from "./scenarios.ts";
-import { stage, stageAgain } from "./stage.ts";
+import { copyStaged, stage } from "./stage.ts";
 import { ensureUmlImage, umlPackages } from "./uml_image.ts";
 
 /** A scenario with the root file system of its hosts, or with the reason why it cannot be played. */
@@ -29,7 +29,7 @@ export async function prepare(
     stage(first.shared, new Set(scenarios.flatMap(needsOf)), onError),
   ]);
   await pruneRoots(labCache);
-  for (const other of others) await stageAgain(first.shared, other.shared);
+  for (const other of others) await copyStaged(first.shared, other.shared);
   return await Promise.all(rooted.map(async (prepared) => {
     const { scenario } = prepared;
     const { kernel } = scenario.transcript;

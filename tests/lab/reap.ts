@@ -19,11 +19,11 @@ export async function reap(folder: string, prefix: string): Promise<string[]> {
     for (const group of root ? cgroupsOf(prefix, root) : []) await removeGroup(group);
   }
   await run(["rm", "-rf", "--one-file-system", folder], { timeoutMs: 120_000 });
-  return await remains(folder, prefix);
+  return await findLeftovers(folder, prefix);
 }
 
 /** Returns one description for each remaining resource of a run. */
-export async function remains(folder: string, prefix: string): Promise<string[]> {
+export async function findLeftovers(folder: string, prefix: string): Promise<string[]> {
   return [
     ...(await mountsBelow(folder)).map((path) => `mount ${path}`),
     ...(await loopsOf(folder)).map((device) => `loop device ${device}`),
@@ -77,19 +77,21 @@ async function loopsOf(folder: string): Promise<string[]> {
 
 async function namespacesOf(prefix: string): Promise<string[]> {
   const { stdout } = await run(["ip", "netns", "list"]);
-  return stdout.split("\n").map((line) => line.split(" ")[0]).filter((name) => isOf(name, prefix));
+  return stdout.split("\n").map((line) => line.split(" ")[0]).filter((name) =>
+    hasPrefix(name, prefix)
+  );
 }
 
 function linksOf(prefix: string): string[] {
   return [...Deno.readDirSync("/sys/class/net")].map((entry) => entry.name)
-    .filter((name) => isOf(name, prefix));
+    .filter((name) => hasPrefix(name, prefix));
 }
 
 function cgroupsOf(prefix: string, root: string): string[] {
   return [...Deno.readDirSync(root)].map((entry) => entry.name)
-    .filter((name) => isOf(name, prefix)).map((name) => `${root}/${name}`);
+    .filter((name) => hasPrefix(name, prefix)).map((name) => `${root}/${name}`);
 }
 
-function isOf(name: string, prefix: string): boolean {
+function hasPrefix(name: string, prefix: string): boolean {
   return name === prefix || name.startsWith(`${prefix}-`);
 }

@@ -7,7 +7,7 @@ import { idOf, type Result } from "./scenarios.ts";
  * Returns the final report of a lab run: a result table, the failure details and the totals. Leftover resources count
  * as one failure.
  */
-export function reportOf(
+export function formatReport(
   results: readonly Result[],
   left: readonly string[],
 ): { readonly text: string; readonly isFailed: boolean } {
@@ -29,7 +29,7 @@ export function reportOf(
     "",
     formatTable(["scenario", "mode", "debian", "result", "seconds", "what"], rows),
     ...left.map((line) => `left behind: ${line}`),
-    ...byName.flatMap(failureOf),
+    ...byName.flatMap(formatFailure),
     "",
     `${count("passed")} passed, ${failed} failed, 0 skipped`,
   ].join("\n");
@@ -37,7 +37,7 @@ export function reportOf(
 }
 
 /** Repeats a scenario's failure for the final report, without the journals of its hosts. */
-function failureOf({ scenario, outcome, detail }: Result): string[] {
+function formatFailure({ scenario, outcome, detail }: Result): string[] {
   if (outcome !== "failed" || detail === undefined) return [];
   const [typed] = detail.split(/^--- /m);
   return ["", failureAgain(`${idOf(scenario)}\n${typed}`)];

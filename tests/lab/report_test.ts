@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { reportOf } from "./report.ts";
+import { formatReport } from "./report.ts";
 import type { Result } from "./scenarios.ts";
 import { parseTranscript } from "./transcript.ts";
 
@@ -14,7 +14,7 @@ const result = (name: string, outcome: Result["outcome"], detail?: string): Resu
 Deno.test("the report ends with the failure details, without journals, and the totals", () => {
   const typed = Array.from({ length: 30 }, (_, line) => `line ${line}`).join("\n");
   const detail = `${typed}\n--- end of the journal of h1\nnoise`;
-  const { text, isFailed } = reportOf([
+  const { text, isFailed } = formatReport([
     result("b", "failed", detail),
     result("a", "passed"),
   ], []);
@@ -27,7 +27,7 @@ Deno.test("the report ends with the failure details, without journals, and the t
 });
 
 Deno.test("the report counts leftover resources as one failure", () => {
-  const { text, isFailed } = reportOf([result("a", "passed")], ["a process", "a directory"]);
+  const { text, isFailed } = formatReport([result("a", "passed")], ["a process", "a directory"]);
   assert(isFailed);
   assert.match(text, /left behind: a directory\n\n1 passed, 1 failed, 0 skipped$/);
 });

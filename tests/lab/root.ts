@@ -16,7 +16,7 @@ const packages = [
  * Command prefix that runs a command in its own mount and pid namespaces, with a parent-death signal. The command's
  * processes and mounts therefore disappear with the lab, even after SIGKILL.
  */
-export const tied = [
+export const diesWithLab = [
   ...["setpriv", "--pdeathsig", "KILL"],
   ...["unshare", "--mount", "--pid", "--mount-proc", "--fork", "--kill-child=KILL"],
 ];
@@ -29,7 +29,7 @@ const masked = [
 ];
 
 /** Runs in the new root: creates a user with linger and a user without, and masks units. */
-const arrange = `
+const setupScript = `
 set -eu
 useradd -m -s /bin/bash -u 1000 -p '*' alice
 useradd -m -s /bin/bash -u 1001 -p '*' bob
@@ -40,11 +40,11 @@ for unit in ${masked.join(" ")}; do ln -sf /dev/null /etc/systemd/system/$unit; 
 `;
 
 /** The additional packages and the setup script that accompany a package in a scenario's `packages:` line. */
-interface Company {
+interface PackageSetup {
   readonly packages: readonly string[];
   /** Further packages for one Debian version only. */
   readonly packagesOn?: Readonly<Partial<Record<Debian, readonly string[]>>>;
-  readonly arrange: string;
+  readonly setupScript: string;
 }
 
 /**
@@ -52,12 +52,12 @@ interface Company {
  * and a registry that any host can serve (`tests/lab/files/registry`). External registries are blocked. The pids limit
  * is disabled because the hosts' control groups may not support it.
  */
-const podman: Company = {
+const podman: PackageSetup = {
   packages: [
     ...["netavark", "aardvark-dns", "iptables", "runc", "catatonit"],
     ...["uidmap", "slirp4netns", "passt", "busybox-static", "docker-registry"],
   ],
-  arrange: `
+  setupScript: `
 mkdir -p /var/lib/containers
 systemctl --quiet disable docker-registry.service
 ln -sf /dev/null /etc/systemd/system/podman-auto-update.service
@@ -88,14 +88,14 @@ END
  * and do not need Debian's initramfs. libvirt's namespaces and control groups are disabled because a lab host cannot
  * create them.
  */
-const libvirt: Company = {
+const libvirt: PackageSetup = {
   packages: [
     ...["libvirt-clients", "qemu-system-x86", "qemu-utils", "genisoimage", "ovmf"],
     ...["linux-image-cloud-amd64", "tiny-initramfs", "kmod", "xz-utils"],
     ...["systemd-container", "distrobox", "sudo"],
   ],
   packagesOn: { "13": ["virtiofsd"] },
-  arrange: `
+  setupScript: `
 mkdir -p /var/lib/khutulun /var/lib/machines
 printf '%s\\n' 'namespaces = []' 'cgroup_controllers = []' 'max_core = 0' >> /etc/libvirt/qemu.conf
 rm -f /etc/libvirt/qemu/networks/autostart/default.xml
@@ -103,12 +103,12 @@ rm -f /etc/libvirt/qemu/networks/autostart/default.xml
 };
 
 /** Scenarios run their own server, so the package's server would only slow down each boot. */
-const postgresql: Company = {
+const postgresql: PackageSetup = {
   packages: [],
-  arrange: "echo manual | tee /etc/postgresql/*/main/start.conf\n",
+  setupScript: "echo manual | tee /etc/postgresql/*/main/start.conf\n",
 };
 
-const companies: Readonly<Record<string, Company>> = {
+const packageSetups: Readonly<Record<string, PackageSetup>> = {
   podman,
   postgresql,
   "libvirt-daemon-system": libvirt,
@@ -119,7 +119,7 @@ const unusedMsMax = 24 * 3_600_000;
 
 const installMsMax = 15 * 60_000;
 
-export interface RootWish {
+export interface RootSpec {
   readonly debian: Debian;
   /** Packages in addition to the base packages. */
   readonly packages: readonly string[];
@@ -132,30 +132,30 @@ export interface RootWish {
  */
 export async function ensureRoot(
   cache: string,
-  say: (line: string) => void,
-  wish: RootWish = { debian: "12", packages: [] },
+  log: (line: string) => void,
+  spec: RootSpec = { debian: "12", packages: [] },
 ): Promise<string> {
-  const { debian } = wish;
+  const { debian } = spec;
   using _lock = await lockRoots(cache, debian);
   const what = `the root file system of Debian ${debian} hosts`;
-  const base = await ensureFolder(cache, [packages, suites[debian], arrange], async (path) => {
-    say(`making ${what} in "${path}" (once, about a minute)`);
+  const base = await ensureFolder(cache, [packages, suites[debian], setupScript], async (path) => {
+    log(`building ${what} in "${path}" (once, about a minute)`);
     await makeRoot(`${path}.new`, debian);
     await Deno.rename(`${path}.new`, path);
   });
-  if (wish.packages.length === 0) return base;
-  const company = wish.packages.flatMap((name) => companies[name] ?? []);
+  if (spec.packages.length === 0) return base;
+  const setups = spec.packages.flatMap((name) => packageSetups[name] ?? []);
   const added = [
-    ...wish.packages,
-    ...company.flatMap((each) => [...each.packages, ...each.packagesOn?.[debian] ?? []]),
+    ...spec.packages,
+    ...setups.flatMap((each) => [...each.packages, ...each.packagesOn?.[debian] ?? []]),
   ];
-  const script = company.map((each) => each.arrange).join("");
+  const script = setups.map((each) => each.setupScript).join("");
   const layer = await ensureFolder(
     cache,
     [base.slice(cache.length), added, script],
     async (path) => {
-      say(`adding ${wish.packages.join(" and ")} to ${what} in "${path}" (once)`);
-      await makeLayer(`${path}.new`, { debian, base, packages: added, arrange: script });
+      log(`adding ${spec.packages.join(" and ")} to ${what} in "${path}" (once)`);
+      await makeLayer(`${path}.new`, { debian, base, packages: added, setupScript: script });
       await Deno.rename(`${path}.new/files`, path);
       await Deno.remove(`${path}.new`, { recursive: true });
     },
@@ -191,12 +191,12 @@ export async function ensureFolder(
 /** Builds a root file system at `path`, which must not exist. */
 async function makeRoot(path: string, debian: Debian): Promise<void> {
   await must([
-    ...tied,
+    ...diesWithLab,
     ...["mmdebstrap", "--quiet", "--variant=minbase", "--mode=root"],
     ...['--aptopt=Apt::Install-Recommends "false"', `--include=${packages.join(",")}`],
     ...[suites[debian], path],
   ], { timeoutMs: installMsMax, stdin: await aptSources(debian) });
-  await must([...tied, "chroot", path, "sh", "-c", arrange]);
+  await must([...diesWithLab, "chroot", path, "sh", "-c", setupScript]);
 }
 
 interface Layer {
@@ -204,7 +204,7 @@ interface Layer {
   /** The root file system below this layer. */
   readonly base: string;
   readonly packages: readonly string[];
-  readonly arrange: string;
+  readonly setupScript: string;
 }
 
 /** Installs packages into an overlay of `base`, which stays unchanged. The added files end up in `path/files`. */
@@ -220,8 +220,8 @@ mmdebstrap --quiet --variant=custom --mode=root --skip=check/empty \
 chroot "$1/root" sh -euc "$5"
 `;
   await must([
-    ...[...tied, "sh", "-c", script, "sh"],
-    ...[path, base, added.packages.join(","), suites[debian], added.arrange],
+    ...[...diesWithLab, "sh", "-c", script, "sh"],
+    ...[path, base, added.packages.join(","), suites[debian], added.setupScript],
   ], { timeoutMs: installMsMax, stdin: await aptSources(debian) });
 }
 

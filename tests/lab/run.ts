@@ -103,8 +103,8 @@ async function prepareAndPlay(
   const staged = new Set(namesIn(laboratories[0].shared));
   const play = async (scenario: Scenario, laboratory: Laboratory): Promise<void> => {
     await clearExcept(laboratory.shared, staged);
-    const ground = { ...laboratory, ...roots.get(scenario)! };
-    await record(await playScenario(ground, scenario, options));
+    const context = { ...laboratory, ...roots.get(scenario)! };
+    await record(await playScenario(context, scenario, options));
   };
   await timed("scenarios", () => playInLanes([...roots.keys()], laboratories, play));
 }

@@ -103,7 +103,7 @@ async function stageProgram(shared: string, name: string): Promise<void> {
 }
 
 /** Copies the staged files to the shared folder of another lab. */
-export async function stageAgain(from: string, to: string): Promise<void> {
+export async function copyStaged(from: string, to: string): Promise<void> {
   await must(["cp", "-a", "--reflink=auto", `${from}/.`, to]);
 }
 

@@ -61,13 +61,13 @@ export type Mode = "system" | "user";
 
 export type Account = "root" | "user" | "mode";
 
-export type Entry = (TypedEntry | LabEntry) & {
+export type Entry = (CommandEntry | LabEntry) & {
   /** If set, the entry is played only in the upgrade from this release. */
   readonly release?: string;
 };
 
 /** A command that runs on a host. */
-export interface TypedEntry {
+export interface CommandEntry {
   readonly kind: "typed";
   readonly line: number;
   readonly host: string;
@@ -96,7 +96,7 @@ export interface Expected {
   readonly exit: number;
 }
 
-const takesMsUsual = 20_000;
+const defaultDurationMs = 20_000;
 const labActions = ["start", "kill", "reboot", "revive", "pause", "resume", "cut", "heal"] as const;
 const accounts: Readonly<Record<string, Account>> = { "#": "root", "$": "user", "%": "mode" };
 
@@ -127,8 +127,10 @@ export function parseTranscript(text: string): Transcript {
       entries.push({ ...labEntry(at + 1, lab[1], lab[2], lab[3]), ...scope });
       continue;
     }
-    const typed = readTyped(lines, at);
-    if (!typed) throw new Error(`Line ${at + 1}: expected a prompt, "lab>" or prose: "${line}"`);
+    const typed = readCommand(lines, at);
+    if (!typed) {
+      throw new Error(`Line ${at + 1}: expected a prompt, "lab>" or a comment: "${line}"`);
+    }
     entries.push({ ...typed.entry, ...scope });
     at = typed.last;
   }
@@ -143,7 +145,7 @@ export function parseTranscript(text: string): Transcript {
     kernel: header.get("kernel"),
     hasOwnKernels: header.get("kernels") === "own",
     disk: header.get("disk"),
-    takesMs: header.has("takes") ? parseInt(header.get("takes")!) * 1000 : takesMsUsual,
+    takesMs: header.has("takes") ? parseInt(header.get("takes")!) * 1000 : defaultDurationMs,
     isAlone: header.get("alone") === "yes",
     entries,
   };
@@ -159,10 +161,10 @@ function labEntry(line: number, action: string, host: string, seconds?: string):
   return { kind: "lab", line, action: known, host, forMs: Number(seconds) * 1000 };
 }
 
-function readTyped(
+function readCommand(
   lines: readonly string[],
   at: number,
-): { entry: TypedEntry; last: number } | undefined {
+): { entry: CommandEntry; last: number } | undefined {
   const prompt = lines[at].match(/^(h[1-5])(?: within (\d+)s)?([#$%]) (.*)$/);
   if (!prompt) return undefined;
   const [, host, seconds, sign, first] = prompt;
@@ -174,7 +176,7 @@ function readTyped(
   if (expected.at(-1)?.startsWith("# ")) {
     throw new Error(`Line ${last + 1}: prose after an output needs an empty line before it`);
   }
-  const entry: TypedEntry = {
+  const entry: CommandEntry = {
     kind: "typed",
     line: at + 1,
     host,

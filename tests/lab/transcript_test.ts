@@ -76,11 +76,14 @@ Deno.test("parseTranscript() reads the header, prompts, lab actions and expected
 
 Deno.test("parseTranscript() reports the line number of a syntax error", () => {
   assert.throws(() => parseTranscript("# Title\n\nh9# true\n"), /Line 3: expected a prompt/);
-  assert.throws(() => parseTranscript("# Title\n\nlab> explode h1\n"), /Line 3: "explode" is none/);
+  assert.throws(
+    () => parseTranscript("# Title\n\nlab> explode h1\n"),
+    /Line 3: "explode" is not one of/,
+  );
   assert.throws(() => parseTranscript("# Title\n\nlab> kill h1 for 3s\n"), /Line 3: "kill" has no/);
   assert.throws(() => parseTranscript("h1# true\n"), /Line 1: expected a title/);
   const prose = "# Title\n\nh1# date\n…\n# Prose.\nh1# true\n";
-  assert.throws(() => parseTranscript(prose), /Line 5: prose after an output/);
+  assert.throws(() => parseTranscript(prose), /Line 5: a comment after expected output/);
 });
 
 Deno.test("every scenario parses and addresses only hosts that it declares", () => {

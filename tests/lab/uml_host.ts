@@ -3,8 +3,8 @@
  * the machine needs neither KVM nor an NFS module.
  */
 import { shellQuote } from "../../core/base/mod.ts";
-import { must, startApart } from "./command.ts";
-import { type Ground, LabHost, loginEnvironment } from "./lab_host.ts";
+import { must, startDetached } from "./command.ts";
+import { type HostContext, LabHost, loginEnvironment } from "./lab_host.ts";
 import { killGroup, removeGroup } from "./reap.ts";
 import { shellAddress } from "./uml_image.ts";
 
@@ -40,8 +40,8 @@ export class UmlHost extends LabHost {
   readonly #image: string;
 
   /** @param image The result of `ensureUmlImage()`. */
-  constructor(ground: Ground, number: number, image: string) {
-    super(ground, number);
+  constructor(context: HostContext, number: number, image: string) {
+    super(context, number);
     this.#image = image;
   }
 
@@ -58,7 +58,7 @@ export class UmlHost extends LabHost {
       await Deno.mkdir(`${this.folder}/${name}`, { recursive: true });
     }
     await must(["cp", "--sparse=always", this.#image, `${this.folder}/files/disk.raw`]);
-    await Deno.writeTextFile(`${this.ground.shared}/.hosts`, this.hostsFile);
+    await Deno.writeTextFile(`${this.context.shared}/.hosts`, this.hostsFile);
     await this.createNetwork([
       ...["link add lan up type bridge", "link set eth0 master lan"],
       ...["tuntap add tap0 mode tap", "link set tap0 master lan gso_max_segs 1 up"],
@@ -71,14 +71,25 @@ export class UmlHost extends LabHost {
     await removeGroup(this.group);
     await Deno.mkdir(this.group);
     const mac = `52:54:00:77:00:0${this.name.slice(1)}`;
-    startApart([
+    startDetached([
       ...[
         "sh",
         "-c",
         `echo $$ > ${this.group}/cgroup.procs && exec "$@" >>${this.consolePath} 2>&1`,
       ],
-      ...["sh", "ip", "netns", "exec", this.unique, "unshare", "--mount", "sh", "-c", chrootScript],
-      ...["sh", this.ground.root, this.folder, this.ground.shared],
+      ...[
+        "sh",
+        "ip",
+        "netns",
+        "exec",
+        this.resourceName,
+        "unshare",
+        "--mount",
+        "sh",
+        "-c",
+        chrootScript,
+      ],
+      ...["sh", this.context.root, this.folder, this.context.shared],
       ...[
         "linux.uml",
         "mem=1024M",
@@ -112,7 +123,7 @@ export class UmlHost extends LabHost {
     const command = ["env", "--ignore-environment", ...loginEnvironment, ...argv]
       .map(shellQuote).join(" ");
     const client = ["bash", "-c", clientScript, "bash", command];
-    return Promise.resolve(["ip", "netns", "exec", this.unique, ...client]);
+    return Promise.resolve(["ip", "netns", "exec", this.resourceName, ...client]);
   }
 
   protected override async isUp(): Promise<boolean> {

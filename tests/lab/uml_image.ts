@@ -1,6 +1,6 @@
 /** The disk image of hosts that run User-Mode Linux. */
 import { must } from "./command.ts";
-import { ensureFolder, lockRoots, tied } from "./root.ts";
+import { diesWithLab, ensureFolder, lockRoots } from "./root.ts";
 
 /** The kernel, NFS, and the server of the lab's shell. */
 export const umlPackages: readonly string[] = [
@@ -10,7 +10,7 @@ export const umlPackages: readonly string[] = [
 /** The address of the lab's shell. Only the host's own network namespace has a route to it. */
 export const shellAddress = "192.168.255.2";
 
-const arrange = `
+const setupScript = `
 cat > /usr/local/sbin/lab-boot <<'END'
 #!/bin/sh -e
 for word in $(cat /proc/cmdline); do case $word in lab.*) export "\${word#lab.}" ;; esac; done
@@ -72,8 +72,8 @@ rm -rf "$1/files" "$1/work" "$1/root"
 /** Returns the path of the image for a root file system with `umlPackages`, and builds the image if it is not cached. */
 export async function ensureUmlImage(cache: string, root: string): Promise<string> {
   using _lock = await lockRoots(cache, "13");
-  const folder = await ensureFolder(cache, [root, arrange, buildScript], async (path) => {
-    const argv = [...tied, "sh", "-c", buildScript, "sh", `${path}.new`, root, arrange];
+  const folder = await ensureFolder(cache, [root, setupScript, buildScript], async (path) => {
+    const argv = [...diesWithLab, "sh", "-c", buildScript, "sh", `${path}.new`, root, setupScript];
     await must(argv, { timeoutMs: 300_000 });
     await Deno.rename(`${path}.new`, path);
   });

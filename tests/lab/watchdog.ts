@@ -4,7 +4,7 @@
  *     deno run -A tests/lab/watchdog.ts RUNS NUMBER
  */
 import { isKept, prefixOf } from "./laboratory.ts";
-import { reap, remains } from "./reap.ts";
+import { findLeftovers, reap } from "./reap.ts";
 
 const attemptsMax = 10;
 const [runs, number] = Deno.args;
@@ -15,5 +15,5 @@ const [folder, prefix] = [`${runs}/${number}`, prefixOf(Number(number))];
 for (let attempt = 0; attempt < attemptsMax && !await isKept(folder); attempt++) {
   await reap(folder, prefix);
   await new Promise((resolve) => setTimeout(resolve, 500));
-  if ((await remains(folder, prefix)).length === 0) break;
+  if ((await findLeftovers(folder, prefix)).length === 0) break;
 }

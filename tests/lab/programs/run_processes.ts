@@ -133,7 +133,7 @@ for (const { id, phase, why = "" } of (await ask("observe")).response.items) {
 }
 for (const { id, name } of verb === "remove" ? [] : items) {
   const wanted = id === "odd-0" ? [awkward, awkward.join("|")] : [[greeting], greeting];
-  const said = await lastSaid(name, JSON.stringify(wanted));
+  const said = await unexpectedOutput(name, JSON.stringify(wanted));
   console.log(`${id} was given ${said === undefined ? "what was meant" : `"${said}"`}`);
 }
 await runtime.close();
@@ -142,7 +142,7 @@ await runtime.close();
  * Returns `undefined` if a process's last output line matches `wanted`, and otherwise that line. Polls, because the
  * journal may still end with the output of the previous process.
  */
-async function lastSaid(name: string, wanted: string): Promise<string | undefined> {
+async function unexpectedOutput(name: string, wanted: string): Promise<string | undefined> {
   const unit = mode === "user" ? `--user-unit=${name}` : `--unit=${name}`;
   const argv = ["journalctl", "-q", "-o", "cat", "-n", "1", unit, "--grep=^\\[\\["];
   let said = "";

@@ -65,8 +65,8 @@ function isFile(path: string): boolean {
   }
 }
 
-/** One line that the program tells; see `peer/main.go`. */
-export interface PeerAnswer {
+/** One output line of the peer program; see `peer/main.go`. */
+export interface PeerMessage {
   readonly seq?: number;
   readonly event: string;
   readonly id?: string;
@@ -117,12 +117,12 @@ export interface PeerOptions {
 export class MemberlistProcess {
   readonly #child: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
-  readonly #waiting = new Map<number, PromiseWithResolvers<PeerAnswer>>();
+  readonly #waiting = new Map<number, PromiseWithResolvers<PeerMessage>>();
   readonly #ready = Promise.withResolvers<string>();
   readonly #reading: Promise<void>;
   #isEnded = false;
-  /** What happened at all nodes, in order. */
-  readonly events: PeerAnswer[] = [];
+  /** The events of all nodes, in order. */
+  readonly events: PeerMessage[] = [];
   #seq = 0;
   version = "";
 
@@ -155,12 +155,12 @@ export class MemberlistProcess {
     return new MemberlistPeer(this, options.name, { host: bind, port: port! });
   }
 
-  /** Sends a request and returns its answer; throws where it says an error, or where the process ends meanwhile. */
-  async request(request: Record<string, unknown>): Promise<PeerAnswer> {
+  /** Sends a request and returns the response. Throws if the response is an error, or if the process exits first. */
+  async request(request: Record<string, unknown>): Promise<PeerMessage> {
     if (this.#isEnded) throw new Error(ended);
     const seq = ++this.#seq;
-    const answered = Promise.withResolvers<PeerAnswer>();
-    answered.promise.catch(() => {}); // also told where the request cannot be written
+    const answered = Promise.withResolvers<PeerMessage>();
+    answered.promise.catch(() => {}); // Avoids an unhandled rejection if the write fails.
     this.#waiting.set(seq, answered);
     await this.#input.write(new TextEncoder().encode(`${JSON.stringify({ seq, ...request })}\n`));
     const answer = await answered.promise;
@@ -193,11 +193,11 @@ export class MemberlistProcess {
     for await (const text of this.#child.stdout.pipeThrough(new TextDecoderStream())) {
       const lines = (rest + text).split("\n");
       rest = lines.pop()!;
-      for (const line of lines) this.#take(JSON.parse(line));
+      for (const line of lines) this.#dispatch(JSON.parse(line));
     }
   }
 
-  #take(answer: PeerAnswer): void {
+  #dispatch(answer: PeerMessage): void {
     if (answer.event === "ready") return this.#ready.resolve(answer.version ?? "");
     if (answer.event !== "done") {
       this.events.push(answer);
@@ -216,15 +216,15 @@ export class MemberlistPeer {
     readonly endpoint: Endpoint,
   ) {}
 
-  request(what: string, more: Record<string, unknown> = {}): Promise<PeerAnswer> {
+  request(what: string, more: Record<string, unknown> = {}): Promise<PeerMessage> {
     return this.process.request({ do: what, id: this.name, ...more });
   }
 
-  join(...seeds: readonly Endpoint[]): Promise<PeerAnswer> {
+  join(...seeds: readonly Endpoint[]): Promise<PeerMessage> {
     return this.request("join", { addresses: seeds.map(formatEndpoint) });
   }
 
-  events(event: string): PeerAnswer[] {
+  events(event: string): PeerMessage[] {
     return this.process.events.filter((each) => each.id === this.name && each.event === event);
   }
 

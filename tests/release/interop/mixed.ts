@@ -34,8 +34,8 @@ export function hex(text: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(text.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 }
 
-/** What a test has at hand: it starts nodes, all of which end with it. */
-export class Mixed {
+/** Starts the nodes of a test's mixed cluster, and stops them all when the test ends. */
+export class MixedCluster {
   readonly #process: MemberlistProcess;
   readonly #ours: GossipPeer[] = [];
 
@@ -76,12 +76,12 @@ export interface InteropOptions {
 /** A test that has a process for real nodes at hand; skipped, with the reason, where none can be built. */
 export function interop(
   name: string,
-  act: (mixed: Mixed) => Promise<void>,
+  act: (mixed: MixedCluster) => Promise<void>,
   { needs = [], tries = 1 }: InteropOptions = {},
 ): void {
   testWith(["memberlist", ...needs], `interop with memberlist: ${name}`, async () => {
     for (let left = tries - 1;; left--) {
-      const mixed = new Mixed(await MemberlistProcess.start());
+      const mixed = new MixedCluster(await MemberlistProcess.start());
       try {
         return await act(mixed);
       } catch (error) {

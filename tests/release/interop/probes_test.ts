@@ -3,11 +3,14 @@ import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { type GossipPeer, quickSettings } from "../../support/gossip_peer.ts";
 import type { MemberlistPeer } from "./memberlist_peer.ts";
-import { forger, interop, LossyTransports, type Mixed, sees } from "./mixed.ts";
+import { forger, interop, LossyTransports, type MixedCluster, sees } from "./mixed.ts";
 
-/** A real node and one of ours between which `cut` ends the datagrams of one way: both still believe each other alive. */
-async function livesByTcp(
-  mixed: Mixed,
+/**
+ * Checks that a memberlist node and a Khutulun member still consider each other alive after `cut` blocks UDP in one
+ * direction.
+ */
+async function assertAliveByTcp(
+  mixed: MixedCluster,
   cut: (real: MemberlistPeer, ours: GossipPeer, lossy: LossyTransports) => unknown,
 ): Promise<void> {
   const lossy = new LossyTransports();
@@ -23,16 +26,20 @@ async function livesByTcp(
   assert.equal(real.events("left").length, 0);
 }
 
-interop("TCP keeps a member alive whose UDP is cut one way", (mixed) =>
-  livesByTcp(
-    mixed,
-    (real, { endpoint: { host, port } }) =>
-      real.request("faults", { blockTo: [`${host}:${port}`] }),
-  ), { tries: 3 });
+interop(
+  "TCP pings keep both members alive if UDP from memberlist is blocked",
+  (mixed) =>
+    assertAliveByTcp(
+      mixed,
+      (real, { endpoint: { host, port } }) =>
+        real.request("faults", { blockTo: [`${host}:${port}`] }),
+    ),
+  { tries: 3 },
+);
 
 interop(
-  "TCP keeps a member alive whose UDP from us is cut",
-  (mixed) => livesByTcp(mixed, (real, _ours, lossy) => lossy.blocked.add(real.endpoint.port)),
+  "TCP pings keep both members alive if UDP from Khutulun is blocked",
+  (mixed) => assertAliveByTcp(mixed, (real, _ours, lossy) => lossy.blocked.add(real.endpoint.port)),
   { tries: 3 },
 );
 

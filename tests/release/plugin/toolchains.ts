@@ -16,8 +16,8 @@ interface Toolchain {
 
 const forClang = "--target=wasm32-wasi -Os -mexec-model=reactor -Wl,--strip-all -o plugin.wasm";
 
-/** What `plugin-pdk/other-languages.md` tells authors to type. */
-export const byHand = {
+/** The build commands that `plugin-pdk/other-languages.md` documents. */
+export const documentedCommands = {
   c: [`clang ${forClang} plugin.c`],
   cpp: [`clang++ -std=c++17 -fno-exceptions ${forClang} plugin.cpp`],
   java: ["mvn --quiet process-classes", "java AsLibrary.java target/command.wasm plugin.wasm"],
@@ -31,30 +31,36 @@ const rustTarget = "wasm32-unknown-unknown";
 export const toolchains = {
   c: () =>
     hasWasiLibraries("libc.a")
-      ? typed(byHand.c)
+      ? fromCommandLines(documentedCommands.c)
       : "needs clang, lld, wasi-libc and libclang-rt-dev-wasm32",
   cpp: () =>
     hasWasiLibraries("libc.a", "libc++.a")
-      ? typed(byHand.cpp)
+      ? fromCommandLines(documentedCommands.cpp)
       : "needs clang, lld, wasi-libc, libclang-rt-dev-wasm32 and libc++-dev-wasm32",
   go,
   java: () =>
-    printed("mvn", "--version") && printed("javac", "--version")
-      ? typed(byHand.java, /.*(could not (be resolved|transfer|resolve)|No plugin found).*/i)
+    stdoutOf("mvn", "--version") && stdoutOf("javac", "--version")
+      ? fromCommandLines(
+        documentedCommands.java,
+        /.*(could not (be resolved|transfer|resolve)|No plugin found).*/i,
+      )
       : "needs a JDK and Maven",
   rust,
-  zig: () => printed("zig", "version").startsWith("0.15.") ? typed(byHand.zig) : "needs Zig 0.15",
+  zig: () =>
+    stdoutOf("zig", "version").startsWith("0.15.")
+      ? fromCommandLines(documentedCommands.zig)
+      : "needs Zig 0.15",
 } satisfies Record<string, () => Toolchain | string>;
 
 export type CompiledLanguage = keyof typeof toolchains;
 
-function typed(lines: readonly string[], noLibraries?: RegExp): Toolchain {
+function fromCommandLines(lines: readonly string[], noLibraries?: RegExp): Toolchain {
   return { commands: lines.map((line) => ({ argv: line.split(" "), noLibraries })) };
 }
 
 /** Go 1.24 is the first that exports functions to WebAssembly. */
 function go(): Toolchain | string {
-  const version = Number(printed("go", "version").match(/go1\.(\d+)/)?.[1] ?? 0);
+  const version = Number(stdoutOf("go", "version").match(/go1\.(\d+)/)?.[1] ?? 0);
   if (version < 24) return "needs Go 1.24 or newer";
   const argv = ["go", "build", "-buildmode=c-shared", "-ldflags=-s -w", "-o", "plugin.wasm", "."];
   const env = { GOOS: "wasip1", GOARCH: "wasm", GOFLAGS: "-buildvcs=false", GOTOOLCHAIN: "local" };
@@ -67,8 +73,8 @@ function go(): Toolchain | string {
  */
 function rust(): Toolchain | string {
   const folder = ["", "/usr/bin/"].find((each) =>
-    printed(`${each}cargo`, "--version") &&
-    existsSync(printed(`${each}rustc`, "--print", "target-libdir", "--target", rustTarget))
+    stdoutOf(`${each}cargo`, "--version") &&
+    existsSync(stdoutOf(`${each}rustc`, "--print", "target-libdir", "--target", rustTarget))
   );
   if (folder === undefined) return `needs Rust with its target ${rustTarget}`;
   const vendored = [
@@ -96,11 +102,11 @@ function rust(): Toolchain | string {
 function hasWasiLibraries(...names: readonly string[]): boolean {
   const questions = names.map((name) => `-print-file-name=${name}`);
   return [...questions, "-print-libgcc-file-name", "-print-prog-name=wasm-ld"]
-    .every((question) => existsSync(printed("clang", "--target=wasm32-wasi", question)));
+    .every((question) => existsSync(stdoutOf("clang", "--target=wasm32-wasi", question)));
 }
 
-/** Returns what a program prints; nothing where it is not there, or fails. */
-function printed(program: string, ...args: string[]): string {
+/** Returns a program's stdout, or an empty string if the program is missing or fails. */
+function stdoutOf(program: string, ...args: string[]): string {
   try {
     const { success, stdout } = new Deno.Command(program, { args, stdin: "null" }).outputSync();
     return success ? new TextDecoder().decode(stdout).trim() : "";

@@ -20,7 +20,7 @@ import { DataHistory } from "../../support/cluster/data_history.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 import { StateWitness } from "../../support/cluster/state_witness.ts";
 
-type Bend = NonNullable<ClusterParts["bend"]>;
+type Mutation = NonNullable<ClusterParts["bend"]>;
 
 /** A cluster in which one program has written something. */
 interface Scene {
@@ -32,10 +32,13 @@ interface Scene {
   readonly others: readonly ClusterHost[];
 }
 
-/** Returns what is found after something has happened to a program with data. `bend` is told the disks of all hosts. */
-async function found(
+/**
+ * Runs `happens` against a program with data, and returns the checkers' findings. `bend` injects the bug, and can
+ * access every host's disk.
+ */
+async function findingsAfter(
   happens: (scene: Scene) => Promise<void>,
-  bend?: (disk: (host: string) => MemoryDisk) => Bend,
+  bend?: (disk: (host: string) => MemoryDisk) => Mutation,
 ): Promise<string> {
   let cluster: SimulatedCluster | undefined = undefined;
   const diskOf = (host: string): MemoryDisk =>
@@ -74,8 +77,8 @@ const move = async ({ cluster, others: [to] }: Scene) => {
   await cluster.clock.run(agentOf(to).services.move(refOf("alpha"), options));
 };
 
-/** Its host is given up, and comes back. */
-const beginEmpty = async ({ cluster, history, home, others: [to] }: Scene) => {
+/** Powers off the data's host, restarts the service elsewhere with an empty directory, and powers the host on again. */
+const restartEmpty = async ({ cluster, history, home, others: [to] }: Scene) => {
   home.powerOff();
   await cluster.clock.advance(60_000);
   history.chooses("alpha", "data-0");
@@ -95,8 +98,8 @@ Deno.test("mutation: a host that returns and removes data is caught", async () =
       },
     }),
   });
-  assert.equal(await found(beginEmpty), "");
-  assert.match(await found(beginEmpty, removes), /has lost what it wrote into/);
+  assert.equal(await findingsAfter(restartEmpty), "");
+  assert.match(await findingsAfter(restartEmpty, removes), /has lost what it wrote into/);
 });
 
 const loseHome = ({ home }: Scene) => {
@@ -116,8 +119,8 @@ Deno.test("mutation: a placer that ignores which host has the data is caught", a
       },
     }),
   });
-  assert.equal(await found(loseHome), "");
-  assert.match(await found(loseHome, ignores), /web-0 on h\d is started without lines/);
+  assert.equal(await findingsAfter(loseHome), "");
+  assert.match(await findingsAfter(loseHome, ignores), /web-0 on h\d is started without lines/);
 });
 
 Deno.test("mutation: a host that says what it has only after the program has started is caught", async () => {
@@ -132,11 +135,14 @@ Deno.test("mutation: a host that says what it has only after the program has sta
       },
     }),
   });
-  assert.match(await found(loseHome, tellsLate), /web-0 on h\d is started without lines/);
+  assert.match(
+    await findingsAfter(loseHome, publishesLate),
+    /web-0 on h\d is started without lines/,
+  );
 });
 
-/** Serves a directory as it was when it was first asked for. */
-function asItWas(trees: Trees, disk: MemoryDisk): Trees {
+/** Wraps `trees` to always serve a directory's content from the time of the first request. */
+function frozenAtFirstRead(trees: Trees, disk: MemoryDisk): Trees {
   const first = (path: string) => {
     const copy = `/first${path}`;
     if (!path.startsWith("/own/data/") || path.includes(".incoming-")) return path;
@@ -165,17 +171,20 @@ Deno.test("mutation: a move that ends without the last difference is caught", as
       },
     });
   };
-  const isWhole = (): Bend => (ports) => ({ ...ports, openTrees: (signal) => slow(ports, signal) });
-  const isStale = (diskOf: (host: string) => MemoryDisk): Bend => (ports, host) => ({
+  const isWhole = (): Mutation => (ports) => ({
     ...ports,
     openTrees: (signal) => asItWas(slow(ports, signal), diskOf(host)),
   });
-  assert.equal(await found(move, isWhole), "");
-  assert.match(await found(move, isStale), /web-0 on h\d is started without lines/);
+  const isStale = (diskOf: (host: string) => MemoryDisk): Mutation => (ports, host) => ({
+    ...ports,
+    openTrees: (signal) => frozenAtFirstRead(slow(ports, signal), diskOf(host)),
+  });
+  assert.equal(await findingsAfter(move, isWhole), "");
+  assert.match(await findingsAfter(move, isStale), /web-0 on h\d is started without lines/);
 });
 
-/** Lets something happen right before a host asks another to finish a move. */
-function beforeTheEnd(happens: () => void): Bend {
+/** Calls `happens` immediately before a host asks another host to finish a move. */
+function beforeMoveFinishes(happens: () => void): Mutation {
   return (ports: AgentPorts) => ({
     ...ports,
     peers: {
@@ -201,7 +210,7 @@ Deno.test("mutation: a move that sets the old copy aside before the new one coun
       if (isEarly) home.machine.disk.rename(path, `${path}.aside-early`);
       to.powerOff();
     };
-    return await found((each) => move(scene = each), () => beforeTheEnd(cut));
+    return await findingsAfter((each) => move(scene = each), () => beforeMoveFinishes(cut));
   };
   assert.equal(await interrupted(false), "");
   assert.match(await interrupted(true), /web-0 .* does not run/);

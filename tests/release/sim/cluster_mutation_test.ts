@@ -20,9 +20,9 @@ import { disagreements } from "../../support/cluster/membership_checkers.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 import { directoriesOf, directoryByCommands } from "../../support/model_plugins.ts";
 
-type Bend = NonNullable<typeof clusterParts.bend>;
+type Mutation = NonNullable<typeof clusterParts.bend>;
 
-const bendFiles = (bend: (files: Files) => Partial<Files>): Bend => (ports) => ({
+const mutateFiles = (bend: (files: Files) => Partial<Files>): Mutation => (ports) => ({
   ...ports,
   stateFiles: overridden(ports.stateFiles, bend(ports.stateFiles)),
 });
@@ -35,13 +35,13 @@ const replacing = (files: Files): Files["link"] => async (from, to) => {
   await files.link(from, to);
 };
 
-const generationNotChecked = bendFiles((files) => ({
+const generationNotChecked = mutateFiles((files) => ({
   link: replacing(files),
   stat: (path) => numbered.test(path) ? Promise.resolve(undefined) : files.stat(path),
 }));
 
-/** A disk on which a new file takes a while, and which gives every lock to everybody. */
-const slowWithoutLocks: Bend = (ports) => ({
+/** A file system that is slow to create generation files and grants every lock request. */
+const slowWithoutLocks: Mutation = (ports) => ({
   ...ports,
   stateFiles: overridden(ports.stateFiles, {
     writeNew: async (path, content, options) => {
@@ -52,16 +52,18 @@ const slowWithoutLocks: Bend = (ports) => ({
   stateLocks: lostLocks,
 });
 
-/** Looks whether the number is free while it holds the lock, and then takes it whatever is there. */
-const lockTrustedAlone: Bend = (ports, host) =>
-  bendFiles((files) => ({ link: replacing(files) }))(slowWithoutLocks(ports, host), host);
+/**
+ * Checks under the lock that a generation number is free, then writes the generation even if the file exists by then.
+ */
+const lockTrustedAlone: Mutation = (ports, host) =>
+  mutateFiles((files) => ({ link: replacing(files) }))(slowWithoutLocks(ports, host), host);
 
 /** A file system that gives every lock to everybody. */
 const lostLocks: Locks = {
   tryLock: () => Promise.resolve({ release: () => Promise.resolve() }),
 };
 
-const noEpoch = bendFiles((files) => ({
+const noEpoch = mutateFiles((files) => ({
   writeNew: (path, content, options) =>
     files.writeNew(
       path,
@@ -76,7 +78,7 @@ const noEpoch = bendFiles((files) => ({
 async function caughtBy(
   parts: Partial<ClusterParts>,
   what: RegExp,
-  whole?: Bend,
+  whole?: Mutation,
 ): Promise<string | undefined> {
   for (let seed = 1; seed <= 12; seed++) {
     const story: ClusterStory = { seed: String(seed), hosts: 5, minutes: 5 };
@@ -128,8 +130,11 @@ Deno.test("mutation: a host that removes what was written when its instances go 
   assert.ok(await caughtBy({ models }, /has lost what it wrote into/));
 });
 
-/** Gossip of one member from some time on: datagrams alone, and perhaps not those that say something against it. */
-interface Hearing {
+/**
+ * Faults in one member's gossip: `isLimited` blocks streams, and `isDeaf` also drops suspect and dead messages about
+ * the member.
+ */
+interface GossipFaults {
   isLimited: boolean;
   readonly isDeaf: boolean;
 }
@@ -137,7 +142,7 @@ interface Hearing {
 function limited(
   transports: Transports,
   name: string,
-  hearing: Hearing,
+  hearing: GossipFaults,
   label: () => Uint8Array,
 ): Transports {
   const withoutAccusations = (bytes: Uint8Array) => {
@@ -170,7 +175,7 @@ function limited(
 
 async function clusterOf(
   hosts: number,
-  bend: (cluster: () => SimulatedCluster) => Bend | undefined,
+  bend: (cluster: () => SimulatedCluster) => Mutation | undefined,
 ): Promise<SimulatedCluster> {
   let cluster: SimulatedCluster | undefined = undefined;
   const parts = { ...clusterParts, bend: bend(() => cluster!) };
@@ -183,9 +188,9 @@ async function clusterOf(
 /** Long enough to say that it never happens. */
 const neverMs = 120_000;
 
-/** How long until a host that stood still for a while is believed to be alive again by all. */
-async function believedAgainMs(isDeaf: boolean): Promise<number> {
-  const hearing: Hearing = { isLimited: false, isDeaf };
+/** Returns the time until all hosts consider a paused and resumed host alive again. */
+async function recoveryTimeMs(isDeaf: boolean): Promise<number> {
+  const hearing: GossipFaults = { isLimited: false, isDeaf };
   const cluster = await clusterOf(5, (cluster) => (ports: AgentPorts, host) => {
     if (host !== "h3") return ports;
     const label = () => labelBytes(cluster().id.slice(0, 16));
@@ -210,8 +215,11 @@ Deno.test("mutation: refutation off is caught", async () => {
   assert.equal(deaf, neverMs);
 });
 
-/** How often instances move while the network is cut for two minutes and the store is there. */
-async function movesWhileCut(bend?: Bend): Promise<number> {
+/**
+ * Returns the number of new generations, which indicate moves, during a two-minute network partition with shared
+ * storage reachable.
+ */
+async function movesWhileCut(bend?: Mutation): Promise<number> {
   const cluster = await clusterOf(5, () => bend);
   const { useCases } = cluster.hosts[0].life!.agent!;
   const request = wholeRequest("alpha", { version: "v1", count: 4 });
@@ -249,8 +257,8 @@ Deno.test("mutation: a heartbeat that is judged by its time is caught where cloc
   assert.ok(await movesWhileCut(byTime) > 0);
 });
 
-/** What is found where the host of an exclusive instance is cut off from the other hosts and from the store. */
-async function foundOfExclusive(bend?: Bend): Promise<readonly string[]> {
+/** Cuts the host of an exclusive instance off from its peers and from shared storage, and returns the findings. */
+async function exclusiveFindings(bend?: Mutation): Promise<readonly string[]> {
   const cluster = await clusterOf(4, () => bend);
   const watch = new ProcessWatch(cluster);
   const { useCases } = cluster.hosts[0].life!.agent!;
@@ -279,6 +287,6 @@ Deno.test("mutation: a fence that takes every write of a heartbeat for acknowled
       });
     },
   }));
-  assert.deepEqual(await foundOfExclusive(), []);
-  assert.match((await foundOfExclusive(unacknowledged)).join(), /exclusive .* while it runs on/);
+  assert.deepEqual(await exclusiveFindings(), []);
+  assert.match((await exclusiveFindings(unacknowledged)).join(), /exclusive .* while it runs on/);
 });

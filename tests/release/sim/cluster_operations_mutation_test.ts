@@ -5,12 +5,12 @@ import type { ClusterParts } from "../../../core/sim/cluster/mod.ts";
 import { MeshedCluster } from "../../support/cluster/meshed_cluster.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 
-type Bend = NonNullable<ClusterParts["bend"]>;
+type Mutation = NonNullable<ClusterParts["bend"]>;
 
 const hosts = 2;
 
-/** What is found of a service that is deployed, changed and deleted. */
-async function found(bend?: Bend): Promise<string> {
+/** Deploys, updates and deletes a service, and returns the findings. */
+async function lifecycleFindings(bend?: Mutation): Promise<string> {
   const meshed = await MeshedCluster.started(1, { bend }, hosts);
   const { cluster, scripts: { operations }, service } = meshed;
   const ref = { namespace: "default", service };
@@ -86,7 +86,7 @@ Deno.test("mutation: an operation that runs again though it has succeeded is cau
       },
     }),
   });
-  assert.match(await found(forgetful), /zone-0 create runs again on h\d/);
+  assert.match(await lifecycleFindings(forgetful), /zone-0 create runs again on h\d/);
 });
 
 Deno.test("mutation: an operation that does not wait for what it needs is caught", async () => {
@@ -102,5 +102,8 @@ Deno.test("mutation: an operation that does not wait for what it needs is caught
       } satisfies Partial<Files>,
     ),
   });
-  assert.match(await found(hasty), /add_target runs on h\d before .* add_source has succeeded/);
+  assert.match(
+    await lifecycleFindings(hasty),
+    /add_target runs on h\d before .* add_source has succeeded/,
+  );
 });

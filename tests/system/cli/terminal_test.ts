@@ -46,26 +46,54 @@ testWith(["python3"], "service exec at a terminal is as if one sat there", async
           String.raw`type exit 7\r`,
         ].join("\n"),
       );
-      assert.deepEqual([code, restored], [7, true], said);
-    });
-    await requiredStep(context, "a program is told of a new size while it runs", async () => {
-      const program =
-        "trap 'stty size; exit 5' WINCH; echo wait''ing; while :; do sleep 0.01; done";
-      const { said, code } = await play(
-        agent,
-        ["-it", "shop", "web-0", "--", "sh", "-c", program],
-        "wait waiting\nsize 21 43\nwait 21 43",
+      await requiredStep(context, "a resize sends SIGWINCH to the running program", async () => {
+        const program =
+          "trap 'stty size; exit 5' WINCH; echo wait''ing; while :; do sleep 0.01; done";
+        const { said, code } = await play(
+          agent,
+          ["-it", "shop", "web-0", "--", "sh", "-c", program],
+          "wait waiting\nsize 21 43\nwait 21 43",
+        );
+        assert.equal(code, 5, said);
+      });
+      await requiredStep(
+        context,
+        "Ctrl-C reaches the program and not the command line",
+        async () => {
+          // The waiting program prints the marker itself. If the shell were interrupted just before starting the program,
+          // the program would keep running.
+          const waits = `sh -c "echo wait''ing; exec cat"`;
+          const program = `trap 'echo cau''ght' INT; ${waits}; echo stopped; exit 4`;
+          const { said, code, restored } = await play(
+            agent,
+            ["-it", "shop", "web-0", "--", "sh", "-c", program],
+            "wait waiting\ntype \\x03\nwait caught\nwait stopped",
+          );
+          assert.deepEqual([code, restored], [4, true], said);
+        },
       );
-      assert.equal(code, 5, said);
-    });
-    await requiredStep(context, "Ctrl-C reaches the program and not the command line", async () => {
-      // What waits says so itself: a shell that is interrupted just before it starts a program lets that run on.
-      const waits = `sh -c "echo wait''ing; exec cat"`;
-      const program = `trap 'echo cau''ght' INT; ${waits}; echo stopped; exit 4`;
-      const { said, code, restored } = await play(
-        agent,
-        ["-it", "shop", "web-0", "--", "sh", "-c", program],
-        "wait waiting\ntype \\x03\nwait caught\nwait stopped",
+      for (const [signal, expected] of [["SIGTERM", 143], ["SIGHUP", 129], ["SIGINT", 130]]) {
+        await requiredStep(context, `the terminal is restored after ${signal}`, async () => {
+          const { said, code, restored } = await play(
+            agent,
+            ["-it", "shop", "web-0", "--", "sh", "-c", "echo wait''ing; cat"],
+            `wait waiting\nsignal ${signal}`,
+          );
+          assert.deepEqual([code, restored], [expected, true], said);
+        });
+      }
+      await requiredStep(
+        context,
+        "the terminal is restored if the command cannot run",
+        async () => {
+          const { said, code, restored } = await play(
+            agent,
+            ["-it", "shop", "web-9", "--", "sh"],
+            "",
+          );
+          assert.deepEqual([code, restored], [4, true], said);
+          assert.match(said, /AGENT_INSTANCE_UNKNOWN/);
+        },
       );
       assert.deepEqual([code, restored], [4, true], said);
     });
@@ -76,14 +104,21 @@ testWith(["python3"], "service exec at a terminal is as if one sat there", async
           ["-it", "shop", "web-0", "--", "sh", "-c", "echo wait''ing; cat"],
           `wait waiting\nsignal ${signal}`,
         );
-        assert.deepEqual([code, restored], [expected, true], said);
+        assert.deepEqual([code, restored], [2, true], said);
+        assert.match(said, /not a tty/);
       });
-    }
-    await requiredStep(
-      context,
-      "the terminal is given back when the command cannot run",
-      async () => {
-        const { said, code, restored } = await play(
+      await requiredStep(
+        context,
+        "the remote terminal's output is passed through unchanged",
+        async () => {
+          for (const flags of ["-t", "-it"]) {
+            const { said } = await play(agent, [flags, "shop", "web-0", "--", "echo", "one"], "");
+            assert.equal(said, "one\r\n");
+          }
+        },
+      );
+      await requiredStep(context, "the terminal is restored if the agent is killed", async () => {
+        const playing = play(
           agent,
           ["-it", "shop", "web-9", "--", "sh"],
           "",

@@ -110,7 +110,7 @@ for (const tool of ["tar", "restic", "borg"] as const) {
   );
 }
 
-const told = (
+const logCommand = (
   to: string,
   word: string,
   rest = "",
@@ -119,7 +119,10 @@ const told = (
 Deno.test("a backup that fails is a cause until one succeeds, and its command after has run", () =>
   withDatabase(
     ["one"],
-    (to) => ({ before: told(to, "before", `; test ! -e ${to}.fail`), after: told(to, "after") }),
+    (to) => ({
+      before: logCommand(to, "before", `; test ! -e ${to}.fail`),
+      after: logCommand(to, "after"),
+    }),
     async ({ one, to, must, pathOf, causes }) => {
       const failure = async () => (await one.run(["data", "backup", "shop"])).stderr;
       await Deno.writeTextFile(`${to}.fail`, "");
@@ -141,8 +144,8 @@ Deno.test("a backup is made when it is due, and cleaned up where its agent is ki
     ["one"],
     (to) => ({
       schedule: "*:*:0/5",
-      before: told(to, "before", `; until [ -e ${to}.go ]; do sleep 0.05; done`),
-      after: told(to, "after"),
+      before: logCommand(to, "before", `; until [ -e ${to}.go ]; do sleep 0.05; done`),
+      after: logCommand(to, "after"),
     }),
     async ({ one, to }) => {
       const lines = () => Deno.readTextFile(`${to}.told`).catch(() => "");

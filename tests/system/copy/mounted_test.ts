@@ -72,7 +72,7 @@ testWith(["root"], "IncomingCopy ends with a full disk, and leaves nothing on it
         isFilled = true; // by somebody else, once it was found to be large enough
         try {
           Deno.writeFileSync(`${disk}/other`, new Uint8Array(12_000_000));
-        } catch { /* it is full */ }
+        } catch { /* The disk is full. */ }
       };
       const full = await problemOf(copy.round(signal, { onProgress }));
       assert.equal(full.code, "COPY_DISK_FULL", JSON.stringify(full));

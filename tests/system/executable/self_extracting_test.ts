@@ -11,7 +11,7 @@ main=$1; shift
 printf '%s|' "$(cat "$main")" "$@"
 `;
 
-interface Bench {
+interface Fixture {
   readonly folder: string;
   readonly executable: string;
   start(args: readonly string[], env?: Record<string, string>): Promise<Deno.CommandOutput>;
@@ -32,7 +32,7 @@ async function makeExecutable(runtime: string, main = "program"): Promise<Uint8A
 
 async function withExecutable(
   bytes: Uint8Array,
-  check: (bench: Bench) => Promise<void>,
+  check: (bench: Fixture) => Promise<void>,
 ): Promise<void> {
   const folder = await Deno.makeTempDir();
   const executable = `${folder}/khutulun`;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { testWith } from "../../support/needs.ts";
 import { labCache as cache, prefixOf } from "../../lab/laboratory.ts";
-import { remains } from "../../lab/reap.ts";
+import { findLeftovers } from "../../lab/reap.ts";
 
 const script = fileURLToPath(new URL("../../lab/lab.ts", import.meta.url));
 
@@ -80,7 +80,7 @@ function startLab(args: readonly string[], env: Record<string, string> = {}): De
 }
 
 function remainsOf(number: number): Promise<string[]> {
-  return remains(`${cache}/runs/${number}`, prefixOf(number));
+  return findLeftovers(`${cache}/runs/${number}`, prefixOf(number));
 }
 
 /** Returns the command lines of processes that name a folder. */

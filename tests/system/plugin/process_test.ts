@@ -153,7 +153,7 @@ Deno.test("process observe without systemd takes exit code 0 for an end as wante
       await host.apply("process", "reconcile", [web(properties)]);
       const [process] = host.machine.running();
       host.machine.exit(process, code);
-      noteEnd(host, code);
+      recordExit(host, code);
       const { items, steps } = await host.apply("process", "reconcile", [web(properties)]);
       phase = steps.length > 0 ? `${items[0].phase} again` : items[0].phase!;
     }).then(() => phase);
@@ -165,8 +165,8 @@ Deno.test("process observe without systemd takes exit code 0 for an end as wante
   assert.equal(await phaseOf({ stops_when_isolated: true }, 0), "ready again");
 });
 
-/** Has a program end after each of these times, and returns how long it was away after each, in seconds. */
-async function pausesOf(
+/** Makes a program exit after each of the given uptimes, and returns each restart delay in seconds. */
+async function restartDelays(
   properties: Item["properties"],
   ends: readonly { readonly afterMs: number; readonly code: number }[],
 ): Promise<readonly number[]> {
@@ -219,17 +219,21 @@ Deno.test("process reconcile has a program that goes on failing started later an
   const crashes = Array(8).fill(crash);
   const late = { afterMs: 60_000, code: 1 };
   assert.deepEqual(
-    await pausesOf({}, [...crashes, late, crash]),
+    await restartDelays({}, [...crashes, late, crash]),
     [1, 2, 4, 8, 16, 32, 60, 60, 1, 2],
   );
-  assert.deepEqual(await pausesOf({ restart_delay: "90 s" }, [crash, crash, crash]), [90, 90, 90]);
+  assert.deepEqual(await restartDelays({ restart_delay: "90 s" }, [crash, crash, crash]), [
+    90,
+    90,
+    90,
+  ]);
 });
 
 Deno.test("process reconcile leaves pauses as they are where a program ends well, or a policy counts its starts", async () => {
   const well = { afterMs: 2_000, code: 0 };
-  assert.deepEqual(await pausesOf({ restart: "always" }, Array(4).fill(well)), [1, 1, 1, 1]);
+  assert.deepEqual(await restartDelays({ restart: "always" }, Array(4).fill(well)), [1, 1, 1, 1]);
   const limited = { restart_limit: 10, restart_within: "300 s" };
-  assert.deepEqual(await pausesOf(limited, Array(4).fill(crash)), [1, 1, 1, 1]);
+  assert.deepEqual(await restartDelays(limited, Array(4).fill(crash)), [1, 1, 1, 1]);
 });
 
 Deno.test("process reconcile lets a program of another user listen on the low port that it has reserved, and on that alone", async () => {
@@ -237,7 +241,7 @@ Deno.test("process reconcile lets a program of another user listen on the low po
     const lowPort = async (port: number, user?: string) => {
       let found = false;
       await onHost({ systemd }, async (host) => {
-        const { other, ...relation } = needing("http-0", "h1", "Reserves");
+        const { other, ...relation } = relationTo("http-0", "h1", "Reserves");
         const relations = [{ ...relation, other: { ...other, attributes: { port } } }];
         const it = web(user === undefined ? {} : { user }, { relations });
         await host.apply("process", "reconcile", [it]);
@@ -261,7 +265,7 @@ Deno.test("process reconcile lets a program of another user listen on the low po
 
 Deno.test("process reconcile restarts nothing that runs for the sake of a low port", async () => {
   await onHost({}, async (host) => {
-    const { other, ...relation } = needing("http-0", "h1", "Reserves");
+    const { other, ...relation } = relationTo("http-0", "h1", "Reserves");
     const relations = [{ ...relation, other: { ...other, attributes: { port: 80 } } }];
     await host.apply("process", "reconcile", [web({ user: "web" })]);
     const { steps } = await host.apply("process", "reconcile", [
@@ -292,7 +296,7 @@ Deno.test("process observe says how to keep a program in the foreground that end
         const it = web({ restart });
         await host.carryOut((await host.call("process", "reconcile", [it])).steps);
         host.machine.exit(host.machine.running()[0], code);
-        if (systemd === "none") noteEnd(host, code);
+        if (systemd === "none") recordExit(host, code);
         const { fix } = (await host.call("process", "observe", [it])).items[0];
         await host.clock.advance(2_000);
         return fix;
@@ -304,8 +308,8 @@ Deno.test("process observe says how to keep a program in the foreground that end
   }
 });
 
-/** Adds to a pid file how its process ended, as who has started it does. */
-function noteEnd(host: PluginHost, code: number): void {
+/** Appends the exit status to the pid file, as the process's supervisor does. */
+function recordExit(host: PluginHost, code: number): void {
   const { disk } = host.machine;
   const path = Object.keys(disk.texts()).find((each) => each.endsWith(".pid"))!;
   const record = disk.texts()[path].trim();
@@ -313,8 +317,8 @@ function noteEnd(host: PluginHost, code: number): void {
   disk.writeNew(path, new TextEncoder().encode(`${record}\nexit ${code}\n`), 0o644);
 }
 
-/** What a service manager takes up for a process that runs. */
-const takenUp = ["restart", "restart_delay", "restart_limit", "stop_timeout"];
+/** The properties that a service manager can change without restarting the process. */
+const appliedWithoutRestart = ["restart", "restart_delay", "restart_limit", "stop_timeout"];
 
 const changes: readonly [string, Item["properties"]][] = [
   ["command", { command: ["python3", "-u", "/srv/web.py"] }],
@@ -339,7 +343,7 @@ for (const systemd of ["system", "user", "none"] as const) {
         const { steps } = await host.apply("process", "reconcile", [web(properties), other]);
         assert(steps.length > 0, `${name} makes a difference`);
         assert.deepEqual([...new Set(steps.map((step) => step.item))], ["web-0"], name);
-        const starts = takenUp.includes(name) ? 0 : 1;
+        const starts = appliedWithoutRestart.includes(name) ? 0 : 1;
         assert.equal(host.machine.started.length, before + starts, `${name}: ${starts} restarts`);
         assert.equal(host.machine.running().length, 2);
         await host.apply("process", "reconcile", [web(), other]);
@@ -718,8 +722,8 @@ Deno.test("process place names the command that a host must have, and refuses wh
   });
 });
 
-/** What an item needs, as it sees it. */
-function needing(id: string, host: string, type = "Dependency"): Item["relations"][number] {
+/** Returns an item's outgoing relation to the instance `id` on `host`. */
+function relationTo(id: string, host: string, type = "Dependency"): Item["relations"][number] {
   return {
     side: "source",
     requirement: "dependency",
@@ -742,8 +746,8 @@ for (const [systemd, line] of [["system", "network.target "], ["user", ""]] as c
   Deno.test(`process reconcile under ${systemd} orders units at a boot by what they need on the same host`, async () => {
     await onHost({ systemd }, async (host) => {
       const relations = [
-        ...[needing("db-0", "h1"), needing("cache-0", "h1"), needing("far-0", "h2")],
-        needing("port-0", "h1", "Reserves"),
+        ...[relationTo("db-0", "h1"), relationTo("cache-0", "h1"), relationTo("far-0", "h2")],
+        relationTo("port-0", "h1", "Reserves"),
       ];
       await host.apply("process", "reconcile", [web({}, { relations })]);
       const text = Object.values(host.machine.disk.texts()).find((each) =>
@@ -782,10 +786,10 @@ Deno.test("process reconcile lets no name or path add a line to a unit", async (
   await onHost({}, async (host) => {
     const evil = "\n[Service]\nExecStartPre=/bin/evil\r";
     const id = `web${evil}-0`;
-    const strange = needing("db-0", "h1");
+    const strange = relationTo("db-0", "h1");
     const relations = [
-      needing("cache-0", "h1"),
-      // A plugin tells attributes of its items, and so those of what we need.
+      relationTo("cache-0", "h1"),
+      // A dependency's attributes come from its plugin, so they are untrusted too.
       { ...strange, other: { ...strange.other, attributes: { unit: `db${evil}` } } },
     ];
     const properties = { working_directory: "/srv\\", user: "nobody" };

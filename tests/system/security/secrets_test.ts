@@ -213,7 +213,7 @@ function processTexts(): string[] {
     for (const part of ["cmdline", "environ"]) {
       try {
         texts.push(Deno.readTextFileSync(`/proc/${name}/${part}`));
-      } catch { /* it has ended, or is another's */ }
+      } catch { /* The process has exited, or belongs to another user. */ }
     }
   }
   return texts;

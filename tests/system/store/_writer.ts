@@ -31,8 +31,9 @@ for (let acknowledged = lastAcknowledged(acknowledgedPath);;) {
     console.error(`${name}: acknowledged ${acknowledged}, but the document says ${mine}`);
     Deno.exit(2);
   }
-  // Killed before it was noted: the next change may end in the same way.
-  if (mine > acknowledged) note(mine);
+  // The writer was killed before recording its last write. Record that write first, because the same may happen to the
+  // next one.
+  if (mine > acknowledged) recordAcknowledged(mine);
   acknowledged = mine;
   if (mine >= Number(count)) break;
   const spec = { counters: { ...now?.spec.counters, [name]: mine + 1 } };
@@ -44,9 +45,9 @@ for (let acknowledged = lastAcknowledged(acknowledgedPath);;) {
     continue;
   }
   acknowledged = mine + 1;
-  note(acknowledged);
+  recordAcknowledged(acknowledged);
 }
 
-function note(acknowledged: number): void {
+function recordAcknowledged(acknowledged: number): void {
   Deno.writeTextFileSync(acknowledgedPath, `${acknowledged}\n`, { append: true });
 }
