@@ -13,8 +13,8 @@ import { stageCheckout } from "./stage.ts";
 const defaultFilters = ["cli:", "deploy:", "idle agent"];
 
 const about =
-  `Measures rows of "deno task bench" on a host with systemd, then those of three hosts. Without a FILTER the
-first are those that depend on who runs the units.`;
+  `Runs benchmarks of "deno task bench" on one systemd host, then the three-host benchmarks.
+Without a FILTER, the single-host benchmarks are those that depend on systemd running the units.`;
 
 /**
  * Runs this checkout's benchmarks inside one lab host, then the benchmarks that need three hosts. Prints one combined
@@ -65,7 +65,7 @@ async function benchOnHost({ filters, isShort }: BenchWishes): Promise<BenchResu
     const argv = await host.enterCommand([...command, ...flags, ...filters]);
     const options = { args: argv.slice(1), stdin: "null", stderr: "inherit" } as const;
     const { stdout, code } = await new Deno.Command(argv[0], options).output();
-    if (stdout.length === 0) throw new Error(`the program of the host ended with ${code}`);
+    if (stdout.length === 0) throw new Error(`the benchmarks in the host exited with code ${code}`);
     return JSON.parse(new TextDecoder().decode(stdout));
   } finally {
     await close();

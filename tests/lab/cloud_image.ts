@@ -49,7 +49,7 @@ async function ensureImage(): Promise<string> {
 }
 
 async function makeImage(path: string): Promise<void> {
-  console.error(`making a cloud image in "${path}" (once, about a minute)`);
+  console.error(`building a cloud image in "${path}" (once, about a minute)`);
   const [root, disk] = [`${path}.new/root`, `${path}.new/disk.raw`];
   await Deno.mkdir(`${path}.new`);
   await must([

@@ -51,7 +51,8 @@ export async function run(
 export async function must(argv: readonly string[], options?: RunOptions): Promise<string> {
   const { exit, stdout, stderr } = await run(argv, options);
   if (exit === 0) return stdout;
-  throw new Error(`"${argv.join(" ")}" ended with ${exit ?? "its deadline"}: ${stderr || stdout}`);
+  const outcome = exit === undefined ? "timed out" : `exited with code ${exit}`;
+  throw new Error(`"${argv.join(" ")}" ${outcome}: ${stderr || stdout}`);
 }
 
 async function feed(child: Deno.ChildProcess, stdin: string): Promise<void> {

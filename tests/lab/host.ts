@@ -109,7 +109,7 @@ export class Host extends LabHost {
       { SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1", SYSTEMD_NSPAWN_API_VFS_WRITABLE: "network" },
     );
     await this.waitForBoot(async () => {
-      const init = await this.#init();
+      const init = await this.#systemdPid();
       return init !== undefined && await exists(`/proc/${init}/root/run/systemd/private`);
     }, 50);
   }
@@ -135,7 +135,7 @@ export class Host extends LabHost {
 
   /** Returns the machine's path to a file in the running host, including files on the host's in-memory file systems. */
   async seen(path: string): Promise<string> {
-    const init = await this.#init();
+    const init = await this.#systemdPid();
     if (!init) throw new Error(`Host ${this.name} is not running`);
     return `/proc/${init}/root${path}`;
   }
@@ -172,7 +172,7 @@ export class Host extends LabHost {
 
   /** Returns a command that runs `argv` as root in the host, in its control group, with bounded capabilities. */
   override async enterCommand(argv: readonly string[]): Promise<string[]> {
-    const init = await this.#init();
+    const init = await this.#systemdPid();
     if (!init) throw new Error(`Host ${this.name} is not running`);
     const group = `${this.group}/payload/lab`;
     return [

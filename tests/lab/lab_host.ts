@@ -133,7 +133,7 @@ export abstract class LabHost {
       await sleep(pollMs);
     }
     const log = await Deno.readTextFile(this.consolePath).catch(() => "");
-    throw new Error(`Host ${this.name} does not boot:\n${log.split("\n").slice(-15).join("\n")}`);
+    throw new Error(`Host ${this.name} did not boot:\n${log.split("\n").slice(-15).join("\n")}`);
   }
 
   protected async hasBooted(): Promise<boolean> {

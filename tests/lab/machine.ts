@@ -89,7 +89,7 @@ async function whyNoCgroup(): Promise<string | undefined> {
   try {
     await Deno.mkdir(path);
   } catch (error) {
-    return `the lab needs a writable tree of control groups, version 2 (${message(error)})`;
+    return `the lab needs a writable cgroup v2 hierarchy (${message(error)})`;
   }
   const canKill = isFile(`${path}/cgroup.kill`);
   await Deno.remove(path);

@@ -27,7 +27,7 @@ export function formatReport(
   const failed = count("failed") + (left.length > 0 ? 1 : 0);
   const text = [
     "",
-    formatTable(["scenario", "mode", "debian", "result", "seconds", "what"], rows),
+    formatTable(["scenario", "mode", "debian", "result", "seconds", "title"], rows),
     ...left.map((line) => `left behind: ${line}`),
     ...byName.flatMap(formatFailure),
     "",

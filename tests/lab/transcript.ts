@@ -153,10 +153,10 @@ export function parseTranscript(text: string): Transcript {
 
 function labEntry(line: number, action: string, host: string, seconds?: string): LabEntry {
   const known = labActions.find((each) => each === action);
-  if (!known) throw new Error(`Line ${line}: "${action}" is none of ${labActions.join(", ")}`);
+  if (!known) throw new Error(`Line ${line}: "${action}" is not one of ${labActions.join(", ")}`);
   if (seconds === undefined) return { kind: "lab", line, action: known, host };
   if (known !== "pause" && known !== "cut") {
-    throw new Error(`Line ${line}: "${action}" has no end: only pause and cut last for a time`);
+    throw new Error(`Line ${line}: "${action}" has no duration: only pause and cut accept "for"`);
   }
   return { kind: "lab", line, action: known, host, forMs: Number(seconds) * 1000 };
 }
@@ -174,7 +174,9 @@ function readCommand(
   const expected: string[] = [];
   for (; !isEnd(lines[last + 1]); last++) expected.push(lines[last + 1]);
   if (expected.at(-1)?.startsWith("# ")) {
-    throw new Error(`Line ${last + 1}: prose after an output needs an empty line before it`);
+    throw new Error(
+      `Line ${last + 1}: a comment after expected output needs a blank line before it`,
+    );
   }
   const entry: CommandEntry = {
     kind: "typed",

@@ -3,7 +3,7 @@ import { compile } from "../../../scripts/compile.ts";
 import { fileURLToPath } from "node:url";
 import { testWith } from "../../support/needs.ts";
 
-/** Runs a script with the executable's runtime as that machine would, after the script's own way of unpacking. */
+/** Runs a script under QEMU with the aarch64 runtime that was unpacked into `folder`. */
 async function runScript(folder: string, script: string, args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await new Deno.Command("qemu-aarch64", {
     args: [
@@ -18,9 +18,9 @@ async function runScript(folder: string, script: string, args: readonly string[]
   return new TextDecoder().decode(stdout);
 }
 
-testWith(["aarch64"], "executable for aarch64 runs on that machine", async (context) => {
+testWith(["aarch64"], "the aarch64 executable runs under emulation", async (context) => {
   const [{ path, how }] = await compile(["aarch64"]);
-  if (how !== "self-extracting") return; // Deno's own way needs no test of ours
+  if (how !== "self-extracting") return; // The output of `deno compile` needs no test here.
   const folder = await Deno.makeTempDir();
   try {
     const unpack = `tail -c +8193 "$0" | gzip -dc | tar -xf - -C "$1"`;
@@ -35,7 +35,7 @@ testWith(["aarch64"], "executable for aarch64 runs on that machine", async (cont
     await context.step("tosca compile", async () => {
       assert.match(await runScript(folder, main, ["tosca", "compile", example]), /vertexes/);
     });
-    await context.step("a plugin is called", async () => {
+    await context.step("a built-in plugin answers a call", async () => {
       const program = fileURLToPath(new URL("./programs/describe_plugin.ts", import.meta.url));
       const script = `${folder}/describe_plugin.js`;
       const bundled = await new Deno.Command(Deno.execPath(), {

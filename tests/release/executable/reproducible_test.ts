@@ -5,7 +5,7 @@ import { compile } from "../../../scripts/compile.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-/** Returns path and digest of each file of the bundle. */
+/** Returns the path and digest of each file in the bundle. */
 async function digestsOf(folder: string, prefix = ""): Promise<string[]> {
   const found: string[] = [];
   for (const { name, isDirectory } of Deno.readDirSync(folder)) {
@@ -19,15 +19,18 @@ async function digestsOf(folder: string, prefix = ""): Promise<string[]> {
   return found.sort();
 }
 
-/** Other tests build too: nobody does while we look. */
+/**
+ * Returns the digests of this checkout's bundle. Holds the build lock, because other tests may be building
+ * concurrently.
+ */
 async function digestsHere(): Promise<string[]> {
   using _lock = await lockBuild();
   return await digestsOf(`${root}build/bundle`);
 }
 
-Deno.test("compile() makes equal bytes of equal sources, in whichever folder they are", async () => {
+Deno.test("compile() builds identical bytes from identical sources in a different folder", async () => {
   const top = await Deno.makeTempDir();
-  // As deep as hardly any checkout: where it is must not show.
+  // Use an unusually deep folder, so that any dependence on the checkout's path changes the output.
   const folder = `${top}/a/b/c/d/e`;
   await Deno.mkdir(folder, { recursive: true });
   try {
@@ -38,7 +41,8 @@ Deno.test("compile() makes equal bytes of equal sources, in whichever folder the
         .output();
       assert.ok(success, name);
     }
-    // Compressing the runtime takes seconds and knows nothing of us: what was kept of it is as good, as is an engine.
+    // Reuse the compressed runtime and the JavaScript engine: they take long to build, and do not depend on the
+    // sources.
     await Deno.mkdir(`${folder}/build`);
     for (const { name } of Deno.readDirSync(`${root}build`)) {
       if (!/^(?:engine|runtime-\w+)$/.test(name)) continue;
@@ -56,7 +60,7 @@ Deno.test("compile() makes equal bytes of equal sources, in whichever folder the
     const [, how, sha256] = new TextDecoder().decode(stdout)
       .match(/ {2}(deno compile|self-extracting) {2}.* sha256:(\w+)/)!;
     assert.equal(how, here.how);
-    // Deno's own way writes what it likes beside the bundle; ours is held to the byte.
+    // `deno compile` adds its own data to the bundle, so only the self-extracting executable is compared byte for byte.
     if (how === "self-extracting") assert.equal(sha256, here.sha256);
   } finally {
     await Deno.remove(top, { recursive: true });

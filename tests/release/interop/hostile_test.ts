@@ -1,4 +1,4 @@
-/** An attacker beside our members and real memberlist nodes. */
+/** Sends hostile packets and streams to a Khutulun member in a cluster with a memberlist node. */
 import assert from "node:assert/strict";
 import type { Problem } from "../../../core/base/mod.ts";
 import { compressLzw } from "../../../core/gossip/codec/lzw.ts";
@@ -20,7 +20,7 @@ type Attack = readonly [name: string, bytes: Uint8Array, code: Problem["code"]];
 
 const message = encodePacketMessage({ type: "user", payload: utf8("whole") });
 
-/** A compress message whose content is much longer than itself. */
+/** Returns a decompression bomb: a small compressed message that inflates to `inflatedBytes`. */
 function bomb(inflatedBytes: number): Uint8Array {
   const buf = compressLzw(new Uint8Array(inflatedBytes).fill(8));
   assert.ok(buf.length < inflatedBytes / 300);
@@ -51,7 +51,7 @@ const streams: readonly Attack[] = [
   ["an end before the message's", hex("06"), "GOSSIP_MALFORMED"],
 ];
 
-/** Waits until one more thing was refused for this reason. */
+/** Runs `attack`, and waits until the peer's count of refusals with this code has increased. */
 async function refuses(peer: GossipPeer, code: Problem["code"], attack: () => unknown) {
   const count = () => peer.gossip.refused.get(code) ?? 0;
   const before = count();
@@ -64,14 +64,14 @@ async function writeTo({ host, port }: Endpoint, bytes: Uint8Array): Promise<voi
   try {
     for (let at = 0; at < bytes.length;) at += await conn.write(bytes.subarray(at));
   } catch {
-    // It may hang up before it has read all.
+    // The peer may close the connection before it has read everything.
   } finally {
     conn.close();
   }
 }
 
 interop(
-  "hostile packets and streams are refused, each for its reason, and move nothing",
+  "hostile packets and streams are refused with the right code and do not change membership",
   async (mixed) => {
     const [real, ours] = [await mixed.real("real"), await mixed.ours("ours")];
     ours.gossip.join([real.endpoint]);

@@ -1,4 +1,4 @@
-/** Encryption and labels between our members and real memberlist nodes. */
+/** Tests encryption and labels between Khutulun members and memberlist nodes. */
 import assert from "node:assert/strict";
 import type { GossipOptions } from "../../../core/gossip/mod.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -8,7 +8,7 @@ import { interop, random, sees, until } from "./mixed.ts";
 
 for (const keyBytes of [16, 24, 32]) {
   interop(
-    `${keyBytes}-byte keys and a label join; wrong key, no key and wrong label do not`,
+    `${keyBytes}-byte keys: members with the key and label join, and members with a wrong or missing one do not`,
     async (mixed) => {
       const keys = [random(keyBytes)];
       const settings = { ...quickSettings, label: "khutulun" };
@@ -48,7 +48,7 @@ for (const keyBytes of [16, 24, 32]) {
   );
 }
 
-interop("keys rotate on eight mixed members, and nobody is lost", async (mixed) => {
+interop("a key rotation in a mixed cluster of eight loses no member", async (mixed) => {
   const [older, newer] = [random(32), random(16)];
   const reals: MemberlistPeer[] = [];
   const ours: GossipPeer[] = [];
@@ -68,7 +68,7 @@ interop("keys rotate on eight mixed members, and nobody is lost", async (mixed) 
       await real.request(`${action}Key`, { key: btoa(String.fromCharCode(...key)) });
     }
     for (const each of ours) each.gossip.changeKey(action, key);
-    await new Promise((resolve) => setTimeout(resolve, 500)); // gossip goes on between the steps
+    await new Promise((resolve) => setTimeout(resolve, 500)); // Let gossip run between the steps.
   };
   await everywhere("add", newer);
   await everywhere("use", newer);

@@ -1,6 +1,6 @@
 /**
- * Real memberlist nodes as peers: `peer/` is a small Go program that runs any number of them in one process, told and
- * telling by lines of JSON.
+ * Client for `peer/`, a Go program that runs any number of memberlist nodes in one process and is controlled through
+ * JSON lines.
  */
 import { formatEndpoint } from "../../../core/base/mod.ts";
 import type { Endpoint } from "../../../core/ports/mod.ts";
@@ -9,14 +9,17 @@ import { commandExists } from "../../support/needs.ts";
 const folder = new URL("peer/", import.meta.url).pathname;
 const buildFolder = new URL("../../../build/interop/", import.meta.url).pathname;
 
-/** The current release first; the older one for an older Go. */
+/** Module files in the order to try: the current memberlist release, then an older release for older Go versions. */
 const moduleFiles = ["go.mod", "go_older.mod"];
 
 const ended = "The memberlist process has ended";
 
 let built: { readonly path: string } | { readonly reason: string } | undefined;
 
-/** Why there is no peer program; nothing where there is one. It is built when first asked for, once for its source. */
+/**
+ * Returns the reason why the peer program cannot be built, or `undefined` if it is available. The build is lazy, and
+ * cached by source hash.
+ */
 export function lackingPeer(): string | undefined {
   built ??= build();
   return "reason" in built ? built.reason : undefined;
@@ -27,7 +30,7 @@ function build(): { readonly path: string } | { readonly reason: string } {
   const path = `${buildFolder}peer-${digest()}`;
   if (isFile(path)) return { path };
   Deno.mkdirSync(buildFolder, { recursive: true });
-  // Several test files may build at a time, in one process.
+  // The name is unique because several test files in one process may build concurrently.
   const temporary = `${path}.${crypto.randomUUID()}`;
   let output = "";
   for (const file of moduleFiles) {
@@ -46,7 +49,7 @@ function build(): { readonly path: string } | { readonly reason: string } {
   return { reason: `needs memberlist, which Go could not build: ${output}` };
 }
 
-/** A short number that changes with the sources. */
+/** Returns an FNV-1a hash of the peer program's sources. */
 function digest(): string {
   let hash = 0x811c9dc5;
   for (const name of ["main.go", "go.mod", "go.sum", "go_older.mod", "go_older.sum"]) {
@@ -93,11 +96,11 @@ export interface PeerMessage {
   }[];
 }
 
-/** How one memberlist node is started; what is left out is memberlist's default for a local network. */
+/** The configuration of one memberlist node. Omitted options use memberlist's LAN defaults. */
 export interface PeerOptions {
   readonly name: string;
   readonly profile?: "lan" | "local";
-  /** Where it listens; IPv4's loopback unless told. */
+  /** The listen address. Default: 127.0.0.1. */
   readonly bind?: string;
   readonly port?: number;
   readonly label?: string;
@@ -113,7 +116,7 @@ export interface PeerOptions {
   readonly loss?: number;
 }
 
-/** The process that runs the nodes. */
+/** The child process that runs the memberlist nodes. */
 export class MemberlistProcess {
   readonly #child: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
@@ -141,7 +144,7 @@ export class MemberlistProcess {
     return process;
   }
 
-  /** Starts a node of its own on loopback. */
+  /** Starts a new memberlist node on loopback. */
   async add(options: PeerOptions): Promise<MemberlistPeer> {
     const { keys, meta, bind = "127.0.0.1", ...rest } = options;
     const { port } = await this.request({
@@ -175,7 +178,7 @@ export class MemberlistProcess {
     await this.#reading;
   }
 
-  /** Reads what the process tells until it ends; whoever then still waits for an answer is told so. */
+  /** Reads the process's output until it exits, then rejects all pending requests. */
   async #read(): Promise<void> {
     try {
       await this.#readLines();
@@ -228,25 +231,23 @@ export class MemberlistPeer {
     return this.process.events.filter((each) => each.id === this.name && each.event === event);
   }
 
-  /** How this node believes another to be. */
+  /** Returns the state of another member in this node's member list. */
   async sees(name: string): Promise<string | undefined> {
     const { members } = await this.request("members");
     return members?.find((member) => member.name === name)?.state;
   }
 
-  /** How many members this node believes alive or suspect. */
+  /** Returns the number of members that this node lists as alive, which includes suspects. */
   async count(): Promise<number> {
     const { members } = await this.request("members");
     return members?.filter(({ state }) => state === "alive").length ?? 0;
   }
 }
 
-/** Returns bytes as the program reads them. */
 export function toBase64(bytes: Uint8Array): string {
   return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
 }
 
-/** Returns bytes that the program told. */
 export function fromBase64(text = ""): Uint8Array {
   return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 }

@@ -1,11 +1,11 @@
-/** Our members and real memberlist nodes are members of one cluster: they come, go, fail and refute. */
+/** Tests joining, leaving, failure detection and refutation between Khutulun members and memberlist nodes. */
 import assert from "node:assert/strict";
 import type { PacketMessage } from "../../../core/gossip/codec/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { fromBase64 } from "./memberlist_peer.ts";
 import { forger, interop, random, sees, until } from "./mixed.ts";
 
-interop("each joins the other, sees its metadata, and hears it leave", async (mixed) => {
+interop("joins, metadata and leaves work in both directions", async (mixed) => {
   const real = await mixed.real("real", { meta: random(512) });
   const ours = await mixed.ours("ours", { meta: random(512) });
   ours.gossip.join([real.endpoint]);
@@ -35,7 +35,7 @@ interop("each joins the other, sees its metadata, and hears it leave", async (mi
   await eventually(() => real.events("left").some((it) => it.name === "ours"));
 });
 
-interop("each finds out that the other died", async (mixed) => {
+interop("both implementations detect a dead member of the other", async (mixed) => {
   const [one, two] = [await mixed.real("one"), await mixed.real("two")];
   const [three, four] = [await mixed.ours("three"), await mixed.ours("four")];
   await two.join(one.endpoint);
@@ -51,7 +51,7 @@ interop("each finds out that the other died", async (mixed) => {
   await eventually(() => one.events("left").some((it) => it.name === "two"));
 });
 
-interop("we refute a suspicion, a death and a foreign announcement; so do they", async (mixed) => {
+interop("both implementations refute forged suspect, dead and alive messages", async (mixed) => {
   const real = await mixed.real("real");
   const ours = await mixed.ours("ours");
   ours.gossip.join([real.endpoint]);
@@ -90,7 +90,7 @@ interop("we refute a suspicion, a death and a foreign announcement; so do they",
   }
 });
 
-interop("a member that left comes back at another port, theirs and ours", async (mixed) => {
+interop("a member of either kind can leave and rejoin on another port", async (mixed) => {
   const [seed, ours] = [await mixed.real("seed"), await mixed.ours("ours")];
   const real = await mixed.real("real");
   ours.gossip.join([seed.endpoint]);
@@ -107,14 +107,14 @@ interop("a member that left comes back at another port, theirs and ours", async 
   ours.gossip.leave();
   await eventually(() => ours.told("departed"));
   await ours.stop();
-  await sees(seed, "ours", undefined); // memberlist lists no member that left
+  await sees(seed, "ours", undefined); // memberlist does not list members that have left.
   const back = await mixed.ours("ours");
   back.gossip.join([seed.endpoint]);
   await sees(seed, "ours", "alive");
   await sees(again, "ours", "alive");
 });
 
-interop("over IPv6 each joins the other, and hears it leave", async (mixed) => {
+interop("joins and leaves work in both directions over IPv6", async (mixed) => {
   const real = await mixed.real("real", { bind: "::1" });
   const ours = await mixed.ours("ours", { listen: { host: "::1", port: 0 } });
   const late = await mixed.real("late", { bind: "::1" });

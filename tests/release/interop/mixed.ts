@@ -1,4 +1,7 @@
-/** What tests of our members beside real memberlist nodes share: a cluster of both over real sockets, and means to disturb it. */
+/**
+ * Support for the interoperability tests: a mixed cluster of Khutulun members and memberlist nodes on real sockets,
+ * with fault injection.
+ */
 import {
   decodePacketMessages,
   encodePacketMessage,
@@ -18,18 +21,16 @@ import { GossipPeer } from "../../support/gossip_peer.ts";
 import { type Need, testWith } from "../../support/needs.ts";
 import { type MemberlistPeer, MemberlistProcess, type PeerOptions } from "./memberlist_peer.ts";
 
-/** Memberlist's settings, sped up as those of `GossipPeer` are. */
+/** Shortened memberlist timings that match those of `GossipPeer`. */
 const quick = { probeMs: 200, timeoutMs: 100, gossipMs: 20 };
 const noLabel = { label: new Uint8Array(0) };
 
-/** Returns so many random bytes. */
 export function random(bytes: number): Uint8Array<ArrayBuffer> {
   const all = new Uint8Array(bytes);
   for (let at = 0; at < bytes; at += 65_536) crypto.getRandomValues(all.subarray(at, at + 65_536));
   return all;
 }
 
-/** Returns the bytes that hexadecimal text stands for. */
 export function hex(text: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(text.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 }
@@ -43,7 +44,7 @@ export class MixedCluster {
     this.#process = process;
   }
 
-  /** A real memberlist node. */
+  /** Starts a memberlist node. */
   real(name: string, options: Partial<PeerOptions> = {}): Promise<MemberlistPeer> {
     return this.#process.add({ name, ...quick, ...options });
   }
@@ -67,13 +68,13 @@ export class MixedCluster {
 export interface InteropOptions {
   readonly needs?: readonly Need[];
   /**
-   * How often it is tried; once unless told. For tests in which a ping has to be answered within its time again and again:
-   * a machine that stands still for longer makes members doubt each other, as they should.
+   * The number of attempts (default: 1). Use retries for tests that need every ping answered in time, because a stalled
+   * test machine makes members correctly suspect each other.
    */
   readonly tries?: number;
 }
 
-/** A test that has a process for real nodes at hand; skipped, with the reason, where none can be built. */
+/** Registers a test that gets a mixed cluster. The test needs the memberlist peer program. */
 export function interop(
   name: string,
   act: (mixed: MixedCluster) => Promise<void>,
@@ -86,7 +87,7 @@ export function interop(
         return await act(mixed);
       } catch (error) {
         if (left === 0) throw error;
-        console.warn(`tried again, because: ${error}`);
+        console.warn(`Retrying after: ${error}`);
       } finally {
         await mixed.stop();
       }
@@ -94,7 +95,7 @@ export function interop(
   });
 }
 
-/** Waits for something that must be asked for. */
+/** Polls an asynchronous condition, and throws after 30 seconds. */
 export async function until(isTrue: () => Promise<boolean>): Promise<void> {
   const untilMs = performance.now() + 30_000;
   while (!await isTrue()) {
@@ -103,11 +104,14 @@ export async function until(isTrue: () => Promise<boolean>): Promise<void> {
   }
 }
 
-/** Waits until a real node believes so of a member; nothing where it is to list it no more. */
+/**
+ * Waits until a memberlist node lists the member in `state`. If `state` is `undefined`, waits until the member is not
+ * listed.
+ */
 export const sees = (peer: MemberlistPeer, name: string, state: string | undefined) =>
   until(async () => await peer.sees(name) === state);
 
-/** A bare socket that sends what it is told to. */
+/** Opens a raw socket for sending forged packets and recording the replies. */
 export async function forger() {
   const heard: PacketMessage[] = [];
   const transport = await networkTransports.listen({ host: "127.0.0.1", port: 0 }, {
@@ -124,7 +128,7 @@ export async function forger() {
   };
 }
 
-/** Loses the datagrams to some ports. */
+/** Transports that drop datagrams to the ports in `blocked`. */
 export class LossyTransports implements Transports {
   readonly blocked = new Set<number>();
 
@@ -141,7 +145,7 @@ export class LossyTransports implements Transports {
   }
 }
 
-/** Returns the digest of bytes as the real nodes tell it. */
+/** Returns a SHA-256 digest in hexadecimal, as the peer program reports it. */
 export async function sha256(bytes: Uint8Array<ArrayBuffer>): Promise<string> {
   return Array.from(
     new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)),

@@ -1,4 +1,4 @@
-/** What our members and real memberlist nodes carry for their applications. */
+/** Tests the exchange of metadata, user state and user messages between Khutulun members and memberlist nodes. */
 import assert from "node:assert/strict";
 import { sameBytes } from "../../../core/gossip/codec/mod.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -7,7 +7,7 @@ import { fromBase64, toBase64 } from "./memberlist_peer.ts";
 import { forger, interop, random, sees, sha256, until } from "./mixed.ts";
 
 interop(
-  "1,000 members with 500-byte metadata and 5 MB of user state pass both ways",
+  "1,000 members with 500-byte metadata and 5 MB of user state sync in both directions",
   async (mixed) => {
     const settings = { ...quickSettings, probeIntervalMs: 60_000, probeTimeoutMs: 30_000 };
     const stateBytes = 5 * 1_048_576;
@@ -16,7 +16,7 @@ interop(
     ours.gossip.setUserState(state);
     const forge = await forger();
     try {
-      // A busy machine drops datagrams: what did not arrive is sent again.
+      // A busy machine drops datagrams, so resend the announcements that did not arrive.
       for (let round = 0; round < 50 && ours.gossip.members().length < 1_001; round++) {
         const known = new Set(ours.gossip.members().map(({ name }) => name));
         for (let i = 0; i < 1_000; i++) {
@@ -38,7 +38,7 @@ interop(
     } finally {
       await forge.stop();
     }
-    // A slow failure detector: the phantoms answer nobody.
+    // Slow down failure detection, because the phantom members never answer pings.
     const real = await mixed.real("real", { stateBytes, probeMs: 60_000, timeoutMs: 30_000 });
     await real.join(ours.endpoint);
     assert.equal(await real.count(), 1_002);
@@ -92,7 +92,7 @@ interop(
 );
 
 interop(
-  "new metadata of 512 bytes is known to all of a mixed cluster, theirs and ours",
+  "a 512-byte metadata update from either kind of member reaches the whole cluster",
   async (mixed) => {
     const reals = [await mixed.real("real0"), await mixed.real("real1"), await mixed.real("real2")];
     const ours = [await mixed.ours("ours0"), await mixed.ours("ours1"), await mixed.ours("ours2")];

@@ -1,4 +1,4 @@
-/** Failure detection between our members and real memberlist nodes while the network is bad. */
+/** Tests failure detection between Khutulun members and memberlist nodes under network faults. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { type GossipPeer, quickSettings } from "../../support/gossip_peer.ts";
@@ -43,7 +43,7 @@ interop(
   { tries: 3 },
 );
 
-interop("we relay pings between two that cannot reach each other", async (mixed) => {
+interop("Khutulun relays indirect pings between two memberlist nodes", async (mixed) => {
   const one = await mixed.real("one", { noTcpPings: true });
   const two = await mixed.real("two", { noTcpPings: true });
   const ours = await mixed.ours("ours");
@@ -58,7 +58,7 @@ interop("we relay pings between two that cannot reach each other", async (mixed)
   assert.equal(one.events("left").length + two.events("left").length, 0);
 }, { tries: 3 });
 
-interop("they relay our pings", async (mixed) => {
+interop("memberlist relays indirect pings between two Khutulun members", async (mixed) => {
   const settings = { ...quickSettings, streamPing: false };
   const lossy = new LossyTransports();
   const one = await mixed.ours("one", { settings }, lossy);
@@ -73,7 +73,7 @@ interop("they relay our pings", async (mixed) => {
   assert.ok(!one.told("failed", "two"));
 }, { tries: 3 });
 
-interop("each answers the other's pings in the form that the other expects", async (mixed) => {
+interop("both implementations answer a ping with the same ack", async (mixed) => {
   const [real, ours] = [await mixed.real("real"), await mixed.ours("ours")];
   const forge = await forger();
   try {
@@ -87,7 +87,7 @@ interop("each answers the other's pings in the form that the other expects", asy
         sourceNode: "",
       });
       await eventually(() => forge.heard.length > 0);
-      const acks = forge.heard.splice(0).filter(({ type }) => type === "ack"); // gossip may ride on it
+      const acks = forge.heard.splice(0).filter(({ type }) => type === "ack"); // Gossip may be piggybacked on the ack.
       assert.deepEqual(acks, [{
         type: "ack",
         seqNo: 77,

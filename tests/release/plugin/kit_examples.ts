@@ -1,4 +1,4 @@
-/** The examples of `plugin-pdk/`, built where their compilers are, once for their sources. */
+/** Builds the examples of `plugin-pdk/` if their compilers are installed, and caches the results by source hash. */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
@@ -13,14 +13,14 @@ type Built = { readonly path: string } | { readonly reason: string };
 
 const built = new Map<CompiledLanguage, Built>();
 
-/** Why an example is not there; nothing where it is. It is built when first asked for. */
+/** Builds an example on first use. Returns the reason why it cannot be built, or `undefined` if it is available. */
 export function lackingKit(language: CompiledLanguage): string | undefined {
   const found = built.get(language) ?? build(language);
   built.set(language, found);
   return "reason" in found ? found.reason : undefined;
 }
 
-/** Returns the module of an example. */
+/** Returns the WebAssembly module of an example that has been built. */
 export function kitExample(language: CompiledLanguage): Uint8Array {
   const found = built.get(language);
   if (found === undefined || "reason" in found) throw new Error(`${language} was not built`);
@@ -55,7 +55,7 @@ function build(language: CompiledLanguage): Built {
   return { path };
 }
 
-/** Returns each source of an example, and its path in an author's folder. */
+/** Returns the repository path of each source file of an example, with its path in a plugin author's project. */
 function sourcesOf(language: CompiledLanguage): readonly (readonly [string, string])[] {
   if (language === "go" || language === "rust") {
     return partsOfKit(language).filter(([, name]) => !name.endsWith(".yaml"));

@@ -1,4 +1,4 @@
-/** The kits of `plugin new`: each one's example gives the answers that every kit has to give. */
+/** Tests the kits of `plugin new`: the example of every kit must pass the same golden cases. */
 import assert from "node:assert/strict";
 import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import { partsOfKit } from "../../../scripts/build_kits.ts";
@@ -17,30 +17,30 @@ import { kitExample } from "./kit_examples.ts";
 const root = new URL("../../..", import.meta.url);
 const manual = "../docs/plugins.md";
 
-/** Whitespace is the formatters' of the languages. */
+/** Normalises whitespace and commas, which each language's formatter may change. */
 const words = (text: string) => text.replace(/[\s,]+/g, " ");
 
-Deno.test("the kits have the contract's types", async () => {
+Deno.test("the generated types in the kits match the plugin contract", async () => {
   for (const [path, text] of Object.entries(await kitTypes())) {
     const written = await Deno.readTextFile(new URL(path, root));
     assert.ok(words(written) === words(text), "Run: deno run -A scripts/kit_types.ts");
   }
 });
 
-Deno.test("the kit in AssemblyScript passes the golden cases", async () => {
+Deno.test("the AssemblyScript kit's example passes the golden cases", async () => {
   await playGolden(manual, "`assemblyscript`", await assemblyscriptModule());
 });
-testWith(["goKit"], "the kit in Go passes the golden cases", async () => {
+testWith(["goKit"], "the Go kit's example passes the golden cases", async () => {
   await playGolden(manual, "`go`", kitExample("go"));
 });
-testWith(["javascriptEngine"], "the kit in JavaScript passes the golden cases", async () => {
+testWith(["javascriptEngine"], "the JavaScript kit's example passes the golden cases", async () => {
   await playGolden(manual, "`javascript`", javascriptModule());
 });
-testWith(["rustKit"], "the kit in Rust passes the golden cases", async () => {
+testWith(["rustKit"], "the Rust kit's example passes the golden cases", async () => {
   await playGolden(manual, "`rust`", kitExample("rust"));
 });
 
-/** Each of two items gives one command twice, for the same reason. */
+/** A case in which each of two items adds the same command twice, with the same reason. */
 const twice = `
 items: [{ id: a-0 }, { id: b-0 }]
 calls:
@@ -60,41 +60,45 @@ function withStepTwice(example: string): string {
     .replace(/.*"set it".*\n/, "$&$&");
 }
 
-Deno.test("the kit in AssemblyScript keeps the steps of each item apart, and in order", async () => {
+Deno.test("the AssemblyScript kit gives duplicate steps unique keys and orders them per item", async () => {
   const code = await assemblyscriptModule(withStepTwice("assemblyscript/example/plugin.ts"));
   await playCases(asFolder(code), [twice]);
 });
 testWith(
   ["javascriptEngine"],
-  "the kit in JavaScript keeps the steps of each item apart, and in order",
+  "the JavaScript kit gives duplicate steps unique keys and orders them per item",
   async () => {
     const code = javascriptModule(withStepTwice("javascript/example/plugin.js"));
     await playCases(asFolder(code), [twice]);
   },
 );
 
-testWith(["javascriptEngine"], "an editor knows the kit in JavaScript by its types", async () => {
-  const folder = await Deno.makeTempDir();
-  const check = async (change: (source: string) => string) => {
-    const source = change(readOfKits("javascript/example/plugin.js"));
-    await Deno.writeTextFile(`${folder}/plugin.js`, `// @ts-check\n${source}`);
-    const args = ["check", "--quiet", "--no-config", "plugin.js"];
-    const { stderr } = await new Deno.Command(Deno.execPath(), { args, cwd: folder }).output();
-    return new TextDecoder().decode(stderr);
-  };
-  try {
-    await Deno.mkdir(`${folder}/pdk`);
-    for (const [path, name] of partsOfKit("javascript")) {
-      await Deno.copyFile(new URL(path, root), `${folder}/${name}`);
+testWith(
+  ["javascriptEngine"],
+  "the JavaScript kit's type declarations accept the example and catch a misspelt property",
+  async () => {
+    const folder = await Deno.makeTempDir();
+    const check = async (change: (source: string) => string) => {
+      const source = change(readOfKits("javascript/example/plugin.js"));
+      await Deno.writeTextFile(`${folder}/plugin.js`, `// @ts-check\n${source}`);
+      const args = ["check", "--quiet", "--no-config", "plugin.js"];
+      const { stderr } = await new Deno.Command(Deno.execPath(), { args, cwd: folder }).output();
+      return new TextDecoder().decode(stderr);
+    };
+    try {
+      await Deno.mkdir(`${folder}/pdk`);
+      for (const [path, name] of partsOfKit("javascript")) {
+        await Deno.copyFile(new URL(path, root), `${folder}/${name}`);
+      }
+      assert.equal(await check((source) => source), "");
+      assert.match(await check((source) => source.replace(".stdout", ".stout")), /'stout'/);
+    } finally {
+      await Deno.remove(folder, { recursive: true });
     }
-    assert.equal(await check((source) => source), "");
-    assert.match(await check((source) => source.replace(".stdout", ".stout")), /'stout'/);
-  } finally {
-    await Deno.remove(folder, { recursive: true });
-  }
-});
+  },
+);
 
-/** Returns what a plugin tells the host where its request cannot be read. */
+/** Sends a malformed request to a plugin, and returns the plugin's panic message. */
 async function panicOf(code: Uint8Array): Promise<string> {
   const runtime = new ExtismRuntime();
   let said = "";
@@ -109,12 +113,16 @@ async function panicOf(code: Uint8Array): Promise<string> {
   return said;
 }
 
-testWith(["goKit"], "the kit in Go tells why a plugin panics, and where", async () => {
+testWith(["goKit"], "the Go kit reports the message and source location of a panic", async () => {
   assert.match(await panicOf(kitExample("go")), /^invalid character 'n' .*\(plugin\.go:\d+\)$/);
 });
-testWith(["rustKit"], "the kit in Rust tells why a plugin panics, and where", async () => {
-  const said = await panicOf(kitExample("rust"));
-  for (const part of [/^panicked at /, /\.rs:\d+/, /key must be a string/]) {
-    assert.match(said, part);
-  }
-});
+testWith(
+  ["rustKit"],
+  "the Rust kit reports the message and source location of a panic",
+  async () => {
+    const said = await panicOf(kitExample("rust"));
+    for (const part of [/^panicked at /, /\.rs:\d+/, /key must be a string/]) {
+      assert.match(said, part);
+    }
+  },
+);

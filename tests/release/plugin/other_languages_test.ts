@@ -1,4 +1,4 @@
-/** The examples that are built by hand, by the commands of their page. */
+/** Tests the examples that are built without a kit, using the commands from their documentation page. */
 import assert from "node:assert/strict";
 import { testWith } from "../../support/needs.ts";
 import { playGolden, readOfKits } from "../../plugin/golden.ts";
@@ -8,7 +8,7 @@ import { documentedCommands } from "./toolchains.ts";
 const page = "other-languages.md";
 const names = { c: "C", cpp: "C++", java: "Java", zig: "Zig" } as const;
 
-Deno.test("the page on other languages has the commands that build their examples", () => {
+Deno.test("other-languages.md contains the exact commands that these tests build the examples with", () => {
   const lines = readOfKits(page).split("\n").map((line) => line.trim());
   assert.deepEqual(
     Object.values(documentedCommands).flat().filter((line) => !lines.includes(line)),

@@ -1,16 +1,19 @@
-/** How each compiled language builds its example on this machine, or why it cannot. */
+/**
+ * For each compiled language, the commands that build its example on this machine, or the reason why it cannot be
+ * built.
+ */
 import { existsSync } from "node:fs";
 
 interface Command {
   readonly argv: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** What it says where it fails because libraries cannot be fetched. */
+  /** Matches the command's output if the command failed because it could not download libraries. */
   readonly noLibraries?: RegExp;
 }
 
 interface Toolchain {
   readonly commands: readonly Command[];
-  /** Where the module is left; `plugin.wasm` unless told. */
+  /** The path of the built module. Default: `plugin.wasm`. */
   readonly output?: string;
 }
 
@@ -58,7 +61,7 @@ function fromCommandLines(lines: readonly string[], noLibraries?: RegExp): Toolc
   return { commands: lines.map((line) => ({ argv: line.split(" "), noLibraries })) };
 }
 
-/** Go 1.24 is the first that exports functions to WebAssembly. */
+/** Exporting functions to WebAssembly needs Go 1.24 or newer. */
 function go(): Toolchain | string {
   const version = Number(stdoutOf("go", "version").match(/go1\.(\d+)/)?.[1] ?? 0);
   if (version < 24) return "needs Go 1.24 or newer";
@@ -68,8 +71,8 @@ function go(): Toolchain | string {
 }
 
 /**
- * The distribution's Rust builds where that of rustup lacks the target. The first one in PATH fetches all the same: an old cargo
- * would clone the whole index of crates.
+ * Falls back to the distribution's Rust if the Rust in `PATH` lacks the target. The cargo in `PATH` still downloads the
+ * crates, because an old cargo would clone the whole crate index.
  */
 function rust(): Toolchain | string {
   const folder = ["", "/usr/bin/"].find((each) =>
@@ -98,7 +101,7 @@ function rust(): Toolchain | string {
   };
 }
 
-/** Clang prints the name alone of a file that it does not find. */
+/** If clang cannot find a file, it prints only the file's name instead of a full path. */
 function hasWasiLibraries(...names: readonly string[]): boolean {
   const questions = names.map((name) => `-print-file-name=${name}`);
   return [...questions, "-print-libgcc-file-name", "-print-prog-name=wasm-ld"]

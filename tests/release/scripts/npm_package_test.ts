@@ -3,7 +3,7 @@ import { testWith } from "../../support/needs.ts";
 
 const launcher = new URL("../../../scripts/khutulun.cjs", import.meta.url).pathname;
 
-/** In place of the bundle: says what it was given, and how it ended. */
+/** A stand-in for the bundle, which prints its arguments and reports SIGTERM. */
 const program = `
 Deno.addSignalListener("SIGTERM", () => { console.log("ended in good order"); Deno.exit(0); });
 console.log(Deno.args.join("|"));
@@ -11,7 +11,7 @@ if (Deno.args[0] === "end") Deno.exit(7);
 setTimeout(() => Deno.exit(9), 30_000);
 `;
 
-/** Lays out packages as npm installs them. */
+/** Creates the `node_modules` layout that npm would install. */
 async function withPackage(check: (command: string) => Promise<void>): Promise<void> {
   const folder = await Deno.makeTempDir({ prefix: "khutulun-npm-" });
   const [own, deno] = [`${folder}/node_modules/khutulun`, `${folder}/node_modules/deno`];
@@ -30,7 +30,7 @@ async function withPackage(check: (command: string) => Promise<void>): Promise<v
   }
 }
 
-testWith(["node"], "the npm package's command passes arguments and the exit code on", async () => {
+testWith(["node"], "the npm launcher forwards the arguments and the exit code", async () => {
   await withPackage(async (command) => {
     const { code, stdout } = await new Deno.Command("node", { args: [command, "end", "a b", ""] })
       .output();
@@ -41,13 +41,13 @@ testWith(["node"], "the npm package's command passes arguments and the exit code
 
 testWith(
   ["node"],
-  "the npm package's command ends the agent with npx, which tells it nothing",
+  "the npm launcher stops the agent on SIGTERM, even under npx, which does not forward the signal",
   async () => {
     await withPackage(async (command) => {
       for (
         const [env, line] of [
           [{}, 'exec node "$0" seed'],
-          // npx has a shell between, which ends by the signal.
+          // npx runs the launcher in a shell, and only that shell receives the signal.
           [{ npm_command: "exec" }, 'node "$0" seed; :'],
         ] as const
       ) {

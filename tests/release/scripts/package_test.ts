@@ -6,7 +6,7 @@ import type { PackageOptions } from "../../../scripts/package/tree.ts";
 import { must } from "../../lab/command.ts";
 import { testWith } from "../../support/needs.ts";
 
-/** Packages take any file for the program: a small one will do. */
+/** Provides a small script as the executable, because packaging does not depend on the file's content. */
 async function withProgram(
   check: (folder: string, options: PackageOptions) => Promise<void>,
 ): Promise<void> {
@@ -23,7 +23,7 @@ async function withProgram(
 
 testWith(
   ["apt"],
-  "makeDeb() makes equal packages of equal content, with all that they have to have",
+  "makeDeb() is reproducible and includes the executable, licences, completions, manual page and maintainer scripts",
   async () => {
     await withProgram(async (folder, options) => {
       const path = await makeDeb(options, folder);
@@ -48,14 +48,14 @@ testWith(
       await must(["dpkg-deb", "--control", path, `${folder}/control`]);
       for (const script of ["postinst", "prerm"]) {
         await must(["sh", "-n", `${folder}/control/${script}`]);
-        // What is neither an installation nor a removal of the package is not its business.
+        // The maintainer scripts ignore actions other than installation and removal.
         assert.equal(await must([`${folder}/control/${script}`, "failed-upgrade"]), "");
       }
     });
   },
 );
 
-testWith(["apt"], "addToRepository() makes a folder that APT trusts by its signature", async () => {
+testWith(["apt"], "addToRepository() creates a signed repository that APT accepts", async () => {
   await withProgram(async (folder, options) => {
     const env = { GNUPGHOME: `${folder}/keys` };
     await Deno.mkdir(env.GNUPGHOME, { mode: 0o700 });
@@ -75,7 +75,7 @@ testWith(["apt"], "addToRepository() makes a folder that APT trusts by its signa
     const apt = await privateApt(folder, sources);
     await must([...apt, "update", "-qq"]);
     assert.match(await must([...apt, "download", "--print-uris", "khutulun"]), /_1\.2\.3-8_arm64/);
-    // Whoever changes the list without the key is found out.
+    // APT detects a package list that was changed after signing.
     const list = await Deno.readTextFile(`${repository}/InRelease`);
     await Deno.writeTextFile(`${repository}/InRelease`, list.replace("stable", "broken"));
     await assert.rejects(must([...apt, "update", "-qq", "--error-on=any"]), /sign/i);
@@ -83,7 +83,7 @@ testWith(["apt"], "addToRepository() makes a folder that APT trusts by its signa
   });
 });
 
-/** An APT of its own, which has this repository alone and installs for the other architecture. */
+/** Returns an isolated apt-get command that uses only this repository, for the arm64 architecture. */
 async function privateApt(folder: string, sources: string): Promise<string[]> {
   const root = `${folder}/apt-root`;
   for (const each of ["lists/partial", "cache/archives/partial", "etc/sources.list.d"]) {
@@ -107,7 +107,7 @@ async function privateApt(folder: string, sources: string): Promise<string[]> {
   ];
 }
 
-testWith(["rpm"], "makeRpm() makes a package for the machine that is named", async () => {
+testWith(["rpm"], "makeRpm() builds a package for the requested architecture", async () => {
   await withProgram(async (folder, options) => {
     const path = await makeRpm(options, folder);
     assert.equal(path, `${folder}/khutulun-1.2.3-7.aarch64.rpm`);

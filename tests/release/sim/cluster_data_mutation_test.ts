@@ -1,4 +1,7 @@
-/** Ways to lose data, each made on purpose: the checkers of data must find it, and nothing where the product is whole. */
+/**
+ * Mutation tests for data loss: the simulator's data checkers must detect each injected bug, and report nothing without
+ * it.
+ */
 import assert from "node:assert/strict";
 import type { AgentPorts } from "../../../core/agent/mod.ts";
 import type { JsonObject } from "../../../core/base/mod.ts";
@@ -22,13 +25,13 @@ import { StateWitness } from "../../support/cluster/state_witness.ts";
 
 type Mutation = NonNullable<ClusterParts["bend"]>;
 
-/** A cluster in which one program has written something. */
+/** A cluster in which one program has written data. */
 interface Scene {
   readonly cluster: SimulatedCluster;
   readonly history: DataHistory;
-  /** The host that has the data. */
+  /** The host that holds the data. */
   readonly home: ClusterHost;
-  /** Two that have not. */
+  /** The two hosts without the data. */
   readonly others: readonly ClusterHost[];
 }
 
@@ -88,8 +91,8 @@ const restartEmpty = async ({ cluster, history, home, others: [to] }: Scene) => 
   home.powerOn();
 };
 
-Deno.test("mutation: a host that returns and removes data is caught", async () => {
-  const removes = (diskOf: (host: string) => MemoryDisk): Bend => (ports, host) => ({
+Deno.test("mutation: the checkers detect a returning host that deletes data instead of setting it aside", async () => {
+  const removes = (diskOf: (host: string) => MemoryDisk): Mutation => (ports, host) => ({
     ...ports,
     files: overridden(ports.files, {
       rename: async (from, to) => {
@@ -107,8 +110,8 @@ const loseHome = ({ home }: Scene) => {
   return Promise.resolve();
 };
 
-Deno.test("mutation: a placer that ignores which host has the data is caught", async () => {
-  const ignores = (): Bend => (ports) => ({
+Deno.test("mutation: the checkers detect a placer that ignores which host holds the data", async () => {
+  const ignores = (): Mutation => (ports) => ({
     ...ports,
     stateFiles: overridden(ports.stateFiles, {
       readText: async (path) => {
@@ -123,8 +126,8 @@ Deno.test("mutation: a placer that ignores which host has the data is caught", a
   assert.match(await findingsAfter(loseHome, ignores), /web-0 on h\d is started without lines/);
 });
 
-Deno.test("mutation: a host that says what it has only after the program has started is caught", async () => {
-  const tellsLate = (): Bend => (ports) => ({
+Deno.test("mutation: the checkers detect a host that publishes its data only after starting the program", async () => {
+  const publishesLate = (): Mutation => (ports) => ({
     ...ports,
     stateFiles: overridden(ports.stateFiles, {
       rename: async (from, to) => {
@@ -160,8 +163,8 @@ function frozenAtFirstRead(trees: Trees, disk: MemoryDisk): Trees {
   });
 }
 
-Deno.test("mutation: a move that ends without the last difference is caught", async () => {
-  // So slow a disk that lines are written while the copy is made.
+Deno.test("mutation: the checkers detect a move that omits the last changes to the data", async () => {
+  // Slow the disk down, so that the program writes lines during the copy.
   const slow = (ports: AgentPorts, signal: AbortSignal): Trees => {
     const trees = ports.openTrees!(signal);
     return overridden(trees, {
@@ -173,7 +176,7 @@ Deno.test("mutation: a move that ends without the last difference is caught", as
   };
   const isWhole = (): Mutation => (ports) => ({
     ...ports,
-    openTrees: (signal) => asItWas(slow(ports, signal), diskOf(host)),
+    openTrees: (signal) => slow(ports, signal),
   });
   const isStale = (diskOf: (host: string) => MemoryDisk): Mutation => (ports, host) => ({
     ...ports,
@@ -201,7 +204,7 @@ function beforeMoveFinishes(happens: () => void): Mutation {
   });
 }
 
-Deno.test("mutation: a move that sets the old copy aside before the new one counts is caught", async () => {
+Deno.test("mutation: the checkers detect a move that sets the source data aside before the target has committed", async () => {
   const interrupted = async (isEarly: boolean) => {
     let scene: Scene | undefined = undefined;
     const cut = () => {

@@ -1,4 +1,7 @@
-/** Breaks on purpose what keeps services in order that change themselves: each checker has to notice, and finds nothing otherwise. */
+/**
+ * Mutation tests for services that change themselves: each checker must detect its injected bug, and report nothing
+ * without it.
+ */
 import assert from "node:assert/strict";
 import { FileError, type Files } from "../../../core/ports/mod.ts";
 import type { ClusterParts } from "../../../core/sim/cluster/mod.ts";
@@ -14,20 +17,20 @@ import { MeshedCluster } from "../../support/cluster/meshed_cluster.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 import { modelLanguage } from "../../support/simulated_host.ts";
 
-type Bend = NonNullable<ClusterParts["bend"]>;
+type Mutation = NonNullable<ClusterParts["bend"]>;
 
-const bendState =
-  (bend: (files: Files, host: string) => Partial<Files>): Bend => (ports, host) => ({
+const mutateState =
+  (bend: (files: Files, host: string) => Partial<Files>): Mutation => (ports, host) => ({
     ...ports,
     stateFiles: overridden(ports.stateFiles, bend(ports.stateFiles, host)),
   });
 
-/** Changes what agents read of some documents. */
+/** Changes the text that agents read from the documents that match `path`. */
 const misread = (
   path: RegExp,
   change: (text: string, host: string, path: string) => string,
-): Bend =>
-  bendState((files, host) => ({
+): Mutation =>
+  mutateState((files, host) => ({
     readText: async (each) => {
       const text = await files.readText(each);
       return path.test(each) ? change(text, host, each) : text;
@@ -38,8 +41,8 @@ type Render = NonNullable<ClusterParts["renderer"]>["render"];
 
 const render: Render = (file, values) => clusterParts.renderer!.render(file, values);
 
-/** What is found where a copy is scaled away. */
-async function foundOfScaling(
+/** Scales a service from three replicas to two, and returns the findings. */
+async function scaleDownFindings(
   parts: Partial<ClusterParts>,
   before?: (meshed: MeshedCluster) => void,
 ): Promise<string> {
@@ -50,7 +53,7 @@ async function foundOfScaling(
   return meshed.copies.findings.join("\n");
 }
 
-Deno.test("mutation: a host that lets go of a copy which its programs still use is caught", async () => {
+Deno.test("mutation: the checkers detect a host that acknowledges a drain while its programs still use the replica", async () => {
   let whole: string | undefined;
   const stale: Render = async (file, values) => {
     const text = whole ?? await render(file, values);
@@ -58,22 +61,22 @@ Deno.test("mutation: a host that lets go of a copy which its programs still use 
     return text;
   };
   const renderer = { render: stale, close: () => Promise.resolve() };
-  assert.equal(await foundOfScaling({}), "");
-  assert.match(await foundOfScaling({ renderer }), /has let go of .*still uses it/);
+  assert.equal(await scaleDownFindings({}), "");
+  assert.match(await scaleDownFindings({ renderer }), /has let go of .*still uses it/);
 });
 
-Deno.test("mutation: a copy that stops before its users have let go of it is caught", async () => {
+Deno.test("mutation: the checkers detect a replica that stops before its clients have acknowledged the drain", async () => {
   let at: string | undefined;
-  // Hosts do not see that anything uses copies, but for that of the client.
+  // Hide the client's relationship from all hosts except the client's own.
   const hasty = misread(
     /\/clout\.\d+$/,
     (text, host) =>
       at !== undefined && host !== at ? text.replaceAll("khutulun.leads_to", "was") : text,
   );
-  // The host of the client learns of a new graph later than the others.
-  const slowly: (bend?: Bend) => Bend = (bend) => (ports, host) => {
+  // The client's host reads a new graph later than the other hosts.
+  const slowly: (bend?: Mutation) => Mutation = (bend) => (ports, host) => {
     const bent = bend?.(ports, host) ?? ports;
-    return bendState((files) => ({
+    return mutateState((files) => ({
       readText: async (path) => {
         if (host === at && /\/clout\.\d+$/.test(path)) await ports.clock.sleep(2_000);
         return await files.readText(path);
@@ -83,15 +86,15 @@ Deno.test("mutation: a copy that stops before its users have let go of it is cau
   const begin = (meshed: MeshedCluster) => {
     at = meshed.hostOf("client-0")!.name;
   };
-  assert.equal(await foundOfScaling({ bend: slowly() }, begin), "");
+  assert.equal(await scaleDownFindings({ bend: slowly() }, begin), "");
   at = undefined;
   assert.match(
-    await foundOfScaling({ bend: slowly(hasty) }, begin),
+    await scaleDownFindings({ bend: slowly(hasty) }, begin),
     /stops after \d+ ms while .* uses it/,
   );
 });
 
-Deno.test("a view that leads to a copy which has ended is noticed", async () => {
+Deno.test("the checkers detect a client whose mesh view still lists a stopped replica", async () => {
   const found = async (isBlind: boolean) => {
     const meshed = await MeshedCluster.started(3);
     const { cluster, service } = meshed;
@@ -108,8 +111,8 @@ Deno.test("a view that leads to a copy which has ended is noticed", async () => 
   assert.match(await found(true), /client-0 is led to web-2 h\d, which has ended/);
 });
 
-Deno.test("two rivals make no more than twelve generations in an hour; mutation: what is not damped is caught", async () => {
-  const rivalry = async (forMs: number, bend?: Bend) => {
+Deno.test("two competing controllers create at most twelve generations per hour; mutation: the checkers detect missing flap damping", async () => {
+  const rivalry = async (forMs: number, bend?: Mutation) => {
     const meshed = await MeshedCluster.started(1, { bend }, 2);
     await meshed.letPropose(forMs);
     const [{ asked }] = meshed.witness.lives(meshed.service);
@@ -130,7 +133,7 @@ Deno.test("two rivals make no more than twelve generations in an hour; mutation:
   assert.match((await rivalry(300_000, asPeople)).findings, /made 13 generations within an hour/);
 });
 
-Deno.test("mutation: an input that leaves its bounds is caught, and a proposal that is lost", async () => {
+Deno.test("mutation: the checkers detect an out-of-bounds input and a lost proposal", async () => {
   const found = async (parts: Partial<ClusterParts>) => {
     const meshed = await MeshedCluster.started(1, parts);
     await meshed.letPropose(300_000);
@@ -140,8 +143,8 @@ Deno.test("mutation: an input that leaves its bounds is caught, and a proposal t
     ].join("\n");
   };
   assert.match(await found({ language: modelLanguage }), /a count of 7, which is out of bounds/);
-  // What a program has asked for is written as it was before.
-  const lost = bendState((files) => ({
+  // Write the previous value instead of the value that the program proposed.
+  const lost = mutateState((files) => ({
     writeNew: (path, content, options) => {
       const isProposed = typeof content === "string" && /\.service\./.test(path) &&
           content.includes("action: propose") || String(content).includes("isProposed: true");
@@ -152,10 +155,10 @@ Deno.test("mutation: an input that leaves its bounds is caught, and a proposal t
   assert.match(await found({ bend: lost }), /acknowledged change .* is lost/);
 });
 
-Deno.test("mutation: a script that runs again though it has succeeded is caught", async () => {
-  const found = async (bend?: Bend) => {
+Deno.test("mutation: the checkers detect a script that runs again after it succeeded", async () => {
+  const found = async (bend?: Mutation) => {
     let isFailing = true;
-    const unnoted: Bend = (ports, host) => ({
+    const unnoted: Mutation = (ports, host) => ({
       ...(bend?.(ports, host) ?? ports),
       stateFiles: overridden(ports.stateFiles, {
         writeNew: async (path, content, options) => {
@@ -175,8 +178,8 @@ Deno.test("mutation: a script that runs again though it has succeeded is caught"
     assert.ok(scripts.succeeded > 0);
     return scripts.findings.join("\n");
   };
-  // Removes what the script has noted as soon as that was read, and not once the state has it.
-  const tidy: Bend = (ports) => ({
+  // Delete the script's completion record as soon as it is read, instead of after the result is stored in the state.
+  const tidy: Mutation = (ports) => ({
     ...ports,
     files: overridden(ports.files, {
       readText: async (path) => {
@@ -190,8 +193,8 @@ Deno.test("mutation: a script that runs again though it has succeeded is caught"
   assert.match(await found(tidy), /runs again on h\d/);
 });
 
-Deno.test("mutation: a job that runs again though it has succeeded is caught", async () => {
-  const found = async (bend?: Bend) => {
+Deno.test("mutation: the checkers detect a job that runs again after it succeeded", async () => {
+  const found = async (bend?: Mutation) => {
     const meshed = await MeshedCluster.started(1, { bend });
     const { cluster, copies } = meshed;
     const ran = cluster.hosts.find(({ machine }) =>
@@ -210,8 +213,8 @@ Deno.test("mutation: a job that runs again though it has succeeded is caught", a
   assert.match(await found(forgetful), /once-0 runs again on h\d/);
 });
 
-Deno.test("mutation: a child service that outlives its parent is caught", async () => {
-  const neverDeleted = bendState((files) => ({
+Deno.test("mutation: the checkers detect a child service that outlives its parent", async () => {
+  const neverDeleted = mutateState((files) => ({
     writeNew: async (path, content, options) => {
       const isEnd = /\/tenant-ada\/\.service\./.test(path) &&
         String(content).includes("deleting: true");
@@ -219,7 +222,7 @@ Deno.test("mutation: a child service that outlives its parent is caught", async 
       await files.writeNew(path, content, options);
     },
   }));
-  const found = async (bend?: Bend) => {
+  const found = async (bend?: Mutation) => {
     const meshed = await MeshedCluster.started(1, { bend });
     const { cluster, service, witness } = meshed;
     await meshed.letPropose(0);

@@ -1,4 +1,4 @@
-/** Variants of the cluster that are broken on purpose: each must be caught by a story, and the whole one must not. */
+/** Mutation tests for the cluster: a simulation run must detect each injected bug, and pass without it. */
 import assert from "node:assert/strict";
 import type { AgentPorts } from "../../../core/agent/mod.ts";
 import {
@@ -29,7 +29,7 @@ const mutateFiles = (bend: (files: Files) => Partial<Files>): Mutation => (ports
 
 const numbered = /\/(clout|service)\.\d+$/;
 
-/** `link` replaces what is there, as a rename would. */
+/** Makes `link` overwrite an existing generation, as a rename would. */
 const replacing = (files: Files): Files["link"] => async (from, to) => {
   if (numbered.test(to)) await files.remove(to).catch(() => {});
   await files.link(from, to);
@@ -58,7 +58,7 @@ const slowWithoutLocks: Mutation = (ports) => ({
 const lockTrustedAlone: Mutation = (ports, host) =>
   mutateFiles((files) => ({ link: replacing(files) }))(slowWithoutLocks(ports, host), host);
 
-/** A file system that gives every lock to everybody. */
+/** Locks that are granted to every caller. */
 const lostLocks: Locks = {
   tryLock: () => Promise.resolve({ release: () => Promise.resolve() }),
 };
@@ -74,7 +74,7 @@ const noEpoch = mutateFiles((files) => ({
     ),
 }));
 
-/** Returns the first of some seeds whose story the variant does not come through; nothing where it comes through all. */
+/** Returns the first of twelve seeds whose simulation run fails with the mutation, or `undefined` if all runs pass. */
 async function caughtBy(
   parts: Partial<ClusterParts>,
   what: RegExp,
@@ -94,21 +94,21 @@ async function caughtBy(
   return undefined;
 }
 
-Deno.test("mutation: generations that are not checked are caught", async () => {
+Deno.test("mutation: the checkers detect writes that skip the generation check", async () => {
   assert.ok(await caughtBy({ bend: generationNotChecked }, /generation|wish|lost|written/));
 });
 
-Deno.test("mutation: a lock that is trusted alone is caught", async () => {
+Deno.test("mutation: the checkers detect a store that relies on locks alone", async () => {
   assert.ok(
     await caughtBy({ bend: lockTrustedAlone }, /generation|wish|lost|written/, slowWithoutLocks),
   );
 });
 
-Deno.test("mutation: instances without epochs are caught", async () => {
+Deno.test("mutation: the checkers detect instances whose epoch never increases", async () => {
   assert.ok(await caughtBy({ bend: noEpoch }, /in the same epoch/));
 });
 
-/** Removes the files of a directory one by one, and leaves it empty: there is nothing that an agent could set aside. */
+/** A directory plugin that deletes every file on removal, so that the agent has no data left to set aside. */
 const emptiesDirectories: PluginModel = async (request, host) => {
   if (request.verb !== "remove") return await directoryByCommands(request, host);
   const files: { readonly item: string; readonly path: string }[] = [];
@@ -125,7 +125,7 @@ const emptiesDirectories: PluginModel = async (request, host) => {
   return { items: request.items.map(({ id }) => ({ id, phase: "absent", owned: [] })) };
 };
 
-Deno.test("mutation: a host that removes what was written when its instances go is caught", async () => {
+Deno.test("mutation: the checkers detect a host that deletes data when its instances are removed", async () => {
   const models = { ...clusterParts.models, directory: emptiesDirectories };
   assert.ok(await caughtBy({ models }, /has lost what it wrote into/));
 });
@@ -185,7 +185,7 @@ async function clusterOf(
   return cluster;
 }
 
-/** Long enough to say that it never happens. */
+/** A wait of this length counts as "never". */
 const neverMs = 120_000;
 
 /** Returns the time until all hosts consider a paused and resumed host alive again. */
@@ -209,8 +209,8 @@ async function recoveryTimeMs(isDeaf: boolean): Promise<number> {
   return cluster.clock.monotonicMs() - startMs;
 }
 
-Deno.test("mutation: refutation off is caught", async () => {
-  const [whole, deaf] = [await believedAgainMs(false), await believedAgainMs(true)];
+Deno.test("mutation: without refutation, a resumed host is never considered alive again", async () => {
+  const [whole, deaf] = [await recoveryTimeMs(false), await recoveryTimeMs(true)];
   assert.ok(whole < 10_000, `${whole} ms`);
   assert.equal(deaf, neverMs);
 });
@@ -240,8 +240,8 @@ function generations(cluster: SimulatedCluster): number {
   return names.filter((name) => /^clout\.\d+$/.test(name)).length;
 }
 
-Deno.test("mutation: a heartbeat that is judged by its time is caught where clocks differ", async () => {
-  const byTime: Bend = (ports) => ({
+Deno.test("mutation: judging heartbeats by their timestamps causes needless moves if clocks differ", async () => {
+  const byTime: Mutation = (ports) => ({
     ...ports,
     stateFiles: overridden(ports.stateFiles, {
       readText: async (path) => {
@@ -279,8 +279,8 @@ async function exclusiveFindings(bend?: Mutation): Promise<readonly string[]> {
   return watch.findings;
 }
 
-Deno.test("mutation: a fence that takes every write of a heartbeat for acknowledged is caught", async () => {
-  const unacknowledged = bendFiles((files) => ({
+Deno.test("mutation: the checkers detect a fence that treats failed heartbeat writes as successful", async () => {
+  const unacknowledged = mutateFiles((files) => ({
     replace: async (path, content, options) => {
       await files.replace(path, content, options).catch((error) => {
         if (!path.endsWith("/heartbeat")) throw error;

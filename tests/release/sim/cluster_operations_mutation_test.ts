@@ -1,4 +1,7 @@
-/** Breaks on purpose what keeps scripts of operations in order: the checker has to notice, and finds nothing otherwise. */
+/**
+ * Mutation tests for the order of lifecycle scripts: the checker must detect each injected bug, and report nothing
+ * without it.
+ */
 import assert from "node:assert/strict";
 import type { Files } from "../../../core/ports/mod.ts";
 import type { ClusterParts } from "../../../core/sim/cluster/mod.ts";
@@ -27,11 +30,11 @@ async function lifecycleFindings(bend?: Mutation): Promise<string> {
   return operations.findings.join("\n");
 }
 
-Deno.test("operations run once and in their order", async () => {
-  assert.equal(await found(), "");
+Deno.test("lifecycle operations run once and in order", async () => {
+  assert.equal(await lifecycleFindings(), "");
 });
 
-Deno.test("scripts that run while the disk of their host comes back leave it as it was", async () => {
+Deno.test("a script that is running when the data disk is remounted leaves the disk's records unchanged", async () => {
   const { cluster, scripts: { operations }, service } = await MeshedCluster.started(1, {}, 1);
   const [host] = cluster.hosts;
   const { dataDisk, disk } = host.machine;
@@ -52,7 +55,7 @@ Deno.test("scripts that run while the disk of their host comes back leave it as 
   assert.deepEqual(operations.findings, []);
 });
 
-Deno.test("what scripts of a relationship have left is removed where its target has moved away", async () => {
+Deno.test("a relationship's script folder is removed from a host after the target has moved away", async () => {
   for (const isDeleted of [false, true]) {
     const { cluster, scripts: { operations }, service } = await MeshedCluster.started(3, {}, hosts);
     const zone = `khutulun.${service}.zone-0`;
@@ -65,7 +68,7 @@ Deno.test("what scripts of a relationship have left is removed where its target 
     const ref = { namespace: "default", service };
     await cluster.clock.run(services.move(ref, { instance: "zone-0", to: to.name }));
     await cluster.clock.advance(1_000);
-    // The script is under way then, and takes longer than the pass.
+    // At this point the script is still running, and outlasts the reconcile pass.
     if (isDeleted) await cluster.clock.run(services.delete(ref, {}));
     await cluster.clock.advance(120_000);
     if (!isDeleted) assert.ok(from.machine.running().length > 0, "it still has other parts");
@@ -74,9 +77,9 @@ Deno.test("what scripts of a relationship have left is removed where its target 
   }
 });
 
-Deno.test("mutation: an operation that runs again though it has succeeded is caught", async () => {
-  // Loses what is noted as soon as it was read.
-  const forgetful: Bend = (ports) => ({
+Deno.test("mutation: the checkers detect an operation that runs again after it succeeded", async () => {
+  // Delete the completion record as soon as it is read.
+  const forgetful: Mutation = (ports) => ({
     ...ports,
     files: overridden(ports.files, {
       readText: async (path) => {
@@ -89,8 +92,8 @@ Deno.test("mutation: an operation that runs again though it has succeeded is cau
   assert.match(await lifecycleFindings(forgetful), /zone-0 create runs again on h\d/);
 });
 
-Deno.test("mutation: an operation that does not wait for what it needs is caught", async () => {
-  const hasty: Bend = (ports) => ({
+Deno.test("mutation: the checkers detect an operation that does not wait for its dependency", async () => {
+  const hasty: Mutation = (ports) => ({
     ...ports,
     stateFiles: overridden(
       ports.stateFiles,

@@ -1,5 +1,6 @@
 /**
- * Runs the external TOSCA corpus, which is not in the repository: files with the verdict that a processor of TOSCA 2.0 should give.
+ * Runs the external TOSCA corpus: files outside this repository, each with the verdict that a TOSCA 2.0 processor
+ * should give.
  */
 import { formatProblem, hasErrors, type Problem } from "../../../core/base/mod.ts";
 import { findProfiles, type ProfileSource, validate } from "../../../core/tosca/mod.ts";
@@ -39,7 +40,10 @@ export async function readIndex(): Promise<CorpusRow[]> {
 
 const profilesOfFolders = new Map<string, ProfileSource[]>();
 
-/** Returns the profiles that the files of a folder declare, and those of the set of profiles. */
+/**
+ * Returns the profiles available to a row: those in the corpus's `tc-profiles` and, for `tc-tests`, those in the row's
+ * own folder.
+ */
 export async function profilesFor(row: CorpusRow): Promise<ProfileSource[]> {
   const root = corpusPath();
   const folders = row.set === "tc-tests"
@@ -72,7 +76,7 @@ export async function runRow(row: CorpusRow): Promise<CorpusResult> {
   return { row, found: hasErrors(problems) ? "INVALID" : "valid", problems };
 }
 
-/** Returns the valid, short services of the corpus. */
+/** Returns the short, valid service templates of the corpus. */
 export async function corpusServices(): Promise<SourceService[]> {
   const found: SourceService[] = [];
   for (const row of await readIndex()) {
@@ -89,7 +93,7 @@ export async function corpusServices(): Promise<SourceService[]> {
   return found;
 }
 
-/** Prints a table with a line for each set. */
+/** Prints a summary table with one line per test set. */
 export function printTable(results: readonly CorpusResult[]): void {
   const sets = [...new Set(results.map(({ row }) => row.set))];
   console.log("set                rows  as expected  doubtful  wrong");

@@ -17,8 +17,8 @@ const ubicity =
   '"kind", which the index itself calls non-standard';
 
 /**
- * Rows where ours differs from the index: each with the line that says so and the row that says the contrary of it. Both
- * cannot get their verdict from one reading of the standard.
+ * Files for which Khutulun's verdict differs from the index. Each entry names the decisive line and another corpus file
+ * that contradicts the index's verdict: no single reading of the standard satisfies both.
  */
 const exceptions: Readonly<Record<string, string>> = {
   "tc-tests/property-definition/s84.yaml": `line 25 against ${optional}`,
@@ -52,25 +52,33 @@ const exceptions: Readonly<Record<string, string>> = {
     `AccountService.v1_18_1.yaml:244 and 80 more against ${unknown}: data types that nothing defines`,
 };
 
-testWith(["corpus"], "validate() gives the verdicts of the corpus", async () => {
-  const results: CorpusResult[] = [];
-  for (const row of await readIndex()) {
-    if (/\.ya?ml$/.test(row.path)) results.push(await runRow(row));
-  }
-  printTable(results);
-  const wrong = results.filter(({ row, found }) =>
-    row.expected !== "other" && !row.isDoubtful && found !== row.expected
-  );
-  for (const { row, found } of results) {
-    if (row.isDoubtful && row.expected !== "other" && found !== row.expected) {
-      console.log(`doubtful: ${row.path}: ${found}; ${row.notes}`);
+testWith(
+  ["corpus"],
+  "validate() gives the corpus's expected verdicts, apart from the listed exceptions",
+  async () => {
+    const results: CorpusResult[] = [];
+    for (const row of await readIndex()) {
+      if (/\.ya?ml$/.test(row.path)) results.push(await runRow(row));
     }
-  }
-  for (const [path, why] of Object.entries(exceptions)) console.log(`differs: ${path}: ${why}`);
-  deepEqual(wrong.map(({ row }) => row.path).sort(), Object.keys(exceptions).sort());
-});
+    printTable(results);
+    const wrong = results.filter(({ row, found }) =>
+      row.expected !== "other" && !row.isDoubtful && found !== row.expected
+    );
+    for (const { row, found } of results) {
+      if (row.isDoubtful && row.expected !== "other" && found !== row.expected) {
+        console.log(`doubtful: ${row.path}: ${found}; ${row.notes}`);
+      }
+    }
+    for (const [path, why] of Object.entries(exceptions)) console.log(`differs: ${path}: ${why}`);
+    deepEqual(wrong.map(({ row }) => row.path).sort(), Object.keys(exceptions).sort());
+  },
+);
 
-testWith(["corpus"], "validate() offers text that mends a slip in the corpus", async () => {
-  const offered = await tryAll(await corpusServices(), 500);
-  ok(offered > 100, `${offered} fixes offered text`);
-});
+testWith(
+  ["corpus"],
+  "validate() suggests fixes that repair typos injected into the corpus",
+  async () => {
+    const offered = await tryAll(await corpusServices(), 500);
+    ok(offered > 100, `${offered} fixes offered text`);
+  },
+);

@@ -1,4 +1,4 @@
-/** Programs that change their own service, as the examples have them: with a real agent and real sockets. */
+/** Tests the example controllers, which change their own service, with a real agent and real sockets. */
 import { equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
@@ -22,7 +22,7 @@ async function withExample(
   });
 }
 
-/** Waits for the first request that an instance has made. */
+/** Waits for the first change that an instance proposes. */
 async function proposed(agent: RealAgent): Promise<Request> {
   let found: Request | undefined;
   await eventually(async () => {
@@ -34,7 +34,7 @@ async function proposed(agent: RealAgent): Promise<Request> {
 
 testWith(
   ["python3"],
-  "an operator leads a program to the other database when the first has stopped",
+  "the example operator switches a program to the second database when the first stops",
   () =>
     withExample("operator", async (agent) => {
       const database = async () =>
@@ -55,7 +55,7 @@ testWith(
 
 testWith(
   ["python3", "jq"],
-  "an autoscaler adds copies of a web server that is busy",
+  "the example autoscaler adds replicas of a busy web server",
   () =>
     withExample("autoscaler", async (agent) => {
       const instances: { id: string; claims: string[] }[] = await agent.ask("instance", "list");

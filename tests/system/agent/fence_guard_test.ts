@@ -1,4 +1,4 @@
-/** The guard that an agent leaves beside its exclusive instances, as a real shell with real processes. */
+/** Tests the fence guard, the watchdog script for exclusive instances, with a real shell and real processes. */
 import assert from "node:assert/strict";
 import { guardScript } from "../../../core/agent/runtime/fencing/fence.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -12,7 +12,7 @@ function startProgram(): Deno.ChildProcess {
   return new Deno.Command("setsid", { args: ["sleep", "1000"], stdin: "null" }).spawn();
 }
 
-Deno.test("guardScript leaves processes alone while it is fed, and ends the listed ones once it is not", async () => {
+Deno.test("the fence guard leaves processes running while it is fed, and stops only the listed processes when feeding stops", async () => {
   const directory = await Deno.makeTempDir({ prefix: "khutulun-test-" });
   const [listed, reused, other] = [startProgram(), startProgram(), startProgram()];
   const all = [listed, reused, other];
@@ -26,7 +26,7 @@ Deno.test("guardScript leaves processes alone while it is fed, and ends the list
     };
     const list = [
       await pidFile("db-0", listed.pid, await startTicks(listed.pid)),
-      // The number came again: another process has it now.
+      // Pid reuse: the start time does not match, so the pid belongs to another process.
       await pidFile("db-1", reused.pid, "1"),
       `shop db-2 ${directory}/missing.pid\n`,
       "shop db-3 \n",
@@ -63,7 +63,7 @@ Deno.test("guardScript leaves processes alone while it is fed, and ends the list
     for (const child of all) {
       try {
         child.kill("SIGKILL");
-      } catch { /* it has ended */ }
+      } catch { /* The process has already exited. */ }
       await child.status;
     }
     await Deno.remove(directory, { recursive: true });

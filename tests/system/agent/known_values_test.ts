@@ -1,4 +1,4 @@
-/** Values of a template that hang on what is known only later, with a real agent and the included plugins. */
+/** Tests template values that are known only at run time, with a real agent and the built-in plugins. */
 import { equal, match } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -28,7 +28,7 @@ service_template:
           start: 5 s
 `;
 
-Deno.test("a command may name a port that is reserved, or what is known once another process runs; a check runs as its process", async () => {
+Deno.test("a command can use a reserved port or another process's pid, and a health check runs in its process's environment", async () => {
   await RealAgent.withRunning(async (agent) => {
     const file = await agent.write("service.yaml", template);
     const plan = await agent.run(["service", "plan", "shop", file]);

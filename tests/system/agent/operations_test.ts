@@ -1,4 +1,4 @@
-/** Scripts of nodes and relationships, run by a real agent. */
+/** Tests the lifecycle scripts of nodes and relationships with a real agent. */
 import { deepEqual, doesNotMatch, equal, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -10,8 +10,8 @@ service_template:
   node_templates:
 `;
 
-/** A template whose scripts write what they are to a log. */
-class Story {
+/** A test service whose scripts append their names to a log. */
+class Fixture {
   readonly log: string;
   #template = "";
 
@@ -39,17 +39,17 @@ class Story {
     );
   }
 
-  /** Returns what was written since the last look. */
-  async news(): Promise<string[]> {
+  /** Returns the lines that were logged since the last call. */
+  async takeLog(): Promise<string[]> {
     const text = await Deno.readTextFile(this.log).catch(() => "");
     await Deno.remove(this.log).catch(() => {});
     return text.split("\n").filter(Boolean);
   }
 
-  /** Like `news()`, after a process has written "runs". A process can be ready before its first command has run. */
-  async newsOnceRunning(): Promise<string[]> {
+  /** Like `takeLog()`, after a process has written "runs". A process can be ready before its first command has run. */
+  async takeLogOnceRunning(): Promise<string[]> {
     await eventually(async () => await this.last() === "runs");
-    return await this.news();
+    return await this.takeLog();
   }
 
   async last(): Promise<string | undefined> {
@@ -58,9 +58,9 @@ class Story {
   }
 }
 
-async function withStory(work: (story: Story) => Promise<void>): Promise<void> {
+async function withFixture(work: (fixture: Fixture) => Promise<void>): Promise<void> {
   await RealAgent.withRunning(async (agent) => {
-    await work(new Story(agent));
+    await work(new Fixture(agent));
   });
 }
 
@@ -92,42 +92,42 @@ const scripts = {
     'echo "delete $id" >>"$LOG"',
 };
 
-Deno.test("scripts run once, again after a change, and when their node goes", () =>
-  withStory(async (story) => {
-    await story.write(tables, scripts);
-    await story.deploy();
-    deepEqual(await story.news(), ["create", "created", "configure 1 of 7"]);
+Deno.test("create runs once, configure runs again after an input changes, and delete runs when the node is removed", () =>
+  withFixture(async (fixture) => {
+    await fixture.write(tables, scripts);
+    await fixture.deploy();
+    deepEqual(await fixture.takeLog(), ["create", "created", "configure 1 of 7"]);
     equal(
-      await story.agent.must("service", "exec", "shop", "reader-0", "--", "printenv", "ID"),
+      await fixture.agent.must("service", "exec", "shop", "reader-0", "--", "printenv", "ID"),
       "7\n",
     );
-    await story.deploy("-i", "size=2");
-    deepEqual(await story.news(), ["configure 2 of 7"]);
-    await Deno.writeTextFile(`${story.log}.bad`, "");
-    const refused = await story.agent.run(["service", "delete", "shop", "--timeout", "1s"]);
+    await fixture.deploy("-i", "size=2");
+    deepEqual(await fixture.takeLog(), ["configure 2 of 7"]);
+    await Deno.writeTextFile(`${fixture.log}.bad`, "");
+    const refused = await fixture.agent.run(["service", "delete", "shop", "--timeout", "1s"]);
     notEqual(refused.code, 0);
-    await eventually(async () => /somebody is there/.test(await story.agent.must("why", "shop")));
-    await Deno.remove(`${story.log}.bad`);
-    doesNotMatch(await story.agent.must("service", "delete", "shop"), /set aside/);
-    deepEqual(await story.news(), ["delete 7"]);
+    await eventually(async () => /somebody is there/.test(await fixture.agent.must("why", "shop")));
+    await Deno.remove(`${fixture.log}.bad`);
+    doesNotMatch(await fixture.agent.must("service", "delete", "shop"), /set aside/);
+    deepEqual(await fixture.takeLog(), ["delete 7"]);
   }));
 
-Deno.test("a script goes on while its agent is killed, and does not run again", () =>
-  withStory(async (story) => {
-    await story.write(tables, scripts);
-    await Deno.writeTextFile(`${story.log}.hold`, "");
-    await story.deploy("--no-wait");
-    await eventually(async () => await story.last() === "create");
-    await story.agent.stop("SIGKILL");
-    await story.agent.start();
-    await Deno.remove(`${story.log}.hold`);
-    await eventually(async () => await story.last() === "configure 1 of 7");
-    deepEqual(await story.news(), ["create", "created", "configure 1 of 7"]);
+Deno.test("a running script survives a kill of the agent and does not run again", () =>
+  withFixture(async (fixture) => {
+    await fixture.write(tables, scripts);
+    await Deno.writeTextFile(`${fixture.log}.hold`, "");
+    await fixture.deploy("--no-wait");
+    await eventually(async () => await fixture.last() === "create");
+    await fixture.agent.stop("SIGKILL");
+    await fixture.agent.start();
+    await Deno.remove(`${fixture.log}.hold`);
+    await eventually(async () => await fixture.last() === "configure 1 of 7");
+    deepEqual(await fixture.takeLog(), ["create", "created", "configure 1 of 7"]);
   }));
 
-Deno.test("scripts of a process run before its start, and after its stop", () =>
-  withStory(async (story) => {
-    await story.write(
+Deno.test("a process's configure script runs before each start, and its stop script when it is stopped", () =>
+  withFixture(async (fixture) => {
+    await fixture.write(
       `
     web:
       type: Process
@@ -147,21 +147,21 @@ Deno.test("scripts of a process run before its start, and after its stop", () =>
         "stop.sh": 'echo stop >>"$LOG"',
       },
     );
-    await story.deploy();
-    deepEqual(await story.newsOnceRunning(), ["configure 1", "runs"]);
-    await story.deploy("-i", "size=2");
-    deepEqual(await story.newsOnceRunning(), ["configure 2", "runs"]);
-    await story.agent.must("service", "stop", "shop");
-    deepEqual(await story.news(), ["stop"]);
-    await story.agent.must("service", "start", "shop");
-    deepEqual(await story.newsOnceRunning(), ["configure 2", "runs"]);
-    await story.agent.must("service", "delete", "shop");
-    deepEqual(await story.news(), ["stop"]);
+    await fixture.deploy();
+    deepEqual(await fixture.takeLogOnceRunning(), ["configure 1", "runs"]);
+    await fixture.deploy("-i", "size=2");
+    deepEqual(await fixture.takeLogOnceRunning(), ["configure 2", "runs"]);
+    await fixture.agent.must("service", "stop", "shop");
+    deepEqual(await fixture.takeLog(), ["stop"]);
+    await fixture.agent.must("service", "start", "shop");
+    deepEqual(await fixture.takeLogOnceRunning(), ["configure 2", "runs"]);
+    await fixture.agent.must("service", "delete", "shop");
+    deepEqual(await fixture.takeLog(), ["stop"]);
   }));
 
-Deno.test("scripts of a relationship run when its target is ready, and when its source has stopped", () =>
-  withStory(async (story) => {
-    await story.write(
+Deno.test("a relationship's add scripts run before the source starts, and its remove script on delete", () =>
+  withFixture(async (fixture) => {
+    await fixture.write(
       `
     db: { type: Process, properties: { command: [ sleep, infinity ] } }
     web:
@@ -187,14 +187,14 @@ Deno.test("scripts of a relationship run when its target is ready, and when its 
         "revoke.sh": 'echo "revoke $SOURCE" >>"$LOG"',
       },
     );
-    await story.deploy();
-    deepEqual(await story.newsOnceRunning(), ["grant web-0", "use db-0", "runs"]);
-    await story.agent.must("service", "delete", "shop");
-    deepEqual(await story.news(), ["revoke web-0"]);
+    await fixture.deploy();
+    deepEqual(await fixture.takeLogOnceRunning(), ["grant web-0", "use db-0", "runs"]);
+    await fixture.agent.must("service", "delete", "shop");
+    deepEqual(await fixture.takeLog(), ["revoke web-0"]);
   }));
 
-Deno.test("what scripts of a relationship have done is undone when the template has it no more", () =>
-  withStory(async (story) => {
+Deno.test("removing a relationship from the template runs its remove scripts", () =>
+  withFixture(async (fixture) => {
     const nodes = (web: string) => `
     db: { type: Process, properties: { command: [ sleep, infinity ] } }
 ${web}`;
@@ -227,9 +227,9 @@ ${requirements}`;
       ["use", "leave", "grant", "revoke"].map((each) => [`${each}.sh`, `echo ${each} >>"$LOG"`]),
     );
     const deploy = async (text: string) => {
-      await story.write(nodes(text), scripts);
-      await story.deploy();
-      return await story.news();
+      await fixture.write(nodes(text), scripts);
+      await fixture.deploy();
+      return await fixture.takeLog();
     };
     deepEqual(await deploy(web(dependency)), ["grant", "use"]);
     deepEqual((await deploy(web(""))).sort(), ["leave", "revoke"]);

@@ -10,7 +10,7 @@ const deploy = ["service", "deploy", "hello", template];
 const remove = ["service", "delete", "hello"];
 const rounds = 3;
 
-Deno.test("kill -9 of the agent leaves workloads running, and the next agent restarts and changes nothing", () =>
+Deno.test("kill -9 of the agent leaves workloads running, and the restarted agent does not restart or change them", () =>
   RealAgent.withRunning(async (agent) => {
     await agent.must(...deploy);
     const pids = () => agent.workloads().map(({ pid }) => pid);
@@ -26,7 +26,7 @@ Deno.test("kill -9 of the agent leaves workloads running, and the next agent res
     assert.deepEqual({ pids: pids(), pidFiles: pidFiles() }, before);
   }));
 
-Deno.test("kill -9 during deploys, updates and deletes duplicates no workload and leaves nothing", () =>
+Deno.test("kill -9 during deploys, updates and deletes duplicates no workload and leaves no files behind", () =>
   RealAgent.withRunning(async (agent) => {
     const random = new SeededRandom("real kill");
     /** Stages of every operation: the graph is stored, steps begin, a process starts or stops. */
@@ -51,7 +51,7 @@ Deno.test("kill -9 during deploys, updates and deletes duplicates no workload an
             await agent.start();
           },
         });
-        // The graph was stored before the kill, so the next agent completes the operation unasked.
+        // The graph was stored before the kill, so the restarted agent completes the operation without a new request.
         const expected = operation === remove ? [] : ["ready"];
         await eventually(async () => {
           const running = agent.workloads().map(({ command }) => command);

@@ -1,4 +1,4 @@
-/** Operations and workflows that a real agent runs once, when it is asked to or when something happens. */
+/** Tests on-demand operations and workflows with a real agent. */
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -57,7 +57,7 @@ const scripts = {
   "check.sh": 'echo "check $SIZE" >>"$LOG"',
 };
 
-class Story {
+class Fixture {
   readonly log: string;
 
   constructor(readonly agent: RealAgent) {
@@ -72,8 +72,8 @@ class Story {
     await this.agent.must("service", "deploy", "shop", path, "-i", `log=${this.log}`);
   }
 
-  /** Returns what was written since the last look. */
-  async news(): Promise<string[]> {
+  /** Returns the lines that were logged since the last call, sorted. */
+  async takeLog(): Promise<string[]> {
     const text = await Deno.readTextFile(this.log).catch(() => "");
     await Deno.remove(this.log).catch(() => {});
     return text.split("\n").filter(Boolean).sort();
@@ -85,17 +85,17 @@ class Story {
   }
 }
 
-async function withStory(work: (story: Story) => Promise<void>): Promise<void> {
+async function withFixture(work: (fixture: Fixture) => Promise<void>): Promise<void> {
   await RealAgent.withRunning(async (agent) => {
-    await work(new Story(agent));
+    await work(new Fixture(agent));
   });
 }
 
-Deno.test("an operation runs once, where it is asked to, and its outputs become attributes", () =>
-  withStory(async (story) => {
-    await story.deploy();
-    deepEqual(await story.news(), [], "nothing runs by itself");
-    const told = await story.agent.must(
+Deno.test("an operation runs once on the requested instances, and its outputs become attributes", () =>
+  withFixture(async (fixture) => {
+    await fixture.deploy();
+    deepEqual(await fixture.takeLog(), [], "a deploy runs no on-demand operation");
+    const told = await fixture.agent.must(
       "service",
       "run",
       "shop",
@@ -105,12 +105,12 @@ Deno.test("an operation runs once, where it is asked to, and its outputs become 
       "TO=/mnt",
     );
     match(told, /^"admin.backup" of "shop" is done \(run \w+\)\n {2}db-1 size: 12\n$/);
-    deepEqual(await story.news(), ["backup to /mnt", "saved"]);
-    await eventually(async () => (await story.attributes("db-1")).size === 12);
-    equal(await story.agent.must("service", "output", "shop", "size"), "12\n");
-    await story.agent.must("service", "run", "shop", "admin.backup");
-    deepEqual(await story.news(), ["backup to /srv", "backup to /srv", "saved", "saved"]);
-    const runs = JSON.parse(await story.agent.must("service", "runs", "shop", "-o", "json"));
+    deepEqual(await fixture.takeLog(), ["backup to /mnt", "saved"]);
+    await eventually(async () => (await fixture.attributes("db-1")).size === 12);
+    equal(await fixture.agent.must("service", "output", "shop", "size"), "12\n");
+    await fixture.agent.must("service", "run", "shop", "admin.backup");
+    deepEqual(await fixture.takeLog(), ["backup to /srv", "backup to /srv", "saved", "saved"]);
+    const runs = JSON.parse(await fixture.agent.must("service", "runs", "shop", "-o", "json"));
     deepEqual(
       runs.map((each: { name: string; state: string }) => `${each.name} ${each.state}`),
       ["admin.backup done", "admin.backup done"],
@@ -141,28 +141,28 @@ service_template:
         environment: { N: { $text: [ { $get_attribute: [ tables, number ] } ] } }
 `;
 
-Deno.test("outputs of scripts that run at a deploy set attributes, which others read", () =>
-  withStory(async (story) => {
-    await story.deploy(tables);
+Deno.test("the outputs of a deploy-time script become attributes that other nodes can read", () =>
+  withFixture(async (fixture) => {
+    await fixture.deploy(tables);
     equal(
-      await story.agent.must("service", "exec", "shop", "reader-0", "--", "printenv", "N"),
+      await fixture.agent.must("service", "exec", "shop", "reader-0", "--", "printenv", "N"),
       "12\n",
     );
   }));
 
-Deno.test("the steps of a workflow follow each other, and a failure leads where it is to", () =>
-  withStory(async (story) => {
-    await story.deploy();
-    await story.agent.must("service", "run", "shop", "admin.backup");
-    await story.news();
-    await story.agent.must("service", "run", "shop", "safe", "-i", "to=/one");
-    deepEqual(await story.news(), ["backup to /one", "check 12", "check 12", "saved"]);
-    await eventually(async () => (await story.attributes("db-0")).state === "saved");
-    equal((await story.attributes("db-1")).state, undefined, "its filter leaves it out");
-    await Deno.writeTextFile(`${story.log}.bad`, "");
-    await story.agent.must("service", "run", "shop", "safe", "-i", "to=/one", "-i", "limit=2");
-    await eventually(async () => (await story.attributes("db-1")).state === "broken");
-    const failed = await story.agent.run(["service", "run", "shop", "admin.backup", "db-0"]);
+Deno.test("workflow steps run in order, and a failed step continues with its on_failure step", () =>
+  withFixture(async (fixture) => {
+    await fixture.deploy();
+    await fixture.agent.must("service", "run", "shop", "admin.backup");
+    await fixture.takeLog();
+    await fixture.agent.must("service", "run", "shop", "safe", "-i", "to=/one");
+    deepEqual(await fixture.takeLog(), ["backup to /one", "check 12", "check 12", "saved"]);
+    await eventually(async () => (await fixture.attributes("db-0")).state === "saved");
+    equal((await fixture.attributes("db-1")).state, undefined, "the step's filter excludes db-1");
+    await Deno.writeTextFile(`${fixture.log}.bad`, "");
+    await fixture.agent.must("service", "run", "shop", "safe", "-i", "to=/one", "-i", "limit=2");
+    await eventually(async () => (await fixture.attributes("db-1")).state === "broken");
+    const failed = await fixture.agent.run(["service", "run", "shop", "admin.backup", "db-0"]);
     equal(failed.code, 1);
     match(
       failed.stderr,
@@ -170,11 +170,11 @@ Deno.test("the steps of a workflow follow each other, and a failure leads where 
     );
   }));
 
-Deno.test("what cannot be run is refused with what there is", () =>
-  withStory(async (story) => {
-    await story.deploy();
+Deno.test("an invalid run request is refused with an explanation, and runs no script", () =>
+  withFixture(async (fixture) => {
+    await fixture.deploy();
     const refused = async (...args: string[]) => {
-      const { code, stderr } = await story.agent.run(["service", "run", "shop", ...args]);
+      const { code, stderr } = await fixture.agent.run(["service", "run", "shop", ...args]);
       notEqual(code, 0);
       return stderr;
     };
@@ -184,23 +184,25 @@ Deno.test("what cannot be run is refused with what there is", () =>
     match(await refused("safe", "-i", "to=a", "-i", "limit=x"), /must be of the type "integer"/);
     match(await refused("safe", "db-0", "-i", "to=a"), /Leave the instances out/);
     match(await refused("safe", "--parallel", "1", "-i", "to=a"), /Leave out --parallel/);
-    const plan = await story.agent.must("service", "run", "shop", "admin.backup", "--dry-run");
+    const plan = await fixture.agent.must("service", "run", "shop", "admin.backup", "--dry-run");
     match(plan, /db-0 .*admin\.backup .*waiting/);
-    deepEqual(await story.news(), []);
+    deepEqual(await fixture.takeLog(), []);
   }));
 
-Deno.test("a script that runs as its agent is killed has run once in the end", () =>
-  withStory(async (story) => {
-    await story.deploy();
-    await Deno.writeTextFile(`${story.log}.hold`, "");
-    await story.agent.must("service", "run", "shop", "admin.backup", "db-0", "--no-wait");
-    await eventually(async () => /backup/.test(await Deno.readTextFile(story.log).catch(() => "")));
-    await story.agent.stop("SIGKILL");
-    await story.agent.start();
-    await Deno.remove(`${story.log}.hold`);
+Deno.test("an operation's script runs exactly once if the agent is killed while it runs", () =>
+  withFixture(async (fixture) => {
+    await fixture.deploy();
+    await Deno.writeTextFile(`${fixture.log}.hold`, "");
+    await fixture.agent.must("service", "run", "shop", "admin.backup", "db-0", "--no-wait");
+    await eventually(async () =>
+      /backup/.test(await Deno.readTextFile(fixture.log).catch(() => ""))
+    );
+    await fixture.agent.stop("SIGKILL");
+    await fixture.agent.start();
+    await Deno.remove(`${fixture.log}.hold`);
     await eventually(async () => {
-      const [run] = JSON.parse(await story.agent.must("service", "runs", "shop", "-o", "json"));
+      const [run] = JSON.parse(await fixture.agent.must("service", "runs", "shop", "-o", "json"));
       return run.state === "done";
     });
-    deepEqual(await story.news(), ["backup to /srv", "saved"]);
+    deepEqual(await fixture.takeLog(), ["backup to /srv", "saved"]);
   }));

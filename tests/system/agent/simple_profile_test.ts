@@ -1,11 +1,11 @@
-/** Templates of the community's Simple Profile 2.0, as they are written for any orchestrator, run by a real agent. */
+/** Tests orchestrator-neutral templates of the TOSCA Simple Profile 2.0 with a real agent. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import { RealAgent } from "../../support/real_agent.ts";
 
 const templates = new URL("../../lab/templates/simple/", import.meta.url);
 
-/** A host with these templates, whose scripts note what they are told in a file of the test. */
-class Story {
+/** An agent with copies of the templates, whose scripts log to a temporary file. */
+class Fixture {
   constructor(readonly agent: RealAgent) {}
 
   get #log(): string {
@@ -30,27 +30,27 @@ class Story {
     return this.run("service", "deploy", template.replace("_", "-"), path, ...args);
   }
 
-  /** Returns what was noted since the last look. */
-  async news(): Promise<string[]> {
+  /** Returns the lines that were logged since the last call. */
+  async takeLog(): Promise<string[]> {
     const text = await Deno.readTextFile(this.#log).catch(() => "");
     await Deno.remove(this.#log).catch(() => {});
     return text.split("\n").filter(Boolean);
   }
 }
 
-async function withStory(work: (story: Story) => Promise<void>): Promise<void> {
+async function withFixture(work: (fixture: Fixture) => Promise<void>): Promise<void> {
   await RealAgent.withRunning(async (agent) => {
-    const story = new Story(agent);
-    await story.prepare();
-    await work(story);
+    const fixture = new Fixture(agent);
+    await fixture.prepare();
+    await work(fixture);
   });
 }
 
-Deno.test("a shop and its database are set up in their order, changed, and taken away", () =>
-  withStory(async (story) => {
-    const { stdout } = await story.deploy("two_tier");
+Deno.test("a two-tier template's scripts run in dependency order on deploy, update and delete", () =>
+  withFixture(async (fixture) => {
+    const { stdout } = await fixture.deploy("two_tier");
     const [address] = /(?<=address: )\S+/.exec(stdout)!;
-    const news = await story.news();
+    const news = await fixture.takeLog();
     const at = (note: string) => news.indexOf(note);
     deepEqual([...news].sort(), [
       "apache create",
@@ -67,46 +67,46 @@ Deno.test("a shop and its database are set up in their order, changed, and taken
     );
     equal(news.at(-1), `shop configure ${address}`);
 
-    await story.deploy("two_tier", "-i", "stock=4");
-    deepEqual(await story.news(), ["shop stop", `shop configure ${address}`]);
-    await story.run("service", "delete", "two-tier");
-    deepEqual(await story.news(), ["shop stop", "mysql stop", "mysql delete"]);
+    await fixture.deploy("two_tier", "-i", "stock=4");
+    deepEqual(await fixture.takeLog(), ["shop stop", `shop configure ${address}`]);
+    await fixture.run("service", "delete", "two-tier");
+    deepEqual(await fixture.takeLog(), ["shop stop", "mysql stop", "mysql delete"]);
   }));
 
-Deno.test("a script in Python gets its files, and sets an attribute that others read", () =>
-  withStory(async (story) => {
-    const { stdout } = await story.deploy("own_types");
+Deno.test("a Python script receives its artifacts and sets an attribute that another node reads", () =>
+  withFixture(async (fixture) => {
+    const { stdout } = await fixture.deploy("own_types");
     match(stdout, /url: http:\/\/\S+:8080/);
     const [url] = /http:\S+/.exec(stdout)!;
-    deepEqual(await story.news(), [
+    deepEqual(await fixture.takeLog(), [
       "report install pages of the report 8080",
       `reader create ${url}`,
     ]);
-    const changed = await story.deploy("own_types", "-i", "port=8090");
+    const changed = await fixture.deploy("own_types", "-i", "port=8090");
     match(changed.stdout, /url: http:\/\/\S+:8090/);
-    deepEqual(await story.news(), ["report install pages of the report 8090"]);
+    deepEqual(await fixture.takeLog(), ["report install pages of the report 8090"]);
   }));
 
-Deno.test("scripts of a relationship run between its ends", () =>
-  withStory(async (story) => {
-    await story.deploy("relations");
-    deepEqual(await story.news(), [
+Deno.test("a relationship's scripts run after the target starts and before the source starts", () =>
+  withFixture(async (fixture) => {
+    await fixture.deploy("relations");
+    deepEqual(await fixture.takeLog(), [
       "engine start",
       "data create",
       "link add_source reader",
       "link pre_configure_source",
       "client start",
     ]);
-    await story.run("service", "delete", "relations");
-    deepEqual(await story.news(), ["link remove_source"]);
-    await story.deploy("balanced");
-    deepEqual(await story.news(), ["one create", "one start", "balancer start tcp"]);
+    await fixture.run("service", "delete", "relations");
+    deepEqual(await fixture.takeLog(), ["link remove_source"]);
+    await fixture.deploy("balanced");
+    deepEqual(await fixture.takeLog(), ["one create", "one start", "balancer start tcp"]);
   }));
 
-Deno.test("what is not made is told at its line", () =>
-  withStory(async (story) => {
-    const { stderr } = await story.deploy("cloud");
-    deepEqual(await story.news(), ["agent create"]);
+Deno.test("unsupported nodes and properties produce warnings with their line numbers", () =>
+  withFixture(async (fixture) => {
+    const { stderr } = await fixture.deploy("cloud");
+    deepEqual(await fixture.takeLog(), ["agent create"]);
     const told = [...stderr.matchAll(/yaml:(\d+):\d+: \w+: PLAN_NOT_MADE[^]*?what: +(.*)/g)];
     deepEqual(told.map(([, line, what]) => `${line}: ${what}`), [
       '10: "disk_size" of node "server" will have no effect',
@@ -114,8 +114,8 @@ Deno.test("what is not made is told at its line", () =>
       '21: Nothing is done for node "lan"',
       '22: Nothing is done for node "card"',
     ]);
-    const refused = await story.agent.run([
-      ...["service", "deploy", "cloud", `${story.agent.directory}/simple/cloud.yaml`],
+    const refused = await fixture.agent.run([
+      ...["service", "deploy", "cloud", `${fixture.agent.directory}/simple/cloud.yaml`],
       ...["-i", "distribution=none"],
     ]);
     match(refused.stderr, /yaml:10:5: server-0: PLAN_REFUSED/);

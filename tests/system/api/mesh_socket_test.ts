@@ -1,4 +1,4 @@
-/** What an instance asks its agent: over a real socket, with an agent that answers from values. */
+/** Tests the mesh API, through which an instance calls its agent, over a real socket with a fake agent. */
 import assert from "node:assert/strict";
 import { type InstanceRef, type MeshUseCases, ProposalRefused } from "../../../core/agent/mod.ts";
 import { MeshApp } from "../../../core/api/server/mod.ts";
@@ -22,7 +22,7 @@ const view: View = {
   all: {},
 };
 
-/** Answers as the agent does, and keeps what it is asked. */
+/** A fake of the agent's mesh operations that returns fixed values and records the calls. */
 class FakeMesh implements MeshUseCases {
   readonly asked: unknown[] = [];
 
@@ -113,7 +113,7 @@ function post(body: unknown): RequestInit {
   return { method: "POST", body: typeof body === "string" ? body : JSON.stringify(body) };
 }
 
-Deno.test("an instance reads its view, tells of itself, and proposes other inputs", () =>
+Deno.test("an instance can read its view, report attributes and propose inputs", () =>
   served(async ({ mesh, ask }) => {
     assert.deepEqual(await (await ask("/v1/self")).json(), view);
     const answer = await ask("/v1/propose", post(proposal));
@@ -131,7 +131,7 @@ Deno.test("an instance reads its view, tells of itself, and proposes other input
     ]);
   }));
 
-Deno.test("an instance has child services deployed and deleted, with a reason or without", () =>
+Deno.test("an instance can deploy and delete child services, with or without a reason", () =>
   served(async ({ mesh, ask }) => {
     const statusOf = async (address: string, method: string, body?: unknown) => {
       const text = body === undefined ? undefined : JSON.stringify(body);
@@ -161,7 +161,7 @@ Deno.test("an instance has child services deployed and deleted, with a reason or
     assert.equal(await statusOf(eve, "POST", full), 404);
   }));
 
-Deno.test("an instance is told what its program needs to go on after a refusal", () =>
+Deno.test("a refused request returns the status and details that the instance needs to retry", () =>
   served(async ({ mesh, ask }) => {
     const refused = async (body: unknown) => {
       const answer = await ask("/v1/propose", post(body));
@@ -193,7 +193,7 @@ Deno.test("an instance is told what its program needs to go on after a refusal",
     assert.deepEqual(await refused("copies=3"), [400, "API_BAD_REQUEST", {}, null]);
     assert.deepEqual(await refused(" ".repeat(65 * 1024)), [413, "API_BODY_TOO_LARGE", {}, null]);
     assert.deepEqual(mesh.asked, []);
-    // Nothing of the agent's own API is here.
+    // The mesh socket exposes no route of the agent's own API.
     for (const address of ["/v1/service", "/v1/secret", "/v1/self/", "/"]) {
       const answer = await ask(address);
       const { problems: [{ code }] } = await answer.json();
@@ -201,7 +201,7 @@ Deno.test("an instance is told what its program needs to go on after a refusal",
     }
   }));
 
-Deno.test("an instance watches its view, and its streams end with its socket", () =>
+Deno.test("an instance can watch its view, and closing the socket ends the stream", () =>
   served(async ({ doors, path, ask }) => {
     const answer = await ask("/v1/self/watch");
     const reader = answer.body!.pipeThrough(new TextDecoderStream()).getReader();
@@ -209,11 +209,11 @@ Deno.test("an instance watches its view, and its streams end with its socket", (
     while (!text.includes('"generation":15')) text += (await reader.read()).value;
     assert.match(text, /data: \{"instance":"scaler-0".*"generation":14/);
     await doors.close(path.slice(0, path.lastIndexOf("/")));
-    await reader.read().catch(() => {}); // it has ended, in whichever way
+    await reader.read().catch(() => {}); // The stream may end cleanly or with an error.
     assert.deepEqual(await directoryOf(path), []);
   }));
 
-Deno.test("SocketDoors.open() leaves a socket that is right, and replaces one of another instance or life", () =>
+Deno.test("opening a mesh socket keeps a matching socket, and replaces one of another instance or a previous agent", () =>
   served(async ({ path, open, ask }) => {
     const { ino } = await Deno.lstat(path);
     await open("scaler-0");
@@ -221,19 +221,19 @@ Deno.test("SocketDoors.open() leaves a socket that is right, and replaces one of
     assert.equal((await Deno.lstat(path)).mode! & 0o777, 0o600);
     await open("scaler-1");
     assert.equal((await (await ask("/v1/self")).json()).instance, "scaler-1");
-    const next = new SocketDoors(); // after `kill -9` the file is still there
+    const next = new SocketDoors(); // After `kill -9`, the socket file still exists.
     await next.open(path, "scaler-2", () => Promise.resolve(new Response("new")));
-    const client = connectToSocket(path, help); // the other one has a connection to the life before
+    const client = connectToSocket(path, help); // The existing client is connected to the previous agent.
     assert.equal(await (await client.fetch("/v1/self", {})).text(), "new");
     client.close();
     await next.closeAll();
   }));
 
-Deno.test("SocketDoors has a directory for a container, which stays the same for as long as the container may have it", () =>
+Deno.test("a container's mesh socket directory keeps its inode across agent restarts", () =>
   served(async ({ path }) => {
     const above = path.slice(0, path.lastIndexOf("/"));
     const directory = `${above}/inside`;
-    // As the service manager makes it at a boot, before there is an agent.
+    // systemd creates the directory like this at boot, before the agent starts.
     await Deno.mkdir(directory);
     await Deno.chmod(above, 0o755);
     const { ino } = await Deno.stat(directory);
@@ -258,7 +258,7 @@ Deno.test("SocketDoors has a directory for a container, which stays the same for
 
 testWith(
   ["root", "setpriv", "jq"],
-  "a socket is for its user and root alone",
+  "only the instance's user and root can connect to a mesh socket",
   () =>
     served(async ({ doors, path }) => {
       const [owner, other] = [65_534, 65_533];

@@ -1,4 +1,4 @@
-/** Holds the metrics of an agent, and the manual's page about them, to what Prometheus' own tool finds. */
+/** Validates the agent's metrics, and the manual's page about them, with Prometheus's promtool. */
 import assert from "node:assert/strict";
 import type { MetricFamily } from "../../../core/agent/mod.ts";
 import { Tallies } from "../../../core/agent/runtime/context/tallies.ts";
@@ -11,7 +11,7 @@ import { deployHello } from "../../support/simulated_service.ts";
 
 const page = await Deno.readTextFile(new URL("../../../docs/metrics.md", import.meta.url));
 
-/** Returns all that an agent can tell: a simulated one, with the load of this machine. */
+/** Returns every metric family that an agent can export: those of a simulated agent, plus this machine's gauges. */
 async function allMetrics(): Promise<MetricFamily[]> {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
@@ -42,7 +42,7 @@ async function promtool(args: readonly string[], input = "") {
   return { code, said: new TextDecoder().decode(stdout) + new TextDecoder().decode(stderr) };
 }
 
-testWith(["promtool"], "promtool finds nothing in the metrics of an agent", async () => {
+testWith(["promtool"], "promtool reports no problem in the agent's metrics", async () => {
   const text = writeMetrics(await allMetrics(), "prometheus");
   assert.deepEqual(await promtool(["check", "metrics"], text), { code: 0, said: "" });
   const wrong = await promtool(["check", "metrics"], "# TYPE wrongTotal counter\nwrongTotal 1\n");
@@ -51,7 +51,7 @@ testWith(["promtool"], "promtool finds nothing in the metrics of an agent", asyn
 
 testWith(
   ["promtool"],
-  "promtool takes the configuration and the alerts of the manual",
+  "promtool accepts the manual's scrape configuration and alert rules",
   async () => {
     const [, jobs] = /<<'END'\n([^]*?)END\n/.exec(page)!;
     const [, rules] = /```yaml\n(groups:[^]*?)```/.exec(page)!;
@@ -73,7 +73,7 @@ testWith(
   },
 );
 
-Deno.test("docs/metrics.md names the metrics that there are, and at most how many values", async () => {
+Deno.test("docs/metrics.md lists exactly the exported metrics, and a correct limit for the number of series", async () => {
   const families = await allMetrics();
   const suffixes = { counter: "_total", info: "_info" } as Record<string, string>;
   const names = families.map(({ kind, name }) => `${name}${suffixes[kind] ?? ""}`);

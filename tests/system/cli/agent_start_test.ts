@@ -1,4 +1,4 @@
-/** What may keep an agent from starting, and commands from finding it: said with its cause, and nothing is changed. */
+/** Tests errors in starting or finding an agent: each error names its cause and changes nothing. */
 import assert from "node:assert/strict";
 import { type CommandResult, RealAgent } from "../../support/real_agent.ts";
 import { testWith } from "../../support/needs.ts";
@@ -9,7 +9,7 @@ function check({ code, stderr }: CommandResult, expected: number, what: RegExp):
   assert.doesNotMatch(stderr, /^ +at .*:\d+:\d+/m, "no stack is shown");
 }
 
-Deno.test("a command says that no agent runs, and how to start one", () =>
+Deno.test("without a running agent, a command says so and shows how to start one", () =>
   RealAgent.with(async (agent) => {
     const start = new RegExp(`khutulun seed --root ${agent.directory}`);
     check(await agent.run(["service", "list"]), 6, /API_AGENT_NOT_RUNNING/);
@@ -22,11 +22,12 @@ Deno.test("a command says that no agent runs, and how to start one", () =>
 
 testWith(
   ["root", "setpriv"],
-  "a command says that another user's socket is not for this one",
+  "a command reports that it may not access another user's agent socket",
   () =>
     RealAgent.with(async (agent) => {
       await agent.start();
-      // Root without capabilities is a user like any other, and the only other one who can read this checkout for sure.
+      // Root without capabilities acts as an ordinary user, and is the only such user that is sure to be able to read
+      // this checkout.
       const through = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"];
       await Deno.chown(`${agent.directory}/run/khutulun`, 65534, 65534);
       const ended = await agent.run(["service", "list"], { through });
@@ -34,14 +35,14 @@ testWith(
     }),
 );
 
-Deno.test("seed refuses a second agent for the same directory, and the first runs on", () =>
+Deno.test("seed refuses to start a second agent in the same directory, and the first keeps running", () =>
   RealAgent.with(async (agent) => {
     await agent.start();
     check(await agent.run(["seed"]), 5, /_RUNNING\n.*\n.*agent/);
     assert.equal((await agent.run(["service", "list"])).code, 0);
   }));
 
-Deno.test("seed starts the agent of the cluster that is there", () =>
+Deno.test("seed on an already seeded host starts the agent of the existing cluster", () =>
   RealAgent.with(async (agent) => {
     await agent.start(["--name", "first"]);
     const before = await Deno.readTextFile(`${agent.directory}/state/cluster.yaml`);
@@ -50,7 +51,7 @@ Deno.test("seed starts the agent of the cluster that is there", () =>
     assert.equal(await Deno.readTextFile(`${agent.directory}/state/cluster.yaml`), before);
   }));
 
-Deno.test("seed makes no second cluster of a state that is empty, missing, or another's", () =>
+Deno.test("seed on an already seeded host refuses a state that is missing, empty, newer or from another cluster", () =>
   RealAgent.with(async (agent) => {
     await agent.start();
     await agent.stop();
@@ -72,7 +73,7 @@ Deno.test("seed makes no second cluster of a state that is empty, missing, or an
     await agent.start();
   }));
 
-Deno.test("seed makes no cluster where something else is", () =>
+Deno.test("seed refuses a state directory that contains unrelated files", () =>
   RealAgent.with(async (agent) => {
     await agent.write("state/photos/one.jpg", "x");
     check(await agent.run(["seed"]), 1, /STATE_NOT_A_CLUSTER/);

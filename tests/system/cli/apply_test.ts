@@ -1,4 +1,4 @@
-/** A folder of services, applied to a real agent. */
+/** Tests `khutulun apply` with a real agent. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import type { ServiceView } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -30,7 +30,7 @@ const withFolder = (work: (folder: Awaited<ReturnType<typeof folderOn>>) => Prom
 
 const [shop, wiki] = ["shop: { template: sleep.yaml }", "wiki: { template: sleep.yaml }"];
 
-Deno.test("apply deploys a folder once, undoes drift, and deletes only when told", () =>
+Deno.test("apply is idempotent, reverts drift, and deletes services only with --prune", () =>
   withFolder(async ({ agent, describe, apply, names }) => {
     await describe(`${shop}, ${wiki}`);
     await agent.write(
@@ -38,7 +38,7 @@ Deno.test("apply deploys a folder once, undoes drift, and deletes only when told
       "namespace: team\nservices:\n  blog: { template: ../sleep.yaml, scale: { web: 2 } }\n",
     );
     equal((await apply("--check")).code, 1);
-    equal((await apply()).code, 2, "nobody can be asked");
+    equal((await apply()).code, 2, "there is no terminal to confirm at");
     deepEqual(await names(), []);
     const first = await apply("--yes");
     equal(first.code, 0, first.stderr);
@@ -68,7 +68,7 @@ Deno.test("apply deploys a folder once, undoes drift, and deletes only when told
     deepEqual(await names(), ["own", "shop", "blog"]);
   }));
 
-Deno.test("apply changes nothing where anything in the folder is wrong", () =>
+Deno.test("apply changes nothing if any entry in the folder is invalid", () =>
   withFolder(async ({ agent, describe, apply, names }) => {
     for (
       const [services, said] of [
@@ -90,7 +90,7 @@ Deno.test("apply changes nothing where anything in the folder is wrong", () =>
     deepEqual(await names(), []);
   }));
 
-Deno.test("apply --watch follows the folder, and does not repeat a change that was rolled back", () =>
+Deno.test("apply --watch applies changes to the folder, and does not retry a change that was rolled back", () =>
   withFolder(async ({ agent, describe, names }) => {
     await describe(shop);
     const words = ["apply", `${agent.directory}/git`, "--watch", "--yes", "--every", "200ms"];

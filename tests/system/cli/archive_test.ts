@@ -1,4 +1,4 @@
-/** An archive of a template, from a person's folder to the program that was in it. */
+/** Tests an Archive artifact end to end, from the user's folder to the running program. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -15,7 +15,7 @@ service_template:
         command: [ $concat: [ { $get_artifact: [ SELF, app ] }, /bin/run ] ]
 `;
 
-Deno.test("an archive is unpacked beside its program, which runs anew with each other one", async () => {
+Deno.test("an archive is unpacked for its program, and a changed archive restarts the program", async () => {
   await RealAgent.with(async (agent) => {
     const pack = async (said: string) => {
       const script = `#!/bin/sh\necho "${said} in $0"\nexec sleep 1000\n`;

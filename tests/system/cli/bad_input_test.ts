@@ -1,4 +1,4 @@
-/** What a person may get wrong: each has one clear problem and an exit code, and changes nothing. */
+/** Tests user mistakes: each produces one clear problem and an exit code, and changes nothing. */
 import assert from "node:assert/strict";
 import { RealAgent } from "../../support/real_agent.ts";
 import { requiredStep } from "../../support/required_step.ts";
@@ -8,7 +8,7 @@ imports:
 - profile: org.khutulun:1.0
 `;
 
-/** A template with one node, written at line 10 with its parts from line 11. */
+/** Returns a template with one node on line 10, whose body starts on line 11. */
 const template = (web: string) =>
   `${head}service_template:
   inputs:
@@ -22,12 +22,12 @@ ${web.split("\n").map((line) => `      ${line}`).join("\n")}
 
 interface Expected {
   readonly code: number;
-  /** The head of the first problem: place and code. */
+  /** The first line of the first problem: its location and code. */
   readonly head: RegExp;
   readonly says?: RegExp;
 }
 
-Deno.test("khutulun tells what is wrong with what it is given, and changes nothing", async (context) => {
+Deno.test("invalid input produces one problem that explains the mistake, and leaves the state unchanged", async (context) => {
   await RealAgent.withRunning(async (agent) => {
     const before = agent.state();
 

@@ -6,7 +6,7 @@ import { personAtTerminal } from "../../support/person_at_terminal.ts";
 interface Shell {
   readonly needs: readonly Need[];
   readonly start: string;
-  /** Typed first, with `FOLDER` for a folder of the test's own. */
+  /** Commands to type first. `FOLDER` stands for the test's temporary folder. */
   readonly prepare: readonly string[];
 }
 
@@ -29,50 +29,54 @@ const shells: Record<"bash" | "zsh" | "fish", Shell> = {
 };
 
 for (const [name, { needs, start, prepare }] of Object.entries(shells)) {
-  testWith(["python3", ...needs], `completion ${name} completes what is typed`, async () => {
-    const folder = await Deno.makeTempDir();
-    try {
-      await Deno.writeTextFile(
-        `${folder}/khutulun`,
-        launcherScript,
-        { mode: 0o755 },
-      );
-      const { code, stdout } = await new Deno.Command(`${folder}/khutulun`, {
-        args: ["completion", name],
-      }).output();
-      assert.equal(code, 0);
-      await Deno.writeFile(`${folder}/script`, stdout);
-      await Deno.writeTextFile(`${folder}/notes.yaml`, "");
-      const lines = [...prepare, "cd FOLDER"].map((line) => line.replaceAll("FOLDER", folder));
-      const played = await personAtTerminal({
-        argv: start.split(" "),
-        env: {
-          PATH: `${folder}:${Deno.env.get("PATH")}`,
-          HOME: folder,
-          TMPDIR: folder,
-          KHUTULUN_ROOT: folder,
-        },
-        script: [
-          ...lines.map((line) => `type ${line}\\r`),
-          "type echo pre''pared\\r",
-          "wait prepared",
-          "type khutulun service lo\\t",
-          "wait service logs",
-          "type \\x15khutulun service list --outp\\t",
-          "wait --output",
-          "type \\x15khutulun tosca validate no\\t",
-          "wait notes.yaml",
-          "type \\x15exit\\r",
-        ],
-      });
-      assert.equal(played.code, 0, played.said);
-    } finally {
-      await Deno.remove(folder, { recursive: true });
-    }
-  });
+  testWith(
+    ["python3", ...needs],
+    `${name} completion completes commands, options and file names`,
+    async () => {
+      const folder = await Deno.makeTempDir();
+      try {
+        await Deno.writeTextFile(
+          `${folder}/khutulun`,
+          launcherScript,
+          { mode: 0o755 },
+        );
+        const { code, stdout } = await new Deno.Command(`${folder}/khutulun`, {
+          args: ["completion", name],
+        }).output();
+        assert.equal(code, 0);
+        await Deno.writeFile(`${folder}/script`, stdout);
+        await Deno.writeTextFile(`${folder}/notes.yaml`, "");
+        const lines = [...prepare, "cd FOLDER"].map((line) => line.replaceAll("FOLDER", folder));
+        const played = await personAtTerminal({
+          argv: start.split(" "),
+          env: {
+            PATH: `${folder}:${Deno.env.get("PATH")}`,
+            HOME: folder,
+            TMPDIR: folder,
+            KHUTULUN_ROOT: folder,
+          },
+          script: [
+            ...lines.map((line) => `type ${line}\\r`),
+            "type echo pre''pared\\r",
+            "wait prepared",
+            "type khutulun service lo\\t",
+            "wait service logs",
+            "type \\x15khutulun service list --outp\\t",
+            "wait --output",
+            "type \\x15khutulun tosca validate no\\t",
+            "wait notes.yaml",
+            "type \\x15exit\\r",
+          ],
+        });
+        assert.equal(played.code, 0, played.said);
+      } finally {
+        await Deno.remove(folder, { recursive: true });
+      }
+    },
+  );
 }
 
-Deno.test("completion bash answers through its function, also within a word that bash splits", async () => {
+Deno.test("bash completion handles a word that bash splits at a colon", async () => {
   const [program, ...args] = [...bundledProgram, "completion", "bash"];
   const { stdout } = await new Deno.Command(program, { args }).output();
   const script = `

@@ -1,9 +1,9 @@
-/** The dashboard's command as a person runs it, with a real agent and the pages as they are built. */
+/** Tests `khutulun dashboard` with a real agent and the built pages. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 
-Deno.test("khutulun dashboard serves the built pages, and Ctrl-C ends it at once, whatever is open", async () => {
+Deno.test("khutulun dashboard serves the built pages, and exits on Ctrl-C even with an open event stream", async () => {
   await RealAgent.with(async (agent) => {
     await agent.start(["--name", "test"]);
     let events: Response;

@@ -1,4 +1,4 @@
-/** What people do to the state with an editor: told by doctor, with how to take it back. */
+/** Tests that doctor detects manual edits to the state and shows how to undo them. */
 import assert from "node:assert/strict";
 import { RealAgent } from "../../support/real_agent.ts";
 
@@ -11,7 +11,7 @@ service_template:
     web: {type: Process, properties: {command: [sleep, {$get_input: seconds}]}}
 `;
 
-Deno.test("doctor names documents that were edited by hand, and how to take the edit back", async () => {
+Deno.test("doctor reports a manually edited state document, with a command that undoes the edit", async () => {
   await RealAgent.withRunning(async (agent) => {
     const path = await agent.write("in/a.yaml", template);
     assert.equal((await agent.run(["service", "deploy", "a", path])).code, 0);

@@ -1,4 +1,4 @@
-/** What a host may have against a deploy: said once, with its cause, and with an exit code. */
+/** Tests deploys that fail because of the host: each reports one problem with its cause, and an exit code. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -10,7 +10,7 @@ service_template:
   node_templates:
 `;
 
-Deno.test("service deploy refuses a command that is not on the host, before anything is changed", () =>
+Deno.test("service deploy refuses a command that is not installed on the host, before changing anything", () =>
   RealAgent.withRunning(async (agent) => {
     const path = await agent.write(
       "in/a.yaml",
@@ -23,7 +23,7 @@ Deno.test("service deploy refuses a command that is not on the host, before anyt
     assert.deepEqual(agent.state(), before);
   }));
 
-Deno.test("service deploy names who holds a port that is wanted", () =>
+Deno.test("service deploy names the process that holds a requested port", () =>
   RealAgent.withRunning(async (agent) => {
     const listener = Deno.listen({ port: 0 });
     const { port } = listener.addr as Deno.NetAddr;
@@ -47,7 +47,7 @@ Deno.test("service deploy names who holds a port that is wanted", () =>
     assert.deepEqual(agent.state(), before);
   }));
 
-Deno.test("service deploy shows the last ten lines of a process that dies at once", () =>
+Deno.test("service deploy shows the last ten output lines of a process that exits immediately", () =>
   RealAgent.withRunning(async (agent) => {
     const script = "for i in 1 2 3 4 5 6 7 8 9 10 11 12; do echo line $i; done; exit 7";
     const path = await agent.write(
@@ -63,7 +63,7 @@ Deno.test("service deploy shows the last ten lines of a process that dies at onc
     );
   }));
 
-Deno.test("service deploy leaves the work to the agent at Ctrl-C, and says so", () =>
+Deno.test("on Ctrl-C, service deploy reports that the deploy continues in the agent", () =>
   RealAgent.withRunning(async (agent) => {
     const path = await agent.write(
       "in/a.yaml",

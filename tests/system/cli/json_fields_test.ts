@@ -1,8 +1,10 @@
 /**
- * What "-o json" answers has every field that the released commit answered with, of the same kind; more may be added.
+ * Compatibility test: the output of "-o json" keeps every field of the released commits, with the same type. New fields
+ * are allowed.
  *
- * `tests/golden/json_fields.txt` lists the fields of both released commits, recorded in a checkout of each with UPDATE_GOLDEN=1.
- * Fields whose presence depends on timing, such as a host's load, are left out. Never regenerate it from an unreleased commit.
+ * `tests/golden/json_fields.txt` lists the fields of both released commits, recorded in a checkout of each with
+ * UPDATE_GOLDEN=1. Fields whose presence depends on timing, such as a host's load, are left out. Never regenerate the
+ * file from an unreleased commit.
  */
 import assert from "node:assert/strict";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -11,7 +13,7 @@ const root = new URL("../../../", import.meta.url).pathname;
 const golden = `${root}tests/golden/json_fields.txt`;
 const example = `${root}examples/hello-world`;
 
-/** Their keys are names that people, types or hosts choose. */
+/** Maps whose keys are chosen by users, types or hosts, and are therefore not compared. */
 const openMaps: ReadonlySet<string> = new Set([
   "attributes",
   "artifacts",
@@ -29,7 +31,7 @@ const openMaps: ReadonlySet<string> = new Set([
   "vertexes",
 ]);
 
-/** In this order, on one cluster. */
+/** The commands run in this order, on one cluster. */
 const commands: readonly (readonly string[])[] = [
   ["version"],
   ["service", "plan", "hello", example],
@@ -68,7 +70,7 @@ const commands: readonly (readonly string[])[] = [
   ["service", "delete", "hello"],
 ];
 
-Deno.test('"-o json" of every command has all fields that the released commit had', async () => {
+Deno.test("the JSON output of every command keeps all fields of the released commits", async () => {
   const found: string[] = [];
   await RealAgent.with(async (agent) => {
     await agent.start(["--name", "test"]);
@@ -86,7 +88,7 @@ Deno.test('"-o json" of every command has all fields that the released commit ha
   assert.deepEqual(wanted.filter((line) => !found.includes(line)), []);
 });
 
-/** Returns each field with its kind: `[].ref.namespace string`. */
+/** Returns each field's path and type, such as `[].ref.namespace string`. */
 function fieldsOf(value: unknown): Set<string> {
   const found = new Set<string>();
   const visit = (each: unknown, path: string, key: string) => {

@@ -1,4 +1,4 @@
-/** An artifact that no request can carry, from a person's folder to the process that reads it. */
+/** Tests an artifact that exceeds the request size limit, from the user's folder to the process that reads it. */
 import { equal, match } from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { eventually } from "../../support/eventually.ts";
@@ -15,7 +15,7 @@ service_template:
         command: [ sh, -c, 'sha256sum < "$0"; exec sleep 1000', { $get_artifact: [ SELF, jar ] } ]
 `;
 
-Deno.test("a large artifact is sent piece by piece, once, and reaches its process whole", async () => {
+Deno.test("a large artifact is uploaded once, in chunks, and reaches its process intact", async () => {
   await RealAgent.withRunning(async (agent) => {
     const file = await agent.write("shop/service.yaml", template);
     const jar = new Uint8Array(66 * 1024 * 1024).map((_, at) => at % 251);

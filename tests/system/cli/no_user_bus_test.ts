@@ -1,10 +1,13 @@
-/** A user whom no systemd manager serves, as in a shell made by su, sudo or ssh: told why, and what mends it. */
+/** Tests the errors for a user without a systemd manager, as in a shell started by su, sudo or ssh. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 
-/** Runs a command where systemd is the init and this user has no runtime directory: in a `/run` of its own. */
+/**
+ * Command prefix that provides a private `/run`, in which systemd appears to be the init system and the user has no
+ * runtime directory.
+ */
 const without = [
   ...["unshare", "--mount", "sh", "-c"],
   'mount -t tmpfs tmpfs /run && mkdir -p /run/systemd/system && exec "$@"',
@@ -25,13 +28,13 @@ async function withAgent(
 
 testWith(
   ["root", "unshare"],
-  "seed --install refuses without a user bus, and names linger",
+  "seed --install fails without a user bus, and suggests enabling linger",
   () =>
     withAgent(async (agent, env) => {
       const home = `${agent.directory}/home`;
       const { code, stderr } = await agent.run(["seed", "--install", "--mode", "user"], {
         through: without,
-        env: { ...env, HOME: home, KHUTULUN_ROOT: "" }, // an installed agent has the usual places
+        env: { ...env, HOME: home, KHUTULUN_ROOT: "" }, // An installed agent uses the default paths.
       });
       assert.equal(code, 1, stderr);
       assert.match(stderr, /^AGENT_INSTALL\n/);
@@ -46,7 +49,7 @@ testWith(
 
 testWith(
   ["root", "unshare"],
-  "seed without a user bus supervises by itself, and its log and doctor name linger",
+  "without a user bus, the agent supervises processes itself, and its log and doctor suggest enabling linger",
   () =>
     withAgent(async (agent, env) => {
       await agent.start(["--mode", "user"], { through: without, env });

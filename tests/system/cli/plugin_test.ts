@@ -1,4 +1,4 @@
-/** A plugin of one's own, registered and used through the command line: what it may look up, and what it may not import. */
+/** Tests a third-party plugin through the command line: its lookup permissions and its allowed imports. */
 import assert from "node:assert/strict";
 import { RealAgent } from "../../support/real_agent.ts";
 import { compileGuest } from "../../support/plugins.ts";
@@ -93,7 +93,7 @@ async function withCensus(
   });
 }
 
-Deno.test("a plugin looks up instances of its own service as planned, and of others as they are", () =>
+Deno.test("a plugin's lookup returns planned instances of its own service, and current instances of other services", () =>
   withCensus(async (agent, register) => {
     assert.match(
       await register("sees: namespace\n"),
@@ -117,7 +117,7 @@ Deno.test("a plugin looks up instances of its own service as planned, and of oth
     assert.match(await found("shop"), /^shop\/web-0 1001 [^,]*$/);
   }));
 
-Deno.test("a plugin sees no further than its manifest says, and the deploy says so", () =>
+Deno.test("a lookup beyond the scope in the plugin's manifest fails the deploy, and the error names the missing permission", () =>
   withCensus(async (agent, register) => {
     const path = await agent.write("in/a.yaml", template(1001, "*"));
     const refused = async (sees: string, why: RegExp) => {
@@ -134,7 +134,7 @@ Deno.test("a plugin sees no further than its manifest says, and the deploy says 
     );
   }));
 
-Deno.test("plugin register refuses a module that imports what no host offers, and stores nothing", () =>
+Deno.test("plugin register refuses a module that imports an unknown host function, and stores nothing", () =>
   withCensus(async (agent) => {
     const before = agent.state();
     const folder = `${agent.directory}/in/plugin`;

@@ -1,4 +1,4 @@
-/** A state directory that turned read-only: said with its cause, nothing is changed, and it goes on when it can be written. */
+/** Tests a state directory that becomes read-only and later writable again. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
@@ -14,7 +14,7 @@ service_template:
 
 testWith(
   ["root"],
-  "commands say that the state is read-only, change nothing, and work again when it is not",
+  "on a read-only state, commands report STATE_READ_ONLY and change nothing, and they work again once it is writable",
   () =>
     RealAgent.with(async (agent) => {
       const state = `${agent.directory}/state`;

@@ -1,4 +1,4 @@
-/** One life of a service as a person sees it, with a real agent and real processes. */
+/** Tests a service's life cycle through the command line, with a real agent and real processes. */
 import assert from "node:assert/strict";
 import { Client } from "../../../core/api/mod.ts";
 import { contract } from "../../../core/api/server/mod.ts";
@@ -12,7 +12,7 @@ const example = new URL("../../../examples/hello-world", import.meta.url).pathna
 Deno.test("khutulun deploys, explains, changes and deletes a service", async (context) => {
   await RealAgent.with(async (agent) => {
     await agent.start(["--name", "test"]);
-    await requiredStep(context, "deploy says where the page is", async () => {
+    await requiredStep(context, "deploy prints the service's URL", async () => {
       const stdout = await agent.must("service", "deploy", "hello", example);
       assert.match(stdout, /^"hello" is ready \(generation 1, .*\)\n {2}url: http:/);
       const page = await fetch((await agent.must("service", "output", "hello", "url")).trim());
@@ -20,17 +20,17 @@ Deno.test("khutulun deploys, explains, changes and deletes a service", async (co
     });
     await requiredStep(
       context,
-      "every answer is of the form that the API documents",
+      "every API response matches its schema",
       () => checkAnswers(agent),
     );
-    await requiredStep(context, "the same again has nothing to do", async () => {
+    await requiredStep(context, "a repeated deploy changes nothing", async () => {
       const stdout = await agent.must("service", "deploy", "hello", example);
       assert.equal(stdout, `No changes: "hello" is up to date (generation 1)\n`);
       assert.match(await agent.must("service", "plan", "hello"), /^No changes/);
     });
     await requiredStep(
       context,
-      "a saved plan is carried out once, and refused when it is stale",
+      "a saved plan is applied once, and then refused as stale",
       async () => {
         const plan = `${agent.directory}/plan.json`;
         const change = ["--input", "greeting=Good morning"];
@@ -45,7 +45,7 @@ Deno.test("khutulun deploys, explains, changes and deletes a service", async (co
         assert.match(again.stderr, /^AGENT_STALE_PLAN\n/);
       },
     );
-    await requiredStep(context, "rollback asks again what was asked before", async () => {
+    await requiredStep(context, "rollback restores earlier inputs", async () => {
       assert.match(await agent.must("service", "rollback", "hello", "--dry-run"), /web-0/);
       assert.match(
         await agent.must("service", "rollback", "hello"),
@@ -67,7 +67,7 @@ Deno.test("khutulun deploys, explains, changes and deletes a service", async (co
     });
     await requiredStep(
       context,
-      "exec runs where the instance runs, with its environment",
+      "exec runs a command with the instance's environment",
       async () => {
         const script = 'echo "$GREETING"; echo wrong >&2; exit 3';
         const ended = await agent.run([
@@ -83,25 +83,29 @@ Deno.test("khutulun deploys, explains, changes and deletes a service", async (co
         assert.deepEqual(ended, { code: 3, stdout: "Good morning\n", stderr: "wrong\n" });
       },
     );
-    await requiredStep(context, "logs shows what the instances said", async () => {
+    await requiredStep(context, "logs shows the instances' output", async () => {
       await eventually(async () =>
         /visitor-0 \| .*says: /.test(await agent.must("service", "logs", "hello"))
       );
     });
-    await requiredStep(context, "script is a script that a shell reads", async () => {
+    await requiredStep(context, "script prints a valid shell script", async () => {
       const path = await agent.write("script.sh", await agent.must("service", "script", "hello"));
       const { success } = await new Deno.Command("sh", { args: ["-n", path] }).output();
       assert.ok(success);
     });
-    await requiredStep(context, "a killed process comes back, and why tells of it", async () => {
-      const pid = await pidOf(agent);
-      Deno.kill(pid, "SIGKILL");
-      await eventually(async () => ![pid, undefined].includes(await pidOf(agent)));
-      await eventually(async () => /restarted/.test(await agent.must("why", "web-0")));
-    });
     await requiredStep(
       context,
-      "a second agent takes over what the first left running",
+      "a killed process restarts, and why reports the restart",
+      async () => {
+        const pid = await pidOf(agent);
+        Deno.kill(pid, "SIGKILL");
+        await eventually(async () => ![pid, undefined].includes(await pidOf(agent)));
+        await eventually(async () => /restarted/.test(await agent.must("why", "web-0")));
+      },
+    );
+    await requiredStep(
+      context,
+      "a restarted agent keeps the running processes",
       async () => {
         const before = await pidOf(agent);
         await agent.stop("SIGKILL");
@@ -131,7 +135,7 @@ async function pidOf(agent: RealAgent): Promise<any> {
   return rows.find((each: { id: string }) => each.id === "web-0")?.attributes.pid;
 }
 
-/** A process that has ended may be there until its parent has heard of it. */
+/** Treats a zombie as not running: an exited process stays in `/proc` until its parent reaps it. */
 function runs(pid: number): boolean {
   try {
     return !/^\d+ \(.*\) [ZX]/s.test(Deno.readTextFileSync(`/proc/${pid}/stat`));
@@ -140,7 +144,7 @@ function runs(pid: number): boolean {
   }
 }
 
-/** The schemas take nothing that they do not name, so an answer with more than is documented fails too. */
+/** Validates API responses against their schemas. The schemas are strict, so an undocumented field fails too. */
 async function checkAnswers(agent: RealAgent): Promise<void> {
   const socket = `${agent.directory}/run/khutulun/agent.sock`;
   const client = new Client(connectToSocket(socket, { startCommand: "" }));

@@ -11,7 +11,7 @@ interface Module {
 
 const root = new URL("../../../", import.meta.url);
 
-/** Returns what is loaded before a command runs: all that `main.ts` imports but by `import()`. */
+/** Returns the modules that are loaded before any command runs: the static imports of `main.ts`, transitively. */
 async function startModules(): Promise<string[]> {
   const { stdout } = await new Deno.Command(Deno.execPath(), {
     args: ["info", "--json", "main.ts"],
@@ -28,7 +28,7 @@ async function startModules(): Promise<string[]> {
   return [...loaded].map((each) => each.replace(root.href, ""));
 }
 
-Deno.test("a command starts without what only an agent needs", async () => {
+Deno.test("command startup loads no module that only the agent needs", async () => {
   const modules = await startModules();
   assert.ok(modules.includes("core/cli/mod.ts"));
   const late =

@@ -17,7 +17,7 @@ service_template:
         environment: { GREETING: hello }
 `;
 
-/** Lets a person type a command with an agent that runs one process. */
+/** Runs `service exec` in a pseudo-terminal, driven by `script`. */
 function play(agent: RealAgent, args: readonly string[], script: string): Promise<Played> {
   return personAtTerminal({
     argv: agent.argvOf(["service", "exec", ...args]),
@@ -26,25 +26,34 @@ function play(agent: RealAgent, args: readonly string[], script: string): Promis
   });
 }
 
-testWith(["python3"], "service exec at a terminal is as if one sat there", async (context) => {
-  await RealAgent.withRunning(async (agent) => {
-    const path = await agent.write("shop/shop.yaml", template);
-    assert.equal((await agent.run(["service", "deploy", "shop", path])).code, 0);
+testWith(
+  ["python3"],
+  "service exec at a terminal behaves like a local terminal session",
+  async (context) => {
+    await RealAgent.withRunning(async (agent) => {
+      const path = await agent.write("shop/shop.yaml", template);
+      assert.equal((await agent.run(["service", "deploy", "shop", path])).code, 0);
 
-    await requiredStep(context, "size, name of the terminal, environment, exit code", async () => {
-      const { said, code, restored } = await play(
-        agent,
-        ["-it", "shop", "web-0", "--", "sh"],
-        [
-          String.raw`type stty size; echo "<$TERM $GREETING>"\r`,
-          "wait 40 120",
-          "wait <vt220 hello>",
-          "size 12 34",
-          String
-            .raw`type until [ "$(stty size)" = "12 34" ]; do sleep 0.05; done; echo resi""zed\r`,
-          "wait resized",
-          String.raw`type exit 7\r`,
-        ].join("\n"),
+      await requiredStep(
+        context,
+        "size, TERM, environment and exit code are forwarded",
+        async () => {
+          const { said, code, restored } = await play(
+            agent,
+            ["-it", "shop", "web-0", "--", "sh"],
+            [
+              String.raw`type stty size; echo "<$TERM $GREETING>"\r`,
+              "wait 40 120",
+              "wait <vt220 hello>",
+              "size 12 34",
+              String
+                .raw`type until [ "$(stty size)" = "12 34" ]; do sleep 0.05; done; echo resi""zed\r`,
+              "wait resized",
+              String.raw`type exit 7\r`,
+            ].join("\n"),
+          );
+          assert.deepEqual([code, restored], [7, true], said);
+        },
       );
       await requiredStep(context, "a resize sends SIGWINCH to the running program", async () => {
         const program =
@@ -95,14 +104,11 @@ testWith(["python3"], "service exec at a terminal is as if one sat there", async
           assert.match(said, /AGENT_INSTANCE_UNKNOWN/);
         },
       );
-      assert.deepEqual([code, restored], [4, true], said);
-    });
-    for (const [signal, expected] of [["SIGTERM", 143], ["SIGHUP", 129], ["SIGINT", 130]]) {
-      await requiredStep(context, `the terminal is given back at ${signal}`, async () => {
+      await requiredStep(context, "without -i the command gets no input", async () => {
         const { said, code, restored } = await play(
           agent,
-          ["-it", "shop", "web-0", "--", "sh", "-c", "echo wait''ing; cat"],
-          `wait waiting\nsignal ${signal}`,
+          ["shop", "web-0", "--", "sh", "-c", "cat; tty; exit 2"],
+          "type hello\\n",
         );
         assert.deepEqual([code, restored], [2, true], said);
         assert.match(said, /not a tty/);
@@ -120,39 +126,15 @@ testWith(["python3"], "service exec at a terminal is as if one sat there", async
       await requiredStep(context, "the terminal is restored if the agent is killed", async () => {
         const playing = play(
           agent,
-          ["-it", "shop", "web-9", "--", "sh"],
-          "",
+          ["-it", "shop", "web-0", "--", "tail", "-f", `${agent.directory}/shop/shop.yaml`],
+          "wait API_CONNECTION_LOST",
         );
-        assert.deepEqual([code, restored], [4, true], said);
-        assert.match(said, /AGENT_INSTANCE_UNKNOWN/);
-      },
-    );
-    await requiredStep(context, "without -i the command finds no input", async () => {
-      const { said, code, restored } = await play(
-        agent,
-        ["shop", "web-0", "--", "sh", "-c", "cat; tty; exit 2"],
-        "type hello\\n",
-      );
-      assert.deepEqual([code, restored], [2, true], said);
-      assert.match(said, /not a tty/);
+        await eventually(() => agent.processes().some(({ command }) => /^\S*tail /.test(command)));
+        await agent.stop("SIGKILL");
+        const { said, code, restored } = await playing;
+        assert.deepEqual([code, restored], [6, true], said);
+        await agent.start();
+      });
     });
-    await requiredStep(context, "output is shown as the program's terminal made it", async () => {
-      for (const flags of ["-t", "-it"]) {
-        const { said } = await play(agent, [flags, "shop", "web-0", "--", "echo", "one"], "");
-        assert.equal(said, "one\r\n");
-      }
-    });
-    await requiredStep(context, "the terminal is given back when the agent is killed", async () => {
-      const playing = play(
-        agent,
-        ["-it", "shop", "web-0", "--", "tail", "-f", `${agent.directory}/shop/shop.yaml`],
-        "wait API_CONNECTION_LOST",
-      );
-      await eventually(() => agent.processes().some(({ command }) => /^\S*tail /.test(command)));
-      await agent.stop("SIGKILL");
-      const { said, code, restored } = await playing;
-      assert.deepEqual([code, restored], [6, true], said);
-      await agent.start();
-    });
-  });
-});
+  },
+);

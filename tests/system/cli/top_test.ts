@@ -18,7 +18,7 @@ const [otherScreen, firstScreen] = ["\x1b[?1049h", "\x1b[?1049l"];
 
 testWith(
   ["python3"],
-  "top shows what happens, explains it, and leaves the terminal as it was",
+  "top shows live changes and their details, and restores the terminal on exit",
   async (context) => {
     await RealAgent.withRunning(async (agent) => {
       const play = (script: readonly string[], env: Record<string, string> = {}) =>
@@ -29,7 +29,7 @@ testWith(
         });
       const path = await agent.write("shop/shop.yaml", template);
 
-      await requiredStep(context, "a deploy is seen, and q ends it", async () => {
+      await requiredStep(context, "top shows a new deploy, and q exits", async () => {
         const there = `${agent.directory}/there`;
         const watching = play([
           "wait No services",
@@ -47,7 +47,7 @@ testWith(
         assert.ok(said.includes(otherScreen) && said.endsWith(firstScreen), said);
       });
 
-      await requiredStep(context, "Ctrl-C and signals end it too", async () => {
+      await requiredStep(context, "top exits on Ctrl-C and on signals", async () => {
         const ends = [["type \\x03", 0], ["signal SIGINT", 0], ["signal SIGTERM", 143]] as const;
         for (const [end, wanted] of ends) {
           const { said, code, restored } = await play(["wait q quit", end]);
@@ -56,7 +56,7 @@ testWith(
         }
       });
 
-      await requiredStep(context, "a dumb terminal and a pipe get it once", async () => {
+      await requiredStep(context, "top prints once to a dumb terminal or a pipe", async () => {
         const { said, code } = await play([], { TERM: "dumb" });
         assert.deepEqual([code, said.includes("\x1b")], [0, false], said);
         const { stdout } = await agent.run(["top"]);

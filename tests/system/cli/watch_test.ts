@@ -15,7 +15,7 @@ service_template:
 
 testWith(
   ["python3"],
-  "a list that is watched at a terminal outlives the agent, and ends with Ctrl-C",
+  "service list --watch survives an agent restart, and exits on Ctrl-C",
   async () => {
     await RealAgent.withRunning(async (agent) => {
       const path = await agent.write("shop/shop.yaml", template);
@@ -42,7 +42,7 @@ testWith(
       await deploy("other");
       const { said, code, restored } = await watching;
       assert.deepEqual([code, restored], [0, true], said);
-      // A path is not broken.
+      // A long path is not wrapped, so it may exceed the width.
       const isNarrow = (line: string) => line.length <= 80 || !line.includes(" ");
       assert.ok(said.split(/[\r\n]+/).every(isNarrow), said);
     });

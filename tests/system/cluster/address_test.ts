@@ -6,10 +6,10 @@ import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 
-/** Of TEST-NET-1 (RFC 5737): no machine has it. */
+/** An address from TEST-NET-1 (RFC 5737), which no machine has. */
 const gone = "192.0.2.7";
 
-/** Lets the host's address be one that it has lost. */
+/** Changes the agent's configured address to one that the host does not have. */
 async function loseAddress(agent: RealAgent): Promise<void> {
   const path = `${agent.directory}/etc/agent.yaml`;
   const text = await Deno.readTextFile(path);
@@ -18,7 +18,7 @@ async function loseAddress(agent: RealAgent): Promise<void> {
 
 testWith(
   ["route"],
-  "an agent whose address is gone takes that of the default route, and tells",
+  "an agent whose address has disappeared uses the default route's address, and doctor reports the change",
   () =>
     RealAgent.with(async (agent) => {
       const usual = await defaultAddress(new LocalFiles());
@@ -34,7 +34,7 @@ testWith(
     }),
 );
 
-Deno.test("an agent that is refused because another runs changes nothing of the host", async () => {
+Deno.test("a second agent that is refused leaves the host's configuration unchanged", async () => {
   await RealAgent.with(async (agent) => {
     await agent.launch(["seed"]);
     await loseAddress(agent);
@@ -47,7 +47,7 @@ Deno.test("an agent that is refused because another runs changes nothing of the 
   });
 });
 
-Deno.test("an agent waits for an address that was chosen, says so, and ends when it is told to", async () => {
+Deno.test("an agent whose explicitly configured address is missing logs this, waits, and can be stopped", async () => {
   await RealAgent.with(async (agent) => {
     await agent.start();
     await agent.stop();

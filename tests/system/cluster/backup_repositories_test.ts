@@ -1,4 +1,4 @@
-/** The repository classes with the real restic, borg and tar. */
+/** Tests the backup repository classes with the real restic, borg and tar. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { openRepository } from "../../../core/agent/features/data/backups/open_repository.ts";
 import type { Repository } from "../../../core/agent/features/data/backups/repository.ts";

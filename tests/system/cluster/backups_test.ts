@@ -1,4 +1,4 @@
-/** Backups by the real tools, with real agents. */
+/** Tests backups with the real tools and real agents. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import type { BackupView, ClusterStatus, DataView } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -24,7 +24,7 @@ service_template:
   - nightly: { type: Backup, targets: [ data, wal ], properties: ${JSON.stringify(policy)} }
 `;
 
-/** Deploys a database on the first host. `policy` is given the folder for backups. */
+/** Deploys a database on the first host. `policy` receives the backup folder. */
 async function databaseOn(cluster: RealCluster, others: string[], policy: PolicyFor) {
   const one = cluster.of("one");
   const to = `${one.directory}/backups`;
@@ -67,7 +67,7 @@ for (const tool of ["tar", "restic", "borg"] as const) {
   });
   testWith(
     tool === "tar" ? [] : [tool],
-    `a backup by ${tool} is made, tried, and restored on another host`,
+    `a ${tool} backup is created, passes a trial restore, and is restored on another host`,
     () =>
       withDatabase(["one", "two"], policy, async ({ cluster, one, must, data, pathOf }) => {
         match(await must("doctor"), /No backup is made of data-0 of shop and wal-0/);
@@ -96,7 +96,7 @@ for (const tool of ["tar", "restic", "borg"] as const) {
         equal(path.startsWith(cluster.of("two").directory), true);
         equal(await Deno.readTextFile(`${path}/rows`), "kept");
         equal((await Deno.stat(path)).mode! & 0o777, 0o750);
-        // Started at first, after the first backup, and after the restore.
+        // The database started three times: on deploy, after the first backup, and after the restore.
         equal(await Deno.readTextFile(`${await pathOf("wal-0")}/starts`), "start\n".repeat(3));
         match(
           await must("why", "shop"),
@@ -116,7 +116,7 @@ const logCommand = (
   rest = "",
 ) => ["sh", "-c", `echo ${word} >>${to}.told${rest}`];
 
-Deno.test("a backup that fails is a cause until one succeeds, and its command after has run", () =>
+Deno.test('cluster status reports a failed backup until a backup succeeds, and the "after" command runs even on failure', () =>
   withDatabase(
     ["one"],
     (to) => ({
@@ -139,7 +139,7 @@ Deno.test("a backup that fails is a cause until one succeeds, and its command af
     },
   ));
 
-Deno.test("a backup is made when it is due, and cleaned up where its agent is killed", () =>
+Deno.test('a scheduled backup runs when due, and its "after" command runs even if the agent is killed', () =>
   withDatabase(
     ["one"],
     (to) => ({
@@ -160,7 +160,7 @@ Deno.test("a backup is made when it is due, and cleaned up where its agent is ki
 
 testWith(
   ["restic"],
-  "hosts that make their first backup together create one repository, and refuse to replace it",
+  "hosts that run their first backup concurrently create one repository, and refuse to recreate it if it disappears",
   () =>
     RealCluster.with(["one", "two"], async (cluster) => {
       const one = cluster.of("one");

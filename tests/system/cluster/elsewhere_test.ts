@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
-/** A job that fails at once, on a host that is named, and is started three times at most. */
+/** A process on host beta that fails immediately, with a limit of three starts. */
 const template = (command: string) =>
   `tosca_definitions_version: tosca_2_0
 imports:
@@ -25,7 +25,7 @@ service_template:
       targets: [job]
 `;
 
-Deno.test("what fails on another host is told at once where it was asked for, and started no more than its policy allows", async () => {
+Deno.test("a failure on a remote host is reported to the deploying command immediately, and restarts obey the policy's limit", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const beta = cluster.of("beta");
@@ -44,7 +44,7 @@ Deno.test("what fails on another host is told at once where it was asked for, an
         const why = async () => (await alpha.run(["why", "job-0"])).stdout;
         const givenUp = /not started again: policy "calm" allows 3 starts within 1h/;
         await eventually(async () => givenUp.test(await why()));
-        // What another host wrote is seen by who watches here.
+        // A watcher on alpha sees the event that beta recorded.
         const told = /^\S+ {2}beta {2}(default\/)?job {2}job-0 {2}failed {2}/m;
         await eventually(() => told.test(output().stdout));
         child.kill("SIGINT");

@@ -1,4 +1,4 @@
-/** Three real agents on one machine: the life of a small cluster, from joining to the last deletion. */
+/** Tests a cluster of three real agents on one machine, from joining to the last deletion. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
@@ -24,7 +24,7 @@ service_template:
   - apart: { type: Scattering, targets: [ web ] }
 `;
 
-Deno.test("three hosts are one cluster", (context) =>
+Deno.test("a three-host cluster deploys, updates, drains, fails over and deletes a service", (context) =>
   RealCluster.with(names, async (cluster) => {
     const [alpha, bravo, charlie] = cluster.agents;
     const workloads = () => cluster.agents.flatMap((agent) => agent.workloads());

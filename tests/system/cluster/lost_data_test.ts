@@ -1,4 +1,4 @@
-/** The overview of a real cluster that has lost the host with a service's data. */
+/** Tests `cluster status` after the loss of the host that holds a service's data. */
 import { equal } from "node:assert/strict";
 import type { ClusterStatus } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";

@@ -1,9 +1,9 @@
-/** Scripts of relationships whose ends are on two hosts. */
+/** Tests relationship scripts whose source and target are on different hosts. */
 import { deepEqual, equal } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
-/** Of these nodes `web` is on the host "one", and depends on one of the others. */
+/** `web` runs on host "one" and depends on `target`: `near` on the same host, or `far` on host "two". */
 const template = (target: string) =>
   `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -33,10 +33,10 @@ service_template:
   - there: { type: Placement, targets: [ far ], properties: { hosts: [ two ] } }
 `;
 
-/** Says where it runs by the directory that it runs in. */
+/** The script logs its working directory, which identifies the host. */
 const script = (word: string) => `#!/bin/sh\necho "${word} $SIZE in $PWD" >>"$TOLD"\n`;
 
-Deno.test("the source of a relationship starts after the scripts at its target's host", () =>
+Deno.test("a relationship's source starts after the scripts on the target's host have run", () =>
   RealCluster.with(["one", "two"], async (cluster) => {
     const [one, two] = [cluster.of("one"), cluster.of("two")];
     const told = `${one.directory}/told`;
@@ -93,7 +93,7 @@ service_template:
             delete: { primary: { type: Script, file: delete.sh } }
 `;
 
-Deno.test("what moves to another host is set up there, and is not deleted where it was", () =>
+Deno.test("moving a node runs create and start on the new host, and stop but not delete on the old host", () =>
   RealCluster.with(["one", "two"], async (cluster) => {
     const one = cluster.of("one");
     const told = `${one.directory}/told`;

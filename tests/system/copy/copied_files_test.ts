@@ -1,4 +1,4 @@
-/** What becomes of files that are copied by the host's own commands. */
+/** Tests directory copies with the host's real commands. */
 import assert from "node:assert/strict";
 import { GnuTrees, type Numbers, type OpenTrees, receiveAnswer } from "../../../core/copy/mod.ts";
 import { ProblemError } from "../../../core/base/mod.ts";
@@ -15,7 +15,7 @@ import { testWith } from "../../support/needs.ts";
 const signal = new AbortController().signal;
 const mebibyte = 1024 * 1024;
 
-/** The commands of a host that has its own users. */
+/** Returns copy commands for a host with the given user and group ids. */
 function hostWith(numbers: Numbers): OpenTrees {
   class Trees extends GnuTrees {
     override numbersOf(): Promise<Numbers> {
@@ -42,7 +42,7 @@ async function writeAt(path: string, offset: number, text: string): Promise<void
   file.close();
 }
 
-Deno.test("IncomingCopy sends of a large file only what has changed, and no holes", async () => {
+Deno.test("IncomingCopy transfers only the changed pieces of a large file, and preserves holes", async () => {
   await withCopy(async ({ asked, from, incoming, open }) => {
     const size = 300 * mebibyte;
     await writeAt(`${from}/disk`, 9 * mebibyte, "first");
@@ -65,7 +65,7 @@ Deno.test("IncomingCopy sends of a large file only what has changed, and no hole
 
 testWith(
   ["root"],
-  "IncomingCopy gives files to whoever is called the same, and leaves other numbers",
+  "IncomingCopy maps the listed users and groups by name, and keeps other numeric ids",
   async () => {
     const openSource = hostWith({ users: { shop: 3001 }, groups: { shop: 3002 } });
     const openTarget = hostWith({ users: { shop: 4001 }, groups: { shop: 4002 } });
@@ -100,7 +100,7 @@ testWith(
   },
 );
 
-/** The commands of an agent that runs as somebody else than root. */
+/** Returns copy commands that run as the non-root user `id`. */
 function commandsOf(id: number): OpenTrees {
   const prefix = ["setpriv", `--reuid=${id}`, `--regid=${id}`, "--clear-groups", "--"];
   const real = new SystemProcesses(systemClock);
@@ -115,7 +115,7 @@ function commandsOf(id: number): OpenTrees {
 
 testWith(
   ["root", "setpriv"],
-  "IncomingCopy makes files that belong to whoever copies, where it is not root",
+  "without root, IncomingCopy creates files owned by the copying user",
   async () => {
     const [openSource, openTarget] = [commandsOf(60_001), commandsOf(60_002)];
     await withCopy(async ({ from, incoming, open, to }) => {
@@ -140,7 +140,7 @@ testWith(
   },
 );
 
-Deno.test("IncomingCopy never writes through a link that was a directory, or will be one", async () => {
+Deno.test("IncomingCopy does not write through a symbolic link that the source has replaced with a directory", async () => {
   await withCopy(async ({ from, incoming, open }) => {
     const outside = await Deno.makeTempDir();
     try {
@@ -161,21 +161,21 @@ Deno.test("IncomingCopy never writes through a link that was a directory, or wil
   });
 });
 
-Deno.test("IncomingCopy gives directories the mode and attributes that they have now", async () => {
+Deno.test("IncomingCopy gives a new directory the source's mode instead of inheriting its parent's setgid bit", async () => {
   await withCopy(async ({ from, incoming, open }) => {
     await Deno.mkdir(`${from}/group`);
     await Deno.chmod(`${from}/group`, 0o2750);
     const copy = open();
     await copy.round(signal);
     await Deno.mkdir(`${from}/group/private`);
-    await Deno.chmod(`${from}/group/private`, 0o700); // not for the group, as the one above is
+    await Deno.chmod(`${from}/group/private`, 0o700); // Unlike its parent, this directory has no setgid bit.
     await copy.round(signal, { isLast: true });
     await copy.compare(signal);
     assert.equal(Deno.statSync(`${incoming}/group/private`).mode! & 0o7777, 0o700);
   });
 });
 
-Deno.test("CopySource answers with one archive that tar unpacks", async () => {
+Deno.test("CopySource exports one tar archive that preserves holes and hard links", async () => {
   await withCopy(async ({ from, source, to }) => {
     await writeAt(`${from}/disk`, 100 * mebibyte, "end");
     await Deno.link(`${from}/disk`, `${from}/other name`);
@@ -197,7 +197,7 @@ Deno.test("CopySource answers with one archive that tar unpacks", async () => {
   });
 });
 
-Deno.test("IncomingCopy refuses to write where files are, and leaves them", async () => {
+Deno.test("IncomingCopy refuses a target directory that contains files, and leaves them unchanged", async () => {
   await withCopy(async ({ from, open, to }) => {
     await Deno.writeTextFile(`${from}/file`, "text");
     await Deno.mkdir(to);
@@ -209,7 +209,7 @@ Deno.test("IncomingCopy refuses to write where files are, and leaves them", asyn
   });
 });
 
-Deno.test("IncomingCopy.rejoinWithKeys() sends only what differs from a copy of earlier", async () => {
+Deno.test("IncomingCopy reuses an earlier copy and transfers only the differences", async () => {
   await withCopy(async ({ from, open, to }) => {
     await Deno.writeTextFile(`${from}/old`, "x".repeat(mebibyte));
     const first = open({ id: "one" });
@@ -230,7 +230,7 @@ Deno.test("IncomingCopy.rejoinWithKeys() sends only what differs from a copy of 
   });
 });
 
-Deno.test("IncomingCopy keeps to a rate, and ends when it is told to", async () => {
+Deno.test("IncomingCopy obeys the rate limit, and stops when aborted", async () => {
   await withCopy(async ({ from, incoming, open }) => {
     await Deno.writeFile(`${from}/file`, crypto.getRandomValues(new Uint8Array(60_000)));
     for (let at = 0; at < 40; at++) await Deno.copyFile(`${from}/file`, `${from}/file${at}`);

@@ -6,7 +6,7 @@ const signal = new AbortController().signal;
 
 testWith(
   ["python3"],
-  "IncomingCopy goes on where it was killed, and sends no file twice that is whole",
+  "a killed IncomingCopy resumes without transferring completed files again",
   async () => {
     await withCopy(async ({ from, incoming, open, to }) => {
       await Deno.mkdir(`${from}/many`);

@@ -1,4 +1,4 @@
-"""Prints all that there is to know of a directory, sorted: list_strictly.py DIRECTORY."""
+"""Prints the metadata and content digests of a directory tree, sorted: list_strictly.py DIRECTORY."""
 import hashlib, os, stat, sys
 
 os.chdir(sys.argv[1].encode())
@@ -17,7 +17,7 @@ for at, directories, files in os.walk(b"."):
                 facts += [info.st_size, hashlib.file_digest(file, "sha256").hexdigest()] if hasattr(hashlib, "file_digest") else [info.st_size, hashlib.sha256(file.read()).hexdigest()]
         facts.append(sorted((name, os.getxattr(path, name, follow_symlinks=False)) for name in os.listxattr(path, follow_symlinks=False)))
         lines.append((path, info, facts))
-# Which names lead to one file, whatever its number is.
+# Identify hard links by the first path of each inode, because inode numbers differ between copies.
 for path, info, facts in sorted(lines, key=lambda line: line[0]):
     first = first_names.setdefault(info.st_ino, path)
     print(*facts, b"" if stat.S_ISDIR(info.st_mode) else first)

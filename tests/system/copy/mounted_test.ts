@@ -1,4 +1,4 @@
-/** Copies to and from directories where file systems are mounted. */
+/** Tests copies to and from directories that involve mount points. */
 import assert from "node:assert/strict";
 import { ProblemError } from "../../../core/base/mod.ts";
 import { withCopy } from "../../support/copied_directory.ts";
@@ -11,7 +11,7 @@ async function run(...argv: readonly string[]): Promise<void> {
   assert.ok(success, new TextDecoder().decode(stderr));
 }
 
-/** Mounts a small disk in memory while something is done. */
+/** Mounts a small tmpfs while `work` runs. */
 async function withMount(path: string, size: string, work: () => Promise<void>): Promise<void> {
   await Deno.mkdir(path, { recursive: true });
   await run("mount", "-t", "tmpfs", "-o", `size=${size}`, "tmpfs", path);
@@ -30,31 +30,35 @@ async function problemOf(work: Promise<unknown>) {
 
 const names = (path: string) => [...Deno.readDirSync(path)].map(({ name }) => name).sort();
 
-testWith(["root"], "IncomingCopy copies into a mount point, and out of memory", async () => {
-  await withCopy(async ({ from, open, to }) => {
-    await withMount(from, "10m", async () => {
-      await Deno.writeTextFile(`${from}/file`, "one");
-      await withMount(to, "10m", async () => {
-        const copy = open();
-        await copy.check(signal);
-        await copy.round(signal);
-        // Where files are in memory their times may stay as they were.
-        const { mtime } = await Deno.stat(`${from}/file`);
-        await Deno.writeTextFile(`${from}/file`, "two");
-        await Deno.utime(`${from}/file`, mtime!, mtime!);
-        await copy.round(signal, { isLast: true });
-        await copy.compare(signal);
-        await copy.place();
-        assert.equal(await Deno.readTextFile(`${to}/file`), "two");
-        await assert.rejects(copy.round(signal), /already in place/);
-        await copy.discard();
-        assert.deepEqual(names(to), ["file"], "what is in its place is used");
+testWith(
+  ["root"],
+  "IncomingCopy copies from a tmpfs into a mount point, including changes that keep the modification time",
+  async () => {
+    await withCopy(async ({ from, open, to }) => {
+      await withMount(from, "10m", async () => {
+        await Deno.writeTextFile(`${from}/file`, "one");
+        await withMount(to, "10m", async () => {
+          const copy = open();
+          await copy.check(signal);
+          await copy.round(signal);
+          // On a tmpfs, a write may leave the file's timestamps unchanged.
+          const { mtime } = await Deno.stat(`${from}/file`);
+          await Deno.writeTextFile(`${from}/file`, "two");
+          await Deno.utime(`${from}/file`, mtime!, mtime!);
+          await copy.round(signal, { isLast: true });
+          await copy.compare(signal);
+          await copy.place();
+          assert.equal(await Deno.readTextFile(`${to}/file`), "two");
+          await assert.rejects(copy.round(signal), /already in place/);
+          await copy.discard();
+          assert.deepEqual(names(to), ["file"], "what is in its place is used");
+        });
       });
     });
-  });
-});
+  },
+);
 
-testWith(["root"], "IncomingCopy ends with a full disk, and leaves nothing on it", async () => {
+testWith(["root"], "IncomingCopy fails on a full disk and removes its partial copy", async () => {
   await withCopy(async ({ from, open, to }) => {
     const disk = `${to}.disk`;
     await Deno.writeFile(`${from}/first`, new Uint8Array(2_000_000).fill(1));
@@ -69,7 +73,7 @@ testWith(["root"], "IncomingCopy ends with a full disk, and leaves nothing on it
       let isFilled = false;
       const onProgress = () => {
         if (isFilled) return;
-        isFilled = true; // by somebody else, once it was found to be large enough
+        isFilled = true; // Another writer fills the disk after the free-space check has passed.
         try {
           Deno.writeFileSync(`${disk}/other`, new Uint8Array(12_000_000));
         } catch { /* The disk is full. */ }
@@ -86,30 +90,34 @@ testWith(["root"], "IncomingCopy ends with a full disk, and leaves nothing on it
   });
 });
 
-testWith(["root"], "IncomingCopy knows how large files are that lie on an overlay", async () => {
-  await withCopy(async ({ from, open, to }) => {
-    const [lower, upper, work] = ["lower", "upper", "work"].map((each) => `${to}.${each}`);
-    for (const each of [upper, work]) await Deno.mkdir(each);
-    const layers = `lowerdir=${lower},upperdir=${upper},workdir=${work}`;
-    await withMount(lower, "1m", async () => {
-      await run("mount", "-t", "overlay", "-o", layers, "overlay", from);
-      try {
-        // Where layers are on several disks, files seem to be on another one than their directory.
-        await Deno.writeFile(`${from}/file`, new Uint8Array(3_000_000).fill(1));
-        await withMount(`${to}.disk`, "2m", async () => {
-          const small = await problemOf(open({ path: `${to}.disk/db` }).check(signal));
-          assert.equal(small.code, "COPY_NO_ROOM", JSON.stringify(small));
-        });
-      } finally {
-        await run("umount", from);
-      }
+testWith(
+  ["root"],
+  "IncomingCopy counts files on an overlayfs in its free-space check",
+  async () => {
+    await withCopy(async ({ from, open, to }) => {
+      const [lower, upper, work] = ["lower", "upper", "work"].map((each) => `${to}.${each}`);
+      for (const each of [upper, work]) await Deno.mkdir(each);
+      const layers = `lowerdir=${lower},upperdir=${upper},workdir=${work}`;
+      await withMount(lower, "1m", async () => {
+        await run("mount", "-t", "overlay", "-o", layers, "overlay", from);
+        try {
+          // If the layers are on different disks, a file reports a different device than its directory.
+          await Deno.writeFile(`${from}/file`, new Uint8Array(3_000_000).fill(1));
+          await withMount(`${to}.disk`, "2m", async () => {
+            const small = await problemOf(open({ path: `${to}.disk/db` }).check(signal));
+            assert.equal(small.code, "COPY_NO_ROOM", JSON.stringify(small));
+          });
+        } finally {
+          await run("umount", from);
+        }
+      });
     });
-  });
-});
+  },
+);
 
 testWith(
   ["root"],
-  "CopySource refuses a directory of which another file system is a part",
+  "CopySource refuses a directory that contains a mount point",
   async () => {
     await withCopy(async ({ from, open }) => {
       await withMount(`${from}/journal`, "1m", async () => {

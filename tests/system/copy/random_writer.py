@@ -1,6 +1,6 @@
 """Makes a fixed sequence of changes to a directory, drawn from a seed: random_writer.py DIRECTORY SEED.
 
-Some files are written by mmap, which changes their times only now and then.
+Some files are written by mmap, which updates their timestamps only occasionally.
 """
 import mmap, os, random, shutil, socket, stat, struct, sys, time
 
@@ -45,7 +45,7 @@ def append():
 
 
 def overwrite():
-    """Keeps the size, and sometimes the time too."""
+    """Changes a file's content but keeps its size, and sometimes its timestamps."""
     path = some("file")
     before = os.stat(path)
     with open(path, "r+b") as file:
@@ -64,7 +64,7 @@ def sparse():
 
 
 def large():
-    """More than is sent as a whole again."""
+    """Writes a file that is large enough to be transferred in pieces."""
     path = "large%d" % choose.randrange(2)
     with open(path, "r+b" if os.path.exists(path) else "xb") as file:
         file.truncate(choose.randrange(65, 80) << 20)
@@ -74,7 +74,7 @@ def large():
 
 
 def replace():
-    """As careful programs write files."""
+    """Replaces a file atomically, by a rename."""
     path = some("file")
     with open("%s.new" % path, "xb") as file:
         file.write(data(20_000))
@@ -143,7 +143,7 @@ for count in range(1, 801):
     try:
         choose.choice(changes)()
     except (OSError, TypeError, shutil.Error):
-        pass  # it cannot be done just now
+        pass  # the change does not apply to the current tree
     write_maps()
     if count == 400:
         os.write(1, b"begun\n")  # in one write, because the reader closes the pipe after it

@@ -1,4 +1,4 @@
-/** A copy is the same as its source, though a program went on writing until the last round. */
+/** Tests that a copy equals its source although a program keeps writing until the last round. */
 import assert from "node:assert/strict";
 import { listStrictly, withCopy } from "../../support/copied_directory.ts";
 import { testWith } from "../../support/needs.ts";
@@ -19,7 +19,7 @@ async function startWriter(directory: string, seed: number): Promise<Deno.ChildP
 for (const seed of [1, 2, 3]) {
   testWith(
     ["python3"],
-    `IncomingCopy copies what a program changes at random: seed ${seed}`,
+    `IncomingCopy matches a source that changes randomly during the copy (seed ${seed})`,
     async () => {
       await withCopy(async ({ from, incoming, open }) => {
         const writer = await startWriter(from, seed);

@@ -19,7 +19,7 @@ service_template:
         - port:
 `;
 
-/** A Neovim without a terminal, in which keys are typed as a person would. */
+/** A headless Neovim that receives simulated keystrokes. */
 class Neovim {
   readonly #child: Deno.ChildProcess;
   readonly #options: { readonly cwd: string; readonly env: Readonly<Record<string, string>> };
@@ -43,7 +43,7 @@ class Neovim {
     await this.#ask("--remote-send", keys);
   }
 
-  /** Returns what an expression of Vim's language gives. */
+  /** Evaluates a Vimscript expression. */
   async value(expression: string): Promise<string> {
     return await this.#ask("--remote-expr", expression);
   }
@@ -51,7 +51,7 @@ class Neovim {
   async #ask(...words: string[]): Promise<string> {
     const args = ["--headless", "--server", "./editor", ...words];
     const { stdout, stderr } = await new Deno.Command("nvim", { args, ...this.#options }).output();
-    // Where an answer is written differs between versions.
+    // Depending on its version, Neovim prints the result to stdout or stderr.
     return new TextDecoder().decode(stdout) + new TextDecoder().decode(stderr);
   }
 
@@ -63,7 +63,7 @@ class Neovim {
 
 testWith(
   ["neovim"],
-  "Neovim, set up as the manual says, shows a misspelt property as it is typed, applies its fix and completes a target",
+  "with the manual's setup, Neovim flags a misspelt property while typing, applies the fix and completes a requirement's target",
   async () => {
     const folder = await Deno.makeTempDir({ prefix: "khutulun-test-" });
     const manual = await Deno.readTextFile(`${project}docs/editors.md`);
@@ -83,7 +83,7 @@ testWith(
       equal((await editor.value("mode()")).trim(), "i");
       match(await problems(), /Did you mean "command"\?/);
 
-      // Takes the first fix: while Neovim itself asks which one, it answers nothing else.
+      // Select the first fix automatically, because Neovim answers no remote request while it prompts.
       const choose = "vim.ui.select = function(fixes, _, take) take(fixes[1], 1) end";
       await editor.type(`<Esc>:lua ${choose}; vim.lsp.buf.code_action()<CR>`);
       await eventually(async () =>

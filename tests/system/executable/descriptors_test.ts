@@ -10,19 +10,19 @@ service_template:
   - copies: { type: Redundancy, targets: [ sleeper ], properties: { min: 5 } }
 `;
 
-/** Returns what the agent has open of other processes. */
+/** Returns the number of `/proc/PID/stat` files that the process has open. */
 function openStats(pid: number): number {
   const descriptors = [...Deno.readDirSync(`/proc/${pid}/fd`)].map(({ name }) => {
     try {
       return Deno.readLinkSync(`/proc/${pid}/fd/${name}`);
     } catch {
-      return ""; // closed meanwhile
+      return ""; // The descriptor was closed in the meantime.
     }
   });
   return descriptors.filter((each) => /^\/proc\/\d+\/stat$/.test(each)).length;
 }
 
-Deno.test("an agent from the bundle closes the files that it opens to check its processes", () =>
+Deno.test("the bundled agent closes the /proc files that it opens to check its processes", () =>
   RealAgent.withRunning(async (agent) => {
     await agent.must("service", "deploy", "sleepers", await agent.write("service.yaml", template));
     // The deploy has checked each of the five processes, and the plan checks them again.

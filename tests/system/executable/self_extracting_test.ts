@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { compressRuntime, selfExtracting } from "../../../scripts/executable/self_extracting.ts";
 import { testWith } from "../../support/needs.ts";
 
-/** In place of Deno: leaves its own flags out and prints what the program is given. */
+/** A stand-in for Deno, which skips Deno's own flags and prints the program and its arguments. */
 const fakeRuntime = `#!/bin/sh
 # ${"so long that it comes in parts ".repeat(90_000)}
 [ "$1" = --version ] && exit 0
@@ -53,11 +53,11 @@ async function withExecutable(
 const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const namesIn = (folder: string) => [...Deno.readDirSync(folder)].map((entry) => entry.name);
 
-Deno.test("selfExtracting() gives equal bytes for equal content", async () => {
+Deno.test("selfExtracting() produces identical bytes for identical content", async () => {
   assert.deepEqual(await makeExecutable(fakeRuntime), await makeExecutable(fakeRuntime));
 });
 
-Deno.test("executable passes arguments as they are, at the first start and at later ones", async () => {
+Deno.test("the executable passes arguments unchanged, on the first start and on later starts", async () => {
   await withExecutable(await makeExecutable(fakeRuntime), async ({ folder, start }) => {
     const args = ["a b", "", "$HOME", "line\nbreak", "ü", "-x"];
     const wanted = `program|${args.join("|")}|`;
@@ -70,7 +70,7 @@ Deno.test("executable passes arguments as they are, at the first start and at la
   });
 });
 
-Deno.test("executable survives many first starts at once, and leaves one folder", async () => {
+Deno.test("concurrent first starts of the executable all succeed and leave one cache folder", async () => {
   await withExecutable(await makeExecutable(fakeRuntime), async ({ folder, start }) => {
     const outputs = await Promise.all(
       Array.from({ length: 12 }, (_, index) => start([`${index}`])),
@@ -87,7 +87,7 @@ Deno.test("executable survives many first starts at once, and leaves one folder"
   });
 });
 
-Deno.test("executable refuses to start when it is damaged", async () => {
+Deno.test("a damaged executable refuses to start", async () => {
   const bytes = await makeExecutable(fakeRuntime);
   bytes[bytes.length - 5] ^= 1;
   await withExecutable(bytes, async ({ folder, start }) => {
@@ -98,7 +98,7 @@ Deno.test("executable refuses to start when it is damaged", async () => {
   });
 });
 
-Deno.test("executable names the variable to set when no folder can be written", async () => {
+Deno.test("the executable suggests KHUTULUN_CACHE if its cache folder is not writable", async () => {
   await withExecutable(await makeExecutable(fakeRuntime), async ({ executable, start }) => {
     const { code, stderr } = await start([], { KHUTULUN_CACHE: `${executable}/below-a-file` });
     assert.equal(code, 1);
@@ -107,7 +107,7 @@ Deno.test("executable names the variable to set when no folder can be written", 
   });
 });
 
-Deno.test("executable says so when nothing can be run where it unpacks, and leaves nothing", async () => {
+Deno.test("the executable suggests a noexec mount if the unpacked runtime cannot run, and leaves no files", async () => {
   await withExecutable(await makeExecutable("not a program"), async ({ folder, start }) => {
     const { code, stderr } = await start([]);
     assert.equal(code, 1);
@@ -116,20 +116,24 @@ Deno.test("executable says so when nothing can be run where it unpacks, and leav
   });
 });
 
-testWith(["root"], "executable does not run what another user has put in its place", async () => {
-  await withExecutable(await makeExecutable(fakeRuntime), async ({ folder, start }) => {
-    await start([]);
-    const [digest] = namesIn(`${folder}/cache`);
-    await Deno.writeTextFile(`${folder}/cache/${digest}/main.js`, "evil");
-    await Deno.chown(`${folder}/cache/${digest}`, 12345, 12345);
-    const { code, stdout, stderr } = await start([]);
-    assert.equal(textOf(stdout), "");
-    assert.equal(code, 1);
-    assert.match(textOf(stderr), /is there, and not ours/);
-  });
-});
+testWith(
+  ["root"],
+  "the executable refuses a cache folder that belongs to another user",
+  async () => {
+    await withExecutable(await makeExecutable(fakeRuntime), async ({ folder, start }) => {
+      await start([]);
+      const [digest] = namesIn(`${folder}/cache`);
+      await Deno.writeTextFile(`${folder}/cache/${digest}/main.js`, "evil");
+      await Deno.chown(`${folder}/cache/${digest}`, 12345, 12345);
+      const { code, stdout, stderr } = await start([]);
+      assert.equal(textOf(stdout), "");
+      assert.equal(code, 1);
+      assert.match(textOf(stderr), /is there, and not ours/);
+    });
+  },
+);
 
-Deno.test("executable shares its runtime with another version that has the same", async () => {
+Deno.test("two versions of the executable with the same runtime share one copy of it", async () => {
   const [older, newer] = await Promise.all([
     makeExecutable(fakeRuntime, "older"),
     makeExecutable(fakeRuntime, "newer"),
@@ -147,7 +151,7 @@ Deno.test("executable shares its runtime with another version that has the same"
   });
 });
 
-Deno.test("executable is one archive for those who look inside", async () => {
+Deno.test("the executable's payload can be extracted with tail, gzip and tar", async () => {
   await withExecutable(await makeExecutable(fakeRuntime), async ({ folder, executable }) => {
     const { success, stderr } = await new Deno.Command("sh", {
       args: ["-c", 'tail -c +8193 "$0" | gzip -dc | tar -xf - -C "$1"', executable, folder],
@@ -158,7 +162,7 @@ Deno.test("executable is one archive for those who look inside", async () => {
   });
 });
 
-Deno.test("executable takes away versions that nobody uses, and keeps those that run", async () => {
+Deno.test("the executable removes unused versions from its cache, and keeps running and recently used versions", async () => {
   await withExecutable(await makeExecutable(fakeRuntime), async ({ folder, start }) => {
     const cache = `${folder}/cache`;
     const old = new Date(Date.now() - 3 * 86_400_000);
@@ -175,7 +179,7 @@ Deno.test("executable takes away versions that nobody uses, and keeps those that
     try {
       assert.equal((await start([])).code, 0);
       const left = namesIn(cache).filter((name) => name.length < 64).sort();
-      assert.deepEqual(left, ["bbbb", "cccc"]); // "bbbb" runs, "cccc" was started today
+      assert.deepEqual(left, ["bbbb", "cccc"]); // "bbbb" is running, and "cccc" was started today.
     } finally {
       running.kill("SIGKILL");
       await running.status;
@@ -183,7 +187,7 @@ Deno.test("executable takes away versions that nobody uses, and keeps those that
   });
 });
 
-Deno.test("executable trusts the machine's authorities where they can be read", async () => {
+Deno.test("the executable trusts the system's CA certificates if they are readable", async () => {
   const runtime = '#!/bin/sh\n[ "$1" = --version ] || printf %s "${DENO_TLS_CA_STORE-unset}"\n';
   await withExecutable(await makeExecutable(runtime), async ({ folder, executable, start }) => {
     const store = async (env: Record<string, string>) => textOf((await start([], env)).stdout);
@@ -195,7 +199,7 @@ Deno.test("executable trusts the machine's authorities where they can be read", 
   });
 });
 
-Deno.test("executable reads its modules in a process that ends, before an agent first runs", async () => {
+Deno.test("the executable fills Deno's module cache in a separate process before the first agent start", async () => {
   const runtime = '#!/bin/sh\n[ "$1" = --version ] || printf "%s " "$1" >>"$CALLS"\n';
   await withExecutable(await makeExecutable(runtime), async ({ folder, start }) => {
     const CALLS = `${folder}/calls`;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { whyNotWorking } from "../../../scripts/executable/try_executable.ts";
 import { bundledProgram } from "../../support/bundled_program.ts";
 
-Deno.test("whyNotWorking() believes a program that answers and calls its plugins, and no other", async () => {
+Deno.test("the executable's smoke test accepts the real bundle and rejects broken programs", async () => {
   assert.equal(await whyNotWorking(bundledProgram), undefined);
   const folder = await Deno.makeTempDir();
   try {
@@ -10,7 +10,7 @@ Deno.test("whyNotWorking() believes a program that answers and calls its plugins
     const write = (text: string) => Deno.writeTextFile(other, text, { mode: 0o755 });
     await write("#!/bin/sh\necho no module >&2; exit 3\n");
     assert.match(await whyNotWorking([other]) ?? "", /version ended with 3: no module/);
-    // It knows its version, and has no plugins.
+    // This program answers "version", but cannot run an agent.
     await write('#!/bin/sh\n[ "$1" = version ] || exit 4\n');
     assert.match(await whyNotWorking([other]) ?? "", /agent ended with 4/);
     await write("\u007fELF of another machine");

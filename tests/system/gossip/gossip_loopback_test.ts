@@ -1,4 +1,4 @@
-/** Real members over real sockets on loopback. */
+/** Tests gossip between real members over loopback sockets. */
 import assert from "node:assert/strict";
 import net from "node:net";
 import { networkTransports } from "../../../core/platform/mod.ts";
@@ -58,7 +58,7 @@ for (const host of ["127.0.0.1", "::1"]) {
   );
 }
 
-Deno.test("Gossip takes hostile connections and packets and stays in the cluster", async () => {
+Deno.test("a gossip member logs malformed connections as warnings and stays in the cluster", async () => {
   const peers = [await GossipPeer.start("alpha"), await GossipPeer.start("bravo")];
   const [alpha, bravo] = peers;
   await withPeers(peers, async () => {
@@ -86,7 +86,7 @@ Deno.test("Gossip takes hostile connections and packets and stays in the cluster
   });
 });
 
-Deno.test("Gossip serves a bounded number of connections, and those that say nothing end", async () => {
+Deno.test("gossip limits the number of connections, and closes idle connections", async () => {
   const settings = { ...quickSettings, streamTimeoutMs: 300 };
   const peers = [await GossipPeer.start("alpha", { settings })];
   await withPeers(peers, async () => {
@@ -100,8 +100,8 @@ Deno.test("Gossip serves a bounded number of connections, and those that say not
   });
 });
 
-Deno.test("Gossip hears others while one address holds all connections", async () => {
-  // Long enough that nothing ends by its deadline while this runs.
+Deno.test("gossip accepts a connection from another address while one address holds all connection slots", async () => {
+  // The timeout is long enough that no connection expires during the test.
   const settings = { ...quickSettings, streamTimeoutMs: 600_000 };
   const peers = [await GossipPeer.start("alpha", { settings })];
   await withPeers(peers, async () => {
@@ -110,11 +110,11 @@ Deno.test("Gossip hears others while one address holds all connections", async (
       Array.from({ length: 140 }, () => Deno.connect({ hostname: host, port })),
     );
     const ends = held.map((conn) => conn.read(new Uint8Array(1)).catch(() => null));
-    await Promise.any(ends); // those beyond the bound are closed: all places are taken
+    await Promise.any(ends); // Connections beyond the limit are closed, so all slots are taken.
     const other = net.connect({ host, port, localAddress: "127.0.0.2" });
     other.on("error", () => {});
     const isClosed = new Promise((resolve) => other.once("close", resolve));
-    // What is not ours is reported with its address, which says that it was read.
+    // A malformed stream is logged with the sender's address, which proves that it was read.
     other.write(Uint8Array.of(0x06, 0x81));
     other.end();
     await isClosed;
@@ -125,7 +125,7 @@ Deno.test("Gossip hears others while one address holds all connections", async (
   });
 });
 
-Deno.test("networkTransports.listen() names the port that is taken", async () => {
+Deno.test("networkTransports.listen() reports GOSSIP_PORT_TAKEN if the port is in use", async () => {
   const listener = { packet: () => {}, connection: () => {} };
   const first = await networkTransports.listen({ host: "127.0.0.1", port: 0 }, listener);
   try {

@@ -6,17 +6,17 @@ import { findLeftovers } from "../../lab/reap.ts";
 
 const script = fileURLToPath(new URL("../../lab/lab.ts", import.meta.url));
 
-/** Scenarios that need no executable, and are enough for as many lanes as there are. */
+/** These scenarios need no executable, and fill all lanes. */
 const filters = ["bare_host", "unit_watch"];
 const lanes = 3;
 
-/** The version of Debian whose root file system is there first: a test is no place to make one. */
+/** The Debian version whose root file system is built first. Building one inside a test would take too long. */
 const version = ["--debian", "12"];
 
 for (const signal of ["SIGKILL", "SIGINT"] as const) {
   testWith(
     ["lab"],
-    `lab leaves nothing behind when it gets ${signal} while hosts run in all lanes`,
+    `the lab leaves nothing behind if it gets ${signal} while hosts run in all lanes`,
     async () => {
       const child = startLab([...version, ...filters]);
       const numbers = await numbersOf(child.stdout, lanes);
@@ -34,7 +34,7 @@ for (const signal of ["SIGKILL", "SIGINT"] as const) {
 
 testWith(
   ["lab"],
-  "lab leaves no process and no mount when it is killed while it makes a root file system",
+  "the lab leaves no process or mount if it is killed while building a root file system",
   async () => {
     const folder = await Deno.makeTempDir();
     try {
@@ -54,7 +54,7 @@ testWith(
 
 testWith(
   ["lab"],
-  "lab --keep leaves hosts that can be entered, and --remove takes them",
+  "lab --keep leaves hosts that can be entered, and --remove removes them",
   async () => {
     const child = startLab(["--keep", ...version, "bare_host"]);
     const [number] = await numbersOf(child.stdout, 1);
@@ -83,7 +83,7 @@ function remainsOf(number: number): Promise<string[]> {
   return findLeftovers(`${cache}/runs/${number}`, prefixOf(number));
 }
 
-/** Returns the command lines of processes that name a folder. */
+/** Returns the process command lines that contain `folder`. */
 async function processesOf(folder: string): Promise<string[]> {
   const found: string[] = [];
   for (const { name } of Deno.readDirSync("/proc")) {
@@ -94,7 +94,10 @@ async function processesOf(folder: string): Promise<string[]> {
   return found;
 }
 
-/** Reads "lab 3: …" for each lane, and goes on reading so that the child never waits for us. */
+/**
+ * Returns the lab numbers from lines such as "lab 3: …". Keeps reading afterwards, so that the child never blocks on a
+ * full pipe.
+ */
 async function numbersOf(stdout: ReadableStream<Uint8Array>, count: number): Promise<number[]> {
   const { promise, resolve, reject } = Promise.withResolvers<number[]>();
   (async () => {
@@ -109,7 +112,7 @@ async function numbersOf(stdout: ReadableStream<Uint8Array>, count: number): Pro
   return await promise;
 }
 
-/** A guard against hanging, not a measure. */
+/** Polls a condition. The timeout only guards against a hang. */
 async function until(isSo: () => Promise<boolean>): Promise<void> {
   const deadline = performance.now() + 120_000;
   while (!await isSo() && performance.now() < deadline) {

@@ -1,18 +1,18 @@
-/** Both ways to open a UDP socket, on loopback. */
+/** Tests both UDP socket implementations on loopback. */
 import assert from "node:assert/strict";
 import { openByDeno, openByNode } from "../../../core/platform/datagrams.ts";
 import type { Endpoint } from "../../../core/ports/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 
-/** The longest payload that UDP carries over IPv4. */
+/** The maximum UDP payload over IPv4. */
 const payloadBytesMax = 65_507;
 
 for (const [name, open] of [["openByDeno", openByDeno], ["openByNode", openByNode]] as const) {
   for (const host of ["127.0.0.1", "::1"]) {
     testWith(
       host === "::1" ? ["ipv6"] : [],
-      `${name}() carries datagrams of any length over ${host}, from the port it listens on`,
+      `${name}() sends datagrams of any size over ${host} from its listening port`,
       async () => {
         const heard: { from: Endpoint; bytes: Uint8Array }[] = [];
         const one = await open({ host, port: 0 }, () => {});
@@ -22,7 +22,7 @@ for (const [name, open] of [["openByDeno", openByDeno], ["openByNode", openByNod
           for (const bytes of [0, 1, 1_400, payloadBytesMax]) {
             const payload = new Uint8Array(bytes).fill(bytes);
             await eventually(() => {
-              one.send(there, payload); // again until it arrives: a busy machine drops datagrams
+              one.send(there, payload); // Resend until the datagram arrives, because a busy machine drops datagrams.
               return heard.some((each) => each.bytes.length === bytes);
             });
             const found = heard.find((each) => each.bytes.length === bytes);
@@ -35,7 +35,7 @@ for (const [name, open] of [["openByDeno", openByDeno], ["openByNode", openByNod
     );
   }
 
-  Deno.test(`${name}() rejects where the port is taken, and loses what cannot be sent`, async () => {
+  Deno.test(`${name}() rejects a port that is in use, and silently drops undeliverable datagrams`, async () => {
     const host = "127.0.0.1";
     const socket = await open({ host, port: 0 }, () => {});
     const at = { host, port: socket.port };

@@ -3,7 +3,7 @@ import { testWith } from "../../support/needs.ts";
 
 testWith(
   ["root", "unshare"],
-  "systemdPlaces() calls a user that has no name by its number, as in a container",
+  "systemdPlaces() uses the uid as the name of a user without a passwd entry, as in a container",
   async () => {
     const module = new URL("../../../core/platform/systemd/facts.ts", import.meta.url);
     const program = `console.log((await import("${module}")).systemdPlaces({}).userName)`;

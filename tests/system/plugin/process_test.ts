@@ -49,7 +49,7 @@ async function onHost(
   });
 }
 
-/** Returns a golden file; writes it anew where `UPDATE_GOLDEN` is set. */
+/** Returns a golden file. If `UPDATE_GOLDEN` is set, overwrites the file with `found` first. */
 async function readGolden(name: string, found: string): Promise<string> {
   const url = new URL(`../../golden/${name}`, import.meta.url);
   if (Deno.env.get("UPDATE_GOLDEN")) await Deno.writeTextFile(url, found);
@@ -63,7 +63,7 @@ const other = item({ id: "db-0", properties: { command: ["/usr/bin/db"] } });
 const unit = "khutulun.shop.web-0.service";
 const variables = "/etc/systemd/system/khutulun.shop.web-0.env";
 
-Deno.test("process reconcile writes what a person would write, and starts it", async () => {
+Deno.test("process reconcile writes a short, conventional unit file and starts the unit", async () => {
   await onHost({}, async (host) => {
     const { steps, items } = await host.apply("process", "reconcile", [web()]);
     assert.deepEqual(keys(steps), [
@@ -92,7 +92,7 @@ Deno.test("process reconcile writes what a person would write, and starts it", a
   });
 });
 
-Deno.test("process reconcile binds what is exclusive to the fence, and does not start it at a boot", async () => {
+Deno.test("process reconcile binds an exclusive process to the fence, and does not enable it at boot", async () => {
   await onHost({}, async (host) => {
     await host.apply("process", "reconcile", [web()]);
     const exclusive = web({ exclusive: true });
@@ -105,7 +105,7 @@ Deno.test("process reconcile binds what is exclusive to the fence, and does not 
   });
 });
 
-Deno.test("process reconcile writes what policies say as a person would: start limits and the fence", async () => {
+Deno.test("process reconcile translates policies into systemd start limits and a binding to the fence", async () => {
   await onHost({}, async (host) => {
     const ruled = web({
       restart: "always",
@@ -121,13 +121,13 @@ Deno.test("process reconcile writes what policies say as a person would: start l
     assert.match(head, /\nBindsTo=khutulun-fence\.service\n/);
     assert.match(service, /\nRestart=always\nRestartSec=500ms\n/);
     assert.doesNotMatch(text, /\[Install\]/);
-    // A restart that is asked for does not use up what the limit allows.
+    // A requested restart does not count against the start limit.
     const { steps } = await host.apply("process", "reconcile", [{ ...ruled, revision: 2 }]);
     assert.deepEqual(keys(steps).slice(-2), [`forget ${unit}`, `restart ${unit}`]);
   });
 });
 
-Deno.test("process reconcile restarts what runs and does not do its work", async () => {
+Deno.test("process reconcile restarts a running process that is unhealthy", async () => {
   for (const systemd of ["system", "none"] as const) {
     await onHost({ systemd }, async (host) => {
       await host.apply("process", "reconcile", [web()]);
@@ -146,7 +146,7 @@ Deno.test("process reconcile restarts what runs and does not do its work", async
   }
 });
 
-Deno.test("process observe without systemd takes exit code 0 for an end as wanted, unless it always runs or is fenced", async () => {
+Deno.test("without systemd, exit code 0 counts as an intended stop unless the process has restart: always or is fenced", async () => {
   const phaseOf = (properties: Item["properties"], code: number) => {
     let phase = "";
     return onHost({ systemd: "none" }, async (host) => {
@@ -177,7 +177,7 @@ async function restartDelays(
       await host.clock.advance(afterMs);
       host.machine.exit(host.machine.running()[0], code);
       const endedMs = host.clock.monotonicMs();
-      // The agent looks when a unit ends, and once more.
+      // The agent reconciles when a unit exits, and once more after the restart.
       await host.apply("process", "reconcile", [web(properties)]);
       while (host.machine.running().length === 0) await host.clock.advance(500);
       pauses.push((host.clock.monotonicMs() - endedMs) / 1_000);
@@ -187,10 +187,10 @@ async function restartDelays(
   return pauses;
 }
 
-Deno.test("process reconcile has systemd start a program as often as it takes while the agent is away", async () => {
+Deno.test("systemd keeps restarting a crashing program while the agent is down", async () => {
   await onHost({}, async (host) => {
     await host.apply("process", "reconcile", [web()]);
-    // Its database is away for that long.
+    // The program's database is down for 30 seconds.
     for (let second = 0; second < 30; second++) {
       const [process] = host.machine.running();
       assert(process, `it was given up after ${second} starts`);
@@ -201,7 +201,7 @@ Deno.test("process reconcile has systemd start a program as often as it takes wh
   });
 });
 
-Deno.test("process reconcile has no limit count what somebody asks for", async () => {
+Deno.test("requested restarts do not count against the start limit", async () => {
   await onHost({}, async (host) => {
     const limited = { restart_limit: 2, restart_within: "300 s" };
     for (const properties of [{}, limited]) {
@@ -215,7 +215,7 @@ Deno.test("process reconcile has no limit count what somebody asks for", async (
 
 const crash = { afterMs: 2_000, code: 1 };
 
-Deno.test("process reconcile has a program that goes on failing started later and later, until it has run for a minute", async () => {
+Deno.test("a crashing program is restarted with exponential backoff, which resets after a minute of uptime", async () => {
   const crashes = Array(8).fill(crash);
   const late = { afterMs: 60_000, code: 1 };
   assert.deepEqual(
@@ -229,14 +229,14 @@ Deno.test("process reconcile has a program that goes on failing started later an
   ]);
 });
 
-Deno.test("process reconcile leaves pauses as they are where a program ends well, or a policy counts its starts", async () => {
+Deno.test("the restart delay stays constant if the program exits successfully or its policy has a start limit", async () => {
   const well = { afterMs: 2_000, code: 0 };
   assert.deepEqual(await restartDelays({ restart: "always" }, Array(4).fill(well)), [1, 1, 1, 1]);
   const limited = { restart_limit: 10, restart_within: "300 s" };
   assert.deepEqual(await restartDelays(limited, Array(4).fill(crash)), [1, 1, 1, 1]);
 });
 
-Deno.test("process reconcile lets a program of another user listen on the low port that it has reserved, and on that alone", async () => {
+Deno.test("a non-root program gets CAP_NET_BIND_SERVICE only if it has reserved a privileged port", async () => {
   for (const systemd of ["system", "none"] as const) {
     const lowPort = async (port: number, user?: string) => {
       let found = false;
@@ -263,7 +263,7 @@ Deno.test("process reconcile lets a program of another user listen on the low po
   }
 });
 
-Deno.test("process reconcile restarts nothing that runs for the sake of a low port", async () => {
+Deno.test("granting the capability for a privileged port does not restart a running program", async () => {
   await onHost({}, async (host) => {
     const { other, ...relation } = relationTo("http-0", "h1", "Reserves");
     const relations = [{ ...relation, other: { ...other, attributes: { port: 80 } } }];
@@ -275,7 +275,7 @@ Deno.test("process reconcile restarts nothing that runs for the sake of a low po
   });
 });
 
-Deno.test("process without systemd has the time to end that its template gives it, also when it is removed", async () => {
+Deno.test("without systemd, stopping or removing a process uses the template's stop_timeout", async () => {
   for (const verb of ["remove", "reconcile"] as const) {
     await onHost({ systemd: "none" }, async (host) => {
       await host.apply("process", "reconcile", [web({ stop_timeout: "60 s" })]);
@@ -289,7 +289,7 @@ Deno.test("process without systemd has the time to end that its template gives i
   }
 });
 
-Deno.test("process observe says how to keep a program in the foreground that ends well though it is to run on", async () => {
+Deno.test("process observe suggests running in the foreground if a long-running program exits with code 0", async () => {
   for (const systemd of ["system", "none"] as const) {
     await onHost({ systemd }, async (host) => {
       const fixAfter = async (code: number, restart = "always") => {
@@ -334,7 +334,7 @@ const changes: readonly [string, Item["properties"]][] = [
 ];
 
 for (const systemd of ["system", "user", "none"] as const) {
-  Deno.test(`process plan equals apply under ${systemd}: each property changed touches one process`, async () => {
+  Deno.test(`with manager ${systemd}, changing a property affects only that process, and the applied steps match the plan`, async () => {
     await onHost({ systemd }, async (host) => {
       await host.apply("process", "reconcile", [web(), other]);
       for (const [name, properties] of changes) {
@@ -353,7 +353,7 @@ for (const systemd of ["system", "user", "none"] as const) {
     });
   });
 
-  Deno.test(`process remove leaves nothing under ${systemd}, and knows no properties`, async () => {
+  Deno.test(`with manager ${systemd}, process remove leaves nothing behind and needs no properties`, async () => {
     await onHost({ systemd, unitsLinked: systemd === "user" }, async (host) => {
       const before = host.machine.disk.texts();
       await host.apply("process", "reconcile", [web(), other]);
@@ -374,7 +374,7 @@ for (const systemd of ["system", "user", "none"] as const) {
     });
   });
 
-  Deno.test(`process reconcile stops under ${systemd} what is to be stopped, and starts it again`, async () => {
+  Deno.test(`with manager ${systemd}, process reconcile stops a process on request and starts it again`, async () => {
     await onHost({ systemd }, async (host) => {
       await host.apply("process", "reconcile", [web()]);
       const stopped = web({}, { want: "stopped" });
@@ -386,7 +386,7 @@ for (const systemd of ["system", "user", "none"] as const) {
     });
   });
 
-  Deno.test(`process reconcile restarts under ${systemd} what a crash left between write and restart`, async () => {
+  Deno.test(`with manager ${systemd}, process reconcile completes a restart that a crash interrupted after the unit was written`, async () => {
     await onHost({ systemd }, async (host) => {
       await host.apply("process", "reconcile", [web()]);
       const [old] = host.machine.running();
@@ -402,11 +402,11 @@ for (const systemd of ["system", "user", "none"] as const) {
   });
 }
 
-Deno.test("process reconcile restarts nothing because of a clock", async () => {
+Deno.test("process reconcile does not restart a process because of its unit file's timestamp", async () => {
   await onHost({}, async (host) => {
     await host.apply("process", "reconcile", [web()]);
     const [process] = host.machine.running();
-    // As after a boot with a clock that went back: the unit's file is of a time that is still to come.
+    // Imitate a boot after the clock went back: the unit file is newer than the process.
     const path = `/etc/systemd/system/${unit}`;
     const text = host.machine.disk.texts()[path];
     await host.clock.advance(180_000);
@@ -417,7 +417,7 @@ Deno.test("process reconcile restarts nothing because of a clock", async () => {
   });
 });
 
-Deno.test("process reconcile has a unit prepare its start, and restarts nothing for that", async () => {
+Deno.test("process reconcile adds the start script and boot dependencies to a unit without restarting it", async () => {
   await onHost({}, async (host) => {
     await host.apply("process", "reconcile", [web()]);
     const [process] = host.machine.running();
@@ -438,14 +438,14 @@ Deno.test("process reconcile has a unit prepare its start, and restarts nothing 
       text,
       /\nExecStartPre=\+\/bin\/sh \/var\/lib\/khutulun\/boot\/\S+\/start\nExecStart=/,
     );
-    // What is fenced is started by the agent alone.
+    // Only the agent starts a fenced unit, so the unit does not depend on the boot gate.
     await host.apply("process", "reconcile", [web({ exclusive: true }, { boot })]);
     const fenced = host.machine.disk.texts()[`/etc/systemd/system/${unit}`];
     assert.doesNotMatch(fenced, /khutulun-boot/);
   });
 });
 
-Deno.test("process observe tells of a start that fails before the program, which is tried again whatever its policy", async () => {
+Deno.test("a failed start script is reported and retried, regardless of the restart policy", async () => {
   await onHost({}, async (host) => {
     const boot = { script: "/var/lib/khutulun/boot/missing" };
     const once = web({ restart: "no" }, { boot });
@@ -458,7 +458,7 @@ Deno.test("process observe tells of a start that fails before the program, which
   });
 });
 
-Deno.test("process reconcile without systemd goes on with what an earlier version has started", async () => {
+Deno.test("without systemd, process reconcile keeps a process that an earlier version started", async () => {
   await onHost({ systemd: "none" }, async (host) => {
     await host.apply("process", "reconcile", [web()]);
     const disk = host.machine.disk;
@@ -468,7 +468,7 @@ Deno.test("process reconcile without systemd goes on with what an earlier versio
       disk.remove(path);
       disk.writeNew(path, new TextEncoder().encode(text), 0o644);
     };
-    // It wrote other words for the manager, and named the program by the whole text.
+    // The earlier version wrote different unit settings, and identified the program by a hash of the whole unit.
     const spec = disk.texts()[specPath].replace("After=network.target", "After=basic.target");
     rewrite(specPath, spec);
     const [pid, ticks] = disk.texts()[pidPath].split(" ");
@@ -487,7 +487,7 @@ function fnv1a(text: string): string {
   return hash.toString(16).padStart(16, "0");
 }
 
-Deno.test("process reconcile links units where the manager does not search for them", async () => {
+Deno.test("process reconcile links units that are outside the manager's search path", async () => {
   await onHost({ systemd: "user", unitsLinked: true }, async (host) => {
     const { steps } = await host.apply("process", "reconcile", [web()]);
     assert.deepEqual(keys(steps), [
@@ -511,7 +511,7 @@ Deno.test("process reconcile links units where the manager does not search for t
   });
 });
 
-Deno.test("process reconcile makes one daemon-reload and one look for many units", async () => {
+Deno.test("process reconcile needs one daemon-reload and one status query for many units", async () => {
   await onHost({}, async (host) => {
     const many = Array.from(
       { length: 20 },
@@ -526,7 +526,7 @@ Deno.test("process reconcile makes one daemon-reload and one look for many units
   });
 });
 
-Deno.test("process reconcile has systemd look in its memory alone for units that are new", async () => {
+Deno.test("process reconcile queries new units by a glob pattern, so that systemd does not load them from disk", async () => {
   await onHost({}, async (host) => {
     const it = item({ id: "new-0", properties: { command: ["sleep", "1"] } });
     const asked = async () => {
@@ -538,14 +538,14 @@ Deno.test("process reconcile has systemd look in its memory alone for units that
     assert.deepEqual(await asked(), [`[k]${unit.slice(1)}`, `start ${unit}`]);
     await host.apply("process", "reconcile", [it]);
     assert.deepEqual(await asked(), [unit, undefined]);
-    // One that runs is found, though neither its file nor the ledger tells of it.
+    // A running unit is found even without a unit file or a ledger entry.
     host.ledger.clear();
     host.machine.disk.remove(`/etc/systemd/system/${unit}`);
     assert.deepEqual(await asked(), [`[k]${unit.slice(1)}`, `restart ${unit}`]);
   });
 });
 
-Deno.test("process observe tells how a program ended, and reconcile obeys its restart policy", async () => {
+Deno.test("process observe reports a program's exit code, and reconcile obeys the restart policy", async () => {
   const dies = { exitsAfterMs: 10, exitCode: 3 };
   await onHost({ program: () => dies }, async (host) => {
     const check = async (restart: string, expected: [string, string | undefined, boolean]) => {
@@ -563,7 +563,7 @@ Deno.test("process observe tells how a program ended, and reconcile obeys its re
   });
 });
 
-Deno.test("process observe tells of a restart that newer releases of systemd have queued", async () => {
+Deno.test("process observe recognises the auto-restart-queued state of newer systemd releases", async () => {
   const systemctl: FakeCommand = (argv, machine) => {
     const { stdout, ...rest } = machine.systemd!.run(argv);
     // systemd increments NRestarts when it queues the restart.
@@ -580,7 +580,7 @@ Deno.test("process observe tells of a restart that newer releases of systemd hav
   });
 });
 
-Deno.test("process reconcile starts what was stopped with its disk once that is back, and nothing that has ended by itself", async () => {
+Deno.test("process reconcile restarts a process that stopped with its disk once the disk is mounted, but not one that exited by itself", async () => {
   await onHost({}, async (host) => {
     const it = web({}, { boot: { mounts: ["/srv/my-disk/web"] } });
     const phase = async () => (await host.apply("process", "reconcile", [it])).items[0].phase;
@@ -602,7 +602,7 @@ Deno.test("process reconcile starts what was stopped with its disk once that is 
   });
 });
 
-Deno.test("process reconcile has a program end with the mount of its directory, and restarts none for that", async () => {
+Deno.test("process reconcile binds a unit to its directory's mount without restarting the process", async () => {
   await onHost({}, async (host) => {
     const mount = "srv-my\\x2ddisk.mount";
     const types = ["org.khutulun:1.0::Uses", "org.khutulun:1.0::Dependency"];
@@ -616,13 +616,13 @@ Deno.test("process reconcile has a program end with the mount of its directory, 
   });
 });
 
-/** Turns SELinux on. */
+/** Puts the host's SELinux into enforcing mode. */
 function enforce(host: PluginHost): void {
   host.machine.disk.makeDirectory("/sys/fs/selinux", 0o755, true);
   host.machine.disk.writeNew("/sys/fs/selinux/enforce", new TextEncoder().encode("1"), 0o444);
 }
 
-Deno.test("process reconcile starts a program that came with the template under SELinux too, and none again for that", async () => {
+Deno.test("under SELinux, a program from the template is started through env, and the change restarts no process", async () => {
   await onHost({}, async (host) => {
     const own = web({ command: [`${directory}/web.py`, "--fast"] });
     const whole = item({ id: "db-0", properties: { command: ["/usr/bin/db"] } });
@@ -641,7 +641,7 @@ Deno.test("process reconcile starts a program that came with the template under 
   });
 });
 
-Deno.test("process observe says what may be wrong with a command that cannot be executed", async () => {
+Deno.test("process observe suggests a fix for a command that cannot be executed", async () => {
   await onHost({}, async (host) => {
     enforce(host);
     const it = web({ command: ["/var/lib/elsewhere/run"], restart: "no" });
@@ -655,7 +655,7 @@ Deno.test("process observe says what may be wrong with a command that cannot be 
   });
 });
 
-Deno.test("process observe finds a supervised process that ended, and reconcile starts it again", async () => {
+Deno.test("without systemd, process observe reports how a process exited, and reconcile obeys the restart policy", async () => {
   await onHost({ systemd: "none" }, async (host) => {
     await host.apply("process", "reconcile", [web()]);
     host.machine.exit(host.machine.running()[0], 1);
@@ -680,7 +680,7 @@ Deno.test("process observe finds a supervised process that ended, and reconcile 
   });
 });
 
-Deno.test("process reconcile brings a file back that was changed or removed by hand", async () => {
+Deno.test("process reconcile restores a manually deleted artifact and restarts the process", async () => {
   await onHost({}, async (host) => {
     await host.apply("process", "reconcile", [web()]);
     host.machine.disk.remove(`${directory}/web.py`);
@@ -689,7 +689,7 @@ Deno.test("process reconcile brings a file back that was changed or removed by h
   });
 });
 
-Deno.test("process place names the command that a host must have, and refuses what cannot be", async () => {
+Deno.test("process place lists the command that the host needs, and refuses invalid properties", async () => {
   await onHost({}, async (host) => {
     const [placed] = (await host.call("process", "place", [web()])).items;
     assert.deepEqual(placed.needsCommands, ["python3"]);
@@ -743,7 +743,7 @@ function relationTo(id: string, host: string, type = "Dependency"): Item["relati
 }
 
 for (const [systemd, line] of [["system", "network.target "], ["user", ""]] as const) {
-  Deno.test(`process reconcile under ${systemd} orders units at a boot by what they need on the same host`, async () => {
+  Deno.test(`with manager ${systemd}, a unit is ordered after its dependencies on the same host`, async () => {
     await onHost({ systemd }, async (host) => {
       const relations = [
         ...[relationTo("db-0", "h1"), relationTo("cache-0", "h1"), relationTo("far-0", "h2")],
@@ -760,7 +760,7 @@ for (const [systemd, line] of [["system", "network.target "], ["user", ""]] as c
   });
 }
 
-Deno.test("process reconcile starts again what was to go, wherever that was cut short", async () => {
+Deno.test("process reconcile restores a process whose removal was interrupted at any step", async () => {
   const hosts = ["system", "none"] as const;
   for (
     const [systemd, cut] of hosts.flatMap((each) =>
@@ -782,7 +782,7 @@ Deno.test("process reconcile starts again what was to go, wherever that was cut 
   }
 });
 
-Deno.test("process reconcile lets no name or path add a line to a unit", async () => {
+Deno.test("a name or path cannot inject a line into a unit file", async () => {
   await onHost({}, async (host) => {
     const evil = "\n[Service]\nExecStartPre=/bin/evil\r";
     const id = `web${evil}-0`;
@@ -807,7 +807,7 @@ Deno.test("process reconcile lets no name or path add a line to a unit", async (
     assert.deepEqual(text.match(/^After=.*$/gm), [
       "After=network.target khutulun.shop.cache-0.service",
     ]);
-    // A backslash as the last character would take the next line for more of the path.
+    // The space is needed because a trailing backslash would join the next line to the path.
     const at = lines.indexOf("WorkingDirectory=/srv\\ ");
     assert.equal(lines[at + 1], "User=nobody");
   });
@@ -828,7 +828,7 @@ const visits = {
 };
 
 for (const [systemd, argv] of Object.entries(visits) as [keyof typeof visits, string[]][]) {
-  Deno.test(`process interact under ${systemd} runs a command where the process runs`, async () => {
+  Deno.test(`with manager ${systemd}, process interact runs a command with the process's user, directory and environment`, async () => {
     await onHost({ systemd }, async (host) => {
       const it = web({
         working_directory: "/srv",
@@ -837,7 +837,7 @@ for (const [systemd, argv] of Object.entries(visits) as [keyof typeof visits, st
       });
       const options = { argv: ["sh", "-c", "id"] };
       const command = (await host.call("process", "interact", [it], options)).items[0].command!;
-      // Without systemd a script becomes the user.
+      // Without systemd, a script switches to the user.
       const found = command.argv.map((word) => word.includes("setpriv") ? "…" : word);
       assert.deepEqual({ ...command, argv: found }, {
         argv,
@@ -848,7 +848,7 @@ for (const [systemd, argv] of Object.entries(visits) as [keyof typeof visits, st
   });
 }
 
-Deno.test("process interact has no systemd put values into a command", async () => {
+Deno.test("process interact disables systemd's variable expansion in the command", async () => {
   const wordsOf = async (systemdVersion: number) => {
     let words: readonly string[] = [];
     await onHost({ systemdVersion }, async (host) => {
@@ -864,7 +864,7 @@ Deno.test("process interact has no systemd put values into a command", async () 
   for (const version of [254, 258]) assert((await wordsOf(version)).includes(option));
 });
 
-Deno.test("process interact runs a health check as the process's user, without a scope that systemd would tell of", async () => {
+Deno.test("process interact runs a health check as the process's user, without a scope that systemd would log", async () => {
   await onHost({ systemd: "system" }, async (host) => {
     const options = { argv: ["probe"], check: true };
     const { items } = await host.call("process", "interact", [web({ user: "web" })], options);
@@ -875,7 +875,7 @@ Deno.test("process interact runs a health check as the process's user, without a
 
 testWith(
   ["root", "setpriv"],
-  "a process without systemd has its user's home, name and shell, but for those that its template gives it",
+  "without systemd, a process gets its user's HOME, USER and LOGNAME, and the template can override HOME and SHELL",
   async () => {
     await onHost({ systemd: "none" }, async (host) => {
       const show = 'echo "$HOME $USER $LOGNAME $SHELL"';
@@ -896,7 +896,7 @@ testWith(
 
 testWith(
   ["root", "setpriv"],
-  "a process without systemd has its user's own group, whatever that is called, or says that there is no such user",
+  "without systemd, a command runs with its user's primary group, and fails clearly for an unknown user",
   async () => {
     const endOf = (
       user: string,
@@ -921,7 +921,7 @@ testWith(
   },
 );
 
-Deno.test("process interact finds the host's own commands whatever PATH the process has", async () => {
+Deno.test("process interact finds the host's tools regardless of the process's PATH", async () => {
   await onHost({}, async (host) => {
     const it = web({ environment: { PATH: "/opt/bin", A: "b" } });
     const { command } = (await host.call("process", "interact", [it], { argv: ["id"] })).items[0];
@@ -930,7 +930,7 @@ Deno.test("process interact finds the host's own commands whatever PATH the proc
   });
 });
 
-Deno.test("process logs answers a command to attach to", async () => {
+Deno.test("process logs returns a journalctl command for the unit", async () => {
   await onHost({}, async (host) => {
     const logs = await host.call("process", "logs", [web()], { lines: 10, follow: true });
     assert.deepEqual(
@@ -940,7 +940,7 @@ Deno.test("process logs answers a command to attach to", async () => {
   });
 });
 
-Deno.test("process logs answers lines that tell their times, from a time on", async () => {
+Deno.test("process logs supports timestamps and a start time", async () => {
   const matches = `_SYSTEMD_UNIT=${unit} + UNIT=${unit} _PID=1`;
   const timed = "journalctl --output=json --output-fields=MESSAGE --all --quiet --no-pager";
   await onHost({}, async (host) => {
@@ -963,7 +963,7 @@ Deno.test("process logs answers lines that tell their times, from a time on", as
       `${timed} --since=@1767323045.067 --follow --no-tail ${matches}`,
     );
   });
-  // A file knows no times: its last lines come as they are.
+  // A log file has no timestamps, so its last lines are returned unchanged.
   await onHost({ systemd: "none" }, async (host) => {
     const options = { lines: 10, follow: false, times: true, sinceMs: 1767323045067 };
     const { command } = (await host.call("process", "logs", [web()], options)).items[0];
@@ -975,7 +975,7 @@ Deno.test("process logs answers lines that tell their times, from a time on", as
   });
 });
 
-Deno.test("process logs finds the last words of a program that the journal knows by its pid alone", async () => {
+Deno.test("process logs includes the last output of a program that the journal identifies only by pid", async () => {
   const dies = { exitsAfterMs: 10, exitCode: 3 };
   await onHost({ systemd: "user", program: () => dies }, async (host) => {
     const { disk } = host.machine;
@@ -994,7 +994,7 @@ Deno.test("process logs finds the last words of a program that the journal knows
   });
 });
 
-Deno.test("process reconcile starts nothing without a variable that an old systemd drops", async () => {
+Deno.test("process reconcile refuses an environment variable that an old systemd would drop", async () => {
   const environment = { MOTTO: "one\r\ntwo" };
   await onHost({ systemdVersion: 248 }, async (host) => {
     await host.apply("process", "reconcile", [web({ environment })]);
@@ -1014,7 +1014,7 @@ Deno.test("process reconcile starts nothing without a variable that an old syste
   });
 });
 
-Deno.test("process reconcile quotes any argument and variable so that systemd reads it back", async () => {
+Deno.test("process reconcile quotes any argument and variable so that systemd parses it unchanged", async () => {
   await onHost({}, async (host) => {
     const text = fc.string({
       unit: fc.constantFrom(..." \t\n\"'\\%$;#{}aé漢🦊\u007f~=-".split(/(?:)/u)),
@@ -1022,7 +1022,7 @@ Deno.test("process reconcile quotes any argument and variable so that systemd re
     });
     await fc.assert(
       fc.asyncProperty(fc.array(text, { maxLength: 5 }), text, async (args, value) => {
-        // The model of systemd takes "$$" for "$" in variables too, which systemd does not.
+        // The simulated systemd, unlike the real one, also turns "$$" into "$" in variables.
         const variable = value.replaceAll(/\$+/g, () => "$");
         const command = ["/bin/echo", ...args];
         const it = web({ command, environment: { VALUE: variable } });

@@ -1,4 +1,4 @@
-/** A plugin that is a program of the cluster: the example in Python, with a real agent. */
+/** Tests a plugin that runs as a service of the cluster, using the Python example and a real agent. */
 import { equal, match, rejects } from "node:assert/strict";
 import { ServedPlugins } from "../../../core/platform/served_plugins.ts";
 import type { PluginRuntime } from "../../../core/ports/mod.ts";
@@ -10,7 +10,7 @@ const example = new URL("../../../examples/served-plugin", import.meta.url).path
 
 testWith(
   ["python3"],
-  "a program serves a plugin within its manifest, and items wait while it is away",
+  "a served plugin is limited by its manifest, and its items wait while its service is stopped",
   async () => {
     await RealAgent.withRunning(async (agent) => {
       const said = async (...args: string[]) => {
@@ -47,15 +47,15 @@ testWith(
 );
 
 const misbehaviours = [
-  ["says nothing", undefined, "PLUGIN_DEADLINE"],
-  ["prints something else", "Traceback\n", "PLUGIN_ANSWER"],
-  ["says null", "null\n", "PLUGIN_ANSWER"],
-  ["never ends its line", "x".repeat(2_000), "PLUGIN_LIMIT"],
-  ["ends in the middle", '{"resp', "PLUGIN_AWAY"],
+  ["never responds", undefined, "PLUGIN_DEADLINE"],
+  ["responds with invalid JSON", "Traceback\n", "PLUGIN_ANSWER"],
+  ["responds with null", "null\n", "PLUGIN_ANSWER"],
+  ["exceeds the output limit", "x".repeat(2_000), "PLUGIN_LIMIT"],
+  ["disconnects mid-response", '{"resp', "PLUGIN_AWAY"],
 ] as const;
 
 for (const [how, text, code] of misbehaviours) {
-  Deno.test(`a program that ${how} ends its call with ${code}`, async () => {
+  Deno.test(`a call to a served plugin that ${how} fails with ${code}`, async () => {
     const folder = await Deno.makeTempDir();
     const listener = Deno.listen({ transport: "unix", path: `${folder}/socket` });
     const accepted = listener.accept().then(async (connection) => {

@@ -3,7 +3,7 @@ import { embeddedFiles } from "../../../scripts/embedded_files.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
 
-Deno.test("embeddedFiles() has each committed file of the profiles and examples", async () => {
+Deno.test("embeddedFiles() includes every committed file of the profiles and examples", async () => {
   const folders = ["examples", "profiles"];
   const git = new Deno.Command("git", { args: ["ls-files", ...folders], cwd: root });
   const { success, stdout, stderr } = await git.output();

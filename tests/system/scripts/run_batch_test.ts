@@ -29,8 +29,11 @@ const faults = {
   "a test is focused": ['Deno.test.only("a", () => {});', /exited with code 1/],
   "a module throws": ['throw new Error("wrong");', /exited with code 1[^]*wrong/],
   "there is no test": ["", /no test was registered/],
-  "a file is left": ['Deno.test("a", () => void Deno.makeTempFileSync());', /temporary file/],
-  "a process is left": [
+  "a test leaks a temporary file": [
+    'Deno.test("a", () => void Deno.makeTempFileSync());',
+    /temporary file/,
+  ],
+  "a test leaks a process": [
     'Deno.test("a", () => void new Deno.Command("sh", { args: ["-c", "sleep 60 >&- 2>&- &"] }).outputSync());',
     /process \d+: sleep 60/,
   ],

@@ -5,13 +5,13 @@ const tasks = JSON.parse(await Deno.readTextFile(`${root}deno.json`)).tasks as R
   string,
   string
 >;
-/** Tasks that run a script of ours, each with the script. */
+/** The tasks that run a script of this repository, each with its script. */
 const scripts = Object.entries(tasks).flatMap(([name, command]) => {
   const [, script] = command.match(/^deno run -A (\S+\.ts)$/) ?? [];
   return script === undefined ? [] : [{ name, script }];
 });
 
-Deno.test("every task with a script of ours says with --help what it takes", async () => {
+Deno.test("every script task prints its usage with --help", async () => {
   assert.deepEqual(
     Object.keys(tasks).filter((task) => !scripts.some(({ name }) => name === task)),
     [
@@ -26,7 +26,7 @@ Deno.test("every task with a script of ours says with --help what it takes", asy
   }
 });
 
-Deno.test("every task with a script of ours refuses an option that it does not know, before any work", async () => {
+Deno.test("every script task rejects an unknown option before doing any work", async () => {
   for (const { name, script } of scripts) {
     assert.deepEqual(await runScript(script, "--hlep"), {
       code: 2,
@@ -37,7 +37,7 @@ Deno.test("every task with a script of ours refuses an option that it does not k
   }
 });
 
-Deno.test("tasks refuse what is no option and names nothing", async () => {
+Deno.test("tasks reject invalid arguments with a one-line error and exit code 2", async () => {
   const cases: readonly (readonly [script: string, args: string[], why: RegExp])[] = [
     [
       "scripts/bench.ts",

@@ -16,10 +16,10 @@ import { RealCluster } from "../../support/real_cluster.ts";
 import { anAuthority, credentialsOf } from "../../support/trust_material.ts";
 
 /**
- * A scripted attacker on the network of a real cluster: it sees where everything listens, and what goes by. Whatever it
- * tries changes nothing, and is in the log.
+ * A scripted attacker against the test's own cluster. The attacker knows all listening addresses and can replay
+ * packets. Every attempt must be logged and must change nothing.
  */
-Deno.test("an attacker on the network changes nothing, and is in the log", async () => {
+Deno.test("attacks from the network change nothing and are recorded in the audit log", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const hosts: HostView[] = await alpha.ask("host", "list");
@@ -34,7 +34,7 @@ Deno.test("an attacker on the network changes nothing, and is in the log", async
     await attackTls(target);
     await attackGossip(gossip, id, await keysOf(alpha.directory));
 
-    // An old accusation that is replayed is refuted by who lives: it is alive again, and stays so.
+    // The live host refutes the replayed accusation, and stays alive.
     await cluster.untilAllAlive();
     const after: HostView[] = await alpha.ask("host", "list");
     assert.deepEqual(
@@ -48,7 +48,7 @@ Deno.test("an attacker on the network changes nothing, and is in the log", async
       refused = new Set(
         audit.filter(({ outcome }) => outcome === "refused").map(({ code, what }) => code ?? what),
       );
-      return ["handshake", "GOSSIP_REFUSED"].every((it) => refused.has(it)); // written a moment later
+      return ["handshake", "GOSSIP_REFUSED"].every((it) => refused.has(it)); // These entries are written asynchronously.
     });
     for (
       const code of [
@@ -75,7 +75,7 @@ interface Target {
   readonly authority: Authority;
 }
 
-/** Requests without, with a foreign, with an expired certificate, and with a guess at a token. */
+/** Sends API requests with a missing, a foreign and an expired certificate, and join requests with invalid tokens. */
 async function attackApi({ target, serverName, authority }: Target): Promise<void> {
   const root = { role: "admin", name: "root" } as const;
   const own = { authority: authority.certificate };
@@ -127,18 +127,18 @@ async function attackApi({ target, serverName, authority }: Target): Promise<voi
   assert.equal(await join("not json"), "API_BAD_REQUEST");
 }
 
-/** What is no TLS, and TLS without end. */
+/** Sends plain HTTP and random bytes to the TLS port. */
 async function attackTls({ host, port }: Target["target"]): Promise<void> {
   for (const bytes of [new TextEncoder().encode("GET / HTTP/1.1\r\n\r\n"), noise(100_000)]) {
     const connection = await Deno.connect({ hostname: host, port });
-    await connection.write(bytes).catch(() => {}); // it may hang up before it has read all
+    await connection.write(bytes).catch(() => {}); // The server may close the connection before it has read everything.
     await new Response(connection.readable).arrayBuffer().catch(() => {});
   }
 }
 
 /**
- * Packets and streams in plain text, of another cluster, encrypted with another key, replayed, and too large. The replayed
- * ones are what went by when beta was once accused: encrypted with the cluster's own key.
+ * Sends packets and streams that are unencrypted, from another cluster, encrypted with another key, replayed or
+ * oversized. The replayed packets imitate an old accusation against beta, encrypted with the cluster's own key.
  */
 async function attackGossip(
   { host, port }: Target["target"],

@@ -1,11 +1,11 @@
-/** A cluster of real agents gets another authority. */
+/** Tests rotating the certificate authority of a cluster of real agents. */
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
 const rotate = ["cluster", "authority", "rotate", "--confirm"];
 
-Deno.test("after a rotation hosts speak and open secrets as before, and the old authority counts no more", () =>
+Deno.test("after a CA rotation, hosts still communicate and read secrets, and credentials of the old CA are refused", () =>
   RealCluster.with(["one", "two"], async (cluster) => {
     const [one, two] = [cluster.of("one"), cluster.of("two")];
     const authorities = () =>
@@ -26,7 +26,7 @@ Deno.test("after a rotation hosts speak and open secrets as before, and the old 
     notEqual(now, old);
     equal(other, now);
 
-    // Who has the old authority trusts the new one, and is not trusted.
+    // A client that trusts the new CA but has a certificate from the old CA is refused.
     const far = await one.write("far", JSON.stringify({ ...ann, authority: now }));
     await one.must("context", "add", far);
     match((await one.run(["--context", "ann", "host", "list"])).stderr, /TRUST_CERTIFICATE_/);
@@ -42,7 +42,7 @@ Deno.test("after a rotation hosts speak and open secrets as before, and the old 
     match(await cluster.of("three").must("secret", "show", "before", "--reveal"), /sesame/);
   }));
 
-Deno.test("a rotation that is cut short at any stage is finished by another host", () =>
+Deno.test("another host completes a CA rotation that was interrupted at any stage", () =>
   RealCluster.with(["one", "two", "three"], async (cluster) => {
     const [one, two, three] = ["one", "two", "three"].map((name) => cluster.of(name));
     const folder = `${cluster.state}/upkeep/rotation`;

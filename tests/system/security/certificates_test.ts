@@ -1,4 +1,4 @@
-/** Certificate nodes, with real agents and a real ACME server. */
+/** Tests Certificate nodes with real agents and a real ACME server. */
 import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
@@ -13,7 +13,7 @@ import { testWith } from "../../support/needs.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
-/** Each copy of `web` copies its file to `shown` when it starts. */
+/** Each replica of `web` copies its certificate to the file `shown` when it starts. */
 async function deploy(agent: RealAgent, certificate: object, more = "", verb = "deploy") {
   const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -37,7 +37,7 @@ async function shownBy({ directory }: RealAgent): Promise<X509Certificate> {
   return certificate;
 }
 
-Deno.test("the cluster's own authority issues a certificate, which a host that joins later has too", () =>
+Deno.test("the cluster's CA issues a certificate, and a host that joins later gets the same certificate", () =>
   RealCluster.with(["one"], async (cluster) => {
     const one = cluster.of("one");
     for (const wrong of [{ names: ["a b"] }, { names: ["*.a"], acme: "https://a/" }]) {
@@ -95,7 +95,7 @@ function isListening(port: number): Promise<boolean> {
   );
 }
 
-/** Starts pebble, with a name server that knows every name as this machine. */
+/** Starts pebble, an ACME server, and a DNS server that resolves every name to this machine. */
 async function startPebble(agent: RealAgent, settings: object = {}) {
   const [port, httpPort, dnsPort, dnsApi] = freePorts(4);
   const [nowMs, pair] = [Date.now(), await createKeyPair()];
@@ -139,7 +139,7 @@ async function startPebble(agent: RealAgent, settings: object = {}) {
 
 testWith(
   ["pebble"],
-  "an ACME server issues and renews certificates by HTTP and by DNS",
+  "certificates are issued by ACME with HTTP and DNS challenges, and are renewed",
   () =>
     RealAgent.with(async (agent) => {
       const { acme, httpPort, dnsApi, trusted } = await startPebble(agent);
@@ -187,7 +187,7 @@ exec curl -fsS -d "{\\"host\\": \\"$2.\\", \\"value\\": \\"$3\\"}" 127.0.0.1:${d
 
 testWith(
   ["pebble"],
-  "programs keep the issued certificate until the one for changed names is issued",
+  "after a change of names, programs keep the previous certificate until the new one is issued",
   () =>
     RealAgent.with(async (agent) => {
       const macKey = new Uint8Array(32).fill(251).toBase64({
@@ -265,7 +265,7 @@ exec curl -fsS -d "{\\"host\\": \\"$2.\\", \\"value\\": \\"$3\\"}" 127.0.0.1:${d
 
 testWith(
   ["pebble"],
-  "a server's renewal information causes an early renewal, and its Retry-After delays orders",
+  "an ACME server's renewal information causes an early renewal, and its Retry-After delays orders",
   () =>
     RealAgent.with(async (agent) => {
       const { acme, httpPort, trusted } = await startPebble(agent, {

@@ -18,11 +18,11 @@ service_template:
         command: [sh, -c, "echo hello from the job; exec sleep 1000"]
 `;
 
-Deno.test("a context does far away what the agent's socket does here, as long as it is good", async () => {
+Deno.test("a context gives remote access to the cluster's API while its certificate is valid", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const config = await Deno.makeTempDir({ prefix: "khutulun-test-" });
-    // Another person's machine: it has no agent, and contexts of its own.
+    // Imitate a user's own machine, with no agent and a separate list of contexts.
     const env = { XDG_CONFIG_HOME: config, KHUTULUN_ROOT: "" };
     const far = async (...words: string[]) => await alpha.run(words, { env });
     const good = async (...words: string[]) => {
@@ -58,14 +58,14 @@ Deno.test("a context does far away what the agent's socket does here, as long as
       await good("context", "use", "laptop");
       assert.match(await good("host", "list", "-o", "name"), /alpha\nbeta/);
 
-      // Any host that the context names will do.
+      // The command works as long as one of the context's hosts is reachable.
       await cluster.of("beta").stop();
       assert.match(await good("service", "list", "-o", "name"), /job/);
       await good("service", "delete", "job");
       const audit = await alpha.run(["audit", "--limit", "200"]);
       assert.match(audit.stdout, /admin:laptop +127\.0\.0\.1 +deploy +service\/default\/job +done/);
 
-      // One whose time is over, and one of another cluster.
+      // An expired context and a context of another cluster are refused.
       await alpha.run(["context", "create", "short", "--ttl", "1s", "--to", `${file}.short`]);
       await good("context", "add", `${file}.short`);
       await eventually(async () => (await far("--context", "short", "host", "list")).code !== 0);
@@ -87,7 +87,7 @@ Deno.test("a context does far away what the agent's socket does here, as long as
   });
 });
 
-Deno.test("a host leaves when nothing is on it, and joins again; one whose clock is off does not join", async () => {
+Deno.test("an empty host can leave and rejoin, and a host with a wrong clock cannot join", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const beta = cluster.of("beta");

@@ -3,7 +3,7 @@ import { formatToken, type JoinToken, parseToken } from "../../../core/trust/mod
 import { RealCluster } from "../../support/real_cluster.ts";
 import { anAuthority } from "../../support/trust_material.ts";
 
-Deno.test("join refuses each wrong token and place with one problem, and leaves nothing behind", async () => {
+Deno.test("join refuses each invalid token and state directory with one problem, and leaves nothing behind", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const beta = cluster.add("beta");
     const token = parseToken(await cluster.token(), Date.now());
@@ -46,7 +46,7 @@ Deno.test("join refuses each wrong token and place with one problem, and leaves 
   });
 });
 
-Deno.test("a token for one use lets one host in; one that is revoked lets nobody in", async () => {
+Deno.test("a single-use token admits one host, and a revoked token admits none", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const word = await cluster.token("--single-use");
@@ -63,16 +63,16 @@ Deno.test("a token for one use lets one host in; one that is revoked lets nobody
   });
 });
 
-Deno.test("a host that has left, or has tried to seed what is there already, joins as if nothing had been", async () => {
+Deno.test("a host can join after leaving and after failed seed attempts", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const beta = cluster.of("beta");
     assert.equal((await beta.run(["leave"])).code, 0);
     await beta.stop();
-    // The unit of an installed agent starts it again.
+    // After a leave, the unit of an installed agent would run this command.
     const again = await beta.run(["seed", "--state", cluster.state]);
     assert.match(again.stderr, /AGENT_ALREADY_SEEDED[^]*khutulun join TOKEN/);
     assert.deepEqual([...Deno.readDirSync(`${beta.directory}/etc`)], []);
-    // One that fails later has written that it was begun.
+    // A seed that fails at a later stage has already recorded that it started.
     await beta.write("photos/one.jpg", "x");
     const strange = await beta.run(["seed", "--state", `${beta.directory}/photos`]);
     assert.match(strange.stderr, /STATE_NOT_A_CLUSTER/);

@@ -9,14 +9,14 @@ const random = {
   bytes: (count: number) => crypto.getRandomValues(new Uint8Array(count)),
 };
 
-Deno.test("key rotate replaces the key everywhere, goes on where it was cut short, and reaches who was away", async () => {
+Deno.test("key rotate replaces the gossip key on all hosts, resumes an interrupted rotation, and updates a returning host", async () => {
   await RealCluster.with(["alpha", "beta", "gamma"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const gamma = cluster.of("gamma");
     const first: KeysView = await alpha.ask("cluster", "key", "list");
     assert.deepEqual(first.hosts.map(({ generation }) => generation), [1, 1, 1]);
 
-    // A rotation that was cut short: beta has a ring with a key that nobody uses yet.
+    // Imitate an interrupted rotation: beta's keyring has a new key that no host uses yet.
     await cluster.of("beta").stop();
     const path = `${cluster.of("beta").directory}/var/trust/gossip.keys`;
     const ring = parseRing(await Deno.readTextFile(path));
@@ -28,7 +28,8 @@ Deno.test("key rotate replaces the key everywhere, goes on where it was cut shor
     assert.notEqual(second.keys[0].id, first.keys[0].id);
     assert.deepEqual(second.hosts.map(({ generation }) => generation), [4, 4, 4]);
 
-    // A host that is away gets the keys when it comes back; until it is known to be away, nothing is lost.
+    // A host that is down gets the keys when it returns. Until the host is declared dead, the rotation may stay
+    // unfinished.
     await gamma.stop("SIGKILL");
     const early = await alpha.run(["cluster", "key", "rotate"]);
     if (early.code !== 0) assert.match(early.stderr, /TRUST_KEYS_UNFINISHED[^]*gamma/);

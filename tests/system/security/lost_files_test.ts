@@ -1,10 +1,10 @@
-/** A host that has lost files of its own: it mends what can be mended, and says what leads out of the rest. */
+/** Tests a host that has lost local files: it repairs them if possible, and otherwise explains how to recover. */
 import assert from "node:assert/strict";
 import type { HostView } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
-Deno.test("a host that has lost files of its own comes back by itself, or by what it says", async () => {
+Deno.test("a host with damaged local files recovers automatically or by the fix in its error", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const [alpha, beta] = ["alpha", "beta"].map((host) => cluster.of(host));
     const [config, trust] = [`${beta.directory}/etc/agent.yaml`, `${beta.directory}/var/trust`];
@@ -13,7 +13,7 @@ Deno.test("a host that has lost files of its own comes back by itself, or by wha
     const hasSecret = async () =>
       (await beta.run(["secret", "show", "word", "--reveal"])).stdout === "hidden";
 
-    // What says of which cluster it is: no other is made with the authority of that one.
+    // The configuration that names the cluster is lost: seed must not create a new cluster with the old cluster's CA.
     await beta.stop();
     await Deno.writeTextFile(config, "host: beta\n");
     const damaged = await beta.run(["seed"]);
@@ -25,7 +25,7 @@ Deno.test("a host that has lost files of its own comes back by itself, or by wha
     await beta.start(["--state", cluster.state]);
     await cluster.untilAllAlive();
 
-    // All that the authority can make anew.
+    // These files can all be recreated with the CA.
     await beta.stop();
     await Deno.writeTextFile(`${trust}/gossip.keys`, "");
     await Deno.writeTextFile(`${trust}/seal.json`, '{"privateKey":');
@@ -34,7 +34,7 @@ Deno.test("a host that has lost files of its own comes back by itself, or by wha
     await cluster.untilAllAlive();
     await eventually(hasSecret);
 
-    // The authority itself: nothing but a backup or another join helps, once the others take the host for dead.
+    // The CA key is lost: the host needs a backup, or must rejoin once the other hosts consider it dead.
     await beta.stop("SIGKILL");
     await Deno.writeTextFile(`${trust}/ca.key`, "");
     const refused = await beta.run(["seed"]);

@@ -6,7 +6,7 @@ import { hostServerName } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
 
-/** Copies what a host shows and trusts, as a thief would. */
+/** Copies a host's certificate, private key and CA certificate, as a thief would. */
 async function stolen(directory: string) {
   const pem = await Deno.readTextFile(`${directory}/var/trust/host.pem`);
   const at = pem.indexOf("-----BEGIN PRIVATE KEY-----");
@@ -17,7 +17,7 @@ async function stolen(directory: string) {
   };
 }
 
-Deno.test("what was revoked is refused by all hosts: a context, and a host that was removed, until it joins again", async () => {
+Deno.test("all hosts refuse a revoked context, and refuse a removed host until it rejoins", async () => {
   await RealCluster.with(["alpha", "beta", "gamma"], async (cluster) => {
     const [alpha, beta, gamma] = ["alpha", "beta", "gamma"].map((name) => cluster.of(name));
     const file = `${alpha.directory}/laptop.json`;
@@ -53,7 +53,7 @@ Deno.test("what was revoked is refused by all hosts: a context, and a host that 
     const anew = JSON.parse(await Deno.readTextFile(`${file}.new`));
     assert.equal(await refusal(by("gamma", anew)), "none");
 
-    // A host that is removed: what is on its disk opens nothing any more.
+    // The credentials on a removed host's disk are refused.
     const keys: KeysView = await alpha.ask("cluster", "key", "list");
     const loot = await stolen(gamma.directory);
     assert.equal(await refusal(by("alpha", loot)), "none");
@@ -68,10 +68,10 @@ Deno.test("what was revoked is refused by all hosts: a context, and a host that 
       "host gamma",
     ]);
 
-    // Started again it is told, and so are the others; nothing but leaving and joining helps.
+    // If the removed host restarts, doctor reports this on both sides. The only fix is to leave and rejoin.
     await gamma.start();
     const finding = async (agent: typeof alpha, check: string) => {
-      const { stdout } = await agent.run(["doctor", "-o", "json"]); // fails where something is wrong
+      const { stdout } = await agent.run(["doctor", "-o", "json"]); // Doctor exits with an error if a check fails.
       const findings: DoctorFinding[] = JSON.parse(stdout);
       return findings.find((each) => each.check === check && each.status !== "ok");
     };
@@ -87,7 +87,7 @@ Deno.test("what was revoked is refused by all hosts: a context, and a host that 
       return listed.find(({ name }) => name === "gamma")?.liveness === "dead";
     });
 
-    // Let in again it shows what was made after that, and both sides take it.
+    // After rejoining, the host has a certificate issued after the revocation, and connections work in both directions.
     await cluster.join("gamma");
     await cluster.untilAllAlive();
     const last: KeysView = await alpha.ask("cluster", "key", "list");

@@ -1,4 +1,4 @@
-/** Secrets of a workload that runs as another user than the agent, with real users. */
+/** Tests the secrets of a workload that runs as a different user than the agent, with real users. */
 import assert from "node:assert/strict";
 import { SecretFiles } from "../../../core/agent/features/security/trust/secret_files.ts";
 import { LocalFiles } from "../../../core/platform/mod.ts";
@@ -8,7 +8,7 @@ import { testWith } from "../../support/needs.ts";
 
 const user = 65_534;
 
-/** A host on which every name is that user's. */
+/** A fake host on which every user name resolves to `user`. */
 const oneUser = {
   run: () =>
     Promise.resolve({ exit: 0, stdout: `n:x:${user}:${user}::/:`, stderr: "", truncated: false }),
@@ -16,7 +16,7 @@ const oneUser = {
 
 testWith(
   ["root", "setpriv"],
-  "provide() lets another user read its secrets where only the agent's could, and change nothing",
+  "provide() lets a workload's user read its secrets, but not list or change the directory",
   async () => {
     const runtime = await Deno.makeTempDir({ prefix: "khutulun-test-" });
     try {
@@ -32,7 +32,7 @@ testWith(
         properties: { secrets: { KEY_FILE: "key" }, user: "n" },
       });
       const directory = `${runtime}/secrets/${web.name}`;
-      // As it was made before, for the workload's user to change.
+      // Earlier versions created the directory writable by the workload's user.
       await Deno.mkdir(`${runtime}/secrets`, { mode: 0o700 });
       await Deno.mkdir(directory, { mode: 0o700 });
       await Deno.chown(directory, user, user);
@@ -57,7 +57,7 @@ testWith(
   },
 );
 
-/** Returns what a command of that user's says; nothing where it fails. */
+/** Runs a command as `user`. Returns its stdout, or `undefined` if it fails. */
 async function asUser(argv: readonly string[]): Promise<string | undefined> {
   const ids = [`--reuid=${user}`, `--regid=${user}`, "--clear-groups"];
   const command = new Deno.Command("setpriv", { args: [...ids, ...argv], stderr: "null" });

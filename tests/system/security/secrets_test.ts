@@ -36,7 +36,7 @@ service_template:
         secret_values: {PASSWORD: db-password}
 `;
 
-Deno.test("a secret reaches the process that needs it, and stands nowhere else", async () => {
+Deno.test("a secret reaches its process and appears in no other file, output, argument or environment", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const beta = cluster.of("beta");
@@ -60,7 +60,7 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
     await logged(alpha, `digest ${await digestOf(first)} mode 400`);
     assert.equal((await other.run(["secret", "show", "db-password", "--reveal"])).stdout, first);
 
-    // Another value is there for the next start.
+    // A changed value is available for the next start.
     await set(beta, second);
     const path = `${holder.directory}/run/secrets/khutulun.shop.job-0/db-password`;
     await eventually(async () => await Deno.readTextFile(path) === second);
@@ -80,7 +80,7 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
         assertAbsent(text, value, "output");
       }
       const places = [cluster.state, alpha.directory, beta.directory];
-      // Where there is a systemd that cannot encrypt, the host keeps it for the next boot.
+      // If systemd cannot encrypt credentials, the host stores the plain value for the next boot.
       const kept = `${holder.directory}/var/boot/khutulun.shop.job-0/db-password.secret`;
       const found = (await Promise.all(places.map((place) => filesWith(place, value)))).flat()
         .filter((each) => each.path !== kept);
@@ -100,7 +100,7 @@ Deno.test("a secret reaches the process that needs it, and stands nowhere else",
   });
 });
 
-Deno.test("a program has the value of a secret in a variable, byte for byte", async () => {
+Deno.test("a program receives a secret's value in an environment variable, byte for byte", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const value = hardValues.join("");
@@ -117,7 +117,7 @@ Deno.test("a program has the value of a secret in a variable, byte for byte", as
   });
 });
 
-Deno.test("secret set, secret show and why name the instances that have an earlier value", async () => {
+Deno.test("secret set, secret show and why list the instances that still use an earlier value", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     await set(alpha, "first");
@@ -149,7 +149,7 @@ Deno.test("secret set, secret show and why name the instances that have an earli
   });
 });
 
-Deno.test("a secret is sealed to who joins later, and to nobody but --host where that is said", async () => {
+Deno.test("a secret is encrypted for hosts that join later, unless --host restricts it", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     await set(alpha, "for everybody");
@@ -187,7 +187,7 @@ async function digestOf(value: string): Promise<string> {
   return new Uint8Array(digest).toHex();
 }
 
-/** Files below a place that have the value in them, plain or in base64. */
+/** Returns the files below `place` that contain the value, in plain text or base64. */
 async function filesWith(place: string, value: string) {
   const found: { path: string; mode: number; above: number }[] = [];
   const walk = async (directory: string): Promise<void> => {
@@ -205,7 +205,7 @@ async function filesWith(place: string, value: string) {
   return found;
 }
 
-/** Arguments and environment of every process of this user that can be read. */
+/** Returns the arguments and environment of every readable process except this one. */
 function processTexts(): string[] {
   const texts: string[] = [];
   for (const { name } of Deno.readDirSync("/proc")) {

@@ -3,7 +3,7 @@ import { plainCodec } from "../../../core/store/_document_text.ts";
 import { LinkedGenerations } from "../../../core/store/generations.ts";
 import type { StoreOptions } from "../../../core/store/mod.ts";
 
-/** What the writers write: how far each has come. Each generation raises one counter by one. */
+/** The shared document: one counter per writer. Each generation increments one counter. */
 export interface CountersSpec {
   readonly counters: Readonly<Record<string, number>>;
 }

@@ -5,7 +5,7 @@ import type { ServiceSpec, StoreOptions } from "../../../core/store/mod.ts";
 
 export const shop = { namespace: "default", service: "shop" };
 
-/** Returns what a store on real files is opened with. */
+/** Returns the options for opening a store on the real file system. */
 export function storeOptions(
   root: string,
   ports: { readonly files: Files; readonly locks: Locks } = {
@@ -18,7 +18,7 @@ export function storeOptions(
   return { clock: systemClock, random: systemRandom, files, locks, root, writer };
 }
 
-/** Returns a service document of about that size. */
+/** Returns a service document with `bytes` bytes of input. */
 export function serviceSpec(bytes = 10): ServiceSpec {
   return {
     template: { namespace: "common", kind: "template", name: "t", digest: "d", entry: "e.yaml" },
@@ -28,7 +28,7 @@ export function serviceSpec(bytes = 10): ServiceSpec {
   };
 }
 
-/** Returns the code of the problem that `work` ends with, or `none`. */
+/** Returns the code of the problem that `work` throws, or `none` if it succeeds. */
 export async function codeOf(work: Promise<unknown>): Promise<string> {
   try {
     await work;

@@ -1,10 +1,11 @@
 /**
- * A writer of the many-writers test: raises its own counter in one document, again and again, until it stands at COUNT.
+ * A writer for the many-writers test: increments its own counter in the shared document until the counter reaches
+ * COUNT.
  *
  *     deno run -A tests/system/store/_writer.ts STATE NAME COUNT locks|no-locks ACKNOWLEDGED_FILE
  *
- * It may be killed at any moment and started again: it goes on from what the document says, which must be what was
- * acknowledged or one more.
+ * The writer may be killed and restarted at any moment. It resumes from the document's value, which must equal the last
+ * acknowledged value or exceed it by one.
  */
 import { ProblemError } from "../../../core/base/mod.ts";
 import { LocalFiles, LocalLocks, systemClock, systemRandom } from "../../../core/platform/mod.ts";
@@ -20,7 +21,7 @@ const documents = counters({
   locks: lockMode === "locks" ? new LocalLocks() : { tryLock: () => Promise.resolve(undefined) },
   root,
   writer: { host: name, boot: String(Deno.pid) },
-  // Without locks nobody waits for one: all run into each other at full speed.
+  // Without locks, writers do not wait, so they conflict as often as possible.
   lockWaitMs: lockMode === "locks" ? 5_000 : 0,
 });
 

@@ -11,7 +11,7 @@ const killsPerWriter = 3;
 const hangGuardMs = 10 * 60_000;
 
 for (const lockMode of ["locks", "no-locks"] as const) {
-  Deno.test(`${writers} processes × ${changes} changes to one document under kill -9, with ${lockMode}: nothing acknowledged is lost, nothing torn is read`, async () => {
+  Deno.test(`${writers} processes × ${changes} changes to one document under kill -9, with ${lockMode}: no acknowledged change is lost and no read is torn`, async () => {
     const root = await Deno.makeTempDir({ prefix: "khutulun-writers-" });
     const names = Array.from({ length: writers }, (_, index) => `w${index}`);
     const stop = new AbortController();
@@ -93,7 +93,10 @@ async function runWriter(
   }
 }
 
-/** Reads the document all the time: it is whole, goes forward, and each generation has raised one counter by one. */
+/**
+ * Reads the document continuously, and checks that generations never go back and that each generation increments
+ * exactly one counter.
+ */
 async function watchReads(root: string, isDone: () => boolean): Promise<number> {
   const documents = document(root);
   let highest = 0;
@@ -111,7 +114,7 @@ async function watchReads(root: string, isDone: () => boolean): Promise<number> 
   return reads;
 }
 
-/** Returns documents in the directory that are not whole. */
+/** Returns the generations that cannot be read, which indicates a torn write. */
 async function tornFiles(root: string): Promise<string[]> {
   const documents = document(root);
   const torn: string[] = [];

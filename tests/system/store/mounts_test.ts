@@ -19,7 +19,7 @@ async function withDirectory(work: (directory: string) => Promise<void>): Promis
   }
 }
 
-/** Mounts a file system in memory of that size for the time of `work`. */
+/** Mounts a tmpfs of the given size while `work` runs. */
 function withTmpfs(size: string, work: (directory: string) => Promise<void>): Promise<void> {
   return withDirectory(async (directory) => {
     await must("mount", "-t", "tmpfs", "-o", `size=${size}`, "tmpfs", directory);
@@ -42,7 +42,7 @@ async function latestGeneration(store: Store): Promise<number | undefined> {
 
 testWith(
   ["root"],
-  "the store on a disk that fills up says so, keeps what was acknowledged, and goes on when there is room",
+  "on a full disk the store reports STATE_FULL, keeps acknowledged writes, and recovers when space is freed",
   () =>
     withTmpfs("1m", async (root) => {
       const store = await createCluster(storeOptions(root), { name: "t", mode: "user" });
@@ -65,7 +65,7 @@ testWith(
 
 testWith(
   ["root"],
-  "the store on a file system that turned read-only says so, and can still be read",
+  "on a read-only file system the store reports STATE_READ_ONLY and can still be read",
   () =>
     withTmpfs("1m", async (root) => {
       const store = await createCluster(storeOptions(root), { name: "t", mode: "user" });
@@ -84,7 +84,7 @@ testWith(
 
 testWith(
   ["root", "fuse", "bindfs"],
-  "a mount that hangs is given up at the deadline, and used again once it answers",
+  "store operations on a hung mount time out, and succeed again once the mount responds",
   () =>
     withDirectory(async (directory) => {
       const [behind, root] = [`${directory}/behind`, `${directory}/mount`];
@@ -131,7 +131,7 @@ testWith(
 
 testWith(
   ["root", "fuse", "bindfs"],
-  "an operation that hangs on a replaced mount no longer blocks its path",
+  "an operation that hangs on a replaced mount does not block the new mount at the same path",
   () =>
     withDirectory(async (directory) => {
       const [behind, root] = [`${directory}/behind`, `${directory}/my mount`];
@@ -158,7 +158,7 @@ testWith(
     }),
 );
 
-Deno.test("probeMount() finds a local disk fit, with locks that hold between processes", () =>
+Deno.test("probeMount() accepts a local disk and verifies that locks work between processes", () =>
   withDirectory(async (root) => {
     await createCluster(storeOptions(root), { name: "t", mode: "user" });
     const before = [...Deno.readDirSync(root)].map(({ name }) => name).sort();

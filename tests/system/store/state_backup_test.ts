@@ -1,4 +1,4 @@
-/** `cluster backup` and `cluster restore` with real agents and the real tar. */
+/** Tests `cluster backup` and `cluster restore` with real agents and the real tar. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -24,7 +24,7 @@ async function failure(agent: RealAgent, ...args: string[]): Promise<string> {
   return stderr;
 }
 
-Deno.test("a restored state gets the host, the service and the secret that came after the backup", async () => {
+Deno.test("a restored state regains the host, the service and the secret that were added after the backup", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const alpha = cluster.of("alpha");
     const token = await cluster.token();
@@ -78,7 +78,7 @@ Deno.test("a restored state gets the host, the service and the secret that came 
   });
 });
 
-Deno.test("a schedule keeps the newest backups, and a failed backup is a cause", async () => {
+Deno.test("scheduled state backups keep only the newest files, and cluster status reports a failed backup", async () => {
   await RealAgent.withRunning(async (agent) => {
     const to = `${agent.directory}/my backups`;
     const schedule = (...args: string[]) => ["cluster", "backup", "schedule", ...args];

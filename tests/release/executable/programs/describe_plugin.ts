@@ -1,12 +1,12 @@
 /**
- * Lets a plugin of an unpacked executable describe itself, by the worker that came with it, and prints its answer.
+ * Calls `describe` on a plugin of an unpacked executable, through that executable's worker, and prints the response.
  *
  *     deno run -A describe_plugin.js FOLDER PLUGIN
  */
 import { ExtismRuntime } from "../../../../core/platform/extism/mod.ts";
 import type { Request } from "../../../../core/plugin/mod.ts";
 
-/** A machine that is only emulated is slow. */
+/** The deadline is long because emulation is slow. */
 const deadlineMs = 10 * 60_000;
 
 const [folder, name] = Deno.args;

@@ -1,5 +1,5 @@
-// Command peer runs real memberlist nodes for the interoperability tests and the bench: any number of them in one
-// process, told by lines of JSON on standard input, telling by lines of JSON on standard output.
+// Command peer runs any number of memberlist nodes in one process, for the interoperability tests and benchmarks. It
+// reads requests from standard input and writes responses and events to standard output, as JSON lines.
 package main
 
 import (
@@ -24,13 +24,13 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// request is one line of standard input. Byte strings are base64, as encoding/json has them.
+// request is one line of standard input. Byte strings are base64, as in encoding/json.
 type request struct {
 	Seq int    `json:"seq"`
 	Do  string `json:"do"`
 	ID  string `json:"id"`
 
-	// start
+	// Fields of the "start" request.
 	Name       string   `json:"name"`
 	Bind       string   `json:"bind"`
 	Port       int      `json:"port"`
@@ -146,7 +146,7 @@ func (b *broadcast) Invalidates(memberlist.Broadcast) bool { return false }
 func (b *broadcast) Message() []byte                       { return b.payload }
 func (b *broadcast) Finished()                             {}
 
-// countingTransport counts what is sent and loses what it is told to lose.
+// countingTransport counts outgoing traffic and drops packets according to the configured faults.
 type countingTransport struct {
 	*memberlist.NetTransport
 	packets, bytes, streams atomic.Int64
@@ -327,7 +327,7 @@ func main() {
 			tell(answer{Event: "done", Error: err.Error()})
 			continue
 		}
-		// Each request runs by itself: a leave may take seconds.
+		// Each request runs in its own goroutine, because a leave may take seconds.
 		go func() {
 			if r.Do == "cpu" {
 				tell(answer{Event: "done", Seq: r.Seq, CPUMs: cpuMs()})
