@@ -2,24 +2,23 @@ import { type Problem, problem, ProblemError, toProblem } from "../base/mod.ts";
 import type { Clock } from "../ports/mod.ts";
 
 /**
- * How a host answers another one: bytes, then one value. A connection may end in the middle without a word, or say nothing for
- * ever: so the end is said, and a sign of life is given where there is nothing else to say.
+ * Response framing of the copy protocol: data frames, then one result value. A connection can break or stall without an
+ * error, so the sender marks the end explicitly and sends keepalive frames while it has no data.
  *
- * A part is one byte that names its kind, the length of what follows (4 bytes, the highest first), and that.
+ * A frame is a type byte, the payload length (4 bytes, big-endian) and the payload.
  */
 const kinds = { data: 0, alive: 1, end: 2, problem: 3 } as const;
 const headBytes = 5;
 
-/** How often a host says that it is still there. */
 const aliveMs = 10_000;
-/** How long the other one waits for that. */
+/** The receiver gives up if no frame arrives for this long. */
 const silenceMsMax = 60_000;
-/** How long an answer that nobody takes is kept. Whoever writes to a slow disk may pause. */
+/** The sender aborts a response that the receiver has not read for this long. A receiver with a slow disk may pause. */
 const untakenMsMax = 5 * 60_000;
-/** How large the value at the end may be. */
+/** Size limit for the payload of the final frame. */
 const endBytesMax = 1024 * 1024;
 
-/** Returns an answer as it is sent. `answer` is told to end where nobody takes it any more. */
+/** Encodes the generator's output as a stream of frames. The signal aborts if the receiver cancels or stops reading. */
 export function sendAnswer<End>(
   clock: Clock,
   answer: (signal: AbortSignal) => AsyncGenerator<Uint8Array, End>,
@@ -30,7 +29,7 @@ export function sendAnswer<End>(
     gone.abort(why);
     parts.return(undefined as never).catch(() => {});
   };
-  let wantedMs: number | undefined; // since when more is wanted than there is
+  let wantedMs: number | undefined; // set while the receiver is waiting for data
   let saidMs = clock.monotonicMs();
   const watch = async (controller: ReadableStreamDefaultController<Uint8Array>) => {
     for (;;) {
@@ -48,8 +47,8 @@ export function sendAnswer<End>(
   };
   return new ReadableStream<Uint8Array>({
     start(controller) {
-      controller.enqueue(encodePart("alive")); // so that the head of the answer leaves at once
-      watch(controller).catch(() => {}); // until it is over
+      controller.enqueue(encodePart("alive")); // flushes the HTTP headers immediately
+      watch(controller).catch(() => {}); // rejects when the response ends
     },
     async pull(controller) {
       wantedMs = clock.monotonicMs();
@@ -77,7 +76,10 @@ export function sendAnswer<End>(
   });
 }
 
-/** Yields the bytes of an answer, and returns its value. Fails with the other host's problem, or `COPY_INTERRUPTED`. */
+/**
+ * Decodes a framed response: yields the data and returns the result. Throws the sender's problem, or
+ * `COPY_INTERRUPTED`.
+ */
 export async function* receiveAnswer<End>(
   clock: Clock,
   stream: ReadableStream<Uint8Array>,
@@ -121,7 +123,7 @@ function interrupted(why: string): never {
   }));
 }
 
-/** Takes an answer apart, and notices where nothing comes any more. */
+/** Reads frames from a stream, and fails if the stream stalls. */
 class PartReader {
   readonly #clock: Clock;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
@@ -133,7 +135,7 @@ class PartReader {
   constructor(clock: Clock, stream: ReadableStream<Uint8Array>) {
     this.#clock = clock;
     this.#reader = stream.getReader();
-    this.#watch().catch(() => {}); // until it is closed
+    this.#watch().catch(() => {}); // rejects when the reader is closed
   }
 
   async head(): Promise<{ readonly kind: number; readonly length: number }> {
@@ -145,7 +147,7 @@ class PartReader {
     return new TextDecoder().decode(await this.#take(length));
   }
 
-  /** Yields the next `length` bytes as they come. */
+  /** Yields the next `length` bytes as they arrive. */
   async *pass(length: number): AsyncGenerator<Uint8Array> {
     for (let left = length; left > 0;) {
       if (this.#chunk.length === 0) await this.#read();

@@ -18,7 +18,7 @@ function codeOf(error: unknown): string | undefined {
   return error instanceof ProblemError ? error.problem.code : undefined;
 }
 
-/** Gives a stream on in chunks of other sizes, and none after so many. */
+/** Re-chunks a stream into chunks of `bytes` bytes, and truncates it after `chunks` chunks. */
 function cut(stream: ReadableStream<Uint8Array>, bytes: number, chunks = Infinity) {
   return stream.pipeThrough(
     new TransformStream<Uint8Array, Uint8Array>({
@@ -32,12 +32,12 @@ function cut(stream: ReadableStream<Uint8Array>, bytes: number, chunks = Infinit
   );
 }
 
-Deno.test("receiveAnswer() yields what was sent, and the value at its end", async () => {
+Deno.test("receiveResponse() yields the sent data and returns the result value", async () => {
   const clock = new VirtualClock();
   for (const size of [1, 3, 7, 1_000]) {
     const stream = sendAnswer(clock, async function* () {
       yield encode("one");
-      await clock.sleep(50_000); // a slow disk: signs of life come meanwhile
+      await clock.sleep(50_000); // simulates a slow disk, during which keepalive frames are sent
       yield encode("two");
       return { complaints: ["none"] };
     });
@@ -46,7 +46,7 @@ Deno.test("receiveAnswer() yields what was sent, and the value at its end", asyn
   }
 });
 
-Deno.test("receiveAnswer() fails with the problem that the other host has", async () => {
+Deno.test("receiveResponse() throws the problem that occurred on the sending host", async () => {
   const clock = new VirtualClock();
   // deno-lint-ignore require-yield -- it fails before
   const stream = sendAnswer(clock, async function* () {
@@ -57,7 +57,7 @@ Deno.test("receiveAnswer() fails with the problem that the other host has", asyn
   await assert.rejects(clock.run(answer), (error) => codeOf(error) === "COPY_TOOLS");
 });
 
-Deno.test("receiveAnswer() notices an answer that ends in the middle, wherever that is", async () => {
+Deno.test("receiveResponse() throws COPY_INTERRUPTED for a response that is truncated at any offset", async () => {
   const clock = new VirtualClock();
   for (let chunks = 0; chunks < 20; chunks++) {
     const stream = sendAnswer(clock, async function* () {
@@ -69,7 +69,7 @@ Deno.test("receiveAnswer() notices an answer that ends in the middle, wherever t
   }
 });
 
-Deno.test("receiveAnswer() does not wait for a host that says nothing any more", async () => {
+Deno.test("receiveResponse() times out if the sending host stops sending", async () => {
   const clock = new VirtualClock();
   let isCancelled = false;
   const silent = new ReadableStream<Uint8Array>({ cancel: () => void (isCancelled = true) });
@@ -78,7 +78,7 @@ Deno.test("receiveAnswer() does not wait for a host that says nothing any more",
   assert.ok(isCancelled && clock.monotonicMs() < 90_000);
 });
 
-Deno.test("sendAnswer() ends its work where nobody takes it, or whoever did is gone", async () => {
+Deno.test("sendResponse() aborts its producer if the receiver cancels or stops reading", async () => {
   for (const isLeft of [true, false]) {
     const clock = new VirtualClock();
     let ended: unknown;

@@ -4,15 +4,16 @@ import { namesOfOneFile } from "./names_of_one_file.ts";
 import { nameSome, type RoundParts, takeLists, type TakenLists } from "./round.ts";
 import { Transfer } from "./transfer.ts";
 
-/** Up to so much in all, files are compared by their content without being asked. */
+/** File contents are verified by default if the directory is no larger than this. */
 const digestedBytesMax = 2_000_000_000;
 const digestedAtOnce = 8_192;
 const digestedBytesAtOnce = 256 * 1024 * 1024;
 const foundMax = 100;
 
 /**
- * Compares a copy with its source, where nobody writes to either: lists, and the content of all files where they are small enough
- * or `isThorough`. Fails with `COPY_DIFFERS`; what differs is removed then, so that the next round brings it anew.
+ * Verifies a copy against its source. Neither directory may be written to meanwhile. Always compares the listings, and
+ * also compares file contents if the directory is small or `isThorough` is set. On a mismatch, removes the differing
+ * files so that the next round copies them again, and throws `COPY_DIFFERS`.
  */
 export async function compareCopy(parts: RoundParts, isThorough: boolean): Promise<void> {
   const { notes, root, trees } = parts;
@@ -34,7 +35,7 @@ export async function compareCopy(parts: RoundParts, isThorough: boolean): Promi
   });
 }
 
-/** Returns names that do not look the same in both lists. */
+/** Returns the paths whose metadata differs between the source listing and the target listing. */
 async function unlikeNames(parts: RoundParts, lists: TakenLists): Promise<string[]> {
   const { notes, trees } = parts;
   const found: string[] = [];
@@ -54,7 +55,7 @@ async function unlikeNames(parts: RoundParts, lists: TakenLists): Promise<string
   return found;
 }
 
-/** Returns names of files with other contents, or of anything with other attributes. */
+/** Returns the paths whose content or extended attributes differ between the source and the target. */
 async function otherContents(
   parts: RoundParts,
   lists: TakenLists,

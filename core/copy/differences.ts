@@ -1,34 +1,34 @@
 import type { Entry } from "./entry.ts";
 import type { OwnerMap } from "./trees.ts";
 
-/** A list of entries, sorted by their lines; many at a time. */
+/** A directory listing, sorted by line and delivered in batches. */
 export type EntryList = AsyncIterable<readonly Entry[]>;
 
-/** What has to be known to tell what differs. */
+/** The three listings from which a diff is computed. */
 export interface Lists {
-  /** The source, as it was when all that differed had been copied; absent where nobody knows. */
+  /** The source at the last completed round. Absent if there is no reliable listing from that round. */
   readonly before?: EntryList;
-  /** The source, as it is now. */
+  /** The current listing of the source. */
   readonly now: EntryList;
-  /** The copy, as it is now. */
+  /** The current listing of the target. */
   readonly here: EntryList;
 }
 
 export interface Rules {
-  /** When what programs had changed was written to disk, before the list `before` was made. By the clock of the source. */
+  /** When the source was flushed to disk before the `previous` listing was taken, on the source's clock. */
   readonly syncedMs: number;
   readonly owners: OwnerMap;
-  /** Whether files of the copy can belong to whom they belong at the source. */
+  /** Whether this process can chown the copied files to their owners at the source. */
   readonly canGive: boolean;
 }
 
-/** What becomes of an entry. */
+/** The action that brings one directory entry up to date. */
 export type Fate =
   | "same"
-  /** The source does not have it: it is removed. */
+  /** The entry is not in the source, so it is removed from the target. */
   | "gone"
   | "sent"
-  /** It looks the same, and only its digest can tell. */
+  /** The metadata matches, so the digests must be compared. */
   | "compared";
 
 export interface Difference {
@@ -38,12 +38,15 @@ export interface Difference {
 }
 
 /**
- * How long before a sync a file must have changed to be taken for unchanged since. A program that writes by mmap(2) changes the
- * times of its file once, and not again until the page was written to disk.
+ * A file counts as unchanged only if its last change was at least this long before the flush. Writes through mmap(2)
+ * update the file's timestamps once, and not again until the page has been written to disk.
  */
 const restMs = 1_000;
 
-/** Yields what has to be done to make a copy like its source; entries with several names also where they are the same. */
+/**
+ * Yields the actions that make the target equal to the source. Hard-linked entries are yielded even if they are
+ * unchanged.
+ */
 export async function* differences(
   lists: Lists,
   rules: Rules,
@@ -61,12 +64,13 @@ export async function* differences(
     const known = a && before.entry?.name === a.name ? before.entry : undefined;
     const fate = fateOf(known, a, b, rules);
     if (fate !== "same" || isLinked(a!)) found.push({ fate, now: a, here: b });
-    // What is found keeps the text alive that it was cut from: it is handed on before that is much.
+    // Entries are string slices that keep their whole chunk in memory, so yield them in small batches.
     if (++looked % lookedMax === 0 && found.length > 0) {
       yield found;
       found = [];
     }
-    // Nearly always there is more at hand, and a promise costs more than what is done here.
+    // Try the synchronous step first: the next entry is nearly always buffered, and an await costs more than this loop
+    // body.
     if (a && !now.step()) await now.next();
     if (b && !here.step()) await here.next();
   }
@@ -88,17 +92,17 @@ function fateOf(
   return now.kind !== "f" || isRecent ? "sent" : "compared";
 }
 
-/** Sockets are made by whoever listens. */
+/** Sockets are not copied: the listening process creates them. */
 function isLeftOut({ kind }: Entry): boolean {
   return kind === "s";
 }
 
-/** Whether an entry is one of several names of a file. */
+/** Whether the entry is one of several hard links to a file. */
 export function isLinked({ kind, links }: Entry): boolean {
   return links > 1 && kind !== "d";
 }
 
-/** Whether a copy is like its source as far as lists can tell. Which names lead to one file is not looked at. */
+/** Whether a target entry has the same metadata as the source entry. Ignores which hard links share an inode. */
 export function looksLike(here: Entry, now: Entry, { owners, canGive }: Rules): boolean {
   return here.kind === now.kind && here.mode === now.mode &&
     isSameTime(here.modified, now.modified) && here.target === now.target &&
@@ -108,26 +112,26 @@ export function looksLike(here: Entry, now: Entry, { owners, canGive }: Rules): 
       (here.uid === mapped(now.uid, owners.users) && here.gid === mapped(now.gid, owners.groups)));
 }
 
-/** Returns the number that an owner has at the copy. */
+/** Translates a uid or gid of the source host to the corresponding id on the target host. */
 export function mapped(id: number, map: OwnerMap["users"]): number {
   return map.find(([from]) => from === id)?.[1] ?? id;
 }
 
-/** Some file systems keep fewer digits. */
+/** Compares timestamps, allowing for file systems that store fewer fractional digits. */
 function isSameTime(here: string, now: string): boolean {
   return here === now || now.startsWith(here.replace(/\.?0*$/, ""));
 }
 
-/** Orders entries as their lists are sorted; nothing comes last. */
+/** Compares entries in listing order. `undefined` sorts last. */
 function compare(a: Entry | undefined, b: Entry | undefined): number {
   if (a === undefined || b === undefined) return a === b ? 0 : a === undefined ? 1 : -1;
-  // Names that differ do so before their lines say anything else.
+  // `state` starts with the path, so comparing `state` orders the entries by path.
   return a.name === b.name ? 0 : a.state < b.state ? -1 : 1;
 }
 
 async function* none(): EntryList {}
 
-/** A place in a list. */
+/** A read position in a listing. */
 class Cursor {
   entry: Entry | undefined;
   readonly #chunks: AsyncIterator<readonly Entry[]>;
@@ -138,7 +142,7 @@ class Cursor {
     this.#chunks = list[Symbol.asyncIterator]();
   }
 
-  /** Goes on to the next entry, if it is at hand. */
+  /** Advances to the next entry if it is buffered. Returns `false` if the buffer is exhausted. */
   step(): boolean {
     this.entry = this.#chunk[++this.#at];
     return this.entry !== undefined;

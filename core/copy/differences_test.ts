@@ -8,7 +8,7 @@ const rules: Rules = {
   canGive: true,
 };
 
-/** A file that had changed long before the last sync. */
+/** Returns a listing entry for a file that was last changed long before the last flush. */
 function entry(name: string, facts: Partial<Entry> = {}): Entry {
   return parseEntry(formatEntry({
     name,
@@ -27,7 +27,7 @@ function entry(name: string, facts: Partial<Entry> = {}): Entry {
   }));
 }
 
-/** Sorts entries as their lines are, and gives them on in chunks. */
+/** Sorts entries in listing order, and yields them in batches. */
 async function* listOf(entries: readonly Entry[], atOnce = 2): EntryList {
   const lines = entries.map(formatEntry).sort((a, b) => a < b ? -1 : 1);
   for (let at = 0; at < lines.length; at += atOnce) {
@@ -51,7 +51,7 @@ async function fatesOf(
   return found;
 }
 
-Deno.test("differences() finds what is new, changed and gone, whatever names there are", async () => {
+Deno.test("differences() finds new, changed and deleted entries, even with unusual file names", async () => {
   const names = [
     ".",
     "./a",
@@ -76,7 +76,7 @@ Deno.test("differences() finds what is new, changed and gone, whatever names the
   }
 });
 
-/** What becomes of one file, from what it was before, is now, and is here. */
+/** The expected action for a file, given its previous source, current source and target entries. */
 const cases: readonly (readonly [
   why: string,
   facts: { before?: Partial<Entry>; now?: Partial<Entry>; here?: Partial<Entry> },
@@ -120,7 +120,7 @@ const cases: readonly (readonly [
 ];
 
 for (const [why, { before, now, here }, fate] of cases) {
-  Deno.test(`differences() of a file: ${why}`, async () => {
+  Deno.test(`differences() chooses the action for a file: ${why}`, async () => {
     const lists = {
       before: [entry("./f", before)],
       now: [entry("./f", now)],
@@ -130,13 +130,13 @@ for (const [why, { before, now, here }, fate] of cases) {
   });
 }
 
-Deno.test("differences() compares what looks the same where nobody knows more", async () => {
+Deno.test("differences() compares the digests of files with equal metadata if there is no previous listing", async () => {
   const both = [entry("./d", { kind: "d" }), entry("./f")];
   const fates = await fatesOf({ now: both, here: both });
   assert.deepEqual(fates, { "./d": "sent", "./f": "compared" });
 });
 
-Deno.test("readLines() finds lines wherever a stream is cut", async () => {
+Deno.test("readLines() reassembles lines that are split across chunks", async () => {
   const line = formatEntry(entry("./\xc3\xa9\n", { kind: "l", target: "a//b c" }));
   const bytes = bytesOf(`${line}\0${line}\0`);
   for (let size = 1; size < 40; size += 7) {

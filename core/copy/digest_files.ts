@@ -3,10 +3,10 @@ import { bytesOf } from "./entry.ts";
 import { type TarEntry, TarReader } from "./read_tar.ts";
 import { type Chunks, type Digest, pieceBytes } from "./trees.ts";
 
-/** Labels that hosts give files by rules of their own. */
+/** Security labels that each host assigns by its own policy. Digests ignore them. */
 const ownLabels = /^SCHILY\.xattr\.security\.(selinux|ima|evm)$/;
 
-/** Yields the digests of the files of an archive, whose content is read and forgotten. Holes are the same as zeros. */
+/** Yields the digest of each file in a tar stream, without storing the content. Holes hash like zeros. */
 export async function* digestFiles(
   archive: Chunks,
   onRead: (bytes: number) => void = () => {},
@@ -26,7 +26,7 @@ export async function* digestFiles(
   }
 }
 
-/** Returns SHA-256 of each piece of a file, one after the other, in base64. */
+/** Returns the concatenated SHA-256 hashes of a file's pieces, in base64. */
 async function digestPieces(
   reader: TarReader,
   { sizeBytes, extents }: TarEntry,
@@ -68,7 +68,7 @@ class Pieces {
     }
   }
 
-  /** Takes what is between here and there for zeros. */
+  /** Hashes the hole between the current position and `offset` as zeros. */
   skipTo(offset: number): void {
     while (this.#at < offset) {
       const length = Math.min(this.#pieceEnd, offset) - this.#at;
@@ -107,7 +107,10 @@ function hashZeros(hash: Hash, length: number): Hash {
   return hash;
 }
 
-/** A list of access names users, who may have other numbers, or no name, at the other host: only what they may do counts. */
+/**
+ * Hashes extended attributes and ACLs. Only the permissions of an ACL count, because its users can have different ids
+ * or no names on the other host.
+ */
 function digestAttributes(records: ReadonlyMap<string, string>): string {
   const told = [...records].flatMap(([key, value]): string[] => {
     if (key.startsWith("SCHILY.acl.")) return [`${key}=${anonymous(value)}`];

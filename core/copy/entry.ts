@@ -2,39 +2,42 @@ import { Buffer } from "node:buffer";
 import type { Chunks } from "./trees.ts";
 
 /**
- * A file, directory, link, … of a directory that is copied. Its name begins with `.`, which is the directory itself, and has one
- * character for each byte, so that names in any encoding come through.
+ * An entry of a directory listing: a file, directory, link, etc. `name` is a path that starts with `.`, the listed
+ * directory. It has one character per byte (Latin-1), so that file names in any encoding are preserved.
  */
 export interface Entry {
   readonly name: string;
-  /** As find(1) says it: `f` is a file, `d` a directory, `l` a symbolic link, `s` a socket. */
+  /** The type letter of find(1): `f` is a file, `d` a directory, `l` a symbolic link, `s` a socket. */
   readonly kind: string;
   readonly inode: string;
-  /** How many names its inode has. */
+  /** The number of hard links to the inode. */
   readonly links: number;
   readonly sizeBytes: number;
-  /** Seconds since 1970, with a fraction. */
+  /** The mtime, in fractional seconds since 1970. */
   readonly modified: string;
-  /** When its inode changed last: nobody can set that. */
+  /** The ctime. Unlike the mtime, programs cannot set it. */
   readonly changed: string;
   readonly mode: string;
   readonly uid: number;
   readonly gid: number;
-  /** How much of a disk it takes. */
+  /** Allocated disk space. */
   readonly diskBytes: number;
-  /** What a symbolic link leads to. */
+  /** The target of a symbolic link. */
   readonly target: string;
-  /** All that shows whether it has changed: the line without what a disk may do by itself. */
+  /**
+   * The part of the line that is used for change detection. Omits the block count, which a file system may change on
+   * its own.
+   */
   readonly state: string;
 }
 
 /**
- * What find(1) is to print of each entry. No path has two slashes in a row, so that they end the name; and lines sorted by bytes
- * are sorted by name.
+ * The `-printf` format for find(1). A double slash ends the path, because no path contains one. Sorting the lines
+ * bytewise sorts them by path.
  */
 export const entryFormat = "%p//%y %i %n %s %T@ %C@ %m %U %G//%b %l\\0";
 
-/** Reads a line of a list. */
+/** Parses one line of a directory listing. */
 export function parseEntry(line: string): Entry {
   const nameEnd = line.indexOf("//");
   const stateEnd = line.indexOf("//", nameEnd + 2);
@@ -58,14 +61,14 @@ export function parseEntry(line: string): Entry {
   };
 }
 
-/** Returns the line of an entry, without its end. */
+/** Formats an entry as a listing line, without the terminator. */
 export function formatEntry(entry: Omit<Entry, "state">): string {
   const { name, kind, inode, links, sizeBytes, modified, changed, mode, uid, gid } = entry;
   const state = [kind, inode, links, sizeBytes, modified, changed, mode, uid, gid].join(" ");
   return `${name}//${state}//${Math.ceil(entry.diskBytes / 512)} ${entry.target}`;
 }
 
-/** Returns the names of the directories that a name is in, the outermost first. */
+/** Returns the ancestor directories of a path, outermost first. */
 export function parentsOf(name: string): string[] {
   const parents: string[] = [];
   for (let at = name.indexOf("/"); at > 0; at = name.indexOf("/", at + 1)) {
@@ -74,7 +77,7 @@ export function parentsOf(name: string): string[] {
   return parents;
 }
 
-/** Yields the lines of a stream as they come, many at a time. */
+/** Splits a byte stream into NUL-terminated lines, and yields them in batches. */
 export async function* readLines(bytes: Chunks): AsyncGenerator<readonly string[]> {
   let rest = "";
   for await (const chunk of bytes) {
@@ -84,17 +87,19 @@ export async function* readLines(bytes: Chunks): AsyncGenerator<readonly string[
   }
 }
 
-/** Returns bytes as text of one character each. */
+/** Decodes bytes as Latin-1: one character per byte. */
 export function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");
 }
 
-/** Returns the bytes of such a text. */
+/** Encodes a Latin-1 string as bytes. */
 export function bytesOf(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text, "latin1"));
 }
 
-/** Returns a name for people and command lines; nothing where its bytes are no UTF-8. */
+/**
+ * Decodes a Latin-1 file name as UTF-8, for messages and command lines. Returns `undefined` if it is not valid UTF-8.
+ */
 export function readableName(name: string): string | undefined {
   try {
     return new TextDecoder("utf-8", { fatal: true }).decode(bytesOf(name));

@@ -25,14 +25,14 @@ import {
   type Trees,
 } from "./trees.ts";
 
-/** A list of many files, or a sync of a slow disk, takes its time. */
+/** Timeout for commands that can take long, such as scanning many files or syncing a slow disk. */
 const longMs = 60 * 60 * 1_000;
 const shortMs = 30_000;
 
-/** What is kept beside names, content, owner, mode and times, when packing and when unpacking. */
+/** The tar options that preserve ACLs, extended attributes and numeric owners, for both packing and unpacking. */
 export const keepAll = ["--acls", "--xattrs", "--xattrs-include=*", "--numeric-owner"] as const;
 
-/** As much as a pipe holds: each part costs time, whatever its size. */
+/** Makes tar's records as large as a pipe buffer (64 KiB), because each chunk has a fixed overhead. */
 const blocking = "--blocking-factor=128";
 
 const createAll = [
@@ -50,11 +50,11 @@ export interface GnuTreesParts {
   readonly random: Random;
   readonly files: Files;
   readonly processes: Processes;
-  /** A directory for small files of a moment. */
+  /** A directory for small temporary files. */
   readonly temporary: string;
 }
 
-/** Copies by GNU tar, GNU find and the core utilities, which nearly every host has. */
+/** Implements `Trees` with GNU tar, GNU find and coreutils, which nearly every host has. */
 export class GnuTrees implements Trees {
   readonly #parts: GnuTreesParts;
   readonly #signal: AbortSignal;
@@ -161,7 +161,7 @@ export class GnuTrees implements Trees {
       zeros = last === next.value.length ? zeros + last : last;
       yield next.value;
     }
-    // Where it was cut between two files, tar has nothing to say.
+    // tar reports no error if an archive is truncated between two files, so check for the end marker.
     return zeros < archiveEndBytes ? ["The archive is incomplete: its end is missing"] : next.value;
   }
 
@@ -173,7 +173,7 @@ export class GnuTrees implements Trees {
       "--file=-",
       ...keepAll,
       "--same-permissions",
-      // Names may come in any order, and a directory has its time only when nothing is put into it any more.
+      // Entries can arrive in any order, so set a directory's mtime only after all of its entries are extracted.
       "--delay-directory-restore",
     ];
     const ended = await this.#toEnd(argv, path, archive);
@@ -203,7 +203,7 @@ export class GnuTrees implements Trees {
   }
 
   async renewDirectory(path: string, name: string): Promise<void> {
-    // Where this is cut short, the next round finds a directory that the source does not have.
+    // If this is interrupted, the next round removes the temporary directory, because the source does not have it.
     const fresh = "./.khutulun-renewed";
     const children = ["find", "{}", "-mindepth", "1", "-maxdepth", "1", "-print0"];
     const forName = ["xargs", "--null", "--replace={}"];
@@ -253,7 +253,7 @@ export class GnuTrees implements Trees {
     const commands = [
       ["truncate", "--no-create", `--size=${sizeBytes}`, "--", file],
       ...(owner ? [["chown", "--no-dereference", owner.join(":"), "--", file]] : []),
-      // A change of its owner takes away what its mode has beyond the usual.
+      // chown clears the setuid and setgid bits, so chmod must follow it.
       ["chmod", mode, "--", file],
       ["touch", "--no-create", `--date=@${modified}`, "--", file],
     ];
@@ -267,7 +267,7 @@ export class GnuTrees implements Trees {
     const argv = ["du", "--summarize", "--block-size=1", "."];
     const result = await this.#run(argv, path, longMs);
     const size = parseInt(result.stdout);
-    // What vanishes meanwhile is no reason to know nothing.
+    // Ignore the exit code: du fails if files vanish during the scan, but still prints a total.
     return Number.isNaN(size) ? refuse(`measure "${path}"`, endOf(result)) : size;
   }
 
@@ -276,7 +276,7 @@ export class GnuTrees implements Trees {
     const result = await this.#run(argv, path);
     const [bytes, files, filesMax] = result.stdout.trim().split("\n").at(-1)!.trim().split(/\s+/);
     if (result.exit !== 0) refuse(`measure the disk of "${path}"`, endOf(result));
-    // Some file systems make room for names as they need it, and say 0.
+    // File systems that allocate inodes dynamically report a total of 0.
     return { bytes: Number(bytes), files: Number(filesMax) > 0 ? Number(files) : Infinity };
   }
 
@@ -295,7 +295,7 @@ export class GnuTrees implements Trees {
     return result;
   }
 
-  /** Writes what tar is to make of owners' numbers; it takes that from files alone. */
+  /** Writes the uid and gid mappings to temporary files, because tar reads them only from files. */
   async #writeMaps({ users, groups }: OwnerMap) {
     const { files, random, temporary } = this.#parts;
     const maps = [
@@ -315,17 +315,16 @@ export class GnuTrees implements Trees {
   }
 }
 
-/** An archive ends with two empty blocks, at least. */
+/** A tar archive ends with at least two zero blocks. */
 const archiveEndBytes = 1_024;
 
-/** Returns how many zeros bytes end with, as far as that matters. */
 function trailingZeros(bytes: Uint8Array): number {
   let count = 0;
   while (count < bytes.length && bytes[bytes.length - 1 - count] === 0) count++;
   return count;
 }
 
-/** What compressed files begin with, and what unpacks them. */
+/** The magic number and the decompression command of each supported format. */
 const packers = [
   { magic: "1f8b", tool: "gzip" },
   { magic: "28b52ffd", tool: "zstd" },
@@ -335,7 +334,10 @@ const packers = [
 
 const blocks = [`bs=${pieceBytes}`, "status=none"] as const;
 
-/** A command line is text, and so is what a piece is taken of: see `readableName`. */
+/**
+ * Converts a file name to a command argument. Only files with valid UTF-8 names are copied in pieces: see
+ * `readableName`.
+ */
 function textName(name: string): string {
   return readableName(name)!;
 }

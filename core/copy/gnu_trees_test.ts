@@ -4,7 +4,7 @@ import type { CommandResult, Processes } from "../ports/mod.ts";
 import { FakeMachine, FakeProcesses, MemoryFiles, SeededRandom, VirtualClock } from "../sim/mod.ts";
 import { GnuTrees } from "./mod.ts";
 
-/** A host whose commands say this of themselves. */
+/** Returns `GnuTrees` on a fake host whose commands return the given results. */
 function hostWith(versions: Readonly<Record<string, Partial<CommandResult>>>): GnuTrees {
   const machine = new FakeMachine({ clock: new VirtualClock() });
   const commands = Object.fromEntries(
@@ -20,7 +20,7 @@ const tar = { stdout: "tar (GNU tar) 1.34\nCopyright …\n" };
 const find = { stdout: "find (GNU findutils) 4.9.0\n" };
 const busybox = { stderr: "BusyBox v1.36.1 (2024-01-01) multi-call binary.\n", exit: 1 };
 
-Deno.test("GnuTrees.check() refuses a host without GNU tar, and says what to install", async () => {
+Deno.test("GnuTrees.check() rejects a host without GNU tar or find, and names the packages to install", async () => {
   const root = { stdout: "0\n" };
   assert.deepEqual(await hostWith({ tar, find, id: root }).check(), { canGive: true });
   const person = { stdout: "1000\n" };
@@ -42,7 +42,7 @@ Deno.test("GnuTrees.check() refuses a host without GNU tar, and says what to ins
   }
 });
 
-Deno.test("GnuTrees fails where a disk cannot be read, though the archive seems whole", async () => {
+Deno.test("GnuTrees fails on a disk read error, even if tar produces a complete archive", async () => {
   const vanished = "tar: ./a: Cannot stat: No such file or directory\n";
   const unread = "tar: ./b: Read error at byte 0, while reading 512 bytes: Input/output error\n";
   const read = async (stderr: string) => {

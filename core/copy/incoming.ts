@@ -22,32 +22,36 @@ import type { Chunks, Complaints, Numbers, Trees } from "./trees.ts";
 import { WithEnd } from "./with_end.ts";
 
 export interface IncomingParts extends CopyParts {
-  /** Asks the host of the source; see `CopySource.answer`. */
+  /** Sends a request to the source host; see `CopySource.answer`. */
   readonly ask: (request: CopyRequest, signal: AbortSignal) => Promise<ReadableStream<Uint8Array>>;
 }
 
 export interface RoundOptions extends FlowOptions {
-  /** Whether nobody writes to the source any more: then all has to go well. */
+  /** Set for the final round, when the source is no longer written to. Any warning then fails the round. */
   readonly isLast?: boolean;
 }
 
 export interface CompareOptions extends Pick<FlowOptions, "onProgress"> {
-  /** Whether the content is compared however large it is. */
+  /** Compare file contents regardless of the directory's size. */
   readonly isThorough?: boolean;
 }
 
 export interface RoundReport {
   readonly durationMs: number;
-  /** What came over the network. */
+  /** Bytes received over the network. */
   readonly receivedBytes: number;
-  /** What could not be read or written, as is usual where a program goes on writing. */
+  /**
+   * Warnings about files that could not be read or written. These are expected while a program writes to the source.
+   */
   readonly complaints: Complaints;
 }
 
 /**
- * The receiving side: makes a copy beside its place, or in it where that is a mount point, round by round, and puts it there in
- * the end. All that it has to remember is in its notes, so that it may be killed anywhere: make another one with the same target,
- * and go on.
+ * The receiving side of a directory copy. Builds the copy in rounds, in a staging directory next to the destination,
+ * and finally renames it into place. If the destination is a mount point, the copy is built directly in it.
+ *
+ * All state is persisted, so the process may be killed at any time. To resume, create a new instance with the same
+ * target.
  */
 export class IncomingCopy {
   readonly #parts: IncomingParts;
@@ -60,21 +64,24 @@ export class IncomingCopy {
     this.#notes = new NoteBook(parts.files, target.notes);
   }
 
-  /** Fails where the copy cannot be made: commands, owners or room are missing, or there are files in its place. Changes nothing. */
+  /**
+   * Preflight check that changes nothing. Throws if commands, owners or disk space are missing, or if the destination
+   * is not empty.
+   */
   async check(signal: AbortSignal): Promise<void> {
     const { files } = this.#parts;
     await this.#during(signal, {}, async (parts) => {
       if (await this.#notes.read()) return;
       const root = await chooseRoot(this.#parts, this.#target);
       const size = new WithEnd<number>(parts.ask({ ask: "size" }));
-      for await (const _ of size); // the answer is its end
+      for await (const _ of size); // the response has a result but no data
       await checkRoom({ trees: parts.trees, root: await nearestAbove(files, root) }, size.end!, 0);
     });
   }
 
   /**
-   * Begins with a directory that once was the same, as a copy that was set aside: only what differs is sent. It is the copy from
-   * now on.
+   * Seeds the copy with an outdated version of the directory, such as one that was set aside, so that only the
+   * differences are sent. The directory is moved to the staging location.
    */
   async rejoinWithKeys(directory: string): Promise<void> {
     const { files } = this.#parts;
@@ -86,9 +93,7 @@ export class IncomingCopy {
     }
   }
 
-  /**
-   * Copies what differs. The first round takes as long as the data is large, each further one as long as there are changes.
-   */
+  /** Runs one round: copies the differences. The first round transfers all data, and later rounds only the changes. */
   async round(signal: AbortSignal, options: RoundOptions = {}): Promise<RoundReport> {
     const { clock } = this.#parts;
     const startMs = clock.monotonicMs();
@@ -110,8 +115,9 @@ export class IncomingCopy {
   }
 
   /**
-   * Compares the copy with its source, once nobody writes to either: what there is, and the content where it is 2 GB or less in
-   * all, or is asked for. `COPY_DIFFERS` where it is not the same; another round mends that.
+   * Verifies the copy against its source, after writes to both have stopped. Compares the listings, and also the file
+   * contents if they total at most 2 GB or `isThorough` is set. Throws `COPY_DIFFERS` on a mismatch, which another
+   * round repairs.
    */
   async compare(signal: AbortSignal, options: CompareOptions = {}): Promise<void> {
     await this.#during(signal, options, async (parts) => {
@@ -120,7 +126,7 @@ export class IncomingCopy {
     });
   }
 
-  /** Writes the copy to disk and puts it in its place. Doing it twice is harmless. */
+  /** Flushes the copy to disk and renames it to the destination. Idempotent. */
   async place(): Promise<void> {
     const { files, openTrees } = this.#parts;
     const { path } = this.#target;
@@ -134,7 +140,7 @@ export class IncomingCopy {
     });
   }
 
-  /** Takes the copy out of its place again, so that further rounds can be made. Nothing happens where it is not there. */
+  /** Undoes `place()`, so that more rounds can run. Does nothing if the copy is not at the destination. */
   async takeBack(): Promise<void> {
     const { files } = this.#parts;
     const { path } = this.#target;
@@ -147,12 +153,12 @@ export class IncomingCopy {
     await this.#notes.write(others);
   }
 
-  /** Removes the copy where it is not in its place, and all notes of it. */
+  /** Deletes the staged copy and its persisted state. A copy that is already at the destination is kept. */
   async discard(): Promise<void> {
     const { files, openTrees } = this.#parts;
     const notes = await this.#read();
     const root = notes?.root ?? "";
-    // In a mount point, the copy does not move when it is in its place.
+    // If the destination is a mount point, the staging directory is the destination itself.
     const isPlaced = notes?.placed !== undefined && root === this.#target.path;
     if (notes && !isPlaced && await files.stat(root)) {
       const trees = openTrees(new AbortController().signal);
@@ -168,7 +174,7 @@ export class IncomingCopy {
     await this.#notes.remove();
   }
 
-  /** Returns where the copy is in its place, on a disk that is not mounted. */
+  /** Returns the location of a placed copy whose disk is not mounted, or `undefined` in any other case. */
   async unmounted(): Promise<{ path: string; mount: string; inode: number } | undefined> {
     const notes = await this.#notes.read();
     if (notes?.mount === undefined || notes.placed === undefined) return undefined;
@@ -176,7 +182,7 @@ export class IncomingCopy {
     return { path: this.#target.path, mount: notes.mount, inode: notes.placed };
   }
 
-  /** Forgets the copy, which stays where it is: it is finished. */
+  /** Deletes the persisted state of a finished copy, and keeps the copied files. */
   async forget(): Promise<void> {
     await this.#notes.remove();
   }
@@ -192,7 +198,7 @@ export class IncomingCopy {
     return { root, ...(at !== undefined && { mount: at }) };
   }
 
-  /** Does work, and leaves nothing of the copy where the disk is full. */
+  /** Runs `work`. If the disk is full, discards the partial copy unless it was seeded from an existing directory. */
   async #orNothing<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
@@ -204,7 +210,7 @@ export class IncomingCopy {
     }
   }
 
-  /** Does work that ends, with all that it runs, when it fails or the signal is given. */
+  /** Runs `work`, and stops all commands and requests that it started when it ends, fails or is aborted. */
   async #during<T>(
     signal: AbortSignal,
     options: FlowOptions,
@@ -251,7 +257,7 @@ export class IncomingCopy {
     });
   }
 
-  /** Returns the notes, and makes the directory of the copy where there is none yet. */
+  /** Loads or creates the copy's state, and creates the staging directory if it is missing. */
   async #begin(): Promise<CopyNotes> {
     const { files } = this.#parts;
     const before = await this.#read();
@@ -267,23 +273,23 @@ export class IncomingCopy {
     return notes;
   }
 
-  /** Two lists take turns: the one that is known stays until the next is whole. */
+  /** Alternates between two listing files, so that the previous listing is kept until the next is complete. */
   #nextList({ known }: CopyNotes): string {
     const [one, other] = ["list-1", "list-2"].map((each) => `${this.#target.notes}/${each}`);
     return known?.file === one ? other : one;
   }
 }
 
-/** What tells that a disk cannot take the copy. */
+/** Problem codes that mean the target disk has no space for the copy. */
 const fullCodes: ReadonlySet<string> = new Set(["COPY_DISK_FULL", "COPY_NO_ROOM"]);
 
-/** Notes are files like others: a full disk is the same problem for them. */
+/** Converts a full-disk error from writing the state files to `COPY_DISK_FULL`. */
 function ofNotes(error: unknown): unknown {
   const isFull = error instanceof FileError && /^(ENOSPC|EDQUOT)$/.test(error.code);
   return isFull ? new ProblemError(diskFull(parentOf(error.path), error.message)) : error;
 }
 
-/** Returns the names of what is directly in a directory. */
+/** Yields the paths of a listing that are direct children of the listed directory. */
 async function* topNames(list: Chunks): AsyncGenerator<readonly string[]> {
   for await (const lines of readLines(list)) {
     yield lines.map((each) => parseEntry(each).name).filter((each) => /^\.\/[^/]+$/.test(each));

@@ -1,4 +1,4 @@
-/** Copies between simulated hosts, which die or have a full disk at each step. */
+/** Tests copies between simulated hosts, with a crash or a full disk injected at each step. */
 import assert from "node:assert/strict";
 import { ProblemError } from "../base/mod.ts";
 import {
@@ -14,13 +14,13 @@ import { type CopyRequest, CopySource, type CopyTarget, IncomingCopy } from "./m
 const signal = new AbortController().signal;
 const target: CopyTarget = { id: "7f3c", path: "/srv/db", notes: "/own/copies/7f3c" };
 
-/** Two hosts: one has a directory, and the other one copies it, life after life. */
+/** Two simulated hosts: a source with a directory, and a target that copies it and can be restarted. */
 class Scene {
   readonly clock = new VirtualClock();
   readonly source = new MemoryDisk(() => this.clock.nowMs());
   readonly copy = new MemoryDisk(() => this.clock.nowMs());
   readonly asked: CopyRequest["ask"][] = [];
-  /** Where the file system is mounted that the copy is on. */
+  /** The mount point of the file system that holds the copy. */
   mountedAt = "/srv";
 
   constructor() {
@@ -40,7 +40,7 @@ class Scene {
     this.source.writeNew(`/data/${name}`, new TextEncoder().encode(text), 0o640);
   }
 
-  /** What a program does to its files between two rounds. */
+  /** Simulates a program that modifies the source between two rounds. */
   goOn(): void {
     this.source.remove("/data/journal/1");
     this.write("journal/3", "newest");
@@ -79,7 +79,7 @@ function partsOf(disk: MemoryDisk, clock: VirtualClock, faults: Faults) {
   };
 }
 
-/** Texts, and what else a copy has to keep. */
+/** Returns the content and metadata of all files, for comparing a copy with its source. */
 function withFacts(disk: MemoryDisk, path: string): unknown {
   return Object.entries(disk.texts(path)).map(([at, text]) => {
     const { kind, mode, modifiedMs, links } = disk.stat(at)!;
@@ -87,19 +87,19 @@ function withFacts(disk: MemoryDisk, path: string): unknown {
   });
 }
 
-/** All that a move does with a copy, from wherever an earlier one was cut short. */
+/** Runs all copy steps of a move, resuming an earlier attempt if one was interrupted. */
 async function move({ clock }: Scene, copy: IncomingCopy): Promise<void> {
   await copy.check(signal);
   await copy.takeBack();
   await copy.round(signal);
-  await clock.sleep(10_000); // what was copied has rested, and is not sent again
+  await clock.sleep(10_000); // lets the copied files age, so that they are not sent again
   await copy.round(signal, { isLast: true });
   await copy.compare(signal);
   await copy.place();
   await copy.forget();
 }
 
-Deno.test("IncomingCopy makes a copy that is the same, and puts it in its place", async () => {
+Deno.test("IncomingCopy creates an identical copy and renames it to the destination", async () => {
   const scene = new Scene();
   await scene.clock.run(move(scene, scene.live()));
   const [source, copy] = scene.texts();
@@ -109,14 +109,17 @@ Deno.test("IncomingCopy makes a copy that is the same, and puts it in its place"
 });
 
 for (const moment of ["before", "torn", "after", "power"] as const) {
-  Deno.test(`IncomingCopy goes on where it was ended: ${moment} each effect`, async () => {
+  Deno.test(`IncomingCopy resumes after a crash at any file operation (crash mode: ${moment})`, async () => {
     let effect = 1;
     while (await surviveCut(effect, moment)) effect++;
     assert.ok(effect > 40, `only ${effect} effects`);
   });
 }
 
-/** Ends the copying host at an effect, and lets the next life finish. Returns false where there is no such effect. */
+/**
+ * Crashes the target host at the given operation, then restarts it to finish the copy. Returns `false` if the copy has
+ * fewer operations.
+ */
 async function surviveCut(effect: number, moment: StopMoment | "power"): Promise<boolean> {
   const scene = new Scene();
   const { clock, copy } = scene;
@@ -138,7 +141,7 @@ async function surviveCut(effect: number, moment: StopMoment | "power"): Promise
   return true;
 }
 
-Deno.test("IncomingCopy makes no other copy while its disk is not mounted, and goes on when it is back", async () => {
+Deno.test("IncomingCopy starts no second copy while its disk is unmounted, and resumes after the disk is mounted again", async () => {
   const scene = new Scene();
   const { clock, copy } = scene;
   const copying = scene.live();
@@ -173,7 +176,7 @@ Deno.test("IncomingCopy makes no other copy while its disk is not mounted, and g
   assert.deepEqual(copied, source);
 });
 
-Deno.test("IncomingCopy leaves nothing where the disk is full, whenever that is", async () => {
+Deno.test("IncomingCopy removes the partial copy if the disk fills up at any step", async () => {
   for (let skip = 0;; skip++) {
     const scene = new Scene();
     const faults = new Faults({ clock: scene.clock });

@@ -1,10 +1,10 @@
 /**
- * Copies a directory from one host to another, whole or not at all: while a program goes on writing to it, and then once more
- * while nobody does.
+ * Copies a directory from one host to another, atomically. Rounds of incremental copying run while a program still
+ * writes to the directory, and a final round runs after the program has stopped.
  *
- * `CopySource` answers on the host that has it, `IncomingCopy` asks on the one that gets it. Neither knows what is in the
- * directory, or why it is copied. Lists are compared in streams (`differences.ts`), so that ten million files need no more memory
- * than ten; what differs comes as archives of GNU tar, or piece by piece where a file is large.
+ * `CopySource` serves requests on the source host, and `IncomingCopy` sends them from the target host. Neither depends
+ * on the directory's content or purpose. Listings are compared as streams (`differences.ts`), so memory use does not
+ * grow with the number of files. Changed files are sent as GNU tar archives, and large files piece by piece.
  *
  *     const copy = new IncomingCopy(parts, { id: "7f3c", path: "/srv/db", notes: "/var/lib/khutulun/copies/7f3c" });
  *     await copy.check(signal);

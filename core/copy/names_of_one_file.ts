@@ -3,17 +3,17 @@ import { bytesOf, readLines } from "./entry.ts";
 import { contentBytes } from "./transfer.ts";
 import type { Chunks, Trees } from "./trees.ts";
 
-/** A file with several names. */
+/** All hard links to one file. */
 export interface LinkedFile {
   readonly names: readonly string[];
   readonly bytes: number;
-  /** Whether all of them are here, the same, and lead to one file that has no other. */
+  /** Whether all the links exist unchanged in the target and share one inode that has no other links. */
   readonly isSame: boolean;
 }
 
 /**
- * Yields the files that have several names. Names of one file are anywhere in a list, and may be too many for the memory: they are
- * sorted by their inode, in `file`.
+ * Groups hard links by inode. The links of a file are scattered over the listing and may not fit in memory, so they are
+ * sorted on disk, in `file`.
  */
 export async function* namesOfOneFile(
   trees: Trees,

@@ -1,16 +1,16 @@
 import { FileError, type Files } from "../ports/mod.ts";
 
-/** What is kept of a copy between two rounds, and two lives of an agent. */
+/** The state of a copy that is persisted between rounds and across agent restarts. */
 export interface CopyNotes {
-  /** Where the copy is made. */
+  /** The staging directory in which the copy is built. */
   readonly root: string;
-  /** Where the file system is mounted that it is on. */
+  /** The mount point of the file system that contains `root`. */
   readonly mount?: string;
-  /** The list of the source after which all that differed was brought. */
+  /** The source listing of the last completed round. */
   readonly known?: KnownList;
-  /** Set where it began as a directory that was there before. */
+  /** Set if the copy was seeded from an existing directory. */
   readonly isTakenUp?: true;
-  /** The inode of the copy, once it may have taken its place. */
+  /** The inode of the staging directory, recorded before it is renamed to the destination. */
   readonly placed?: number;
 }
 
@@ -20,7 +20,7 @@ export interface KnownList {
   readonly clockMs: number;
 }
 
-/** The notes of one copy, in a directory of its own that may hold long lists too. */
+/** Stores the state of one copy in a dedicated directory, which also holds the listing files. */
 export class NoteBook {
   readonly directory: string;
   readonly #files: Files;
@@ -33,7 +33,7 @@ export class NoteBook {
   async read(): Promise<CopyNotes | undefined> {
     try {
       const { known, ...notes } = JSON.parse(await this.#files.readText(this.#path)) as CopyNotes;
-      // Lists go first where the notes are removed, and that may be cut short.
+      // `remove()` deletes the listings first and can be interrupted, so the listing may be missing.
       const isKnown = known !== undefined && await this.#files.stat(known.file) !== undefined;
       return isKnown ? { ...notes, known } : notes;
     } catch (error) {
@@ -46,13 +46,13 @@ export class NoteBook {
     const files = this.#files;
     const next = `${this.#path}.next`;
     await files.makeDirectory(this.directory, { parents: true, mode: 0o700 });
-    if (await files.stat(next)) await files.remove(next); // of somebody who was cut short here
+    if (await files.stat(next)) await files.remove(next); // left by an interrupted write
     await files.writeNew(next, JSON.stringify(notes), { mode: 0o600 });
     await files.rename(next, this.#path);
     await files.syncDirectory(this.directory);
   }
 
-  /** Removes the notes, the record last: as long as it is there, the copy is known to be ours. */
+  /** Deletes the state directory. The record is deleted last, because it proves that Khutulun owns the staged copy. */
   async remove(): Promise<void> {
     const files = this.#files;
     if (await files.stat(this.directory) === undefined) return;

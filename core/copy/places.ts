@@ -3,20 +3,26 @@ import { FileError, type Files } from "../ports/mod.ts";
 import type { CopyNotes } from "./notes.ts";
 import type { CopyParts } from "./source.ts";
 
-/** What is copied to where. */
+/** The destination of a copy. */
 export interface CopyTarget {
-  /** Tells this copy from others of the same place. */
+  /** Distinguishes this copy from other copies to the same path. */
   readonly id: string;
-  /** Where it is to be in the end. */
+  /** The final path of the directory. */
   readonly path: string;
-  /** A directory for notes and lists, which is the copy's own. */
+  /** A dedicated directory for the copy's state and listings. */
   readonly notes: string;
-  /** Owners that have the same name on both hosts, and perhaps another number. All others keep their numbers. */
+  /**
+   * Users and groups that are mapped by name, because their ids can differ between the hosts. Other owners keep their
+   * ids.
+   */
   readonly users?: readonly string[];
   readonly groups?: readonly string[];
 }
 
-/** Returns where a copy is to be made; fails where somebody else has files there, or in its place. */
+/**
+ * Returns the staging directory for a new copy. Throws if the staging directory or the destination already contains
+ * files.
+ */
 export async function chooseRoot(parts: CopyParts, target: CopyTarget): Promise<string> {
   const { files } = parts;
   const { path } = target;
@@ -34,15 +40,18 @@ export async function chooseRoot(parts: CopyParts, target: CopyTarget): Promise<
   return root;
 }
 
-/** Returns where a copy is made: in its place where that is a mount point, which cannot be renamed, and else beside it. */
+/**
+ * Returns the staging directory: a sibling of the destination, or the destination itself if it is a mount point, which
+ * cannot be renamed.
+ */
 export async function rootOf({ mountsAt }: CopyParts, { id, path }: CopyTarget): Promise<string> {
   const { isMount } = await mountsAt(path);
   return isMount ? path : `${path}.incoming-${id}`;
 }
 
 /**
- * Fails while the file system that a copy was begun on is not mounted: another copy would be made below it, and be out of sight
- * once it is mounted again.
+ * Throws if the file system on which the copy was started is not mounted. Otherwise a second copy would be written
+ * below the mount point, and be hidden when the file system is mounted again.
  */
 export async function checkMounted(parts: CopyParts, notes: CopyNotes): Promise<void> {
   if (await isMounted(parts, notes)) return;
@@ -53,17 +62,17 @@ export async function checkMounted(parts: CopyParts, notes: CopyNotes): Promise<
   });
 }
 
-/** Whether the file system is mounted that a copy was begun on. */
+/** Whether the file system on which the copy was started is mounted. */
 export async function isMounted(
   { mountsAt }: CopyParts,
   { root, mount }: CopyNotes,
 ): Promise<boolean> {
   const { at } = await mountsAt(root);
-  // Both are above the copy: the shorter one is what its file system is mounted on.
+  // Both paths are ancestors of `root`. If the current mount point is shorter, the recorded file system is unmounted.
   return mount === undefined || at === undefined || at.length >= mount.length;
 }
 
-/** Renames a directory, for good. */
+/** Renames a directory durably, by syncing the parent directories. */
 export async function moveDirectory(files: Files, from: string, to: string): Promise<void> {
   try {
     await files.rename(from, to);
@@ -78,7 +87,7 @@ export async function moveDirectory(files: Files, from: string, to: string): Pro
   if (parentOf(from) !== parentOf(to)) await files.syncDirectory(parentOf(from));
 }
 
-/** Returns a path, or the nearest directory above it that is there. */
+/** Returns the path if it exists, or else its nearest existing ancestor. */
 export async function nearestAbove(files: Files, path: string): Promise<string> {
   let at = path;
   while (at !== "/" && await files.stat(at) === undefined) at = parentOf(at);

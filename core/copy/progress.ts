@@ -1,20 +1,20 @@
 import type { Clock } from "../ports/mod.ts";
 import type { Chunks } from "./trees.ts";
 
-/** How far one round of a copy is. */
+/** The progress of one copy round. */
 export interface CopyProgress {
-  /** Entries that differ, and how many of them are as they should be by now. */
+  /** The number of entries that differ. `entriesDone` counts those that are up to date. */
   readonly entries: number;
   readonly entriesDone: number;
   readonly bytes: number;
-  /** Sent, or found to be the same. */
+  /** Bytes that were transferred or found to be unchanged. */
   readonly bytesDone: number;
-  /** What came over the network, over the last seconds. */
+  /** The network rate, averaged over the last few seconds. */
   readonly bytesPerSecond: number;
 }
 
 export interface FlowOptions {
-  /** How much may come over the network in a second. */
+  /** Bandwidth limit for the transfer. */
   readonly bytesPerSecondMax?: number;
   /** Called a few times a second at most. */
   readonly onProgress?: (progress: CopyProgress) => void;
@@ -22,22 +22,22 @@ export interface FlowOptions {
 
 const tellMs = 500;
 const windowMs = 5_000;
-/** Shorter waits are put together: a timer costs more than a piece of a stream. */
+/** Shorter throttling delays are accumulated, because a timer costs more than processing a chunk. */
 const waitMsMin = 20;
 
-/** Counts what a round has done, tells of it, and keeps to the rate. */
+/** Tracks and reports the progress of a round, and enforces the bandwidth limit. */
 export class Flow {
   receivedBytes = 0;
   readonly #clock: Clock;
   readonly #options: FlowOptions;
   readonly #total = { entries: 0, bytes: 0 };
   readonly #done = { entries: 0, bytes: 0 };
-  /** What has come of that which is not done yet. */
+  /** Bytes processed for entries that are not finished yet. */
   #underwayBytes = 0;
   #toldMs = -Infinity;
-  /** Where the rate is counted from, and where from next. */
+  /** The starts of the current and the next window over which the rate is averaged. */
   #window: readonly [Mark, Mark];
-  /** When all that has come would have come at the highest rate. */
+  /** The time at which the bytes received so far would have arrived at the maximum rate. */
   #dueMs = 0;
 
   constructor(clock: Clock, options: FlowOptions) {
@@ -59,13 +59,13 @@ export class Flow {
     this.#tell();
   }
 
-  /** Takes note of what was sent, or looked at, of something large. */
+  /** Records partial progress on a large file or batch. */
   advance(bytes: number): void {
     this.#underwayBytes += bytes;
     this.#tell();
   }
 
-  /** Passes on what comes over the network, no faster than it may. */
+  /** Passes received chunks through, counting them and throttling them to the bandwidth limit. */
   async *receive(chunks: Chunks, signal: AbortSignal): AsyncGenerator<Uint8Array> {
     for await (const chunk of chunks) {
       signal.throwIfAborted();

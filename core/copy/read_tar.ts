@@ -3,16 +3,18 @@ import type { Chunks } from "./trees.ts";
 
 const blockBytes = 512;
 
-/** An entry of an archive, with its content still to come. */
+/** The header of a tar entry. The content follows in the stream. */
 export interface TarEntry {
   readonly name: string;
-  /** `0` is a file, `1` another name of one, `2` a symbolic link, `5` a directory. */
+  /** `0` is a regular file, `1` a hard link, `2` a symbolic link, `5` a directory. */
   readonly type: string;
   /** The whole size of a file, holes included. */
   readonly sizeBytes: number;
-  /** What is said of it beside its header (pax(1), extended header): attributes, long names. */
+  /** The records of the pax(1) extended header, such as extended attributes and long names. */
   readonly records: ReadonlyMap<string, string>;
-  /** Where a file has data; between these it has holes. The next ones of `content` are these, in order. */
+  /**
+   * The file's data regions; the gaps between them are holes. `TarReader.content()` returns the regions in this order.
+   */
   readonly extents: readonly Extent[];
 }
 
@@ -22,12 +24,12 @@ export interface Extent {
 }
 
 /**
- * Reads an archive as GNU tar writes it with `--format=posix`, sparse files included ("PAX Format, Version 1.0" in its manual). It
- * is read as it comes; nothing is kept but headers.
+ * A streaming reader for archives that GNU tar writes with `--format=posix`, including sparse files ("PAX Format,
+ * Version 1.0" in its manual). Only headers are held in memory.
  */
 export class TarReader {
   readonly #bytes: ByteReader;
-  /** What is left of the content of the last entry, and how much follows to fill its last block. */
+  /** Unread content bytes of the current entry. `#padding` bytes follow them to fill the last block. */
   #left = 0;
   #padding = 0;
 
@@ -35,7 +37,10 @@ export class TarReader {
     this.#bytes = new ByteReader(bytes);
   }
 
-  /** Returns the next entry; nothing at the end, once all is read: whoever writes the archive has its last word there. */
+  /**
+   * Returns the next entry, or `undefined` at the end of the archive. Drains the stream at the end, so that the
+   * producer's errors are thrown.
+   */
   async next(): Promise<TarEntry | undefined> {
     await this.#bytes.skip(this.#left + this.#padding);
     let records: ReadonlyMap<string, string> = new Map();
@@ -54,7 +59,7 @@ export class TarReader {
     }
   }
 
-  /** Passes on the next `length` bytes of content. */
+  /** Passes the next `length` bytes of the entry's content to the callback. */
   async content(length: number, take: (bytes: Uint8Array) => void): Promise<void> {
     this.#left -= length;
     await this.#bytes.pass(length, take);
@@ -82,7 +87,7 @@ export class TarReader {
     };
   }
 
-  /** Reads where a sparse file has data: decimal numbers, a line each, that fill whole blocks before the data. */
+  /** Reads the map of a sparse file: decimal numbers, one per line, padded to whole blocks before the data. */
   async #readMap(): Promise<Extent[]> {
     let text = "";
     const numbers: number[] = [];
@@ -106,7 +111,7 @@ export class TarReader {
   }
 }
 
-/** Octal digits, or where those do not suffice a binary number that the first bit announces. */
+/** Parses a numeric header field: octal digits, or a base-256 number if the top bit is set. */
 function readNumber(field: string): number {
   if (field.charCodeAt(0) < 0x80) return parseInt(textUntilZero(field).trim() || "0", 8);
   let value = field.charCodeAt(0) & 0x3f;
@@ -114,7 +119,7 @@ function readNumber(field: string): number {
   return value;
 }
 
-/** Reads `LENGTH KEY=VALUE\n`, one after the other. A value may hold anything. */
+/** Parses pax records, each of which is `LENGTH KEY=VALUE` and a newline. A value can contain any bytes. */
 function readRecords(text: string): Map<string, string> {
   const records = new Map<string, string>();
   for (let at = 0; at < text.length;) {
@@ -137,7 +142,7 @@ function paddingOf(length: number): number {
   return (blockBytes - length % blockBytes) % blockBytes;
 }
 
-/** Takes bytes off a stream in the amounts that are wanted. */
+/** Reads exact numbers of bytes from a stream of chunks. */
 class ByteReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
   #chunk = new Uint8Array();
@@ -176,7 +181,7 @@ class ByteReader {
     }
   }
 
-  /** Reads to the end. */
+  /** Drains the stream. */
   async end(): Promise<undefined> {
     while (!(await this.#chunks.next()).done);
   }

@@ -9,21 +9,23 @@ import { contentBytes, Transfer, type TransferParts } from "./transfer.ts";
 import type { Complaints, Numbers, OwnerMap } from "./trees.ts";
 import { WithEnd } from "./with_end.ts";
 
-/** A disk is not filled to the last byte. */
+/** Safety margin on the required disk space, so that a copy does not fill the disk completely. */
 const roomFactor = 1.1;
-/** A clock that differs from one that nobody sets by so much more than before was set. */
+/**
+ * If the offset between the source's wall clock and monotonic clock changes by more than this, the wall clock was set.
+ */
 const clockMsMax = 500;
-/** How many files are named where many are meant. */
+/** The maximum number of file names in a message. */
 const namedMax = 5;
 
 export interface RoundParts extends Omit<TransferParts, "owners"> {
-  /** A directory for lists. */
+  /** The directory for listing files. */
   readonly notes: string;
-  /** The numbers here of those owners who are known by name. */
+  /** The local ids of the users and groups that are mapped by name. */
   readonly numbers: Numbers;
 }
 
-/** Returns both lists anew. They are kept in files: there may be millions of entries. */
+/** Lists the source and the target. The listings are stored in files, because they can have millions of entries. */
 export async function takeLists(parts: RoundParts, file: string): Promise<TakenLists> {
   const { ask, notes, numbers, root, stop, trees } = parts;
   const users = Object.keys(numbers.users);
@@ -34,7 +36,7 @@ export async function takeLists(parts: RoundParts, file: string): Promise<TakenL
   return new TakenLists(parts, { now: file, here }, answer.end!);
 }
 
-/** The source and the copy as they are now. */
+/** The current listings of the source and the target. */
 export class TakenLists {
   readonly end: ListEnd;
   readonly owners: OwnerMap;
@@ -55,7 +57,7 @@ export class TakenLists {
     };
   }
 
-  /** Yields what differs, where all is known to have been the same with the list `known`. */
+  /** Yields the differences. `known` is the source listing with which the target was last in sync. */
   differences(known?: KnownList): AsyncIterable<readonly Difference[]> {
     const { canGive } = this.#parts;
     const rules: Rules = { owners: this.owners, canGive, syncedMs: known?.syncedMs ?? 0 };
@@ -64,12 +66,12 @@ export class TakenLists {
     return differences({ before, now: this.#entries(now), here: this.#entries(here) }, rules);
   }
 
-  /** Yields what does not even look the same. */
+  /** Yields the differences that show in the metadata alone. */
   unlike(): AsyncIterable<readonly Difference[]> {
     return this.differences({ file: this.#files.now, syncedMs: Infinity, clockMs: 0 });
   }
 
-  /** Yields all of the source. */
+  /** Yields all entries of the source. */
   source(): AsyncIterable<readonly Entry[]> {
     return this.#entries(this.#files.now);
   }
@@ -80,13 +82,17 @@ export class TakenLists {
 }
 
 export interface RoundResult {
-  /** What could not be read or written: usual while a program goes on writing. */
+  /**
+   * Warnings about files that could not be read or written. These are expected while a program writes to the source.
+   */
   readonly complaints: Complaints;
-  /** What the next round may take for the same; nothing where times do not tell. */
+  /** The baseline listing for the next round. Absent if the source's timestamps do not reliably show changes. */
   readonly known?: KnownList;
 }
 
-/** Makes a copy as its source is now, as far as that stands still. */
+/**
+ * Runs one round: updates the target to match the source. Files that change during the round may remain out of date.
+ */
 export async function runRound(
   parts: RoundParts,
   file: string,
@@ -121,8 +127,9 @@ export async function runRound(
 }
 
 /**
- * Removes what the source does not have, before anything is brought: a database would replay old journals, and a link that is a
- * directory now would lead out of the copy. Returns what is left to do.
+ * Removes target entries that the source does not have, and returns the size of the remaining work. This runs before
+ * the transfer: a database would replay stale journals, and a symbolic link that became a directory would redirect
+ * writes out of the copy.
  */
 async function removeGone(parts: RoundParts, lists: TakenLists, known: KnownList | undefined) {
   const { flow, root, trees } = parts;
@@ -149,7 +156,7 @@ async function removeGone(parts: RoundParts, lists: TakenLists, known: KnownList
   });
 }
 
-/** Fails where a disk cannot take so much more. */
+/** Throws `COPY_NO_ROOM` if the target disk lacks the bytes or inodes. */
 export async function checkRoom(
   { root, trees }: Pick<RoundParts, "root" | "trees">,
   diskBytes: number,
@@ -169,7 +176,7 @@ export async function checkRoom(
   });
 }
 
-/** Returns which numbers of the source are others here. */
+/** Returns `[source id, local id]` pairs for the names whose ids differ between the hosts. */
 function pairs(
   there: Readonly<Record<string, number>>,
   here: Readonly<Record<string, number>>,
@@ -179,7 +186,7 @@ function pairs(
     .filter(([from, to]) => to !== undefined && from !== to);
 }
 
-/** Names some files for people. */
+/** Formats the first few file names for a message. */
 export function nameSome(names: readonly string[]): string {
   const told = names.slice(0, namedMax).map((each) => `"${readableName(each) ?? each}"`);
   return names.length > namedMax ? `${told.join(", ")}, …` : told.join(", ");

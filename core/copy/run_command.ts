@@ -3,26 +3,26 @@ import type { AttachedProcess, CommandResult, Processes } from "../ports/mod.ts"
 import { readableName, textOf } from "./entry.ts";
 import type { Chunks, Complaints, Output } from "./trees.ts";
 
-/** How many lines of complaints are kept; of the others it is said that there are more. */
+/** The maximum number of stderr lines that are kept. Further lines are only counted. */
 const complaintsMax = 20;
 const lineCharactersMax = 16 * 1024;
 
-/** What a command is given. */
+/** A command whose input and output are streamed. */
 export interface StreamCommand {
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly input?: Chunks;
 }
 
-/** How a command ended. */
+/** A command's exit code and stderr lines. */
 export interface Ended {
   readonly exit: number;
   readonly complaints: Complaints;
 }
 
 /**
- * Runs a command and yields what it prints, then how it ended. It is ended when the signal is given, its input fails, or
- * nobody reads on.
+ * Runs a command, yields its stdout, and returns its exit status. Terminates the command if the signal aborts, the
+ * input stream fails or the caller stops reading.
  */
 export async function* runCommand(
   processes: Processes,
@@ -54,7 +54,7 @@ export async function* runCommand(
   }
 }
 
-/** Runs a command that prints nothing of interest to its end. */
+/** Runs a command to completion and discards its stdout. */
 export async function runToEnd(
   processes: Processes,
   command: StreamCommand,
@@ -67,19 +67,19 @@ export async function runToEnd(
   }
 }
 
-/** Yields what a command prints; fails where it ended with another code than those that are known. */
+/** Yields a command's stdout and returns its warnings. Throws if the exit code is greater than `exitMax`. */
 export async function* outputOf(
   command: AsyncGenerator<Uint8Array, Ended>,
   exitMax: number,
   doing: string,
 ): Output {
   const { exit, complaints } = yield* command;
-  // What cannot be read is filled with zeros, and looks like the file.
+  // A read error is fatal, because tar pads unreadable data with zeros and the archive looks intact.
   if (exit > exitMax || complaints.some(isReadError)) refuse(doing, { exit, complaints });
   return exit === 0 || complaints.length > 0 ? complaints : [`the command ended with code ${exit}`];
 }
 
-/** Throws what a command says of its failure. */
+/** Throws `COPY_INCOMPLETE` with a failed command's stderr. */
 export function refuse(doing: string, { exit, complaints }: Ended): never {
   fail("COPY_INCOMPLETE", {
     what: `Cannot ${doing}`,
@@ -87,13 +87,13 @@ export function refuse(doing: string, { exit, complaints }: Ended): never {
   });
 }
 
-/** Throws what a command says of a failure to write: that the disk is full is a problem of its own. */
+/** Throws for a failed write: `COPY_DISK_FULL` if the disk is full, or else `COPY_INCOMPLETE`. */
 export function refuseWrite(doing: string, path: string, ended: Ended): never {
   if (!isFull(ended)) refuse(doing, ended);
   throw new ProblemError(diskFull(path, ended.complaints[0]));
 }
 
-/** The problem of a disk that has no room for a copy any more. */
+/** Returns the problem for a disk that filled up during a copy. */
 export function diskFull(path: string, why?: string): Problem {
   return problem("COPY_DISK_FULL", {
     what: `Cannot copy to "${path}": the disk is full`,
@@ -102,12 +102,12 @@ export function diskFull(path: string, why?: string): Problem {
   });
 }
 
-/** Whether a command found no room to write to. */
+/** Whether a command failed because the disk or the quota is full. */
 export function isFull({ complaints }: Ended): boolean {
   return complaints.some((each) => /No space left on device|Disk quota exceeded/.test(each));
 }
 
-/** Returns how a command ended that was run at once. */
+/** Converts the result of `Processes.run()` to an exit status. */
 export function endOf({ exit, failure, stderr }: CommandResult): Ended {
   return { exit: exit ?? -1, complaints: [stderr.trim() || failure || ""].filter(Boolean) };
 }
@@ -119,7 +119,7 @@ async function feed({ stdin }: AttachedProcess, input: Chunks | undefined): Prom
     try {
       await writer.write(chunk);
     } catch {
-      isTaken = false; // it has ended, and its exit code says why
+      isTaken = false; // the command has exited, and its exit code reports the cause
     }
   };
   try {
@@ -156,12 +156,12 @@ async function readComplaints(stream: ReadableStream<Uint8Array>): Promise<Compl
   return count > told.length ? [...told, `and ${count - told.length} more`] : told;
 }
 
-/** Whether tar or dd could not read what is on a disk. */
+/** Whether a stderr line of tar or dd reports a disk read error. */
 function isReadError(line: string): boolean {
   return /: Read error at byte \d|^(\S*\/)?dd: error reading /.test(line);
 }
 
-/** What tar says beside what is wrong. */
+/** Whether a stderr line of tar is only informational. */
 function isNoise(line: string): boolean {
   return /: socket ignored$|^tar: Exiting with failure status|^tar: Removing leading/.test(line);
 }

@@ -4,28 +4,28 @@ import { sendAnswer } from "./answer.ts";
 import { bytesOf } from "./entry.ts";
 import type { Complaints, Numbers, OpenTrees, OwnerMap, Run, Trees } from "./trees.ts";
 
-/** What the host of a copy asks the host of its source. */
+/** A request from the target host to the source host. */
 export type CopyRequest =
-  /** What there is. The end is a `ListEnd`. */
+  /** Requests the directory listing. The result is a `ListEnd`. */
   | { readonly ask: "list"; readonly users: readonly string[]; readonly groups: readonly string[] }
-  /** An archive of these entries. The end says what could not be read. */
+  /** Requests a tar archive of these entries. The result lists the read warnings. */
   | { readonly ask: "files"; readonly names: readonly string[]; readonly owners?: OwnerMap }
-  /** The digests of these entries: JSON of each, and a zero byte after it. */
+  /** Requests the digests of these entries, each as NUL-terminated JSON. */
   | { readonly ask: "digests"; readonly names: readonly string[] }
-  /** Pieces of a large file. */
+  /** Requests a range of pieces of a large file. */
   | { readonly ask: "pieces"; readonly name: string; readonly run: Run }
-  /** One archive of all that there is, for people. The end says what could not be read. */
+  /** Requests a tar archive of the whole directory, for export by a user. The result lists the read warnings. */
   | { readonly ask: "archive" }
-  /** How large it is, in bytes: the end alone. */
+  /** Requests the directory's size in bytes. The response has a result but no data. */
   | { readonly ask: "size" };
 
 export interface ListEnd {
   readonly complaints: Complaints;
-  /** When what programs had changed was written to disk, by the clock of the source. */
+  /** When the source was flushed to disk, on the source's wall clock. */
   readonly syncedMs: number;
-  /** How far that clock is from one that nobody sets. */
+  /** The offset between the source's wall clock and its monotonic clock. */
   readonly clockMs: number;
-  /** Whether files change their times whenever they change; in memory they need not. */
+  /** Whether timestamps reliably show changes. On an in-memory file system they may not. */
   readonly tellsChanges: boolean;
   readonly numbers: Numbers;
 }
@@ -35,13 +35,13 @@ export interface CopiedDirectory {
   readonly path: string;
 }
 
-/** What mounts have to do with a directory. */
+/** The mounts that affect a directory. */
 export interface MountsAt {
-  /** Where the file system is mounted that it is on. */
+  /** The mount point of the file system that contains the directory. */
   readonly at?: string;
   readonly isMount: boolean;
   readonly isInMemory: boolean;
-  /** Where other file systems are mounted below it. */
+  /** The mount points below the directory. */
   readonly below: readonly string[];
 }
 
@@ -52,18 +52,18 @@ export interface CopyParts {
   readonly mountsAt: (path: string) => Promise<MountsAt>;
 }
 
-/** The sending side: answers the host that makes the copy. It keeps nothing between two questions. */
+/** The sending side of a directory copy. Serves the target host's requests, and keeps no state between them. */
 export class CopySource {
   readonly #parts: CopyParts;
   readonly #resolve: (id: string) => Promise<CopiedDirectory | undefined>;
 
-  /** `resolve` finds a directory by its id: another host never names a path. */
+  /** `resolve` maps an id to a directory, so that a remote host can never choose a path. */
   constructor(parts: CopyParts, resolve: (id: string) => Promise<CopiedDirectory | undefined>) {
     this.#parts = parts;
     this.#resolve = resolve;
   }
 
-  /** Returns an answer for `receiveAnswer`. Whatever it runs ends when the stream is cancelled. */
+  /** Returns a response stream for `receiveResponse`. Cancelling the stream stops the commands that produce it. */
   async answer(id: string, request: CopyRequest): Promise<ReadableStream<Uint8Array>> {
     const found = await this.#resolve(id);
     const info = found && await this.#parts.files.stat(found.path);
@@ -126,7 +126,10 @@ export class CopySource {
     return yield* trees.archive(path);
   }
 
-  /** Fails where a copy would not have all that is in the directory. */
+  /**
+   * Throws if a copy would be incomplete, because the tools are missing or another file system is mounted below the
+   * directory.
+   */
   async #checkWhole(trees: Trees, path: string): Promise<MountsAt> {
     await trees.check();
     const mounts = await this.#parts.mountsAt(path);
@@ -155,7 +158,7 @@ export class CopySource {
   }
 }
 
-/** Whether a name is one that a list has, and no way out of the directory. */
+/** Path traversal check: whether a name has the form used in listings and stays inside the directory. */
 function isInside(name: string): boolean {
   return name === "." ||
     (name.startsWith("./") && !name.includes("\0") &&

@@ -1,9 +1,9 @@
-/** Ends what is under way, for a reason. */
+/** Aborts the running work with a reason. */
 export type Stop = (why: unknown) => void;
 
 /**
- * Waits for things that are done at the same time. Where one fails, the others are stopped, and waited for too: nothing goes on
- * writing once this fails.
+ * Awaits two concurrent tasks. If one fails, stops the other and waits for it too, so that no writes happen after the
+ * rejection.
  */
 export async function together<A, B>(
   stop: Stop,

@@ -6,44 +6,47 @@ import { type Stop, together } from "./together.ts";
 import type { Complaints, Digest, OwnerMap, Run, Trees } from "./trees.ts";
 import { WithEnd } from "./with_end.ts";
 
-/** How much is asked for at a time: a connection that breaks costs no more than that. */
+/** The maximum size of one request. A broken connection loses at most one batch. */
 const batchBytes = 256 * 1024 * 1024;
 const batchEntries = 8_192;
-/** Larger files are compared in pieces, where there is something to compare. */
+/** Files larger than this are compared and updated piece by piece, if the target already has a version. */
 const largeBytes = 64 * 1024 * 1024;
 
 const digestBytes = 32;
 
-/** What a round works with. */
+/** The dependencies of a transfer. */
 export interface TransferParts {
   readonly trees: Trees;
-  /** The copy. */
+  /** The staging directory on the target host. */
   readonly root: string;
-  /** Asks the host of the source. */
+  /** Sends a request to the source host. */
   readonly ask: (request: CopyRequest) => AsyncGenerator<Uint8Array, unknown>;
   readonly flow: Flow;
   readonly signal: AbortSignal;
-  /** Ends all that is under way. */
+  /** Aborts all running commands and requests. */
   readonly stop: Stop;
   readonly owners: OwnerMap;
-  /** Whether files may be given to other users here. */
+  /** Whether this process can chown files to other users. */
   readonly canGive: boolean;
 }
 
-/** A file that looks the same here. */
+/** A file whose metadata matches the source, and whose digest is still to be compared. */
 interface Compared {
   readonly name: string;
   readonly bytes: number;
   readonly isExact: boolean;
 }
 
-/** Brings entries of the source to the copy, many at a time. What does not go well is told, not thrown: a later round mends it. */
+/**
+ * Transfers source entries to the target in batches. Per-file errors are collected as warnings, because a later round
+ * repairs them.
+ */
 export class Transfer {
   readonly complaints: string[] = [];
   readonly #parts: TransferParts;
   #sent: string[] = [];
   #compared: Compared[] = [];
-  /** Directories of those sent: which are here already, and which are not. */
+  /** The directories in the current batch that already exist in the target, and those that are new. */
   #renewed: string[] = [];
   #made: string[] = [];
   #sentBytes = 0;
@@ -61,21 +64,23 @@ export class Transfer {
       (here?.kind === "d" ? this.#renewed : this.#made).push(ownText(entry.name));
     }
     if (fate !== "compared") return await this.send([entry.name], bytes);
-    // A time that only looks the same, on a file system that keeps fewer digits, is set anew.
+    // If the mtime matches only after rounding, send the file again to set the exact time.
     const isExact = here!.modified === entry.modified;
     this.#compared.push({ name: ownText(entry.name), bytes, isExact });
     this.#comparedBytes += bytes;
     if (isFull(this.#compared, this.#comparedBytes)) await this.#compare();
   }
 
-  /** Sends an entry, or all names of one file together: an archive has it once, and then its other names. */
+  /**
+   * Queues an entry, or all hard links of one file. The links must be in one archive, which stores the content once.
+   */
   async send(names: readonly string[], bytes: number): Promise<void> {
     this.#sent.push(...names.map(ownText));
     this.#sentBytes += bytes;
     if (isFull(this.#sent, this.#sentBytes)) await this.#flushSent();
   }
 
-  /** Brings what still waits for others. */
+  /** Flushes the pending batches. */
   async end(): Promise<void> {
     await this.#compare();
     await this.#flushSent();
@@ -89,9 +94,10 @@ export class Transfer {
     if (sent.length === 0) return;
     await this.#renewDirectories();
     const { ask, flow, owners, root, signal, trees } = this.#parts;
-    // With the directories above them: what was a link there a moment ago must not lead out of the copy, and their times change.
+    // Include the parent directories: their mtimes change, and a parent that was a symbolic link must not redirect
+    // writes out of the copy.
     const names = new Set(sent.flatMap((name) => [...parentsOf(name), name]));
-    // New directories twice: tar leaves the set-group-ID bit that they have from the one above, unless they are there already.
+    // List new directories twice: tar clears an inherited setgid bit only on a directory that already exists.
     const made = this.#made;
     this.#made = [];
     const request = { ask: "files", names: [...names, ...made], owners } as const;
@@ -101,7 +107,10 @@ export class Transfer {
     flow.finish(sent.length, bytes);
   }
 
-  /** Makes those directories anew that have attributes which the source does not have: an archive can only add some. */
+  /**
+   * Recreates directories that have extended attributes which the source lacks, because tar can add attributes but not
+   * remove them.
+   */
   async #renewDirectories(): Promise<void> {
     const { root, trees } = this.#parts;
     const directories = this.#renewed;
@@ -112,12 +121,12 @@ export class Transfer {
       if (attributes !== "") suspects.push(name);
     }
     if (suspects.length === 0) return;
-    // The innermost first: what is above them is moved with them.
+    // Innermost first, because recreating a directory moves its children.
     const others = [...await this.differing(suspects)].sort().reverse();
     for (const name of others) await trees.renewDirectory(root, name);
   }
 
-  /** Sends those of the entries whose digests differ. */
+  /** Compares the digests of the queued files, and sends the files that differ. */
   async #compare(): Promise<void> {
     const compared = this.#compared;
     this.#compared = [];
@@ -130,7 +139,7 @@ export class Transfer {
     }
   }
 
-  /** Returns which of these entries have other digests here than at the source, or none. */
+  /** Returns the names whose digests differ between the source and the target, or are missing on either side. */
   async differing(names: readonly string[]): Promise<ReadonlySet<string>> {
     const { flow, root, stop, trees } = this.#parts;
     const theirs = new Map<string, Digest>();
@@ -149,7 +158,7 @@ export class Transfer {
     return new Set(names.filter((name) => !isSameDigest(theirs.get(name), mine.get(name))));
   }
 
-  /** Brings what differs of a large file that is here, in the file as it is. */
+  /** Updates a large file in place, by transferring only the pieces that differ. */
   async #renew(entry: Entry): Promise<void> {
     const { ask, canGive, flow, owners, root, signal, stop, trees } = this.#parts;
     const [theirs, mine] = await together(
@@ -158,7 +167,8 @@ export class Transfer {
       firstOf(trees.digests(root, [entry.name], (bytes) => flow.advance(bytes))),
     );
     if (theirs === undefined) return this.#complain([`${entry.name} is gone`]);
-    // Attributes can be set in a new file alone, and those of capable programs do not outlast a write.
+    // Send the whole file if it has changed attributes, which only tar sets, or capabilities, which a write would
+    // clear.
     const isKept = theirs.attributes === mine?.attributes && !theirs.isCapable;
     if (!isKept) return await this.send([entry.name], contentBytes(entry));
     for (const run of differingRuns(theirs, mine)) {
@@ -190,15 +200,15 @@ export class Transfer {
   }
 }
 
-/** How many complaints of a round are kept: one is enough to tell what is wrong. */
+/** The maximum number of warnings that are kept per round. A few are enough for diagnosis. */
 const complaintsMax = 20;
 
-/** How much there is to send of an entry: holes are not. */
+/** Returns the number of bytes to transfer for an entry, excluding holes. */
 export function contentBytes({ kind, sizeBytes, diskBytes }: Entry): number {
   return kind === "f" ? Math.min(sizeBytes, Math.max(diskBytes, 1)) : 0;
 }
 
-/** Whether an entry is a large file of which parts may be the same here. */
+/** Whether the entry is a large file that already exists in the target and can be updated in place. */
 function isRenewable(now: Entry, here: Entry | undefined): boolean {
   return now.kind === "f" && now.sizeBytes > largeBytes && here?.kind === "f" &&
     !isLinked(now) && !isLinked(here) && readableName(now.name) !== undefined;
@@ -213,7 +223,7 @@ function isSameDigest(a: Digest | undefined, b: Digest | undefined): boolean {
     a.pieces === b.pieces;
 }
 
-/** Returns which pieces of a file differ, or are not here. */
+/** Returns the ranges of pieces that differ or are missing in the target file. */
 function differingRuns(theirs: Digest, mine: Digest): Run[] {
   const [wanted, there] = [theirs, mine].map(({ pieces }) => Uint8Array.fromBase64(pieces));
   const runs: Run[] = [];
@@ -230,7 +240,7 @@ function differingRuns(theirs: Digest, mine: Digest): Run[] {
   return runs;
 }
 
-/** A text that was cut from a list would keep a whole part of that in memory. */
+/** Copies a string, because a slice of a listing would keep the whole chunk in memory. */
 function ownText(text: string): string {
   return textOf(bytesOf(text));
 }

@@ -1,104 +1,110 @@
-/** Bytes as they come. */
+/** A stream of bytes. */
 export type Chunks = AsyncIterable<Uint8Array>;
 
 /**
- * Bytes as they come, and at their end what did not go well on the way, in the words of whoever found it. Where a program goes
- * on writing there is always something.
+ * A stream of bytes that returns the producing command's warnings at its end. Warnings are expected while a program
+ * writes to the directory.
  */
 export type Output = AsyncGenerator<Uint8Array, Complaints>;
 export type Complaints = readonly string[];
 
-/** Numbers of users and groups, by name. */
+/** Uids and gids by name. */
 export interface Numbers {
   readonly users: Readonly<Record<string, number>>;
   readonly groups: Readonly<Record<string, number>>;
 }
 
-/** Which numbers become which others. */
+/** Maps the source host's uids and gids to the target host's. */
 export interface OwnerMap {
   readonly users: readonly (readonly [from: number, to: number])[];
   readonly groups: readonly (readonly [from: number, to: number])[];
 }
 
-/** What tells whether two files are the same without sending them. */
+/** Hashes for comparing two files without transferring them. */
 export interface Digest {
   readonly name: string;
   readonly sizeBytes: number;
-  /** Of extended attributes and access control lists; empty where it has none. */
+  /** The hash of the extended attributes and ACLs. Empty if the file has none. */
   readonly attributes: string;
-  /** SHA-256 of each `pieceBytes`, one after the other, in base64. */
+  /** The concatenated SHA-256 hashes of the file's pieces of `pieceBytes`, in base64. */
   readonly pieces: string;
-  /** Of a program that may do more than its user (capabilities(7)): whoever writes to it takes that away. */
+  /** Set if the file has capabilities(7), which any write to the file clears. */
   readonly isCapable?: true;
 }
 
-/** Parts of a large file that lie side by side. */
+/** A range of consecutive pieces of a large file. */
 export interface Run {
   readonly first: number;
   readonly count: number;
 }
 
-/** How much of a large file is compared, and sent, at a time. */
+/** The unit in which large files are compared and transferred. */
 export const pieceBytes = 4 * 1024 * 1024;
 
-/** What a file should be, apart from what is in it. */
+/** The metadata to set on a file. */
 export interface Facts {
   readonly sizeBytes: number;
   readonly mode: string;
-  /** Numbers of its user and group; absent where files cannot be given away. */
+  /** Absent if this process cannot chown files. */
   readonly owner?: readonly [uid: number, gid: number];
   readonly modified: string;
 }
 
 /**
- * What a host can do with whole directories. `GnuTrees` does it by the host's own commands; a simulation does it in memory, and
- * fails wherever it likes.
+ * Operations on whole directory trees. `GnuTrees` implements them with the host's commands. The simulator implements
+ * them in memory, with fault injection.
  *
- * `path` is a directory, and names are relative to it, as in `Entry`. Whatever an operation has started ends with the signal that
- * the trees were opened with; then it fails with the signal's reason.
+ * `path` is a directory, and names are relative to it, as in `Entry`. If the signal that was passed to `OpenTrees`
+ * aborts, running operations stop and reject with the signal's reason.
  */
 export interface Trees {
-  /** Fails with `COPY_TOOLS` where the host cannot copy directories. Returns whether files may be given to other users here. */
+  /**
+   * Throws `COPY_TOOLS` if the required commands are missing. Returns whether this process can chown files to other
+   * users.
+   */
   check(): Promise<{ readonly canGive: boolean }>;
-  /** Returns the numbers of those names that the host knows. */
+  /** Looks up uids and gids by name, omitting unknown names. */
   numbersOf(users: readonly string[], groups: readonly string[]): Promise<Numbers>;
-  /** Writes what programs have changed to disk: from then on, each further change shows in the times of its file. */
+  /** Flushes the file system to disk, so that every later change updates the changed file's timestamps. */
   flush(path: string): Promise<void>;
-  /** Yields what is in a directory, itself included, as lines of `Entry` that a zero byte ends; in no order. */
+  /** Lists a directory recursively, including itself, as unsorted NUL-terminated `Entry` lines. */
   list(path: string): Output;
-  /** Writes lines that a zero byte ends to a file, sorted by their bytes. There may be more than fit in memory. */
+  /** Sorts NUL-terminated lines bytewise into a file. The input may be larger than memory. */
   sort(lines: Chunks, file: string): Promise<void>;
-  /** Yields a file. */
+  /** Streams a file's content. */
   read(file: string): Chunks;
-  /** Yields an archive of these entries alone, not of what is in them. */
+  /** Streams a tar archive of exactly these entries, without recursing into directories. */
   pack(path: string, names: readonly string[], owners?: OwnerMap): Output;
-  /** Yields an archive of all that is in a directory, for people: tar(1) unpacks it anywhere. */
+  /** Streams a standard tar archive of the whole directory, for export by a user. */
   archive(path: string): Output;
-  /** Yields the archive that a file holds, also where it is compressed. */
+  /** Streams the tar archive in a file, decompressing it if necessary. */
   readArchive(file: string): Output;
-  /** Puts what is in an archive in its place, where other files may be. `COPY_DISK_FULL` where the disk is. */
+  /** Extracts an archive over the existing files. Throws `COPY_DISK_FULL` if the disk is full. */
   unpack(path: string, archive: Chunks): Promise<Complaints>;
-  /** Removes entries, and all that is in them. */
+  /** Removes entries recursively. */
   remove(path: string, names: AsyncIterable<readonly string[]>): Promise<Complaints>;
-  /** Puts a new directory in the place of one, with all that is in it: attributes can be set, but not taken away. */
+  /**
+   * Replaces a directory with a new one that has the same children. This is the only way to drop its extended
+   * attributes.
+   */
   renewDirectory(path: string, name: string): Promise<void>;
-  /** Yields the digests of files, in the order of their names. What is not there is left out; `onRead` hears of progress. */
+  /** Yields the digests of files in the order of `names`, omitting missing files. `onRead` reports progress. */
   digests(
     path: string,
     names: readonly string[],
     onRead?: (bytes: number) => void,
   ): AsyncGenerator<Digest>;
-  /** Yields pieces of a file; what it does not have any more is left out at the end. */
+  /** Streams a range of a file's pieces. The stream ends early if the file has shrunk. */
   readPieces(path: string, name: string, run: Run): Output;
-  /** Writes pieces in their places in a file that is there. */
+  /** Overwrites pieces of an existing file, starting at piece `first`. */
   writePieces(path: string, name: string, first: number, bytes: Chunks): Promise<void>;
-  /** Gives a file its size, owner, mode and time. */
+  /** Sets a file's size, owner, mode and mtime. */
   settle(path: string, name: string, facts: Facts): Promise<void>;
-  /** How much a directory takes on its disk. */
+  /** Returns a directory's disk usage in bytes. */
   sizeOf(path: string): Promise<number>;
-  /** How much its disk can still take. */
+  /** Returns the free bytes and inodes of the file system that contains the path. */
   roomAt(path: string): Promise<{ readonly bytes: number; readonly files: number }>;
 }
 
-/** Opens the trees of this host until the signal is given. */
+/** Creates a `Trees` whose operations stop when the signal aborts. */
 export type OpenTrees = (signal: AbortSignal) => Trees;

@@ -1,4 +1,4 @@
-/** Bytes of a generator for those who only read them, and what it returned at their end. */
+/** Wraps a generator for `for await` consumers, and keeps the generator's return value in `end`. */
 export class WithEnd<End> implements AsyncIterable<Uint8Array> {
   end: End | undefined;
   readonly #parts: AsyncGenerator<Uint8Array, unknown>;

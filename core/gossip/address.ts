@@ -3,20 +3,20 @@ import { sameBytes } from "./codec/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 
 /**
- * A member's address as it is gossiped: 4 or 16 bytes, and a port. The two forms of one IPv4 address are different
- * addresses to the protocol, so bytes are passed on as they came and turned to text only to dial.
+ * A member's address in wire form: 4 or 16 bytes, and a port. The protocol treats the two forms of an IPv4 address as
+ * different, so the bytes are forwarded unchanged and converted to text only for dialling.
  */
 export interface MemberAddress {
   readonly bytes: Uint8Array;
   readonly port: number;
 }
 
-/** Whether two addresses are the same to the protocol. */
+/** Compares two addresses bytewise, as the protocol does. */
 export function sameAddress(one: MemberAddress, other: MemberAddress): boolean {
   return one.port === other.port && sameBytes(one.bytes, other.bytes);
 }
 
-/** Returns where to dial an address; an IPv4 address in its 16-byte form is dialled as IPv4. */
+/** Converts a wire address to an endpoint. An IPv4-mapped IPv6 address becomes an IPv4 endpoint. */
 export function endpointOf({ bytes, port }: MemberAddress): Endpoint {
   if (bytes.length === 4) return { host: bytes.join("."), port };
   const isMapped = bytes.subarray(0, 10).every((byte) => byte === 0) && bytes[10] === 255 &&
@@ -39,7 +39,7 @@ function shortenZeros(groups: readonly string[]): string {
   return `${groups.slice(0, start).join(":")}::${groups.slice(start + length).join(":")}`;
 }
 
-/** Returns the address of an endpoint whose host is an IP address; throws where it is a name. */
+/** Converts an endpoint to a wire address. Throws if the host is not an IP address. */
 export function addressOf({ host, port }: Endpoint): MemberAddress {
   const bytes = parseIp(host);
   if (bytes.length > 0) return { bytes, port };

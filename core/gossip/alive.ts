@@ -9,13 +9,13 @@ import { forgetLost } from "./rejoin.ts";
 import type { Swim } from "./swim.ts";
 import { badVersions } from "./versions.ts";
 
-/** Takes the announcement of a member (section 8 of the protocol page, `alive`). */
+/** Handles an `alive` message (section 8 of the protocol page). */
 export function onAlive(swim: Swim, message: Alive, nowMs: number): void {
   const isSelf = message.node === swim.name;
   if (isSelf && swim.isLeaving) return;
   const address = { bytes: message.addr, port: message.port || swim.address.port };
   const known = swim.members.get(message.node);
-  // Nearly all announcements in an exchange of everything are known: they are done with at once.
+  // Fast path: nearly all `alive` entries in a push/pull are already known.
   const isOld = known !== undefined && !isSelf && message.incarnation <= known.incarnation;
   if (isOld && sameAddress(known.address, address)) return;
   const refusal = refusalOf(swim, message, address, isSelf);
@@ -40,7 +40,7 @@ export function onAlive(swim: Swim, message: Alive, nowMs: number): void {
   spread(swim, { ...message, port: address.port }, nowMs);
 }
 
-/** Announces ourselves with our current metadata under the next incarnation. */
+/** Broadcasts an `alive` message for the local member, with its current metadata and the next incarnation. */
 export function announce(swim: Swim, nowMs: number): void {
   const member = swim.self() ?? newMember(swim.name, swim.address, nowMs);
   if (!swim.self()) swim.members.add(member);
@@ -51,7 +51,7 @@ export function announce(swim: Swim, nowMs: number): void {
   spread(swim, aliveOf(member), nowMs);
 }
 
-/** Returns the announcement of a member as we know it. */
+/** Builds the `alive` message for a member from its entry in the member table. */
 export function aliveOf(member: Member): Alive {
   const { name, incarnation, address, meta, vsn } = member;
   return {
@@ -85,7 +85,7 @@ function refusalOf(
   return swim.vetoes({ name: message.node, address, meta: message.meta });
 }
 
-/** A name comes back from another address when it had left, or been dead for long enough. */
+/** A name can be reclaimed from another address if its member has left, or has been dead for `reclaimMs`. */
 function mayTakeOver(swim: Swim, { liveness, changedAtMs }: Member, nowMs: number): boolean {
   const { reclaimMs } = swim.settings;
   return liveness === "left" ||
@@ -128,7 +128,7 @@ function store(
   if (isUpdate) swim.notify({ kind: "updated", member });
 }
 
-/** Messages are views of whole packets: what is kept is copied, so that it does not keep them all. */
+/** Copies the address, because a decoded message is a view that would keep its whole packet in memory. */
 function ownAddress({ bytes, port }: MemberAddress): MemberAddress {
   return { bytes: bytes.slice(0, bounds.packetBytesMax), port };
 }

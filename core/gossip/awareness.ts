@@ -1,6 +1,6 @@
 /**
- * How healthy this member thinks it is itself (Lifeguard): 0 is well; each probe that fails without others' nacks to
- * vouch for us, and each refutation, is a sign that the fault is here. A bad score slows probing down.
+ * Lifeguard's local health score, where 0 is healthy. The score rises with each refutation and each failed probe that
+ * lacks nacks, because both suggest that the local member is at fault. A higher score slows down probing.
  */
 export class Awareness {
   readonly #max: number;
@@ -19,7 +19,7 @@ export class Awareness {
     this.#score = Math.min(Math.max(this.#score + delta, 0), this.#max - 1);
   }
 
-  /** Returns the duration stretched by the score. */
+  /** Multiplies a duration by the health score plus one. */
   scale(durationMs: number): number {
     return durationMs * (this.#score + 1);
   }

@@ -1,35 +1,36 @@
 import { compoundPartOverheadBytes } from "./codec/mod.ts";
 
-/** One message that waits to be spread. */
+/** A queued broadcast message. */
 interface Broadcast {
-  /** What it is about: a newer one with the same key replaces it. */
+  /** A newer message with the same key replaces this message. */
   readonly key: string | undefined;
   readonly message: Uint8Array;
-  /** Rises with each message queued: among equals the newest goes first. */
+  /** A sequence number that breaks ties: the newest message is sent first. */
   readonly order: number;
   transmits: number;
 }
 
 /**
- * Returns how often each message is sent by each member, so that one of `missedOnceIn` misses anybody. Where all n members send c
- * copies to members at random, each is missed with the chance e⁻ᶜ, and any of them with n·e⁻ᶜ (SWIM, section 4.1).
+ * Returns how often each member retransmits a message, so that only one message in `missedOnceIn` misses any member. If
+ * all n members send c copies to random members, a given member is missed with probability e⁻ᶜ, and any member with
+ * n·e⁻ᶜ (SWIM, section 4.1).
  */
 export function copiesOf(missedOnceIn: number, members: number): number {
   return Math.max(1, Math.ceil(Math.log(missedOnceIn * members)));
 }
 
 /**
- * Messages to spread, each a limited number of times. Those sent least go first; among those the longest that fits, so
- * that packets are full; among those the newest.
+ * A transmit-limited queue of broadcasts. Messages with the fewest transmissions go first. Ties go to the longest
+ * message that fits, so that packets are full, and then to the newest message.
  */
 export class BroadcastQueue {
-  /** Sorted as they are to be sent. */
+  /** Sorted in sending order. */
   readonly #waiting: Broadcast[] = [];
   readonly #byKey = new Map<string, Broadcast>();
   readonly #max: number;
   #orders = 0;
 
-  /** At most `max` messages wait; the one sent most gives way. */
+  /** If `max` messages are queued, a new message evicts the message with the most transmissions. */
   constructor(max: number) {
     this.#max = max;
   }
@@ -38,7 +39,7 @@ export class BroadcastQueue {
     return this.#waiting.length;
   }
 
-  /** Whether a message with this key is still to be sent. */
+  /** Whether a message with this key is queued. */
   has(key: string): boolean {
     return this.#byKey.has(key);
   }
@@ -50,7 +51,7 @@ export class BroadcastQueue {
     this.#insert({ key, message, order: this.#orders++, transmits: 0 });
   }
 
-  /** Returns how many bytes of packets the waiting messages would fill, up to `limitBytes`. */
+  /** Returns the packet space that the queued messages need, capped at `limitBytes`. */
   waitingBytes(limitBytes: number): number {
     let bytes = 0;
     for (const { message } of this.#waiting) {
@@ -60,7 +61,10 @@ export class BroadcastQueue {
     return bytes;
   }
 
-  /** Takes messages for one packet into `spaceBytes`, at most `countMax`; each taken is counted as sent once. */
+  /**
+   * Selects at most `countMax` messages that fit into `spaceBytes`, and counts a transmission for each. A message is
+   * dropped after `limit` transmissions.
+   */
   take(spaceBytes: number, countMax: number, limit: number): Uint8Array[] {
     const taken: Broadcast[] = [];
     let left = spaceBytes;
@@ -88,7 +92,7 @@ export class BroadcastQueue {
     this.#waiting.splice(this.#placeOf(broadcast), 1);
   }
 
-  /** Returns where a message stands, or belongs: found by halving. */
+  /** Binary search for a message's position in the queue. */
   #placeOf(broadcast: Broadcast): number {
     let [low, high] = [0, this.#waiting.length];
     while (low < high) {
@@ -100,7 +104,7 @@ export class BroadcastQueue {
   }
 }
 
-/** No message of the protocol is shorter. */
+/** The size of the shortest protocol message inside a compound message. */
 const shortestBytes = 3 + compoundPartOverheadBytes;
 
 function compare(one: Broadcast, other: Broadcast): number {

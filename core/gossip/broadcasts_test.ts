@@ -4,14 +4,14 @@ import { BroadcastQueue, copiesOf } from "./broadcasts.ts";
 
 const message = (length: number, fill = 0) => new Uint8Array(length).fill(fill);
 
-Deno.test("copiesOf() grows with the logarithm of the cluster, and of how seldom one may be missed", () => {
+Deno.test("retransmitLimit() grows logarithmically with the cluster size and the required reliability", () => {
   const sizes = [1, 3, 9, 64, 1_000];
   assert.deepEqual(sizes.map((members) => copiesOf(500, members)), [7, 8, 9, 11, 14]);
   assert.deepEqual(sizes.map((members) => copiesOf(5_000, members)), [9, 10, 11, 13, 16]);
   assert.equal(copiesOf(0.1, 2), 1);
 });
 
-Deno.test("BroadcastQueue sends what was sent least, then the longest that fits, then the newest", () => {
+Deno.test("BroadcastQueue orders messages by fewest transmissions, then longest that fits, then newest", () => {
   const queue = new BroadcastQueue(10);
   queue.queue(message(10, 1));
   queue.queue(message(30, 2));
@@ -21,7 +21,7 @@ Deno.test("BroadcastQueue sends what was sent least, then the longest that fits,
   assert.deepEqual(taken(44), [2, 3]);
 });
 
-Deno.test("BroadcastQueue drops a message after its limit, and one that a newer of its key replaces", () => {
+Deno.test("BroadcastQueue drops a message at its retransmit limit, or if a newer message has the same key", () => {
   const queue = new BroadcastQueue(10);
   queue.queue(message(10, 1), "a");
   queue.queue(message(10, 2), "a");
@@ -32,7 +32,7 @@ Deno.test("BroadcastQueue drops a message after its limit, and one that a newer 
   assert.equal(queue.size, 0);
 });
 
-Deno.test("BroadcastQueue never holds more than its limit, nor takes more than the space", () => {
+Deno.test("BroadcastQueue never exceeds its capacity or the available packet space", () => {
   const operations = fc.array(
     fc.record({
       length: fc.integer({ min: 3, max: 200 }),

@@ -4,13 +4,17 @@ import { refute } from "./refutation.ts";
 import { forgetLost, rememberLost } from "./rejoin.ts";
 import type { Swim } from "./swim.ts";
 
-/** Takes the news that a member failed, or, where it says so itself, left (section 8 of the protocol page, `dead`). */
+/**
+ * Handles a `dead` message: a member has failed or, if it sent the message itself, has left (section 8 of the protocol
+ * page).
+ */
 export function onDead(swim: Swim, message: Dead, nowMs: number): void {
   const member = swim.members.get(message.node);
   if (!member || message.incarnation < member.incarnation) return;
   swim.suspicions.delete(message.node);
   if (member.liveness === "dead" || member.liveness === "left") {
-    // No news, but what it said before that incarnation is old now, in whatever order gossip arrives.
+    // The state is unchanged, but record the incarnation, so that older `alive` messages are ignored if they arrive
+    // later.
     if (message.node !== swim.name) member.incarnation = message.incarnation;
     return;
   }
@@ -27,7 +31,7 @@ export function onDead(swim: Swim, message: Dead, nowMs: number): void {
   swim.notify({ kind: hasLeft ? "left" : "failed", member });
 }
 
-/** Says goodbye: told to all as a death that the member announces itself. */
+/** Leaves the cluster gracefully, by broadcasting a `dead` message from the local member about itself. */
 export function leave(swim: Swim, nowMs: number): void {
   const member = swim.self();
   if (swim.isLeaving || !member) return;

@@ -1,17 +1,19 @@
-/** Rounds of gossip: what waits is sent to a few random members, again and again, until it has been told enough. */
+/**
+ * Gossip rounds: queued broadcasts are sent to a few random members per round, until they reach their retransmit limit.
+ */
 import { bounds, compoundHeaderBytes, encodePacketMessage } from "./codec/mod.ts";
 import type { Alive, Dead, Suspect } from "./codec/mod.ts";
 import type { MemberView } from "./member.ts";
 import { packetSpace, sendToMember, takeBroadcasts } from "./sending.ts";
 import type { Swim } from "./swim.ts";
 
-/** Queues a message about a member; an older one about the same member gives way. */
+/** Queues a broadcast about a member, replacing any older broadcast about that member. */
 export function spread(swim: Swim, message: Alive | Suspect | Dead, nowMs: number): void {
   swim.queue.queue(encodePacketMessage(message), message.node);
   scheduleGossip(swim, nowMs);
 }
 
-/** Queues a payload of the application. */
+/** Queues a broadcast of an application payload. */
 export function spreadPayload(
   swim: Swim,
   payload: Uint8Array,
@@ -23,13 +25,13 @@ export function spreadPayload(
 }
 
 /**
- * Rounds come in their interval while something waits and somebody hears; an idle member has no such timer at all, nor one
- * that is alone: whoever comes is spread, and with that what waits.
+ * Starts the gossip timer. The timer runs only while there are queued broadcasts and members to send them to. A joining
+ * member triggers a broadcast, which restarts the timer and also sends the queued messages.
  */
 function scheduleGossip(swim: Swim, nowMs: number): void {
   if (swim.isGossipScheduled) return;
   swim.isGossipScheduled = true;
-  // The first round falls anywhere in the interval, so that members that heard the same do not send in step.
+  // Jitter the first round, so that members that received the same message do not send simultaneously.
   swim.schedule({ kind: "gossip" }, nowMs + swim.random.next() * swim.settings.gossipIntervalMs);
 }
 

@@ -14,7 +14,7 @@ import {
 import { ProblemError } from "../base/mod.ts";
 import { type Alive, encodePacketMessage, noBytes, sealPacket, utf8 } from "./codec/mod.ts";
 
-Deno.test("step() leaves: tells all, does not refute, and says when enough were told", () => {
+Deno.test("a leaving member broadcasts its leave, does not refute, and notifies the application when the broadcast is done", () => {
   const bench = new Bench(2);
   bench.take({ kind: "leave" });
   bench.hear(suspect(1, 1), dead(1, 1));
@@ -31,7 +31,7 @@ Deno.test("step() leaves: tells all, does not refute, and says when enough were 
   assert.deepEqual(kinds(new Bench(0).take({ kind: "leave" })), ["departed"], "nobody to tell");
 });
 
-Deno.test("step() announces new metadata under the next incarnation, and refuses what is too large", () => {
+Deno.test("a metadata update is broadcast with the next incarnation, and oversized metadata is rejected", () => {
   const bench = new Bench(1);
   const outputs = bench.take({ kind: "update", meta: utf8("v2") });
   const [message] = gossiped(outputs, bench) as Alive[];
@@ -42,7 +42,7 @@ Deno.test("step() announces new metadata under the next incarnation, and refuses
   );
 });
 
-Deno.test("step() keeps a share of each packet for the application's broadcasts", () => {
+Deno.test("a share of each gossip packet is reserved for application broadcasts", () => {
   const bench = new Bench(4);
   for (let number = 10; number < 80; number++) {
     bench.hear(alive(number, 1, { meta: new Uint8Array(60) }));
@@ -57,7 +57,7 @@ Deno.test("step() keeps a share of each packet for the application's broadcasts"
   }
 });
 
-Deno.test("step() sends packets no longer than its setting, encrypted and labelled too", () => {
+Deno.test("gossip packets stay within the configured size, even with encryption and a label", () => {
   const key = new Uint8Array(32).fill(3);
   const bench = new Bench(0, {
     keys: [key],
@@ -77,7 +77,7 @@ Deno.test("step() sends packets no longer than its setting, encrypted and labell
   }
 });
 
-Deno.test("step() rotates keys without losing a packet", () => {
+Deno.test("gossip keys can be rotated without losing a packet", () => {
   const [older, newer] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];
   const bench = new Bench(0, { keys: [older] });
   const from = new Bench(0, { keys: [older] });
@@ -109,7 +109,7 @@ Deno.test("step() rotates keys without losing a packet", () => {
   assert.ok(!passes(), "the old key is refused once removed");
 });
 
-Deno.test("step() delivers payloads, and sends them in a packet or over a connection", () => {
+Deno.test("application payloads are delivered, and can be sent over UDP or TCP", () => {
   const bench = new Bench(1);
   const payload = utf8("hello");
   assert.deepEqual(kinds(bench.hear({ type: "user", payload })), ["message"]);

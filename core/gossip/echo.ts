@@ -1,34 +1,35 @@
 /**
- * The echo: one more exchange of everything when many members are news at once.
+ * Echo: an extra push/pull after many members have joined at once.
  *
- * When many join together, the first messages about some are spent while each member knows only a few others; those
- * that missed them would wait for the next periodic exchange, 30 to 90 seconds (measured with memberlist: 10 of 23 mass joins).
+ * In a mass join, some `alive` messages use up their retransmissions while each member knows only a few others. A
+ * member that missed them would wait 30 to 90 seconds for the next periodic push/pull (measured with memberlist: 10 of
+ * 23 mass joins).
  */
 import { pushPullWithAny } from "./push_pull.ts";
 import type { Swim } from "./swim.ts";
 
-/** What is owed to a burst of news. */
+/** The state of the extra push/pull that follows a mass join; see `echo.ts`. */
 export interface Echo {
   isScheduled: boolean;
-  /** An exchange is to be made, or is not answered yet. */
+  /** Whether an echo push/pull is still to be started or answered. */
   isOwed: boolean;
-  /** Exchanges made for the echo that is owed. */
+  /** The number of push/pulls that were started for the pending echo. */
   tries: number;
-  /** Members that came since the last echo. */
+  /** The number of members that joined since the last echo. */
   newcomers: number;
 }
 
-/** How many members are asked for one echo, where those asked before are silent. */
+/** The maximum number of members that are tried for one echo, if the earlier members do not respond. */
 const triesMax = 4;
 
-/** Counts a newcomer; where they are many for this cluster, an echo is due soon. */
+/** Counts a newly joined member, and requests an echo if many have joined relative to the cluster's size. */
 export function noteNewcomer(swim: Swim, nowMs: number): void {
   const { echo, members } = swim;
   echo.newcomers++;
   if (echo.newcomers >= Math.max(2, members.size / 8)) oweEcho(swim, nowMs);
 }
 
-/** Has everything exchanged with some member soon, and with another one where that one does not answer. */
+/** Schedules a push/pull with a random member soon. If that member does not respond, another member is tried. */
 export function oweEcho(swim: Swim, nowMs: number): void {
   swim.echo.isOwed = true;
   swim.echo.tries = 0;
@@ -48,12 +49,13 @@ export function onEchoTimer(swim: Swim, nowMs: number): void {
   if (!echo.isOwed || swim.isLeaving) return;
   echo.newcomers = 0;
   pushPullWithAny(swim, { kind: "echo" });
-  // A silent member is not waited for: its exchange may take ten seconds to be given up.
+  // Retry without waiting for the result, because a push/pull with an unresponsive member can take ten seconds to time
+  // out.
   echo.isOwed = ++echo.tries < triesMax;
   if (echo.isOwed) scheduleEcho(swim, nowMs);
 }
 
-/** An echo was answered; what it tells is merged after this. Where that is much, another echo follows: it ends when all is known. */
+/** Called before the reply to an echo is merged. If the merge adds many members, it requests another echo. */
 export function onEchoAnswered(swim: Swim): void {
   swim.echo.isOwed = false;
 }

@@ -1,4 +1,4 @@
-/** Connections that we open: what each is for, and what its end means. */
+/** Handles the results of outgoing TCP exchanges. */
 import { type Problem, problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import type { StreamMessage } from "./codec/mod.ts";
@@ -9,17 +9,19 @@ import { onReached, onUnreached } from "./rejoin.ts";
 import { streamBytes } from "./sending.ts";
 import type { Swim } from "./swim.ts";
 
-/** What an exchange is for. */
+/** The reason for an outgoing TCP exchange. */
 export type Purpose =
   | { readonly kind: "ping"; readonly seqNo: number }
   | { readonly kind: "pushPull" }
-  /** A push/pull because much is news at once. */
+  /** An extra push/pull after a mass join. */
   | { readonly kind: "echo" }
-  /** A push/pull that tries to bring a seed or lost member back. */
+  /** A push/pull that tries to reach a seed or a lost member. */
   | { readonly kind: "rejoin"; readonly key: string }
   | { readonly kind: "message" };
 
-/** An exchange that runs. Its caller ends it within its deadline, so that few are held. */
+/**
+ * A running outgoing TCP exchange. The caller of `step()` ends each exchange by its timeout, which bounds their number.
+ */
 export interface Exchange {
   readonly purpose: Purpose;
   readonly to: Endpoint;
@@ -33,7 +35,7 @@ export interface DialOptions {
   readonly timeoutMs: number;
 }
 
-/** Asks for a connection. */
+/** Adds an outgoing TCP exchange to the step's outputs. */
 export function dial(swim: Swim, options: DialOptions): void {
   const { purpose, to, message, wantsAnswer, timeoutMs } = options;
   const exchange = swim.nextExchange();
@@ -42,7 +44,7 @@ export function dial(swim: Swim, options: DialOptions): void {
   swim.outputs.dials.push({ exchange, to, bytes, wantsAnswer, timeoutMs });
 }
 
-/** A peer answered. */
+/** Handles a peer's reply in an outgoing TCP exchange. */
 export function onAnswer(swim: Swim, id: number, message: StreamMessage, nowMs: number): void {
   const exchange = swim.exchanges.get(id);
   if (!exchange) return;
@@ -64,7 +66,9 @@ export function onAnswer(swim: Swim, id: number, message: StreamMessage, nowMs: 
   if (purpose.kind === "rejoin") onReached(swim, purpose.key);
 }
 
-/** An exchange ended without an answer; with a problem where one was wanted or it could not be opened. */
+/**
+ * Handles an exchange that ended without a reply. There is a problem if the connection failed or a reply was expected.
+ */
 export function onEnded(swim: Swim, id: number, it: Problem | undefined, nowMs: number): void {
   const exchange = swim.exchanges.get(id);
   if (!exchange) return;
@@ -73,7 +77,7 @@ export function onEnded(swim: Swim, id: number, it: Problem | undefined, nowMs: 
 }
 
 function fails(swim: Swim, { purpose, to }: Exchange, it: Problem, nowMs: number): void {
-  // A ping over TCP that fails says nothing that the probe does not find out by itself.
+  // Ignore a failed TCP ping: the probe's own deadline detects the failure.
   if (purpose.kind === "ping") return;
   if (purpose.kind === "rejoin") onUnreached(swim, purpose.key, to, it, nowMs);
   else swim.report({ ...it, severity: "warning" });

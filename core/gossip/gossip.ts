@@ -20,40 +20,49 @@ import { step } from "./step.ts";
 import { brokenStream, ConnectionClosed, unreachableProblem } from "./stream_failure.ts";
 import { Swim, type SwimOptions } from "./swim.ts";
 
-/** Where and as whom to gossip. */
+/** The local member's identity, address and settings. */
 export interface GossipOptions {
   readonly name: string;
-  /** Where to listen. Port 0 takes any free one. */
+  /** The bind address. Port 0 selects a free port. */
   readonly listen: Endpoint;
-  /** What others are told, where that is not where we listen (`0.0.0.0`, address translation). */
+  /** The address that other members use, if it differs from the bind address (`0.0.0.0`, NAT). */
   readonly advertise?: Endpoint;
   readonly settings: GossipSettings;
   readonly meta: Uint8Array;
   readonly keys?: readonly Uint8Array[];
   readonly vetoes?: SwimOptions["vetoes"];
-  /** Told in the order in which things happened. It must not throw. */
+  /** Receives notifications in the order in which they occurred. Must not throw. */
   readonly onNotification: (notification: Notification) => void;
-  /** What all connections that are served may bring together before they are read to their end; 128 MiB unless told. */
+  /** The total bytes that may be buffered for incomplete messages on incoming connections; 128 MiB by default. */
   readonly servedBytesMax?: number;
-  /** Told of peers' gossip that was refused, seldom however much there is of it. It must not throw. */
+  /** Receives rate-limited reports of rejected gossip. Must not throw. */
   readonly onRefusal?: (refusal: Refusal) => void;
 }
 
-/** Connections that are served at a time (memberlist's limit); then whoever holds the most of them gives way. */
+/**
+ * The maximum number of concurrent incoming connections, as in memberlist. At the limit, the peer with the most
+ * connections loses one.
+ */
 const servedMax = 127;
 const servedBytesMaxDefault = 128 * 1_048_576;
-/** Reports that are logged within `reportWindowMs`; the rest is counted, so that hostile packets cannot fill the log. */
+/**
+ * At most this many problems are logged per `reportWindowMs`. The rest are only counted, so that hostile packets cannot
+ * flood the log.
+ */
 const reportsMax = 20;
 const reportWindowMs = 10_000;
 
-/** A timer that is later than this waits as long again, up to the most. */
+/** A timer that fires more than `lateMsMin` late is delayed by that lateness again, up to `lateMsMax`. */
 const lateMsMin = 50;
 const lateMsMax = 500;
 
-/** Why waits for a probe's timers end: one error for all of them, as none is looked at. */
+/** The abort reason for a finished probe's timers. One shared error is enough, because no code inspects it. */
 const probeIsOver = new Error("the probe is over");
 
-/** Runs one member over a transport: performs what `step()` wants, in order, and feeds it what happens. */
+/**
+ * Runs the SWIM state machine over a transport: passes packets, connections and timers to `step()`, and performs its
+ * outputs in order.
+ */
 export class Gossip {
   readonly #clock: Clock;
   readonly #logger: Logger;
@@ -61,12 +70,12 @@ export class Gossip {
   readonly #abort = new AbortController();
   readonly #streams = new Map<number, Connection>();
   readonly #pending: Input[] = [];
-  /** The current probe, and what cancels the waits for its timers. */
+  /** The current probe's sequence number, and the controller that cancels its timers. */
   #probe = { seqNo: 0, over: new AbortController() };
   #swim!: Swim;
   #transport!: Transport;
   #isStepping = false;
-  /** Bytes of messages that peers have begun to send. */
+  /** Bytes buffered for incomplete messages on incoming connections. */
   #heldBytes = 0;
   #streamCount = 0;
   readonly #refusals = new RefusalTally();
@@ -79,7 +88,7 @@ export class Gossip {
     this.#options = options;
   }
 
-  /** Opens the transport and announces the member. Rejects with a `ProblemError` where the port is taken. */
+  /** Opens the transport and announces the local member. Rejects with a `ProblemError` if the port is in use. */
   static async start(
     ports: { clock: Clock; random: Random; transports: Transports; logger: Logger },
     options: GossipOptions,
@@ -97,32 +106,36 @@ export class Gossip {
     return gossip;
   }
 
-  /** Where we listen. */
+  /** The bound address. */
   get local(): Endpoint {
     return this.#transport.local;
   }
 
-  /** All known members, ourselves included. Entries change under their holder: copy what is kept. */
+  /**
+   * All known members, including the local member. The entries are mutated in place, so copy any entry that you keep.
+   */
   members(): readonly MemberView[] {
     return this.#swim.members.all();
   }
 
-  /** The health score: 0 is well. */
+  /** The Lifeguard health score; 0 is healthy. */
   get awareness(): number {
     return this.#swim.awareness.score;
   }
 
-  /** How often peers' gossip was refused since the start, by code. */
+  /** The number of rejected gossip messages since the start, by problem code. */
   get refused(): ReadonlyMap<Problem["code"], number> {
     return this.#refusals.totals;
   }
 
-  /** Joins by any of the seeds. Whether that worked comes as `reached` and `unreached`. */
+  /** Joins the cluster through any of the seeds. The results arrive as `reached` and `unreached` notifications. */
   join(seeds: readonly Endpoint[]): void {
     this.#take({ kind: "join", seeds });
   }
 
-  /** Says goodbye; `departed` tells when enough know. */
+  /**
+   * Leaves the cluster gracefully. A `departed` notification follows when the leave message has been fully broadcast.
+   */
   leave(): void {
     this.#take({ kind: "leave" });
   }
@@ -131,12 +144,12 @@ export class Gossip {
     this.#take({ kind: "update", meta });
   }
 
-  /** Spreads a payload; a newer one with the same key replaces one that still waits. */
+  /** Broadcasts a payload, replacing any queued payload with the same key. */
   broadcast(payload: Uint8Array, key?: string): void {
     this.#take({ kind: "broadcast", payload, key });
   }
 
-  /** Sends a payload to one member: reliably over a connection, else in one datagram. */
+  /** Sends a payload to one member: over TCP if `isReliable` is set, or else in one datagram. */
   send(to: string, payload: Uint8Array, options: { isReliable: boolean }): void {
     this.#take({ kind: "message", to, payload, ...options });
   }
@@ -149,7 +162,7 @@ export class Gossip {
     this.#take({ kind: "key", action, key });
   }
 
-  /** Stops without a goodbye. */
+  /** Shuts down without announcing a leave. */
   async stop(): Promise<void> {
     this.#abort.abort();
     this.#probe.over.abort();
@@ -157,7 +170,10 @@ export class Gossip {
     await this.#transport.close();
   }
 
-  /** One input at a time: what an application does on a notification waits until all outputs are done. */
+  /**
+   * Processes inputs one at a time. An input from a notification callback is queued until the current outputs are
+   * performed.
+   */
   #take(input: Input): void {
     if (this.#abort.signal.aborted) return;
     this.#pending.push(input);
@@ -187,7 +203,10 @@ export class Gossip {
     }
   }
 
-  /** Returns the signal that cancels the wait for a timer. Once a probe is answered, its timers need not wake the agent. */
+  /**
+   * Returns the signal that cancels a timer. A probe's timers are cancelled when it is acked, so that they do not wake
+   * the agent.
+   */
   #waitFor(timer: Timer): AbortSignal {
     if (timer.kind !== "probeTimeout" && timer.kind !== "probeDeadline") return this.#abort.signal;
     if (timer.seqNo !== this.#probe.seqNo) {
@@ -197,7 +216,10 @@ export class Gossip {
     return this.#probe.over.signal;
   }
 
-  /** Every packet comes by here, and `abort()` makes an error with its trace even where nothing is left to abort. */
+  /**
+   * Checks `aborted` first, because this runs for every packet, and `abort()` captures a stack trace even if it has no
+   * effect.
+   */
   #endWaits(): void {
     const { over } = this.#probe;
     if (!over.signal.aborted) over.abort(probeIsOver);
@@ -206,24 +228,24 @@ export class Gossip {
   async #callBack(timer: Timer, atMs: number): Promise<void> {
     const signal = this.#waitFor(timer);
     try {
-      // A sleep may end a fraction of a millisecond early, and a timer that is early is one that never fires.
+      // Sleep in a loop: a sleep can end a fraction of a millisecond early, and `step()` ignores a timer that is early.
       for (
         let waitMs = atMs - this.#clock.monotonicMs();
         waitMs > 0;
         waitMs = atMs - this.#clock.monotonicMs()
       ) await this.#clock.sleep(Math.ceil(waitMs), signal);
-      // Where the process stood still, what arrived meanwhile is read before its timers are believed.
+      // If the process was paused, read the packets that arrived meanwhile before acting on the timeout.
       const lateMs = this.#clock.monotonicMs() - atMs;
       if (lateMs > lateMsMin) {
         await this.#clock.sleep(Math.min(lateMs, lateMsMax), signal);
       }
     } catch {
-      return; // stopped, or the probe has ended
+      return; // gossip was stopped, or the probe has ended
     }
     this.#take({ kind: "timer", timer });
   }
 
-  /** Dials, writes, and reads the answer where one is wanted; however it ends, `step()` hears of it. */
+  /** Dials, writes the request and reads the reply if one is expected. Always reports the outcome to `step()`. */
   async #exchange({ exchange, to, bytes, wantsAnswer, timeoutMs }: Dial): Promise<void> {
     const startMs = this.#clock.monotonicMs();
     let answer: StreamMessage | undefined;
@@ -246,7 +268,7 @@ export class Gossip {
     else this.#take({ kind: "ended", exchange, problem: failure });
   }
 
-  /** Reads the first message of a connection that a peer opened. */
+  /** Reads the first message of an incoming connection. */
   async #serve(connection: Connection): Promise<void> {
     if (this.#abort.signal.aborted || !this.#makeRoom(connection.peer)) return connection.close();
     const stream = ++this.#streamCount;
@@ -271,7 +293,10 @@ export class Gossip {
     }
   }
 
-  /** Returns whether a connection from there can be served, having closed another where that was needed. */
+  /**
+   * Returns whether a connection from this peer can be accepted. At the limit, may close another connection to free a
+   * slot.
+   */
   #makeRoom({ host }: Endpoint): boolean {
     if (this.#streams.size < servedMax) return true;
     const held = [...this.#streams].map(([stream, { peer }]) => [stream, peer.host] as const);
@@ -304,7 +329,7 @@ export class Gossip {
     try {
       if (bytes.length > 0) await connection.write(bytes);
     } catch {
-      // The peer went away: it will ask again.
+      // The peer disconnected and will retry.
     } finally {
       deadline.abort();
       connection.close();
@@ -312,7 +337,7 @@ export class Gossip {
     }
   }
 
-  /** Closes a connection that takes too long, which ends its pending read or write. */
+  /** Closes a connection after a timeout, which aborts its pending read or write. */
   #closeAfter(connection: Connection, timeoutMs: number): AbortController {
     const done = new AbortController();
     const signal = AbortSignal.any([done.signal, this.#abort.signal]);
@@ -320,7 +345,9 @@ export class Gossip {
     return done;
   }
 
-  /** Tells what was only counted, when its time has come, so that the last of an attack is told too. */
+  /**
+   * Reports the suppressed rejections when their rate-limit window ends, so that the end of a flood is reported too.
+   */
   async #tellRefusals(): Promise<void> {
     this.#isTellingRefusals = true;
     try {
@@ -332,7 +359,7 @@ export class Gossip {
         }
       }
     } catch {
-      // Stopped.
+      // Gossip was stopped.
     } finally {
       this.#isTellingRefusals = false;
     }

@@ -7,7 +7,7 @@ import type { Notification } from "./output.ts";
 import type { Refusal } from "./refusals.ts";
 import { gossipProfiles } from "./settings.ts";
 
-/** Sleeps that end a fraction early, as timers of whole milliseconds do. */
+/** A clock whose sleeps end slightly early, like timers with millisecond resolution. */
 class EarlyClock implements Clock {
   constructor(readonly inner: VirtualClock) {}
   nowMs = () => this.inner.nowMs();
@@ -16,7 +16,7 @@ class EarlyClock implements Clock {
     this.inner.sleep(Math.max(0.01, durationMs - 0.4), signal);
 }
 
-/** Datagrams within one process; nobody can be dialled. */
+/** An in-memory transport that supports datagrams but no outgoing connections. */
 class MemoryTransports implements Transports {
   readonly listeners = new Map<number, TransportListener>();
 
@@ -56,7 +56,7 @@ async function start(
   );
 }
 
-Deno.test("Gossip declares a silent member dead although its timers end a fraction early", async () => {
+Deno.test("Gossip declares an unresponsive member dead even if timers fire slightly early", async () => {
   const virtual = new VirtualClock();
   const transports = new MemoryTransports();
   const told: Notification[] = [];
@@ -80,7 +80,7 @@ Deno.test("Gossip declares a silent member dead although its timers end a fracti
   await one.stop();
 });
 
-/** A connection that brings these bytes and then nothing, until it is closed. */
+/** A connection that delivers the given bytes and then stalls until it is closed. */
 class SilentConnection implements Connection {
   readonly peer = { host: "10.0.0.9", port: 9 };
   readonly written: Uint8Array[] = [];
@@ -109,7 +109,7 @@ class SilentConnection implements Connection {
   }
 }
 
-/** The head of a user message of 1 MiB, and the first bytes of it. */
+/** Returns the header and first bytes of a 1 MiB user message. */
 const begunMessage = (bytes: number) =>
   concatBytes(
     Uint8Array.of(8, 0x81, 0xaa),
@@ -118,7 +118,7 @@ const begunMessage = (bytes: number) =>
     new Uint8Array(bytes),
   );
 
-Deno.test("Gossip bounds what all connections hold together, and has the room again once they end", async () => {
+Deno.test("Gossip limits the total bytes buffered for incoming connections, and frees the budget when they close", async () => {
   const clock = new VirtualClock();
   const transports = new MemoryTransports();
   const gossip = await start(1, transports, clock, [], { servedBytesMax: 100_000 });
@@ -135,13 +135,13 @@ Deno.test("Gossip bounds what all connections hold together, and has the room ag
   const first = await serve(6);
   assert.deepEqual(isClosed(first), [false, false, false, true, true, true]);
   assert.equal(gossip.refused.get("GOSSIP_LIMIT"), 3);
-  await clock.advance(11_000); // the deadline of one exchange
+  await clock.advance(11_000); // past the stream timeout
   assert.ok(isClosed(first).every(Boolean));
   assert.deepEqual(isClosed(await serve(4)), [false, false, false, true]);
   await gossip.stop();
 });
 
-Deno.test("Gossip tells refusals seldom, the last of them too", async () => {
+Deno.test("Gossip rate-limits reports of rejected packets, and still reports the last rejections", async () => {
   const clock = new VirtualClock();
   const transports = new MemoryTransports();
   const refusals: Refusal[] = [];

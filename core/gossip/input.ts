@@ -2,7 +2,7 @@ import type { Problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import type { StreamMessage } from "./codec/mod.ts";
 
-/** What `step()` asked to be called back with. A stale one changes nothing: it may come or not. */
+/** A timer that `step()` has scheduled. Stale timers are ignored, so the caller need not cancel them. */
 export type Timer =
   | { readonly kind: "probe" }
   | { readonly kind: "probeTimeout"; readonly seqNo: number }
@@ -15,47 +15,55 @@ export type Timer =
   | { readonly kind: "hurry"; readonly seed: string }
   | { readonly kind: "rejoin" };
 
-/** Everything that can happen to a member. */
+/** An event for the state machine. */
 export type Input =
-  /** Begins: announces itself and asks for its timers. Once, before anything else. */
+  /** Announces the local member and schedules its timers. Must be the first input, and must occur only once. */
   | { readonly kind: "start"; readonly meta: Uint8Array }
   /** A datagram arrived. */
   | { readonly kind: "packet"; readonly from: Endpoint; readonly bytes: Uint8Array }
-  /** The first message of a connection that a peer opened. `stream` names the connection. */
+  /** The first message of an incoming connection. `stream` identifies the connection. */
   | {
     readonly kind: "stream";
     readonly stream: number;
     readonly from: Endpoint;
     readonly message: StreamMessage;
   }
-  /** A connection's first message could not be read. */
+  /** The first message of an incoming connection could not be decoded. */
   | {
     readonly kind: "unreadable";
     readonly stream: number;
     readonly from: Endpoint;
     readonly problem: Problem;
   }
-  /** The answer to an exchange that we dialled. */
+  /** The reply in an outgoing TCP exchange. */
   | { readonly kind: "answer"; readonly exchange: number; readonly message: StreamMessage }
-  /** An exchange ended without an answer: it failed, or, without a problem, none was wanted. */
+  /** An outgoing TCP exchange ended without a reply. If `problem` is absent, no reply was expected. */
   | { readonly kind: "ended"; readonly exchange: number; readonly problem?: Problem }
   | { readonly kind: "timer"; readonly timer: Timer }
-  /** Joins a cluster by any of these members; they are tried again for as long as they are not members. */
+  /** Joins a cluster through any of these seeds. A seed is retried for as long as it is not a member. */
   | { readonly kind: "join"; readonly seeds: readonly Endpoint[] }
-  /** Says goodbye. `notifies` tells with `departed` when enough members were told. */
+  /**
+   * Leaves the cluster gracefully. A `departed` notification follows when the leave message has been fully broadcast.
+   */
   | { readonly kind: "leave" }
   /** Announces new metadata. */
   | { readonly kind: "update"; readonly meta: Uint8Array }
-  /** Spreads a payload to all members, over gossip; receivers must pass it on themselves. A newer one with the same key replaces it. */
+  /**
+   * Broadcasts a payload by gossip. Receivers must rebroadcast it themselves. Replaces any queued payload with the same
+   * key.
+   */
   | { readonly kind: "broadcast"; readonly payload: Uint8Array; readonly key?: string }
-  /** Sends a payload to one member: in one datagram, or over a connection. */
+  /** Sends a payload to one member, in one datagram or over TCP. */
   | {
     readonly kind: "message";
     readonly to: string;
     readonly payload: Uint8Array;
     readonly isReliable: boolean;
   }
-  /** Sets what the application says of itself in each exchange of everything. */
+  /** Sets the application state that is included in every push/pull. */
   | { readonly kind: "userState"; readonly state: Uint8Array }
-  /** Changes the ring of gossip keys: added everywhere, then used everywhere, then the old one removed. */
+  /**
+   * Changes the keyring. To rotate, add the new key on every member, then use it on every member, then remove the old
+   * key.
+   */
   | { readonly kind: "key"; readonly action: "add" | "use" | "remove"; readonly key: Uint8Array };

@@ -6,7 +6,7 @@ import { gossipProfiles } from "./settings.ts";
 import { step } from "./step.ts";
 import { Swim } from "./swim.ts";
 
-/** A member that has just started, and knows of nobody. */
+/** Returns a newly started member that knows no other members. */
 function alone(): { take(input: Input, nowMs: number): Outputs } {
   let state = 1;
   const next = () => (state = (state * 48_271) % 0x7fff_ffff) / 0x7fff_ffff;
@@ -20,7 +20,7 @@ function alone(): { take(input: Input, nowMs: number): Outputs } {
   return { take: (input, nowMs) => step(swim, input, nowMs) };
 }
 
-/** The packet by which another member announces itself. */
+/** Returns a packet with another member's `alive` message. */
 function hello(): Input {
   const message = encodePacketMessage({
     type: "alive",
@@ -39,7 +39,7 @@ const gossip: Input = { kind: "timer", timer: { kind: "gossip" } };
 const hasRounds = ({ schedules }: Outputs) =>
   schedules.some(({ timer }) => timer.kind === "gossip");
 
-Deno.test("onGossipTimer() schedules no rounds without other members, and resumes them when one joins", () => {
+Deno.test("gossip rounds pause while there are no other members, and resume when a member joins", () => {
   const member = alone();
   assert.equal(hasRounds(member.take(gossip, 200)), false);
   assert.equal(hasRounds(member.take(hello(), 5_000)), true);
@@ -48,7 +48,7 @@ Deno.test("onGossipTimer() schedules no rounds without other members, and resume
   assert.equal(hasRounds(round), true);
 });
 
-Deno.test("step() schedules no periodic rounds for a lone member, and probes a new member within a second", () => {
+Deno.test("a lone member schedules no periodic rounds, and probes a new member within a second", () => {
   const member = alone();
   const kinds = ({ schedules }: Outputs) => schedules.map(({ timer }) => timer.kind).sort();
   assert.deepEqual(kinds(member.take(gossip, 200)), []);

@@ -2,33 +2,37 @@ import type { Endpoint } from "../ports/mod.ts";
 import { endpointOf, type MemberAddress } from "./address.ts";
 
 /**
- * What the cluster believes of a member. `suspect` did not answer and may still refute; `dead` did not; `left` said so
- * itself. A member comes back from `dead` only with a higher incarnation.
+ * A member's SWIM state. A `suspect` member failed a probe and can still refute. A `dead` member did not refute in
+ * time. A member that has `left` announced this itself. A dead member becomes alive again only with a higher
+ * incarnation.
  */
 export type Liveness = "alive" | "suspect" | "dead" | "left";
 
-/** A member as the table holds it. */
+/** An entry of the member table. */
 export interface Member {
   readonly name: string;
   address: MemberAddress;
-  /** Where to dial the address. */
+  /** `address` in the form that is used for dialling. */
   endpoint: Endpoint;
   meta: Uint8Array;
-  /** Versions as announced; empty where none were. */
+  /** The announced protocol and application versions; empty if the member announced none. */
   vsn: Uint8Array;
-  /** Raised by the member alone. 0 is "never heard". */
+  /** Only the member itself increments its incarnation. 0 means that no `alive` message was received yet. */
   incarnation: number;
   liveness: Liveness;
   /** When `liveness` last changed, on the caller's clock. */
   changedAtMs: number;
-  /** The last direct ack's round trip; nothing before the first. */
+  /** The round-trip time of the last direct ack; `undefined` before the first ack. */
   roundTripMs?: number;
 }
 
-/** A member as others may see it. */
+/** A read-only view of a member. */
 export type MemberView = Readonly<Member>;
 
-/** Returns a member that was never heard of before: dead, at incarnation 0, so that any announcement is news. */
+/**
+ * Creates the entry for an unknown member. It starts as dead at incarnation 0, so that any `alive` message supersedes
+ * it.
+ */
 export function newMember(name: string, address: MemberAddress, nowMs: number): Member {
   return {
     name,
@@ -42,7 +46,7 @@ export function newMember(name: string, address: MemberAddress, nowMs: number): 
   };
 }
 
-/** Whether a member is thought to be there: alive or suspect. */
+/** Whether a member is alive or suspect. */
 export function isPresent(member: MemberView): boolean {
   return member.liveness === "alive" || member.liveness === "suspect";
 }

@@ -2,8 +2,8 @@ import type { Random } from "../ports/mod.ts";
 import type { Liveness, Member } from "./member.ts";
 
 /**
- * The members that are known, and the order in which they are probed: round robin over a shuffled list, so that each is
- * probed once a round (SWIM, section 4.3).
+ * The known members and their probe order: round robin over a shuffled list, so that each member is probed once per
+ * round (SWIM, section 4.3).
  */
 export class MemberTable {
   readonly #random: Random;
@@ -16,12 +16,12 @@ export class MemberTable {
     this.#random = random;
   }
 
-  /** How many are known, whatever is believed of them. */
+  /** The number of known members in any state. */
   get size(): number {
     return this.#order.length;
   }
 
-  /** How many are alive. */
+  /** The number of alive members. */
   get alive(): number {
     return this.#alive;
   }
@@ -30,12 +30,12 @@ export class MemberTable {
     return this.#byName.get(name);
   }
 
-  /** All members, in no order that means anything. */
+  /** Returns all members in unspecified order. */
   all(): readonly Member[] {
     return this.#order;
   }
 
-  /** Adds a member at a random place, so that a newcomer is probed soon by some and late by others. */
+  /** Inserts a member at a random position, so that different members probe it at different times. */
   add(member: Member): void {
     this.#byName.set(member.name, member);
     if (member.liveness === "alive") this.#alive++;
@@ -44,7 +44,7 @@ export class MemberTable {
     this.#swap(at, this.#order.length - 1);
   }
 
-  /** Sets what is believed of a member, and since when. */
+  /** Sets a member's state, and records the time if the state changed. */
   setLiveness(member: Member, liveness: Liveness, nowMs: number): void {
     if (member.liveness === liveness) return;
     if (member.liveness === "alive") this.#alive--;
@@ -53,14 +53,14 @@ export class MemberTable {
     member.changedAtMs = nowMs;
   }
 
-  /** Returns the next member of the round; nothing at the round's end, after which the next round begins. */
+  /** Returns the next member to probe. At the end of a round, returns `undefined` and starts the next round. */
   nextInRound(): Member | undefined {
     if (this.#next < this.#order.length) return this.#order[this.#next++];
     this.#next = 0;
     return undefined;
   }
 
-  /** Forgets members and shuffles the rest. Returns the forgotten. */
+  /** Removes and returns the matching members, and shuffles the remaining members. */
   forget(isForgotten: (member: Member) => boolean): Member[] {
     const forgotten = this.#order.filter(isForgotten);
     for (const { name, liveness } of forgotten) {
@@ -78,11 +78,12 @@ export class MemberTable {
     return forgotten;
   }
 
-  /** Returns up to `count` different members that fit, at random. */
+  /** Returns up to `count` distinct random members that match the predicate. */
   choose(count: number, fits: (member: Member) => boolean): Member[] {
     const chosen: Member[] = [];
     const size = this.#order.length;
-    // Draws without repeats while that is likely to find enough; else one pass over all from a random start.
+    // In a large table, try a few random draws first. If they find too few members, draw from a filtered copy of the
+    // table.
     if (size >= count * 3) {
       for (let draws = 0; draws < count * 4 && chosen.length < count; draws++) {
         const member = this.#order[Math.floor(this.#random.next() * size)];

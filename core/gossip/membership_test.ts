@@ -13,21 +13,21 @@ import {
 } from "../../tests/support/member_bench.ts";
 import { type Alive, utf8 } from "./codec/mod.ts";
 
-Deno.test("step() takes an unknown member in and passes the news on", () => {
+Deno.test("an alive message for an unknown member adds the member and is rebroadcast", () => {
   const bench = new Bench(1);
   const outputs = bench.hear(alive(3, 1, { meta: utf8("x") }));
   assert.deepEqual(kinds(outputs), ["joined"]);
   assert.deepEqual(gossiped(outputs, bench)[0], alive(3, 1, { meta: utf8("x") }));
 });
 
-Deno.test("step() ignores an announcement that is not newer, and takes one that is", () => {
+Deno.test("an alive message is applied only if its incarnation is newer", () => {
   const bench = new Bench(1);
   assert.deepEqual(kinds(bench.hear(alive(2, 1, { meta: utf8("x") }))), []);
   assert.deepEqual(kinds(bench.hear(alive(2, 2, { meta: utf8("x") }))), ["updated"]);
   assert.deepEqual(kinds(bench.hear(alive(2, 3, { meta: utf8("x") }))), []);
 });
 
-Deno.test("step() refuses announcements that make no sense", () => {
+Deno.test("invalid or vetoed alive messages are rejected", () => {
   const bench = new Bench(1, {
     vetoes: ({ name }) => name === "m7" ? "It is not ours" : undefined,
   });
@@ -46,13 +46,13 @@ Deno.test("step() refuses announcements that make no sense", () => {
   assert.equal(bench.swim.members.size, 2);
 });
 
-Deno.test("step() holds no more members than the setting allows", () => {
+Deno.test("the member table does not grow beyond membersMax", () => {
   const bench = new Bench(2, { settings: { membersMax: 3 } });
   assert.deepEqual(codes(bench.hear(alive(4))), ["GOSSIP_REFUSED"]);
   assert.deepEqual(kinds(bench.hear(alive(3, 2, { meta: utf8("x") }))), ["updated"]);
 });
 
-Deno.test("step() keeps a name to its address unless the member left or was dead for long enough", () => {
+Deno.test("a member's name can move to another address only if the member has left or has been dead for reclaimMs", () => {
   const elsewhere = alive(2, 5, { addr: bytesOf(77) });
   const bench = new Bench(1, { settings: { reclaimMs: 10_000 } });
   assert.deepEqual(codes(bench.hear(elsewhere)), ["GOSSIP_NAME_TAKEN"]);
@@ -66,7 +66,7 @@ Deno.test("step() keeps a name to its address unless the member left or was dead
   assert.deepEqual(bench.swim.members.get("m2")?.endpoint, at(2));
 });
 
-Deno.test("step() takes the 4-byte and the 16-byte form of one address as different, and passes both on as they came", () => {
+Deno.test("the 4-byte and 16-byte forms of an IPv4 address count as different, and are rebroadcast unchanged", () => {
   const bench = new Bench(1);
   const mapped = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 10, 0, 0, 3);
   const outputs = bench.hear(alive(3, 1, { addr: mapped }));
@@ -75,7 +75,7 @@ Deno.test("step() takes the 4-byte and the 16-byte form of one address as differ
   assert.deepEqual(codes(bench.hear(alive(3, 2))), ["GOSSIP_NAME_TAKEN"]);
 });
 
-Deno.test("step() suspects, then declares dead when the time is over, under its own name", () => {
+Deno.test("a suspect is declared dead when the suspicion times out, with the local member as the sender", () => {
   const bench = new Bench(1);
   const outputs = bench.hear(suspect(2));
   assert.deepEqual(kinds(outputs), ["suspected"]);
@@ -91,7 +91,7 @@ Deno.test("step() suspects, then declares dead when the time is over, under its 
   );
 });
 
-Deno.test("step() lets a suspect refute by a higher incarnation alone", () => {
+Deno.test("a suspect can refute only with a higher incarnation", () => {
   const bench = new Bench(1);
   bench.hear(suspect(2));
   assert.deepEqual(kinds(bench.hear(alive(2, 1))), []);
@@ -100,7 +100,7 @@ Deno.test("step() lets a suspect refute by a higher incarnation alone", () => {
   assert.equal(bench.liveness(2), "alive");
 });
 
-Deno.test("step() ignores accusations of unknown members and of older incarnations", () => {
+Deno.test("suspect and dead messages are ignored for unknown members and older incarnations", () => {
   const bench = new Bench(1);
   bench.hear(alive(2, 5));
   for (const message of [suspect(8), dead(8), suspect(2, 4), dead(2, 4)]) {
@@ -109,7 +109,7 @@ Deno.test("step() ignores accusations of unknown members and of older incarnatio
   assert.equal(bench.liveness(2), "alive");
 });
 
-Deno.test("step() refutes what is said of itself by raising its own incarnation", () => {
+Deno.test("a member refutes claims about itself by raising its incarnation", () => {
   for (
     const [message, incarnation] of [
       [suspect(1, 1), 2],
@@ -128,7 +128,7 @@ Deno.test("step() refutes what is said of itself by raising its own incarnation"
   }
 });
 
-Deno.test("step() does not answer its own words, nor older ones", () => {
+Deno.test("a member does not refute its own alive message or claims about an older incarnation", () => {
   const bench = new Bench(1);
   for (const message of [alive(1, 1, { meta: utf8("v1") }), suspect(1, 0), dead(1, 0)]) {
     bench.hear(message);
@@ -136,13 +136,13 @@ Deno.test("step() does not answer its own words, nor older ones", () => {
   assert.equal(bench.swim.incarnation, 1);
 });
 
-Deno.test("step() does not wrap its incarnation round where no higher one exists", () => {
+Deno.test("a member does not wrap its incarnation around at the maximum value", () => {
   const bench = new Bench(1);
   assert.deepEqual(codes(bench.hear(dead(1, 0xffff_ffff))), ["GOSSIP_REFUSED"]);
   assert.equal(bench.swim.incarnation, 1);
 });
 
-Deno.test("step() believes the same in the end, in whatever order gossip arrives", () => {
+Deno.test("a member's final state does not depend on the order in which gossip arrives", () => {
   const messages = fc.array(
     fc.record({
       type: fc.constantFrom("alive" as const, "suspect" as const, "dead" as const),
@@ -155,7 +155,8 @@ Deno.test("step() believes the same in the end, in whatever order gossip arrives
       messages,
       fc.infiniteStream(fc.double({ min: 0, max: 0.999, noNaN: true })),
       (list, draws) => {
-        // A suspicion of one that is dead here is ignored, as memberlist does, until the announcement that it is about comes.
+        // As in memberlist, a suspect message about a dead member is ignored until the corresponding alive message
+        // arrives.
         const deadFirst = Math.min(
           ...list.map(({ type, incarnation }) => type === "dead" ? incarnation : Infinity),
         );

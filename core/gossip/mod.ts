@@ -1,12 +1,13 @@
 /**
- * Who is in the cluster, and who is still there: SWIM with Lifeguard, speaking memberlist's wire.
+ * Cluster membership and failure detection: SWIM with Lifeguard, compatible with memberlist's wire protocol.
  *
- * The protocol is one function of values: `step(swim, input, nowMs)` takes what happened (a packet, a stream, a timer, a
- * wish of the application) and returns what is to be done (packets to send, connections to dial, timers, notifications).
- * It opens no socket, reads no clock and draws randomness only from the `Random` it was given, so a thousand members run
- * in one process from one seed (`sim/gossip/`). `Gossip` is the thin shell that runs it over a `Transport`.
+ * The protocol is a deterministic state machine. `step(swim, input, nowMs)` takes an event (a packet, stream, timer or
+ * application request) and returns the actions to perform (packets, connections, timers and notifications). It uses no
+ * sockets or clocks, and only the `Random` that it was given, so the simulator can run a thousand members in one
+ * process from one seed (`sim/gossip/`). `Gossip` runs the state machine over a `Transport`.
  *
- * It decides nothing about work: a member that is dead here may well run on. See `docs/architecture.md`.
+ * This module makes no decisions about workloads: a member that is declared dead may still be running. See
+ * `docs/architecture.md`.
  *
  *     const swim = new Swim({ name: "alpha", address, settings: gossipProfiles.lan, random });
  *     step(swim, { kind: "start", meta }, nowMs);

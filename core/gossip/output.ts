@@ -9,17 +9,19 @@ export interface Send {
   readonly packet: Uint8Array;
 }
 
-/** A connection to open, write to and, where an answer is wanted, read one message from; then to close. */
+/** An outgoing TCP exchange: connect, write `bytes`, read one message if `wantsAnswer` is set, and close. */
 export interface Dial {
   readonly exchange: number;
   readonly to: Endpoint;
   readonly bytes: Uint8Array;
   readonly wantsAnswer: boolean;
-  /** For the whole exchange. */
+  /** The timeout for the whole exchange. */
   readonly timeoutMs: number;
 }
 
-/** What to write to a connection that a peer opened, before it is closed; no bytes to close it at once. */
+/**
+ * The bytes to write to an incoming connection before closing it. If `bytes` is empty, the connection is only closed.
+ */
 export interface Reply {
   readonly stream: number;
   readonly bytes: Uint8Array;
@@ -31,12 +33,17 @@ export interface Schedule {
   readonly atMs: number;
 }
 
-/** What the application is told. */
+/** An event for the application. */
 export type Notification =
   | {
     /**
-     * `joined`: a member is there, new or back. `updated`: its metadata changed. `suspected`: it did not answer;
-     * `recovered`: it refuted. `failed`: it is dead; `left`: it said goodbye. `forgotten`: its entry is gone.
+     * - `joined`: a member is new or has returned.
+     * - `updated`: the member's metadata changed.
+     * - `suspected`: the member failed a probe.
+     * - `recovered`: the member refuted the suspicion.
+     * - `failed`: the member was declared dead.
+     * - `left`: the member left gracefully.
+     * - `forgotten`: the member's entry was removed.
      */
     readonly kind:
       | "joined"
@@ -48,22 +55,23 @@ export type Notification =
       | "forgotten";
     readonly member: MemberView;
   }
-  /** A payload from another member: out of order, more than once, or never, unless it was sent reliably. */
+  /** A payload from another member. Unless it was sent reliably, it can be reordered, duplicated or lost. */
   | { readonly kind: "message"; readonly payload: Uint8Array; readonly from: Endpoint }
-  /** What another member's application says of itself. */
+  /** The application state from another member's push/pull. */
   | { readonly kind: "userState"; readonly state: Uint8Array; readonly isJoin: boolean }
-  /** A seed or lost member was reached and its members were merged. */
+  /** A seed or lost member was reached, and its member table was merged. */
   | { readonly kind: "reached"; readonly endpoint: Endpoint }
-  /** A seed that `join` gave could not be reached, or refused us; it will be tried again. */
+  /** A seed was unreachable or rejected the join. It will be retried. */
   | { readonly kind: "unreached"; readonly endpoint: Endpoint; readonly problem: Problem }
-  /** Our new metadata has been sent its full number of times. */
+  /** The broadcast of the local member's new metadata has reached its retransmit limit. */
   | { readonly kind: "announced" }
-  /** Our goodbye has been sent its full number of times: the process may end. */
+  /** The leave broadcast has reached its retransmit limit, so the process may exit. */
   | { readonly kind: "departed" };
 
 /**
- * What `step()` wants done, in this order: `sends`, `dials` and `replies` first (they say what was true before the next
- * input), then `schedules`, then `notifies` and `reports`. Nothing of it may call `step()` before all is done.
+ * The actions that `step()` returns. Perform `sends`, `dials` and `replies` first, because they reflect the state
+ * before the next input. Then perform `schedules`, and finally `notifies` and `reports`. Do not call `step()` again
+ * until all are done.
  */
 export interface Outputs {
   readonly sends: Send[];
@@ -71,11 +79,10 @@ export interface Outputs {
   readonly replies: Reply[];
   readonly schedules: Schedule[];
   readonly notifies: Notification[];
-  /** What went wrong without harm: refused packets, conflicts, unreachable members. For the log. */
+  /** Non-fatal problems to log, such as rejected packets, name conflicts and unreachable members. */
   readonly reports: Problem[];
 }
 
-/** Returns outputs that ask for nothing. */
 export function noOutputs(): Outputs {
   return { sends: [], dials: [], replies: [], schedules: [], notifies: [], reports: [] };
 }

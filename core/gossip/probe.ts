@@ -1,4 +1,7 @@
-/** The failure detector: one member a round is pinged, directly, through others, and over TCP (SWIM, section 3.1). */
+/**
+ * The failure detector. Each interval it pings one member: first directly, then through other members and over TCP
+ * (SWIM, section 3.1).
+ */
 import { type Ack, encodePacketMessage, type Nack, type Ping } from "./codec/mod.ts";
 import { dial } from "./exchange.ts";
 import type { Member, MemberView } from "./member.ts";
@@ -9,19 +12,19 @@ import { onSuspect } from "./suspect.ts";
 import type { Swim } from "./swim.ts";
 import { protocolWith } from "./versions.ts";
 
-/** The probe that runs. At most one runs at a time. */
+/** The running probe. At most one probe runs at a time. */
 export interface Probe {
   readonly seqNo: number;
   readonly member: Member;
   readonly incarnation: number;
   readonly startMs: number;
   readonly deadlineMs: number;
-  /** How many of those asked to help promised to say when they got no answer either. */
+  /** The number of members that were asked for an indirect ping and support nacks. */
   nacksWanted: number;
   nacks: number;
 }
 
-/** A probe is due. One that still runs is not disturbed; the next then follows it at once. */
+/** Starts the next probe. If a probe is still running, the next probe starts as soon as it ends. */
 export function onProbeTimer(swim: Swim, nowMs: number): void {
   scheduleRound(swim, "probe", nowMs + swim.settings.probeIntervalMs);
   if (swim.probe) swim.isProbeDue = true;
@@ -30,7 +33,7 @@ export function onProbeTimer(swim: Swim, nowMs: number): void {
 
 function probeNext(swim: Swim, nowMs: number): void {
   swim.isProbeDue = false;
-  // One pass over all members is enough to find one or to know that there is none.
+  // One pass over the member table finds a member to probe, if there is any.
   for (let tries = swim.members.size; tries >= 0; tries--) {
     const member = swim.members.nextInRound();
     if (!member) forgetDead(swim, nowMs);
@@ -42,7 +45,9 @@ function isProbed({ liveness }: MemberView): boolean {
   return liveness === "alive" || liveness === "suspect";
 }
 
-/** At the end of a round, members that have been dead or gone for long enough are forgotten. */
+/**
+ * Removes members that have been dead or left for longer than `gossipToTheDeadMs`. Runs at the end of each probe round.
+ */
 function forgetDead(swim: Swim, nowMs: number): void {
   const { gossipToTheDeadMs } = swim.settings;
   const forgotten = swim.members.forget((member) =>
@@ -60,7 +65,7 @@ function probe(swim: Swim, member: Member, nowMs: number): void {
   const ping = pingOf(swim, seqNo, member.name);
   if (member.liveness === "alive") sendWithPiggyback(swim, member.endpoint, ping);
   else {
-    // A suspect is told so in the same packet, so that it can refute at once.
+    // Lifeguard's buddy system: send the `suspect` message with the ping, so that the member can refute immediately.
     const { name } = member;
     const suspicion = { type: "suspect", incarnation, node: name, from: swim.name } as const;
     sendToMember(swim, member, [encodePacketMessage(ping), encodePacketMessage(suspicion)]);
@@ -69,7 +74,7 @@ function probe(swim: Swim, member: Member, nowMs: number): void {
   swim.schedule({ kind: "probeDeadline", seqNo }, deadlineMs);
 }
 
-/** Returns a ping of ours. The answer is asked for at the address that we announce. */
+/** Builds a ping that requests the ack at the local member's advertised address. */
 export function pingOf(swim: Swim, seqNo: number, member: string): Ping {
   const { bytes, port } = swim.address;
   return {
@@ -82,7 +87,7 @@ export function pingOf(swim: Swim, seqNo: number, member: string): Ping {
   };
 }
 
-/** No direct answer in time: others are asked to try, and TCP is tried. */
+/** Handles a timeout of the direct ping: requests indirect pings from other members, and tries a TCP ping. */
 export function onProbeTimeout(swim: Swim, seqNo: number, nowMs: number): void {
   const it = swim.probe;
   if (!it || it.seqNo !== seqNo) return;
@@ -108,7 +113,7 @@ export function onProbeTimeout(swim: Swim, seqNo: number, nowMs: number): void {
   });
 }
 
-/** An answer over UDP, from the member or through a helper; or to a ping that we sent for somebody else. */
+/** Handles a UDP ack: a direct or indirect ack for the running probe, or an ack to relay to another member. */
 export function onAck(swim: Swim, { seqNo }: Ack, nowMs: number): void {
   const it = swim.probe;
   if (!it || it.seqNo !== seqNo) return relayAck(swim, seqNo);
@@ -117,7 +122,7 @@ export function onAck(swim: Swim, { seqNo }: Ack, nowMs: number): void {
   succeed(swim, nowMs);
 }
 
-/** An answer over TCP alone: the member lives, its datagrams do not arrive. */
+/** Handles an ack that arrived only over TCP: the member is alive, but UDP to or from it is blocked. */
 export function onStreamAck(swim: Swim, seqNo: number, nowMs: number): void {
   const it = swim.probe;
   if (!it || it.seqNo !== seqNo) return;
@@ -130,7 +135,7 @@ export function onStreamAck(swim: Swim, seqNo: number, nowMs: number): void {
   succeed(swim, nowMs);
 }
 
-/** A helper got no answer either: at least the way to the helper is good. */
+/** Handles a nack: the indirect ping failed too, but the local member's connection to the relaying member works. */
 export function onNack(swim: Swim, { seqNo }: Nack): void {
   if (swim.probe?.seqNo === seqNo) swim.probe.nacks++;
 }
@@ -140,12 +145,12 @@ function succeed(swim: Swim, nowMs: number): void {
   finish(swim, nowMs);
 }
 
-/** Nobody answered: the member is suspect. Helpers that are silent too speak against ourselves. */
+/** Handles a failed probe by marking the member as suspect. Each missing nack raises the local health score. */
 export function onProbeDeadline(swim: Swim, seqNo: number, nowMs: number): void {
   const it = swim.probe;
   if (!it || it.seqNo !== seqNo) return;
   if (nowMs - it.deadlineMs > swim.settings.probeIntervalMs / 2) {
-    // We stood still ourselves: the answer may lie unread, and the silence says nothing of the member.
+    // The local process was paused, so the ack may still be unread. Do not suspect the member.
     swim.awareness.add(1);
     return finish(swim, nowMs);
   }

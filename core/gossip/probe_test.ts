@@ -11,7 +11,7 @@ import {
 } from "../../tests/support/member_bench.ts";
 import { noBytes } from "./codec/mod.ts";
 
-Deno.test("step() pings one member an interval and is content with an ack", () => {
+Deno.test("a probe pings one member per interval, and succeeds when the ack arrives", () => {
   const bench = new Bench(1);
   bench.swim.awareness.add(3);
   const [{ to, messages: [ping] }] = sent(bench.probe());
@@ -25,7 +25,7 @@ Deno.test("step() pings one member an interval and is content with an ack", () =
   assert.deepEqual(sent(bench.fire({ kind: "probeTimeout", seqNo: ping.seqNo }, 470)), []);
 });
 
-Deno.test("step() asks others and tries TCP when the ack is late, under the same number", () => {
+Deno.test("a late ack triggers indirect pings and a TCP ping with the same sequence number", () => {
   const bench = new Bench(5);
   const [{ messages: [ping] }] = sent(bench.probe());
   assert.ok(ping.type === "ping");
@@ -42,7 +42,7 @@ Deno.test("step() asks others and tries TCP when the ack is late, under the same
   assert.equal(dial.timeoutMs, 500);
 });
 
-Deno.test("step() suspects a silent member at the deadline, and blames itself where helpers are silent too", () => {
+Deno.test("a failed probe marks the member as suspect, and missing nacks raise the local health score", () => {
   const bench = new Bench(5);
   const [{ messages: [ping] }] = sent(bench.probe());
   assert.ok(ping.type === "ping");
@@ -53,7 +53,7 @@ Deno.test("step() suspects a silent member at the deadline, and blames itself wh
   assert.equal(bench.swim.awareness.score, 2, "two of three helpers sent no nack");
 });
 
-Deno.test("step() takes an ack over TCP for life, and reports that UDP is cut", () => {
+Deno.test("an ack over TCP keeps the member alive, and reports that UDP is blocked", () => {
   const bench = new Bench(1);
   const [{ messages: [ping] }] = sent(bench.probe());
   assert.ok(ping.type === "ping");
@@ -68,7 +68,7 @@ Deno.test("step() takes an ack over TCP for life, and reports that UDP is cut", 
   assert.equal(bench.liveness(2), "alive");
 });
 
-Deno.test("step() tells a suspect that it is one in the ping's own packet", () => {
+Deno.test("a ping to a suspect carries the suspect message in the same packet", () => {
   const bench = new Bench(1);
   bench.hear(suspect(2));
   bench.drain();
@@ -76,7 +76,7 @@ Deno.test("step() tells a suspect that it is one in the ping's own packet", () =
   assert.deepEqual(messages.map(({ type }) => type), ["ping", "suspect"]);
 });
 
-Deno.test("step() probes slower the worse its own health is", () => {
+Deno.test("a higher local health score lengthens the probe deadline", () => {
   const bench = new Bench(1);
   bench.swim.awareness.add(7);
   const outputs = bench.probe();
@@ -84,7 +84,7 @@ Deno.test("step() probes slower the worse its own health is", () => {
   assert.equal(atMs - bench.nowMs, 8_000);
 });
 
-Deno.test("step() answers a ping at the source it names, else where the packet came from", () => {
+Deno.test("an ack goes to the ping's source address if it has one, or else to the packet's sender", () => {
   const bench = new Bench(1);
   const ping = { type: "ping", seqNo: 7, node: "m1", sourceNode: "m5" } as const;
   const given = bench.hear({ ...ping, sourceAddr: bytesOf(5), sourcePort: 80 });
@@ -96,7 +96,7 @@ Deno.test("step() answers a ping at the source it names, else where the packet c
   assert.deepEqual(other.sends, []);
 });
 
-Deno.test("step() relays a ping: the ack under the requester's number, a nack where there was none", () => {
+Deno.test("an indirect ping relays the ack with the requester's sequence number, or sends a nack on timeout", () => {
   const bench = new Bench(2);
   const request = {
     type: "indirectPing",
@@ -127,7 +127,7 @@ Deno.test("step() relays a ping: the ack under the requester's number, a nack wh
   assert.deepEqual(sent(bench.hear({ type: "ack", seqNo: silent, payload: noBytes })), []);
 });
 
-Deno.test("step() sends no more pings for others than its limit", () => {
+Deno.test("the number of concurrent indirect pings is limited", () => {
   const bench = new Bench(1);
   const request = {
     type: "indirectPing",

@@ -1,4 +1,6 @@
-/** Exchanging everything with one member over TCP: it brings newcomers in and repairs what gossip missed. */
+/**
+ * Push/pull: a full state sync with one member over TCP. It is used to join, and repairs updates that gossip missed.
+ */
 import { type Problem, problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { onAlive } from "./alive.ts";
@@ -11,10 +13,10 @@ import { onSuspect } from "./suspect.ts";
 import type { Swim } from "./swim.ts";
 import { incompatible, type Versioned } from "./versions.ts";
 
-/** Liveness by its number on the wire. */
+/** Member states, indexed by their number on the wire. */
 const livenessNumbers: readonly Liveness[] = ["alive", "suspect", "dead", "left"];
 
-/** Returns everything that we know. */
+/** Builds a push/pull message from the member table and the application state. */
 export function everything(swim: Swim, join: boolean): PushPull {
   const nodes = swim.members.all().map((member): NodeState => ({
     name: member.name,
@@ -28,7 +30,7 @@ export function everything(swim: Swim, join: boolean): PushPull {
   return { type: "pushPull", join, nodes, userState: swim.userState };
 }
 
-/** Asks for an exchange of everything with whoever is at `to`. */
+/** Starts a push/pull with the member at `to`. */
 export function pushPullWith(swim: Swim, to: Endpoint, purpose: Purpose): void {
   dial(swim, {
     purpose,
@@ -39,7 +41,7 @@ export function pushPullWith(swim: Swim, to: Endpoint, purpose: Purpose): void {
   });
 }
 
-/** Asks for an exchange with one random member that is alive. */
+/** Starts a push/pull with a random alive member. */
 export function pushPullWithAny(swim: Swim, purpose: Purpose): void {
   const [member] = swim.members.choose(
     1,
@@ -54,9 +56,10 @@ export function onPushPullTimer(swim: Swim, nowMs: number): void {
 }
 
 /**
- * Takes another member's everything; returns why it was refused, if it was, in which case nothing has changed.
+ * Merges a peer's push/pull into the member table. If the versions are incompatible, changes nothing and returns a
+ * problem.
  *
- * Dead members come in as suspects, so that one who is there can refute.
+ * Dead members are merged as suspects, so that a member that is still running can refute.
  */
 export function merge(swim: Swim, message: PushPull, nowMs: number): Problem | undefined {
   const versions = incompatible(versioned(swim, message));

@@ -13,7 +13,7 @@ import {
 } from "../../tests/support/member_bench.ts";
 import { noBytes } from "./codec/mod.ts";
 
-Deno.test("step() answers an exchange of everything with what it knew before, then merges", () => {
+Deno.test("the reply to a push/pull contains the state from before the merge", () => {
   const bench = new Bench(1);
   const message = pushPull(nodeState(3), nodeState(2, { state: 2 }), nodeState(4, { state: 3 }));
   const outputs = bench.take({ kind: "stream", stream: 5, from: at(3), message });
@@ -23,7 +23,7 @@ Deno.test("step() answers an exchange of everything with what it knew before, th
   assert.deepEqual(kinds(outputs), ["joined", "suspected"], "a dead member comes in as a suspect");
 });
 
-Deno.test("step() refuses a whole merge where one member speaks another version", () => {
+Deno.test("a push/pull is rejected entirely if one member has an incompatible version", () => {
   for (const wrong of [noBytes, Uint8Array.of(3, 5, 3, 0, 0, 0), Uint8Array.of(1, 5, 2, 2, 5, 4)]) {
     const bench = new Bench(1);
     const message = pushPull(nodeState(3), nodeState(4, { vsn: wrong }));
@@ -32,7 +32,7 @@ Deno.test("step() refuses a whole merge where one member speaks another version"
   }
 });
 
-Deno.test("step() joins by a seed: exchanges everything, tells when it was reached, tries again when not", () => {
+Deno.test("a join does a push/pull with the seed, reports success, and retries after a failure", () => {
   const bench = new Bench(0);
   const { dials: [dial] } = bench.take({ kind: "join", seeds: [at(2)] });
   const request = streamed(dial.bytes, "acceptor");
@@ -52,7 +52,7 @@ Deno.test("step() joins by a seed: exchanges everything, tells when it was reach
   );
 });
 
-Deno.test("step() tries a member that failed again, long after it is forgotten, but not one that left", () => {
+Deno.test("a failed member is retried long after its entry is removed, but a member that left is not", () => {
   const bench = new Bench(2);
   bench.hear(dead(2), dead(3, 1, "m3"));
   let dials = 0;
@@ -70,7 +70,7 @@ Deno.test("step() tries a member that failed again, long after it is forgotten, 
   assert.ok(dials >= 25, `${dials} attempts`);
 });
 
-Deno.test("step() tells a peer with another key so, and one of another cluster nothing", () => {
+Deno.test("a peer with the wrong key gets an error reply, and a peer of another cluster gets no reply", () => {
   const bench = new Bench(1);
   const problem = { severity: "error", what: "x", why: "no key fits" } as const;
   const refused = bench.take({
@@ -89,7 +89,7 @@ Deno.test("step() tells a peer with another key so, and one of another cluster n
   assert.equal(other.replies[0].bytes.length, 0);
 });
 
-Deno.test("step() asks a silent seed again soon while it knows nobody, a few times", () => {
+Deno.test("a joining member that knows no other members retries an unresponsive seed quickly, a limited number of times", () => {
   const bench = new Bench(0);
   let outputs = bench.take({ kind: "join", seeds: [at(2)] });
   let asked = 0;
@@ -104,7 +104,7 @@ Deno.test("step() asks a silent seed again soon while it knows nobody, a few tim
   assert.ok(bench.nowMs < 12_000);
 });
 
-Deno.test("step() asks another member where the seed's answer was lost, and none where it came", () => {
+Deno.test("a joining member does a push/pull with another member only if the seed's reply was lost", () => {
   const lost = new Bench(0);
   const { schedules: [{ timer }] } = lost.take({ kind: "join", seeds: [at(2)] });
   lost.hear(alive(3));
@@ -119,7 +119,7 @@ Deno.test("step() asks another member where the seed's answer was lost, and none
   assert.deepEqual([quiet.dials.length, timers(quiet)], [0, []]);
 });
 
-Deno.test("step() makes an echo again with another member until one answers, four times at most", () => {
+Deno.test("an unanswered echo push/pull is retried with other members, at most four times in total", () => {
   for (const isAnswered of [true, false]) {
     const bench = new Bench(0);
     for (let number = 2; number < 6; number++) bench.hear(alive(number));
@@ -135,7 +135,7 @@ Deno.test("step() makes an echo again with another member until one answers, fou
   }
 });
 
-Deno.test("step() remembers no more seeds and lost members than its limits", () => {
+Deno.test("the numbers of tracked seeds and lost members are limited", () => {
   const bench = new Bench(0);
   for (let number = 0; number < 1_000; number++) {
     bench.take({ kind: "join", seeds: [{ host: "10.9.9.9", port: 1_000 + number }] });
@@ -150,7 +150,7 @@ Deno.test("step() remembers no more seeds and lost members than its limits", () 
   assert.equal(bench.swim.lost.size, 4_096);
 });
 
-Deno.test("step() reports a few of the wrong entries of a list, however many there are", () => {
+Deno.test("a push/pull with thousands of invalid entries produces only a limited number of reports", () => {
   const bench = new Bench(1);
   const nodes = Array.from(
     { length: 5_000 },
@@ -166,7 +166,7 @@ Deno.test("step() reports a few of the wrong entries of a list, however many the
   assert.equal(bench.swim.members.size, 2);
 });
 
-Deno.test("step() has no hurry to reach a seed while it knows others", () => {
+Deno.test("a member that already knows other members does no fast retries of a seed", () => {
   const bench = new Bench(3);
   const outputs = bench.take({ kind: "join", seeds: [at(9)] });
   assert.deepEqual([outputs.dials.length, timers(outputs)], [1, ["rejoin"]]);

@@ -1,21 +1,24 @@
 import type { Problem } from "../base/mod.ts";
 
-/** Peers' gossip that was refused for one reason: told when it begins, then at most once a window with what came since. */
+/**
+ * A report of gossip that was rejected with one problem code. The first rejection is reported immediately, and later
+ * rejections at most once per window.
+ */
 export interface Refusal {
   readonly code: Problem["code"];
-  /** Why the first of them was refused. */
+  /** The reason for the first rejection in this report. */
   readonly why: string;
-  /** How many there were since the last report. */
+  /** The number of rejections since the last report. */
   readonly count: number;
-  /** Whom they came from, as addresses; the first `peersMax` of them. A sender of datagrams can claim any. */
+  /** The addresses of the first `peersMax` senders. UDP source addresses can be spoofed. */
   readonly peers: readonly string[];
 }
 
-/** Reports of one code come no closer to each other. */
+/** The minimum interval between two reports of the same code. */
 const windowMs = 60_000;
 const peersMax = 8;
 
-/** What speaks of a peer that is not to be trusted; an unreachable one is only that. */
+/** The codes that indicate a misconfigured or hostile peer, as opposed to an unreachable peer. */
 const refusalCodes: readonly Problem["code"][] = [
   "GOSSIP_MALFORMED",
   "GOSSIP_REFUSED",
@@ -26,24 +29,27 @@ const refusalCodes: readonly Problem["code"][] = [
 ];
 
 interface Running {
-  /** Until when what comes is only counted. */
+  /** Until this time, rejections are counted but not reported. */
   untilMs: number;
   why: string;
   count: number;
   readonly peers: Set<string>;
 }
 
-/** Counts what was refused, by code, and says when that is worth a report. What it holds does not grow with what peers send. */
+/**
+ * Counts rejected gossip by problem code, and rate-limits the reports. Its memory use is bounded regardless of the
+ * traffic.
+ */
 export class RefusalTally {
   readonly #running = new Map<Problem["code"], Running>();
   readonly #totals = new Map<Problem["code"], number>();
 
-  /** How often gossip was refused for each reason since the start. */
+  /** The number of rejections since the start, by problem code. */
   get totals(): ReadonlyMap<Problem["code"], number> {
     return this.#totals;
   }
 
-  /** Counts a problem. Returns the report that is due at once: of a code that was quiet for a window. */
+  /** Counts a problem. Returns a report if the problem's code has not been reported during the last window. */
   note({ code, why = "", where }: Problem, nowMs: number): Refusal | undefined {
     if (!refusalCodes.includes(code)) return undefined;
     this.#totals.set(code, (this.#totals.get(code) ?? 0) + 1);
@@ -55,7 +61,7 @@ export class RefusalTally {
     return nowMs < running.untilMs ? undefined : this.#report(code, running, nowMs);
   }
 
-  /** When the next reports are due of what was only counted; nothing where there is nothing to tell. */
+  /** When the next report of suppressed rejections is due, or `undefined` if no rejections are suppressed. */
   get dueMs(): number | undefined {
     const due = [...this.#running.values()].filter(({ count }) => count > 0);
     return due.length === 0 ? undefined : Math.min(...due.map(({ untilMs }) => untilMs));
@@ -78,7 +84,7 @@ export class RefusalTally {
   }
 }
 
-/** Reports name peers as `host:port`; ports of datagrams tell nothing. */
+/** Strips the port from `host:port`, because source ports do not identify a peer. */
 function hostOf(endpoint: string): string {
   const at = endpoint.lastIndexOf(":");
   return at < 0 ? endpoint : endpoint.slice(0, at);

@@ -5,7 +5,7 @@ import { RefusalTally } from "./refusals.ts";
 const refused = (code: Problem["code"], host: string, why = "no key fits") =>
   problem(code, { what: "Cannot accept a gossip message", why, where: { host } });
 
-Deno.test("RefusalTally tells the first of each code at once, and what follows once a minute", () => {
+Deno.test("RefusalTally reports the first rejection of each code immediately, and later rejections once a minute", () => {
   const tally = new RefusalTally();
   assert.deepEqual(tally.note(refused("GOSSIP_REFUSED", "10.0.0.9:1"), 0), {
     code: "GOSSIP_REFUSED",
@@ -30,7 +30,7 @@ Deno.test("RefusalTally tells the first of each code at once, and what follows o
   assert.deepEqual([...tally.totals], [["GOSSIP_REFUSED", 1_002], ["GOSSIP_OTHER_CLUSTER", 1]]);
 });
 
-Deno.test("RefusalTally leaves out what only could not be reached", () => {
+Deno.test("RefusalTally does not count unreachable peers as rejections", () => {
   const tally = new RefusalTally();
   assert.equal(tally.note(refused("GOSSIP_UNREACHABLE", "10.0.0.9:1"), 0), undefined);
   assert.equal(tally.totals.size, 0);

@@ -6,12 +6,12 @@ import type { Swim } from "./swim.ts";
 const incarnationMax = 0xffff_ffff;
 
 /**
- * Answers what was said of us at incarnation `said`: we announce ourselves with a higher one, which everybody believes
- * over it. That it was said at all is a sign that we are slow.
+ * Refutes a claim about the local member by broadcasting `alive` with a higher incarnation than the claim's. Also
+ * raises the local health score, because being suspected suggests that this member is slow.
  */
 export function refute(swim: Swim, self: Member, said: number, nowMs: number): void {
   if (said >= incarnationMax) {
-    // No higher number exists. Wrapping round to 0 would make every later word of ours old news.
+    // The incarnation cannot be raised. Wrapping to 0 would make peers ignore all later messages about this member.
     return swim.reportPeer(
       "GOSSIP_REFUSED",
       "Cannot correct a wrong report about this member",

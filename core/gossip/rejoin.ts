@@ -1,6 +1,6 @@
 /**
- * Healing: seeds that are no members, and members that failed, are tried again with growing pauses, long after the
- * protocol has forgotten them. memberlist never reconnects after a long partition.
+ * Partition healing: retries failed members, and seeds that are not members, with exponential backoff, long after SWIM
+ * has removed them. memberlist itself never reconnects after a long partition.
  */
 import type { Problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
@@ -16,33 +16,36 @@ interface Attempts {
   nextAtMs: number;
 }
 
-/** An address that `join` was given. It is kept for good: a cluster whose members all changed is found by its seeds. */
+/**
+ * An address that was passed to `join`. Seeds do not expire, so that a cluster can be found even after all its members
+ * have changed.
+ */
 export interface Seed extends Attempts {
-  /** The application was told of the last failure already. */
+  /** Whether the application was already notified that the seed is unreachable. */
   isKnownUnreached: boolean;
-  /** It answered since `join` named it last. */
+  /** Whether the seed has replied since it was last passed to `join`. */
   isAnswered: boolean;
-  /** How often it was asked in a hurry since then, and whether it is to be again. */
+  /** The number of fast retries since the last `join`. */
   hurries: number;
   isHurried: boolean;
 }
 
-/** A member that failed. */
+/** A failed member that is retried periodically. */
 export interface LostMember extends Attempts {
   readonly sinceMs: number;
 }
 
-/** How many lost members are remembered: the longest lost give way. */
+/** The maximum number of lost members that are tracked. The oldest entry is evicted first. */
 const lostMax = 4_096;
-/** How many seeds are remembered: those named longest ago give way. */
+/** The maximum number of seeds that are tracked. The seed that was passed to `join` longest ago is evicted first. */
 const seedsMax = 256;
-/** How many are tried at a time. */
+/** The maximum number of connection attempts per rejoin round. */
 const triesMax = 2;
 
-/** After these pauses, stretched by up to a half at random, a newcomer asks a seed again that does not answer. */
+/** The delays between a joining member's fast retries of an unresponsive seed. Each delay gets up to 50% jitter. */
 const hurryPausesMs = [600, 900, 1_400, 2_000, 3_000];
 
-/** Begins to join by these seeds. One that is tried already is tried again at once. */
+/** Starts a push/pull with each seed immediately, even if the seed is already being retried. */
 export function join(swim: Swim, seeds: readonly Endpoint[], nowMs: number): void {
   const isNewcomer = swim.aliveOthers() === 0;
   for (const endpoint of seeds) {
@@ -51,7 +54,7 @@ export function join(swim: Swim, seeds: readonly Endpoint[], nowMs: number): voi
     seed.isKnownUnreached = false;
     seed.isAnswered = false;
     seed.hurries = 0;
-    swim.seeds.delete(key); // the one named last stands last
+    swim.seeds.delete(key); // re-insert the seed as the newest entry
     swim.seeds.set(key, seed);
     if (swim.seeds.size > seedsMax) swim.seeds.delete(swim.seeds.keys().next().value!);
     attempt(swim, key, seed, nowMs);
@@ -80,8 +83,8 @@ function hurry(swim: Swim, key: string, seed: Seed, nowMs: number): void {
 }
 
 /**
- * A seed that refused us because it was busy, or whose answer was lost, is not given its full time: a newcomer that knows
- * nobody asks again beside the exchange that may still run; one that is known by now asks somebody else.
+ * Fast retry for a seed that was busy or whose reply was lost, without waiting for the stream timeout. If no other
+ * member is known yet, tries the seed again in parallel. Otherwise requests a push/pull with another member.
  */
 export function onHurryTimer(swim: Swim, key: string, nowMs: number): void {
   const seed = swim.seeds.get(key);
@@ -97,7 +100,7 @@ function keyOf({ host, port }: Endpoint): string {
   return `${host} ${port}`;
 }
 
-/** Remembers a member that failed, to try it again. */
+/** Tracks a failed member for periodic reconnection attempts. */
 export function rememberLost(swim: Swim, { endpoint }: Member, nowMs: number): void {
   if (swim.settings.rejoinIntervalMs <= 0) return;
   const key = keyOf(endpoint);
@@ -108,7 +111,7 @@ export function rememberLost(swim: Swim, { endpoint }: Member, nowMs: number): v
   if (swim.lost.size > lostMax) swim.lost.delete(swim.lost.keys().next().value!);
 }
 
-/** A member is back, or said goodbye: it is not lost. */
+/** Stops retrying a member that has returned or has left gracefully. */
 export function forgetLost(swim: Swim, { endpoint }: Member): void {
   if (swim.lost.size > 0) swim.lost.delete(keyOf(endpoint));
 }
@@ -128,7 +131,9 @@ export function onRejoinTimer(swim: Swim, nowMs: number): void {
   }
 }
 
-/** Returns the seeds whose time has come and that are no members. Those that are need no look for a while. */
+/**
+ * Returns the seeds that are due for a retry and are not members. Postpones the next check of seeds that are members.
+ */
 function dueSeeds(swim: Swim, nowMs: number): [string, Seed][] {
   const due = [...swim.seeds].filter(([, { nextAtMs }]) => nextAtMs <= nowMs);
   if (due.length === 0) return due;
@@ -156,8 +161,8 @@ function attempt(swim: Swim, key: string, it: Attempts, nowMs: number): void {
 }
 
 /**
- * Returns how long to wait after so many attempts: longer with each, and with the number of members that try too, so that
- * one dead host is not called by a thousand others.
+ * Returns the backoff delay. It grows with the number of attempts, and with the cluster's size, so that a thousand
+ * members do not all dial one dead host.
  */
 function pauseMs(swim: Swim, attempts: number): number {
   const { rejoinIntervalMs, rejoinIntervalMaxMs } = swim.settings;
@@ -166,7 +171,7 @@ function pauseMs(swim: Swim, attempts: number): number {
   return alone * sharing * (0.5 + swim.random.next() / 2);
 }
 
-/** A seed or lost member answered and was merged. */
+/** Handles a successful push/pull with a seed or lost member. */
 export function onReached(swim: Swim, key: string): void {
   const it = swim.seeds.get(key) ?? swim.lost.get(key);
   if (!it) return;
@@ -180,7 +185,10 @@ export function onReached(swim: Swim, key: string): void {
   swim.notify({ kind: "reached", endpoint: it.endpoint });
 }
 
-/** The application is told once of each seed that cannot be reached; a lost member is expected to be silent. */
+/**
+ * Handles a failed push/pull with a seed or lost member. Notifies the application once per unreachable seed, and never
+ * for lost members.
+ */
 export function onUnreached(
   swim: Swim,
   key: string,

@@ -1,4 +1,4 @@
-/** Pings that we send because another member asked: its own way to the target may be cut. */
+/** Replies to pings, and performs indirect pings for members that cannot reach the target themselves. */
 import type { Endpoint } from "../ports/mod.ts";
 import { endpointOf } from "./address.ts";
 import type { IndirectPing, Ping } from "./codec/mod.ts";
@@ -6,18 +6,18 @@ import { pingOf } from "./probe.ts";
 import { sendWithPiggyback } from "./sending.ts";
 import { relaysMax, type Swim } from "./swim.ts";
 
-/** One ping for another member. */
+/** An indirect ping that runs on behalf of another member. */
 export interface Relay {
-  /** Under which number and where the answer is awaited. */
+  /** The requester's sequence number, which the relayed ack or nack must carry. */
   readonly seqNo: number;
   readonly requester: Endpoint;
   readonly wantsNack: boolean;
   isAnswered: boolean;
 }
 
-/** Answers a ping that is for us. */
+/** Replies to a ping with an ack. */
 export function onPing(swim: Swim, message: Ping, from: Endpoint): void {
-  // Where the ping is for another, the pinger's list is stale: silence lets it find that out.
+  // A ping for another name means that the sender's member table is stale. Not replying lets the sender detect this.
   if (message.node !== "" && message.node !== swim.name) return;
   const to = replyTo(message, from);
   sendWithPiggyback(swim, to, {
@@ -27,7 +27,7 @@ export function onPing(swim: Swim, message: Ping, from: Endpoint): void {
   });
 }
 
-/** The answer goes to the source where it is given (all of it), else to where the packet came from. */
+/** Returns the ping's source address if it is complete and valid, or else the packet's sender. */
 function replyTo(
   { sourceAddr, sourcePort }: Pick<Ping, "sourceAddr" | "sourcePort">,
   from: Endpoint,
@@ -61,7 +61,7 @@ export function onIndirectPing(
   swim.schedule({ kind: "relayTimeout", seqNo }, nowMs + swim.settings.probeTimeoutMs);
 }
 
-/** The target answered: so do we. */
+/** Forwards the target's ack to the member that requested the indirect ping. */
 export function relayAck(swim: Swim, seqNo: number): void {
   const relay = swim.relays.get(seqNo);
   if (!relay || relay.isAnswered) return;

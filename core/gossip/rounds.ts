@@ -1,12 +1,12 @@
 /**
- * Periodic rounds of the protocol. Without other members a round is paused, so that a lone member does not wake up for it.
- * The step that adds a member resumes it, at the time at which it would have been due.
+ * A periodic task of the protocol. Rounds are paused while there are no other members, so that a lone member does not
+ * wake up for them. The step that adds a member resumes them on their original schedule.
  */
 import type { Swim } from "./swim.ts";
 
 export type Round = "probe" | "pushPull" | "rejoin";
 
-/** Asks for the next round of a kind. */
+/** Schedules the next round, or pauses the round if there is no member to contact. */
 export function scheduleRound(swim: Swim, kind: Round, atMs: number): void {
   if (hasOthers(swim, kind)) swim.schedule({ kind }, atMs);
   else swim.pausedRounds.set(kind, atMs);
@@ -22,13 +22,16 @@ export function resumeRounds(swim: Swim, nowMs: number): void {
   }
 }
 
-/** The work grows with the square of the cluster, so the interval grows with it beyond 32 members. */
+/**
+ * Scales the push/pull interval logarithmically above 32 members, because the total traffic grows with the square of
+ * the cluster's size.
+ */
 export function pushPullIntervalMs({ settings, members }: Swim): number {
   const factor = members.size <= 32 ? 1 : Math.ceil(Math.log2(members.size) - 5) + 1;
   return settings.pushPullIntervalMs * factor;
 }
 
-/** Members that are dead count: they are forgotten in the rounds of probes. */
+/** Dead members count too, because the probe round must run to remove them. */
 function hasOthers({ members, seeds, lost }: Swim, kind: Round): boolean {
   return kind === "rejoin" ? seeds.size + lost.size > 0 : members.size > 1;
 }

@@ -1,4 +1,4 @@
-/** How messages become packets: piggyback, space, checksum, encryption. */
+/** Builds outgoing packets: piggybacked broadcasts, size limit, checksum and encryption. */
 import type { Endpoint } from "../ports/mod.ts";
 import { copiesOf } from "./broadcasts.ts";
 import {
@@ -19,19 +19,19 @@ import type { MemberView } from "./member.ts";
 import type { Swim } from "./swim.ts";
 import { protocolWith } from "./versions.ts";
 
-/** What a member's announced highest protocol turns on; 0 where it announced none. */
+/** Returns the highest protocol version that a member supports, or 0 if it announced no versions. */
 export function protocolMax(member: MemberView): number {
   return member.vsn[1] ?? 0;
 }
 
-/** Sends one message with as many waiting broadcasts as fit behind it. */
+/** Sends a message, and piggybacks as many queued broadcasts as fit into the packet. */
 export function sendWithPiggyback(swim: Swim, to: Endpoint, message: PacketMessage): void {
   const main = encodePacketMessage(message);
   const space = packetSpace(swim) - compoundHeaderBytes - compoundPartOverheadBytes - main.length;
   sendPacket(swim, to, [main, ...takeBroadcasts(swim, space, bounds.compoundPartsMax - 1)]);
 }
 
-/** Sends messages to a member as one packet, with a checksum where the member understands it. */
+/** Sends messages to a member in one packet, with a checksum if the member supports checksums. */
 export function sendToMember(
   swim: Swim,
   member: MemberView,
@@ -40,7 +40,6 @@ export function sendToMember(
   sendPacket(swim, member.endpoint, messages, protocolMax(member) >= protocolWith.crc);
 }
 
-/** Sends messages as one packet. */
 export function sendPacket(
   swim: Swim,
   to: Endpoint,
@@ -51,7 +50,7 @@ export function sendPacket(
   swim.outputs.sends.push({ to, packet });
 }
 
-/** Returns the bytes of a message for a connection, as the side that dialled or accepted writes it. */
+/** Encodes a message for a TCP connection. `role` is the local side. */
 export function streamBytes(
   swim: Swim,
   message: StreamMessage,
@@ -67,7 +66,7 @@ function sealOptions(swim: Swim): SealOptions {
   return { label, compress: settings.compress, keyring, nonce: swim.random.bytes(nonceBytes) };
 }
 
-/** Returns how many bytes of messages one packet takes. The checksum's five are not counted (as memberlist does). */
+/** Returns the bytes available for messages in one packet. Like memberlist, ignores the five bytes of the checksum. */
 export function packetSpace(swim: Swim): number {
   const label = swim.label.length > 0 ? 2 + swim.label.length : 0;
   const encryption = swim.keyring && !swim.settings.sendPlain ? encryptionOverheadBytes(1) : 0;
@@ -75,8 +74,8 @@ export function packetSpace(swim: Swim): number {
 }
 
 /**
- * Takes waiting broadcasts into `space` bytes. While the application has any, its share of the space is kept for it;
- * what one side leaves goes to the other.
+ * Selects queued broadcasts that fit into `space` bytes. A share of the space is reserved for application broadcasts if
+ * any are queued. Space that one queue does not use goes to the other.
  */
 export function takeBroadcasts(swim: Swim, space: number, countMax: number): Uint8Array[] {
   const { queue, userQueue, settings } = swim;
@@ -90,7 +89,7 @@ export function takeBroadcasts(swim: Swim, space: number, countMax: number): Uin
   return taken;
 }
 
-/** Tells the application when our own announcement has been sent its full number of times. */
+/** Notifies the application once the local member's update or leave broadcast has reached its retransmit limit. */
 function tellWhenSent(swim: Swim): void {
   if (!swim.awaited || swim.queue.has(swim.name)) return;
   swim.notify({ kind: swim.awaited });

@@ -2,86 +2,103 @@ import { fail } from "../base/mod.ts";
 import { bounds, labelBytes } from "./codec/mod.ts";
 
 /**
- * What can be tuned. Members of one cluster should agree on all of it; where they do not, each acts on its own.
- * Defaults are memberlist's for a local network, but for those marked as ours.
+ * Protocol settings. All members of a cluster should use the same values, but each member applies only its own. The
+ * defaults are memberlist's LAN defaults. Settings marked "Extension" do not exist in memberlist.
  */
 export interface GossipSettings {
   /**
-   * Time between two probes of one member, in milliseconds. Shorter finds failures sooner and costs packets in
-   * proportion (two a member and interval). Sane from 200 to 10,000.
+   * The time between two probes. A shorter interval detects failures sooner, and costs two packets per member and
+   * interval. Reasonable values are 200 to 10,000.
    */
   readonly probeIntervalMs: number;
   /**
-   * How long a direct ack may take before others are asked to try. It should be above the slowest usual round trip; it
-   * must be below `probeIntervalMs`.
+   * The timeout for a direct ack, after which indirect pings start. Should exceed the slowest normal round trip, and
+   * must be less than `probeIntervalMs`.
    */
   readonly probeTimeoutMs: number;
-  /** How many members are asked to ping one that did not answer. More survive more packet loss and cost more packets. */
+  /**
+   * The number of members that are asked for an indirect ping. A higher number tolerates more packet loss, but sends
+   * more packets.
+   */
   readonly indirectChecks: number;
   /**
-   * Whether a member that did not answer is also pinged over TCP. It keeps members alive whose UDP is cut or lossy, at
-   * the price of hiding that from the failure detector (it is reported instead).
+   * Whether to fall back to a TCP ping. This keeps members alive if UDP is blocked or lossy. The UDP problem is then
+   * reported as a warning instead of a failure.
    */
   readonly streamPing: boolean;
   /**
-   * Scales the least time for which a member stays suspect. Longer gives slow members more time to refute, and real
-   * failures are told later. Sane from 2 to 8.
+   * Scales the minimum suspicion timeout. A higher value gives slow members more time to refute, but detects real
+   * failures later. Reasonable values are 2 to 8.
    */
   readonly suspicionMultiplier: number;
-  /** The most time for which a member stays suspect, as a multiple of the least; others' suspicions shorten it. */
+  /**
+   * The maximum suspicion timeout, as a multiple of the minimum. Confirmations from other members shorten the timeout.
+   */
   readonly suspicionMaxMultiplier: number;
   /**
-   * Of so many messages one misses any member (until the next exchange of everything), where no packet is lost: each member
-   * sends a message often enough for that. Ten times as many cost 2.3 copies more of each.
+   * Sets the retransmit limit: without packet loss, only one broadcast in this many misses any member. The next
+   * push/pull repairs the miss. Multiplying the value by ten adds 2.3 transmissions per message.
    */
   readonly missedOnceIn: number;
-  /** Time between two rounds of gossip while there is something to tell. Shorter spreads faster in more packets. */
+  /**
+   * The time between gossip rounds while broadcasts are queued. A shorter interval spreads updates faster, but sends
+   * more packets.
+   */
   readonly gossipIntervalMs: number;
-  /** To how many members each round goes. */
+  /** The number of random members that receive each gossip round (the fanout). */
   readonly gossipMembers: number;
-  /** For how long a dead member is still told that it is, so that it can refute; then it is forgotten. */
+  /** How long a dead member still receives gossip, so that it can refute. Its entry is removed afterwards. */
   readonly gossipToTheDeadMs: number;
   /**
-   * Time between two exchanges of everything with one random member; grows with the logarithm of the cluster beyond 32
-   * members. It repairs what gossip missed; shorter costs bandwidth in proportion to the size of the cluster.
+   * The time between push/pulls with a random member, which repair updates that gossip missed. Scaled logarithmically
+   * above 32 members. Each push/pull uses bandwidth in proportion to the cluster's size.
    */
   readonly pushPullIntervalMs: number;
-  /** Deadline of one exchange over TCP. */
+  /** The timeout for one TCP exchange. */
   readonly streamTimeoutMs: number;
-  /** One more than the worst health score: how many times slower an overloaded member probes at most. */
+  /** The maximum factor by which an unhealthy member slows its probes. The health score stays below this value. */
   readonly awarenessMax: number;
-  /** Most bytes of one packet. Beyond the network's MTU packets are fragmented and lost more often. */
+  /** The maximum packet size. Packets larger than the network's MTU are fragmented and lost more often. */
   readonly packetBytes: number;
-  /** Whether what is longer than a ping is compressed where that shortens it. */
+  /** Whether to compress messages. Short messages, and messages that would not shrink, are never compressed. */
   readonly compress: boolean;
-  /** The cluster's name on the network: packets and streams with another are refused. */
+  /** The cluster's label. Packets and streams with a different label are rejected. */
   readonly label: string;
-  /** Something in front strips the label of what arrives. */
+  /** Set if a proxy strips the label from incoming traffic. */
   readonly skipLabelCheck: boolean;
-  /** With keys: take messages that are not encrypted (the first half of the way to encryption on a live cluster). */
+  /** Accept unencrypted messages even if keys are set. Used to enable encryption on a running cluster. */
   readonly acceptPlain: boolean;
-  /** With keys: send messages unencrypted (until every member accepts encrypted ones). */
+  /** Send unencrypted messages even if keys are set, until every member can decrypt. */
   readonly sendPlain: boolean;
-  /** After how long a dead member's name may come back from another address; 0 is never. A member that left may at once. */
+  /**
+   * How long a member must be dead before its name can be reclaimed from another address; 0 means never. The name of a
+   * member that left can be reclaimed immediately.
+   */
   readonly reclaimMs: number;
-  /** The application's versions: lowest and highest understood, and spoken. All members' ranges must hold all spoken. */
+  /**
+   * The application's minimum, maximum and current version. Each member's current version must be in every member's
+   * range.
+   */
   readonly applicationVersions: readonly [min: number, max: number, current: number];
-  /** Ours: most members that are held; further ones are reported and ignored. */
+  /** Extension: the maximum size of the member table. Further members are reported and ignored. */
   readonly membersMax: number;
   /**
-   * Ours: when many members are news at once, all is exchanged with a random member after this time (and half as much
-   * again, at random). It removes the long tail of mass joins; 0 turns it off.
+   * Extension: the delay before the extra push/pull that follows a mass join, plus up to 50% jitter. This shortens the
+   * slowest joins. 0 disables it.
    */
   readonly echoMs: number;
-  /** Ours: time between two attempts to reach seeds, dead and forgotten members again; 0 turns healing off. */
+  /** Extension: the base interval for retrying seeds and lost members. 0 disables partition healing. */
   readonly rejoinIntervalMs: number;
-  /** Ours: the longest time between two attempts for one address in a small cluster. */
+  /** Extension: the maximum backoff for retrying one address, in a small cluster. */
   readonly rejoinIntervalMaxMs: number;
-  /** Ours: for how long a forgotten member is tried again. */
+  /** Extension: how long a lost member is retried. */
   readonly rejoinForMs: number;
-  /** Ours: the share of each packet, in [0, 1), that is kept for the application's broadcasts while there are any. */
+  /** Extension: the fraction of each packet, in [0, 1), that is reserved for queued application broadcasts. */
   readonly broadcastShare: number;
-  /** Ours: how many of the application's broadcasts wait at most; the oldest give way. */
+  /**
+   * Extension: the maximum number of queued application broadcasts. The broadcast with the most transmissions is
+   * evicted first.
+   */
   readonly broadcastsMax: number;
 }
 
@@ -108,7 +125,7 @@ const common = {
   broadcastsMax: 1_024,
 };
 
-/** Settings for one network, between networks, and for members on one machine. */
+/** Presets for a local network, a wide-area network, and members on one machine. */
 export const gossipProfiles: Readonly<Record<"lan" | "wan" | "local", GossipSettings>> = {
   lan: {
     ...common,

@@ -26,10 +26,11 @@ import { onSuspect, onSuspicionTimer } from "./suspect.ts";
 import type { Swim } from "./swim.ts";
 
 /**
- * Takes one thing that happened into a member's state and returns what is to be done about it.
+ * Applies one input to the protocol state, and returns the actions to perform.
  *
- * `nowMs` never falls; where it starts does not matter. The same state, input, time and randomness give the same
- * outputs. A peer's bytes never throw; a wrong input of our own (metadata too large) throws a `ProblemError` before anything has changed.
+ * `nowMs` must be monotonic, with any origin. The same state, input, time and randomness produce the same outputs. Data
+ * from a peer never causes an exception. An invalid local input, such as oversized metadata, throws a `ProblemError`
+ * before the state changes.
  */
 export function step(swim: Swim, input: Input, nowMs: number): Outputs {
   switch (input.kind) {
@@ -88,7 +89,7 @@ function start(swim: Swim, meta: Uint8Array, nowMs: number): void {
   swim.meta = meta.slice();
   announce(swim, nowMs);
   const { settings, random } = swim;
-  // Members that start together must not act in step.
+  // Jitter the first rounds, so that members that start together are not synchronized.
   scheduleRound(swim, "probe", nowMs + random.next() * settings.probeIntervalMs);
   scheduleRound(swim, "pushPull", nowMs + random.next() * pushPullIntervalMs(swim));
   if (settings.rejoinIntervalMs > 0) {
@@ -156,7 +157,10 @@ function onMessage(swim: Swim, message: PacketMessage, from: Endpoint, nowMs: nu
   }
 }
 
-/** The reply to a push/pull is written before the peer's state is merged: it says what we knew before. */
+/**
+ * Handles an incoming stream message. The reply to a push/pull is built before the merge, so it contains the previous
+ * state.
+ */
 function onStream(
   swim: Swim,
   stream: number,
@@ -179,7 +183,7 @@ function onStream(
   if (message.type === "user") swim.notify({ kind: "message", payload: message.payload, from });
 }
 
-/** A peer with another key is told so; one of another cluster, or one that sends nonsense, is not answered. */
+/** Sends an error reply to a peer with the wrong key. Sends no reply to another cluster or to malformed input. */
 function onUnreadable(swim: Swim, stream: number, from: Endpoint, it: Problem): void {
   swim.report(fromPeer(it, from));
   const bytes = it.code === "GOSSIP_REFUSED"
@@ -207,7 +211,7 @@ function broadcast(
   key: string | undefined,
   nowMs: number,
 ): void {
-  // What does not fit behind an ack or beside other gossip would never leave.
+  // A broadcast must fit into a packet together with an ack or other gossip, or it might never be sent.
   checkSize(payload.length, Math.floor(packetSpace(swim) / 2), "the broadcast");
   spreadPayload(swim, payload, key, nowMs);
 }
@@ -235,7 +239,7 @@ function sendPayload(swim: Swim, to: string, payload: Uint8Array, isReliable: bo
   });
 }
 
-/** UDP carries 65,507 bytes; label, encryption and checksum take some. */
+/** UDP carries at most 65,507 bytes, including the label, encryption and checksum. */
 const datagramPayloadBytesMax = 65_000;
 
 function changeKey(swim: Swim, action: "add" | "use" | "remove", key: Uint8Array): void {

@@ -6,7 +6,7 @@ import { gossipProfiles } from "./settings.ts";
 import { step } from "./step.ts";
 import { Swim } from "./swim.ts";
 
-Deno.test("step() announces the member at its start, and schedules only that while it is alone", () => {
+Deno.test("a starting member announces itself, and schedules only the gossip timer while it is alone", () => {
   const swim = new Swim({
     name: "m1",
     address: { bytes: bytesOf(1), port: 7946 },
@@ -18,7 +18,7 @@ Deno.test("step() announces the member at its start, and schedules only that whi
   assert.equal(swim.self()?.incarnation, 1);
 });
 
-Deno.test("step() takes hostile packets and streams calmly, and its own entry stays alive", () => {
+Deno.test("malicious packets and streams do not crash step() or change the local member's alive state", () => {
   const names = fc.constantFrom("m1", "m2", "m3", "", "\u0000");
   const uint32 = fc.integer({ min: 0, max: 0xffff_ffff });
   const some = fc.uint8Array({ maxLength: 16 });
@@ -69,7 +69,7 @@ Deno.test("step() takes hostile packets and streams calmly, and its own entry st
           bench.hear(message);
           bench.take({ kind: "packet", from: at(4), bytes: noise });
           bench.fire({ kind: "probe" }, 1_000);
-          const seqNo = bench.swim.probe?.seqNo ?? 0; // nobody is probed once all others are dead
+          const seqNo = bench.swim.probe?.seqNo ?? 0; // no probe runs once all other members are dead
           bench.fire({ kind: "probeTimeout", seqNo }, 500);
           bench.fire({ kind: "gossip" }, 200);
           bench.fire({ kind: "probeDeadline", seqNo }, 300);

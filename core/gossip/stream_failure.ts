@@ -1,9 +1,9 @@
-/** What went wrong with a connection, as a problem: the peer's bytes, the network, or the peer's silence. */
+/** Converts connection failures (invalid data, network errors and timeouts) to problems. */
 import { type Problem, problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { streamProblem } from "./codec/mod.ts";
 
-/** The peer closed its side before its message was whole. */
+/** The peer closed the connection before its message was complete. */
 export class ConnectionClosed extends Error {
   override readonly name = "ConnectionClosed";
 }
@@ -24,7 +24,7 @@ export function brokenStream(error: unknown): Problem {
   }
 }
 
-/** Returns the problem of an exchange that we dialled and that came to nothing. */
+/** Returns the problem for a failed outgoing TCP exchange. */
 export function unreachableProblem({ host, port }: Endpoint, error: unknown): Problem {
   const cause = brokenStream(error);
   return problem("GOSSIP_UNREACHABLE", {

@@ -6,15 +6,15 @@ import { refute } from "./refutation.ts";
 import { Suspicion } from "./suspicion.ts";
 import type { Swim } from "./swim.ts";
 
-/** Takes somebody's suspicion of a member (section 8 of the protocol page, `suspect`). */
+/** Handles a `suspect` message (section 8 of the protocol page). */
 export function onSuspect(swim: Swim, message: Suspect, nowMs: number): void {
   const member = swim.members.get(message.node);
   if (!member || message.incarnation < member.incarnation) return;
 
   const running = swim.suspicions.get(message.node);
   if (running && message.incarnation > member.incarnation) {
-    // Of a newer incarnation: a suspicion of its own, with its full time. (memberlist takes it for a confirmation of the
-    // older one; then what is believed in the end depends on the order in which gossip arrived.)
+    // A newer incarnation starts a new suspicion with a full timeout. (memberlist counts it as a confirmation of the
+    // older suspicion, which makes the final state depend on the order in which messages arrive.)
     return begin(swim, member, message, nowMs);
   }
   if (running) {
@@ -43,7 +43,10 @@ function scheduleSuspicion(swim: Swim, name: string, it: Suspicion, nowMs: numbe
   swim.schedule({ kind: "suspicion", member: name }, Math.max(nowMs, it.deadlineMs));
 }
 
-/** A suspicion's timer fired: an earlier one of the same, or one of a suspicion that is over, changes nothing. */
+/**
+ * Declares a suspect dead when its suspicion times out. Ignores timers that are early or belong to a finished
+ * suspicion.
+ */
 export function onSuspicionTimer(swim: Swim, name: string, nowMs: number): void {
   const suspicion = swim.suspicions.get(name);
   const member = swim.members.get(name);

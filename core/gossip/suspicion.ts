@@ -1,8 +1,8 @@
 import type { GossipSettings } from "./settings.ts";
 
 /**
- * One suspicion: how long it lasts before the member is declared dead (Lifeguard). It starts long and shrinks with each
- * further member that suspects independently.
+ * Lifeguard's dynamic suspicion timeout, after which a suspect is declared dead. It starts at the maximum, and shrinks
+ * with each independent confirmation from another member.
  */
 export class Suspicion {
   readonly #startMs: number;
@@ -18,7 +18,7 @@ export class Suspicion {
     this.#minMs = suspicionMinMs(settings, members);
     this.#maxMs = this.#minMs * settings.suspicionMaxMultiplier;
     const wanted = settings.suspicionMultiplier - 2;
-    // In a small cluster there are too few to confirm: the shortest time applies from the start.
+    // A small cluster has too few members to confirm a suspicion, so the minimum timeout applies from the start.
     this.#wanted = members - 2 < wanted ? 0 : wanted;
     this.#accusers = new Set([accuser]);
   }
@@ -32,7 +32,10 @@ export class Suspicion {
     return this.#startMs + Math.max(this.#minMs, lastsMs);
   }
 
-  /** Takes another member's suspicion; returns whether it counts (each once, and only as many as are wanted). */
+  /**
+   * Records a confirmation, and returns whether it counted. Each member counts once, up to the expected number of
+   * confirmations.
+   */
   confirm(accuser: string): boolean {
     if (this.#accusers.size - 1 >= this.#wanted || this.#accusers.has(accuser)) return false;
     this.#accusers.add(accuser);
@@ -40,8 +43,8 @@ export class Suspicion {
   }
 
   /**
-   * Whether the end of this suspicion is seen so late that we must have stood still: then the member is heard for a while
-   * first, once, because its refutation may lie unread.
+   * Returns `true`, at most once, if the timer fired so late that the local process must have been paused. The suspect
+   * then gets extra time, because its refutation may still be unread.
    */
   deservesHearing(nowMs: number, lateMs: number): boolean {
     if (this.#wasHeard || nowMs - this.deadlineMs <= lateMs) return false;
@@ -50,7 +53,7 @@ export class Suspicion {
   }
 }
 
-/** Returns the least time for which a member stays suspect. */
+/** Returns the minimum suspicion timeout for a cluster of the given size. */
 export function suspicionMinMs(settings: GossipSettings, members: number): number {
   const factor = Math.max(1, Math.log10(Math.max(1, members)));
   return settings.suspicionMultiplier * Math.trunc(factor * 1_000) / 1_000 *

@@ -4,12 +4,12 @@ import { Suspicion, suspicionMinMs } from "./suspicion.ts";
 
 const { lan } = gossipProfiles;
 
-Deno.test("suspicionMinMs() is memberlist's for 16, 64 and 200 members", () => {
+Deno.test("suspicionMinMs() matches memberlist's values for 16, 64 and 200 members", () => {
   const seconds = [16, 64, 200].map((members) => suspicionMinMs(lan, members) / 1_000);
   assert.deepEqual(seconds, [4.816, 7.224, 9.204]);
 });
 
-Deno.test("Suspicion lasts its longest alone and its shortest once confirmed often enough", () => {
+Deno.test("the suspicion timeout starts at its maximum, and falls to its minimum with enough confirmations", () => {
   const suspicion = new Suspicion(lan, 16, "a", 1_000);
   assert.equal(suspicion.deadlineMs, 1_000 + 28_896);
   assert.equal(suspicion.confirm("a"), false, "the accuser does not count");
@@ -22,6 +22,6 @@ Deno.test("Suspicion lasts its longest alone and its shortest once confirmed oft
   assert.equal(suspicion.confirm("d"), false, "enough is enough");
 });
 
-Deno.test("Suspicion lasts its shortest where nobody could confirm it", () => {
+Deno.test("the suspicion timeout is the minimum if the cluster is too small for confirmations", () => {
   assert.equal(new Suspicion(lan, 3, "a", 0).deadlineMs, 4_000);
 });

@@ -18,24 +18,27 @@ import type { Round } from "./rounds.ts";
 import type { Suspicion } from "./suspicion.ts";
 import { versionBytes } from "./versions.ts";
 
-/** Who a member is. */
+/** The local member's identity and settings. */
 export interface SwimOptions {
   readonly name: string;
-  /** What is announced to others: where they reach us, over UDP and TCP. */
+  /** The advertised address, for both UDP and TCP. */
   readonly address: MemberAddress;
   readonly settings: GossipSettings;
   readonly random: Random;
-  /** The gossip keys, the primary first; without any, gossip is plain. */
+  /** The encryption keys, primary key first. Without keys, gossip is unencrypted. */
   readonly keys?: readonly Uint8Array[];
-  /** Why a member is not let in; nothing where it is. Asked for each announcement of another member. */
+  /**
+   * Admission check, called for each `alive` message about another member. Returns the reason to reject the member, or
+   * `undefined` to accept it.
+   */
   readonly vetoes?: (announcement: Pick<MemberView, "name" | "address" | "meta">) =>
     | string
     | undefined;
 }
 
 /**
- * The state of one member. `step()` owns it: nobody else changes it, and it is changed in place, because a copy of a
- * thousand members for each packet would cost more than the protocol.
+ * The protocol state of the local member. Only `step()` changes it. It is mutated in place, because copying a thousand
+ * members for each packet would cost more than the protocol itself.
  */
 export class Swim {
   readonly name: string;
@@ -45,19 +48,18 @@ export class Swim {
   readonly vetoes: NonNullable<SwimOptions["vetoes"]>;
   readonly label: Uint8Array;
   readonly versions: Uint8Array;
-  /** Nothing while gossip is plain. */
+  /** `undefined` if gossip is unencrypted. */
   readonly keyring: Keyring | undefined;
 
   readonly members: MemberTable;
   readonly awareness: Awareness;
-  /** What is to be told of members, at most one message a name. */
+  /** Queued membership broadcasts, at most one per member. */
   readonly queue: BroadcastQueue;
-  /** What the application wants spread. */
+  /** Queued application broadcasts. */
   readonly userQueue: BroadcastQueue;
   readonly suspicions = new Map<string, Suspicion>();
-  /** Pings of ours by sequence number: the one probe that runs, and those sent for others. */
   probe: Probe | undefined;
-  /** A probe was due while another ran. */
+  /** Set if the probe timer fired while a probe was still running. */
   isProbeDue = false;
   readonly relays = new Map<number, Relay>();
   readonly exchanges = new Map<number, Exchange>();
@@ -68,7 +70,7 @@ export class Swim {
   userState: Uint8Array = noBytes;
   incarnation = 0;
   isLeaving = false;
-  /** Which of our own announcements is awaited: told when its message is no longer queued. */
+  /** The notification to send once the local member's own broadcast has left the queue. */
   awaited: "announced" | "departed" | undefined;
   isGossipScheduled = false;
   /** When each paused round would have been due next. */
@@ -96,12 +98,12 @@ export class Swim {
     this.userQueue = new BroadcastQueue(options.settings.broadcastsMax);
   }
 
-  /** What is wanted so far in this step. */
+  /** The outputs that the current step has collected so far. */
   get outputs(): Outputs {
     return this.#outputs;
   }
 
-  /** Returns what this step wants and begins the next. */
+  /** Returns the current step's outputs, and resets them for the next step. */
   takeOutputs(): Outputs {
     const outputs = this.#outputs;
     this.#outputs = noOutputs();
@@ -116,12 +118,12 @@ export class Swim {
     return ++this.#exchange;
   }
 
-  /** Our own entry in the table. */
+  /** Returns the local member's entry in the member table. */
   self(): Member | undefined {
     return this.members.get(this.name);
   }
 
-  /** How many members are alive, ourselves left out. */
+  /** Returns the number of alive members, excluding the local member. */
   aliveOthers(): number {
     return this.members.alive - (this.self()?.liveness === "alive" ? 1 : 0);
   }
@@ -134,20 +136,20 @@ export class Swim {
     this.#outputs.notifies.push(notification);
   }
 
-  /** Reports what went wrong; of one input no more than a person reads, for a peer's list can hold thousands of wrong entries. */
+  /** Reports a problem. Reports are capped per step, because one push/pull can contain thousands of invalid entries. */
   report(it: Problem): void {
     if (this.#outputs.reports.length < reportsMax) this.#outputs.reports.push(it);
   }
 
-  /** Reports something that is not to be trusted in a peer's message. */
+  /** Reports a warning about a peer or its message. */
   reportPeer(code: Problem["code"], what: string, why: string, from?: Endpoint): void {
     const where = from && { host: `${from.host}:${from.port}` };
     this.report(problem(code, { what, why, where, severity: "warning" }));
   }
 }
 
-/** Reports of one step. */
+/** The maximum number of reports per step. */
 const reportsMax = 64;
 
-/** Most pings that are sent for others at a time: each peer can ask for any number. */
+/** The maximum number of concurrent indirect pings, because peers can request any number of them. */
 export const relaysMax = bounds.compoundPartsMax * 4;

@@ -1,20 +1,20 @@
-/** Versions of the protocol and the application that members speak (section 7 of the protocol page). */
+/** Protocol and application version negotiation (section 7 of the protocol page). */
 import { sameBytes } from "./codec/mod.ts";
 
-/** The range that this code understands and the version it speaks. */
+/** The minimum, maximum and current protocol version of this implementation. */
 const protocolVersions = [1, 5, 2] as const;
 
-/** What a member's highest understood protocol turns on. */
+/** The protocol version that a peer must support for each feature. */
 export const protocolWith = { streamPing: 3, nack: 4, crc: 5 } as const;
 
-/** Returns the six bytes that a member announces. */
+/** Returns the six version bytes of an `alive` message. */
 export function versionBytes(application: readonly [number, number, number]): Uint8Array {
   return Uint8Array.from([...protocolVersions, ...application]);
 }
 
-/** Why a member that announces these versions cannot be taken in; nothing where it can. */
+/** Returns the reason why the announced versions are invalid, or `undefined` if they are valid. */
 export function badVersions(vsn: Uint8Array): string | undefined {
-  if (vsn.length < 3) return undefined; // a real node lets it in; its protocol then counts as 0
+  if (vsn.length < 3) return undefined; // memberlist accepts this, and treats the protocol version as 0
   const [min, max] = vsn;
   if (min === 0 || max === 0 || min > max) {
     return `its protocol range ${min} to ${max} is invalid`;
@@ -22,7 +22,7 @@ export function badVersions(vsn: Uint8Array): string | undefined {
   return undefined;
 }
 
-/** A member as far as versions matter. */
+/** The fields of a member that the version check needs. */
 export interface Versioned {
   readonly name: string;
   readonly vsn: Uint8Array;
@@ -30,12 +30,12 @@ export interface Versioned {
 }
 
 /**
- * Why these members cannot be one cluster; nothing where they can.
+ * Returns the reason why the members' versions are incompatible, or `undefined` if they are compatible.
  *
- * Over alive members the range is the overlap of all; then every member, whatever its state, must speak a version in it.
+ * Every member, in any state, must use a version in the intersection of the alive members' ranges.
  */
 export function incompatible(members: Iterable<Versioned>): string | undefined {
-  // Nearly all announce the very same: each kind of announcement counts once, and one of its members stands for all.
+  // Nearly all members announce the same versions, so check only one member for each distinct combination.
   const kinds = new Map<string, Versioned>();
   let last: Versioned | undefined;
   for (const member of members) {

@@ -7,12 +7,12 @@ import { commandProblem } from "./_spawn_detached.ts";
 import { PseudoTerminal } from "./pty/pseudo_terminal.ts";
 
 /**
- * Takes the terminal "$0" for its own and becomes the command: a process that leads a session and has no terminal yet gets
- * the first that it opens (setsid(2)), and with it Ctrl-C.
+ * Opens the terminal "$0" and execs the command. A session leader without a controlling terminal acquires the first
+ * terminal that it opens (setsid(2)), which makes Ctrl-C work.
  */
 const atTerminal = `exec "$@" <>"$0" >&0 2>&0`;
 
-/** Starts a process whose streams are ours, in a session of its own; see the port `Processes`. */
+/** Starts a process in a new session, with its standard streams connected to this process; see `Processes.attach`. */
 export function attachProcess(command: AttachCommand): AttachedProcess {
   const env = wholeEnvironment(command.env);
   const name = command.argv[0] ?? "";

@@ -31,7 +31,7 @@ export class CommandDirectory {
     fs.rmSync(this.path, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  /** Returns an empty text if the file cannot be read. */
+  /** Returns an empty string if the file cannot be read. */
   read(name: string): string {
     try {
       return fs.readFileSync(`${this.path}/${name}`, "utf8");
@@ -50,7 +50,7 @@ export class CommandDirectory {
   settleStart(): ProcessIdentity | undefined {
     try {
       fs.writeFileSync(`${this.path}/pid`, "", { flag: "wx" });
-    } catch { /* the supervisor was first */ }
+    } catch { /* the supervisor created the file first */ }
     return this.supervisor();
   }
 

@@ -1,7 +1,7 @@
-/** Where commands are looked for when our own environment does not say. */
+/** The search path to use if this process has no `PATH`. */
 const pathDefault = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Returns the whole environment of a command: what it was given over what every command gets (`PATH`, `LANG`). */
+/** Returns a command's complete environment: the defaults for `PATH` and `LANG`, overridden by the given variables. */
 export function wholeEnvironment(
   given: Readonly<Record<string, string>> | undefined,
 ): Record<string, string> {
@@ -9,15 +9,15 @@ export function wholeEnvironment(
 }
 
 /**
- * Returns where the host has its commands. On one without Node our runtime puts a folder in front of the others that has itself
- * as `node`.
+ * Returns the host's `PATH`. On a host without Node, Deno prepends a directory with a `node` shim, which is removed
+ * here.
  */
 function pathOfHost(): string {
   const folders = (Deno.env.get("PATH") ?? "").split(":");
   return folders.filter((each) => !each.endsWith("/node_compat_bin")).join(":");
 }
 
-/** Variables that a POSIX shell sets, changes or refuses by itself, whatever it was given. */
+/** Variables that a POSIX shell sets, overwrites or treats as read-only. */
 const shellVariables = new Set([
   ...["PWD", "OLDPWD", "SHLVL", "_", "IFS", "PS1", "PS2", "PS4", "OPTIND", "OPTARG", "PPID"],
   ...[
@@ -33,14 +33,14 @@ const shellVariables = new Set([
   ],
 ]);
 
-/** Variables that a shell adds to what it runs. */
+/** Variables that a shell adds to the environment of its commands. */
 const shellAdditions = ["PWD", "OLDPWD", "SHLVL", "_"];
 
 /**
- * Splits an environment so that it passes through a shell unharmed: `outer` is what the shell is started with, `argv` is
- * the `env` command that mends what the shell did.
+ * Splits an environment so that it passes through a shell unchanged. `outer` is the shell's environment, and `argv` is
+ * an `env` command that undoes the shell's changes.
  *
- * Only variables that a shell would spoil are put in the arguments: those can be read by other users for a moment.
+ * Only variables that a shell would alter go into `argv`, because other users can briefly read a process's arguments.
  */
 export function environmentThroughShell(
   environment: Readonly<Record<string, string>>,
@@ -54,7 +54,10 @@ export function environmentThroughShell(
   return { outer, argv };
 }
 
-/** Variables of our own script start with `khutulun_`: a shell exports what it sets where it was given it. */
+/**
+ * Names that start with `khutulun_` are excluded, because the wrapper script assigns them and the shell would export
+ * the new values.
+ */
 function passesThroughShell(name: string): boolean {
   return /^[A-Za-z_][A-Za-z0-9_]*$/.test(name) && !shellVariables.has(name) &&
     !name.startsWith("khutulun_");

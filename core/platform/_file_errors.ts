@@ -21,7 +21,7 @@ const codes: ReadonlySet<string> = new Set<FileErrorCode>([
   "ETIMEDOUT",
 ]);
 
-/** Linux numbers of the codes that Deno hands on without a name, or as `UNKNOWN`. */
+/** Linux errno values that Deno reports without a code, or as `UNKNOWN`. */
 const numbers: Readonly<Record<number, FileErrorCode>> = {
   5: "EIO",
   18: "EXDEV",
@@ -36,7 +36,9 @@ const numbers: Readonly<Record<number, FileErrorCode>> = {
   122: "EDQUOT",
 };
 
-/** Returns what an operating system's error is as a `FileError`; a code that nobody tells apart is `EIO` with its text. */
+/**
+ * Converts an operating system error to a `FileError`. An unrecognized error becomes `EIO` with the original message.
+ */
 export function toFileError(error: unknown, operation: string, path: string): FileError {
   if (error instanceof FileError) return error;
   const { code, errno, message = String(error) } = error as {
@@ -53,7 +55,7 @@ export function toFileError(error: unknown, operation: string, path: string): Fi
   return new FileError(numbers[number] ?? "EIO", operation, path, message);
 }
 
-/** Returns the path that the error of an operation names: its first argument, or the first path of a list. */
+/** Returns the path to name in an operation's error: the first argument, or its first element if it is a list. */
 export function pathOf([first]: readonly unknown[]): string {
   return String(Array.isArray(first) ? first[0] : first);
 }

@@ -1,7 +1,7 @@
 import { equal } from "node:assert/strict";
 import { toFileError } from "./_file_errors.ts";
 
-Deno.test("toFileError() knows errors that Deno has no name for by their numbers", () => {
+Deno.test("toFileError() maps errors without a code by their errno", () => {
   const codeOf = (error: unknown) => toFileError(error, "list", "/state").code;
   const unnamed = Object.assign(new Error("UNKNOWN: unknown error, readdir '/state'"), {
     code: "UNKNOWN",

@@ -11,7 +11,7 @@ export interface ThreadEvents {
 }
 
 export class FilesThread {
-  /** Replaced when the thread is left to a slow operation. */
+  /** Replaced when the thread is set aside to finish a slow operation. */
   events: ThreadEvents;
   readonly #worker: Worker;
   readonly #progress = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));

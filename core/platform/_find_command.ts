@@ -1,11 +1,14 @@
 import * as fs from "node:fs";
 
-/** Where a command is, or why it cannot be run. */
+/** A command's path, or the reason why it cannot be run. */
 export type FoundCommand =
   | { readonly path: string }
   | { readonly failure: "not-found" | "not-executable" };
 
-/** Looks for a command as execvp(3) does: a name in `searchPath`, anything with a slash from `cwd`. */
+/**
+ * Resolves a command like execvp(3): a bare name is looked up in `searchPath`, and a name with a slash is relative to
+ * `cwd`.
+ */
 export function findCommand(name: string, searchPath: string, cwd?: string): FoundCommand {
   const candidates = name.includes("/")
     ? [name.startsWith("/") ? name : `${cwd ?? Deno.cwd()}/${name}`]

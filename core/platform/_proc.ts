@@ -1,6 +1,6 @@
 import type { ProcessIdentity } from "../ports/mod.ts";
 
-/** What `/proc/PID/stat` says of a process (proc_pid_stat(5)). */
+/** Selected fields of `/proc/PID/stat` (proc_pid_stat(5)). */
 export interface ProcessStat extends ProcessIdentity {
   /** `R`, `S`, `Z`, … */
   readonly state: string;
@@ -8,7 +8,7 @@ export interface ProcessStat extends ProcessIdentity {
   readonly session: number;
 }
 
-/** Returns the fields of one `/proc/PID/stat`. The command's name may hold spaces and parentheses. */
+/** Parses `/proc/PID/stat`. The command name can contain spaces and parentheses. */
 export function parseProcessStat(text: string): ProcessStat {
   const pid = Number(text.slice(0, text.indexOf(" ")));
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
@@ -16,15 +16,15 @@ export function parseProcessStat(text: string): ProcessStat {
   return { pid, state: fields[0], parent, session, startTicks };
 }
 
-/** Room for the one line of a stat file: 52 numbers and a name of 64 bytes at the most. */
+/** Large enough for a stat file: 52 numbers and a name of at most 64 bytes. */
 const statBuffer = new Uint8Array(2_048);
 const statDecoder = new TextDecoder();
 
 /**
- * Returns what a process is, or nothing where there is none.
+ * Reads `/proc/PID/stat`, or returns `undefined` if the process does not exist.
  *
- * This may be asked of every process each second. The size of such a file is not known before, and
- * reading it as any other takes six reads, each of which makes the kernel write it again; with room enough it is one.
+ * This can run for every process every second, so it uses one read into a large buffer. Reading the file in the normal
+ * way takes six reads, because its size is unknown, and the kernel regenerates the content for each read.
  */
 export function readProcessStat(pid: number): ProcessStat | undefined {
   let file: Deno.FsFile | undefined;
@@ -33,18 +33,18 @@ export function readProcessStat(pid: number): ProcessStat | undefined {
     const length = file.readSync(statBuffer) ?? 0;
     return parseProcessStat(statDecoder.decode(statBuffer.subarray(0, length)));
   } catch {
-    return undefined; // gone; or, between two reads, going (ESRCH)
+    return undefined; // the process does not exist, or exited after the open (ESRCH)
   } finally {
     file?.close();
   }
 }
 
-/** Whether a process runs: one that waits for its parent to take note of its end does not. */
+/** Whether the process exists and is not a zombie. */
 export function isAlive(stat: ProcessStat | undefined): stat is ProcessStat {
   return stat !== undefined && stat.state !== "Z" && stat.state !== "X";
 }
 
-/** Returns all living processes. */
+/** Returns all processes except zombies. */
 export function livingProcesses(): ProcessStat[] {
   const found: ProcessStat[] = [];
   for (const { name } of Deno.readDirSync("/proc")) {
@@ -55,7 +55,7 @@ export function livingProcesses(): ProcessStat[] {
   return found;
 }
 
-/** Returns those of the processes that one has started, and what these have started, while their parents live. */
+/** Returns the descendants of a process. Orphans are not found, because the kernel reparents them. */
 export function descendantsOf(pid: number, processes: readonly ProcessStat[]): ProcessStat[] {
   const children = Map.groupBy(processes, ({ parent }) => parent);
   const found: ProcessStat[] = [];
@@ -78,7 +78,7 @@ export function startedWith(pid: number, assignment: string): boolean {
   }
 }
 
-/** Returns the id of the machine's present boot. */
+/** Returns the kernel's id for the current boot. */
 export function bootId(): string {
   return Deno.readTextFileSync("/proc/sys/kernel/random/boot_id").trim();
 }

@@ -1,35 +1,35 @@
 import { type Libc, libc } from "./pty/libc.ts";
 
-// pidfd_open(2), eventfd(2) and poll(2), as they are on both of our architectures.
+// Constants of pidfd_open(2), eventfd(2) and poll(2). They are the same on x86_64 and aarch64.
 const pidfdOpen = 434n;
 const eventFlags = 0o4000 | 0o2000000; // EFD_NONBLOCK, EFD_CLOEXEC
 const pollIn = 0x1;
 
 /**
- * Waits for the ends of processes that are not our children: in poll(2) on a thread of its own, so that nothing is done
- * before one ends. The thread runs while there are any, until `close()`.
+ * Waits for non-child processes to exit, without periodic checks. A separate thread blocks in poll(2) on their pidfds
+ * until all have exited or `close()` is called.
  */
 export class ProcessEnds {
   readonly #libc: Libc = libc();
-  /** What to do at the end of each process, by its descriptor. */
+  /** The exit callback of each process, by pidfd. */
   readonly #waiting = new Map<number, () => void>();
   readonly #closed = this.#libc.eventfd(0, eventFlags);
   #isClosed = false;
 
-  /** Calls back once the process has ended. Returns whether the kernel will tell of it: older than 5.3 it does not. */
+  /** Registers an exit callback. Returns `false` if no pidfd can be opened, for example on Linux before 5.3. */
   add(pid: number, onEnd: () => void): boolean {
-    if (this.#closed < 0) return false; // there are too many open files
+    if (this.#closed < 0) return false; // eventfd failed: too many open files
     const descriptor = Number(this.#libc.syscall(pidfdOpen, BigInt(pid), 0n));
     if (descriptor < 0) return false;
     this.#waiting.set(descriptor, onEnd);
     return true;
   }
 
-  /** Resolves when all that were added have ended, or after `close()`. */
+  /** Resolves when all registered processes have exited, or after `close()`. */
   async run(): Promise<void> {
     while (this.#waiting.size > 0 && !this.#isClosed) {
       const descriptors = [this.#closed, ...this.#waiting.keys()];
-      // Each struct pollfd is a descriptor in 32 bits, events, what came.
+      // Each struct pollfd has a 32-bit fd, 16-bit events and 16-bit revents.
       const polled = new Int16Array(descriptors.length * 4);
       const numbers = new Int32Array(polled.buffer);
       descriptors.forEach((each, index) => {
@@ -51,7 +51,7 @@ export class ProcessEnds {
     this.#waiting.clear();
   }
 
-  /** Ends the wait. */
+  /** Interrupts `run()`. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -3,9 +3,9 @@ import { wholeEnvironment } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
 
 const outputBytesMaxDefault = 1024 * 1024;
-/** The time between SIGTERM and SIGKILL for a command that has passed its deadline. */
+/** The time between SIGTERM and SIGKILL for a command that has timed out. */
 const graceMs = 2_000;
-/** How long what a command left in the background may keep its output open. */
+/** How long to keep reading after a command exits, if its background children hold its output pipes open. */
 const lingerMs = 500;
 
 interface Kept {
@@ -13,7 +13,7 @@ interface Kept {
   readonly truncated: boolean;
 }
 
-/** Runs a command to its end or its deadline; see the port `Processes`. */
+/** Runs a command until it exits or times out; see `Processes.run`. */
 export async function runCommand(command: Command, signal?: AbortSignal): Promise<CommandResult> {
   const env = wholeEnvironment(command.env);
   const found = findCommand(command.argv[0] ?? "", env.PATH, command.cwd);
@@ -37,12 +37,12 @@ function spawnGroup(
     args: command.argv.slice(1),
     env,
     clearEnv: true,
-    // Not where we were started: that may be closed to this user (sudo -u), or gone.
+    // Do not inherit the working directory: it may be deleted, or inaccessible to this user (sudo -u).
     cwd: command.cwd ?? "/",
     stdin: command.stdin === undefined ? "null" : "piped",
     stdout: "piped",
     stderr: "piped",
-    detached: true, // a session of its own, so that a deadline ends all that the command started
+    detached: true, // a new session, so that a timeout also kills the command's children
   }).spawn();
 }
 
@@ -71,7 +71,7 @@ async function follow(
   };
 }
 
-/** Ends the command's whole group at its deadline or on abort: TERM, then KILL. */
+/** Stops the command's process group on timeout or abort: SIGTERM first, then SIGKILL. */
 function endWhen(
   child: Deno.ChildProcess,
   { timeoutMs }: Command,
@@ -94,17 +94,17 @@ function endWhen(
       clearTimeout(deadline);
       clearTimeout(killTimer);
       signal?.removeEventListener("abort", onAbort);
-      // The command itself is gone; what it started and what ignored TERM goes with it.
+      // The command has exited. Kill any of its children that ignored SIGTERM.
       if (failure) killGroup(child.pid, "SIGKILL");
     },
   };
 }
 
-/** Sends a signal to every process of a group; no error where none is left. */
+/** Sends a signal to a process group. Does nothing if the group no longer exists. */
 export function killGroup(group: number, signal: Deno.Signal): void {
   try {
     Deno.kill(-group, signal);
-  } catch { /* they are gone */ }
+  } catch { /* the group no longer exists */ }
 }
 
 async function feed(
@@ -117,11 +117,13 @@ async function feed(
     await writer.write(typeof input === "string" ? new TextEncoder().encode(input) : input);
     await writer.close();
   } catch {
-    /* it ended, or closed its input, before it had read all: its exit code says how that went */
+    /* The command exited or closed stdin before reading all input. Its exit code reports the outcome. */
   }
 }
 
-/** Reads a stream to its end, keeping its first `bytesMax` bytes: a chatty command must not block on a full pipe. */
+/**
+ * Keeps the first `bytesMax` bytes of a stream, and drains the rest so that the command does not block on a full pipe.
+ */
 async function keep(
   stream: ReadableStream<Uint8Array>,
   bytesMax: number,
@@ -168,7 +170,7 @@ function whyNotStarted(
 ): [CommandResult["failure"], string] {
   const message = error instanceof Error ? error.message : String(error);
   if (error instanceof Deno.errors.NotFound) {
-    // The file was found: what is missing is the script's interpreter or the directory.
+    // The executable exists, so either the script's interpreter or the working directory is missing.
     return ["not-found", command.cwd ? `${message} (working directory "${command.cwd}")` : message];
   }
   return ["not-executable", message];

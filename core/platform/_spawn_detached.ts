@@ -7,23 +7,27 @@ import { toFileError } from "./_file_errors.ts";
 import { findCommand } from "./_find_command.ts";
 import { bootId, isAlive, readProcessStat } from "./_proc.ts";
 
-/** In the environment of every detached process: marks what is left of its session when its leader is gone. */
+/**
+ * Holds the boot id in every detached process. It identifies the remaining processes of a session after the leader has
+ * exited.
+ */
 export const bootVariable = "KHUTULUN_BOOT";
 
 /**
- * In the environment of every detached process and of what it starts: `PID-STARTTICKS` of that process. It finds those that have made
- * a session of their own.
+ * Holds a detached process's `PID-STARTTICKS`. Descendants inherit the variable, so they can be found even if they
+ * start a new session.
  */
 export const processVariable = "KHUTULUN_PROCESS";
 
-/** How long the process may take to write its record, on a machine that is busy. */
+/** The timeout for a new process to write its pid file. It allows for a busy machine. */
 const recordWaitMs = 10_000;
 
 /**
- * Opens the log "$1", writes `PID STARTTICKS NOTE` to "$2" where there is one, and becomes the command behind. Field 22 of the
- * stat file is the 20th after the command's name in parentheses, which may hold anything.
+ * The wrapper script. It opens the log "$1", writes `PID STARTTICKS NOTE` to the pid file "$2" if one is given, and
+ * execs the command. The start time is field 22 of the stat file: the 20th field after the command name, which can
+ * contain spaces.
  *
- * The log is opened here and not handed down: what hands it down leaves copies of it open in the command.
+ * The script opens the log itself, because passing an open descriptor would leak duplicates of it into the command.
  */
 const script = `khutulun_log=$1 khutulun_path=$2 khutulun_note=$3
 shift 3
@@ -39,8 +43,8 @@ read -r khutulun_stat < "/proc/$$/stat" && khutulun_record \${khutulun_stat##*) 
 exec "$@"`;
 
 /**
- * Starts a process in a session of its own; see the port `Processes`. Calls back with the path of its record once it has
- * ended, and the record says how.
+ * Starts a process in a new session; see `Processes.spawnDetached`. After the process has exited and its exit status is
+ * recorded, calls `onEnd` with the path of its pid file.
  */
 export async function spawnDetached(
   command: DetachedCommand,
@@ -52,7 +56,7 @@ export async function spawnDetached(
   makeLog(command.logPath);
   const { argv, env } = throughShell(path, command, environment);
   const { pid, end } = await spawned(argv, env, command.cwd);
-  // Gone already means that it ended: nothing runs, and no start time says so for good.
+  // If the process has already exited, use a start time of 0, which never matches a running process.
   const identity = { pid, startTicks: readProcessStat(pid)?.startTicks ?? 0 };
   if (command.record) {
     const { path } = command.record;
@@ -66,10 +70,10 @@ export async function spawnDetached(
 }
 
 /**
- * Adds how a process ended to its record: `exit 3`, or `signal SIGKILL`. Only who has started it is told, so that the ends
- * of those that outlived us stay unknown.
+ * Appends the exit status (`exit 3` or `signal SIGKILL`) to the pid file. Only the parent learns the status, so it is
+ * unknown for processes that outlive the agent.
  *
- * It is written into the very file that was read: where that one was replaced meanwhile, nobody reads it any more.
+ * Reads and writes through one descriptor, so that a pid file that was replaced in the meantime is not modified.
  */
 function recordEnd(path: string, pid: number, how: string): void {
   try {
@@ -81,7 +85,7 @@ function recordEnd(path: string, pid: number, how: string): void {
       fs.closeSync(file);
     }
   } catch {
-    // It has been taken away, or the disk is full: then nobody knows how it ended.
+    // The pid file was removed, or the disk is full. The exit status stays unknown.
   }
 }
 
@@ -91,7 +95,7 @@ function throughShell(
   environment: Readonly<Record<string, string>>,
 ): { argv: string[]; env: Record<string, string> } {
   const { outer, argv: env } = environmentThroughShell(environment);
-  // env(1) would take a command with "=" in its name for a variable; nice(1) takes anything.
+  // env(1) would parse a path that contains "=" as an assignment, so run such a command through nice(1).
   const guard = path.includes("=") ? ["nice", "-n", "0"] : [];
   const target = [...env, ...guard, path, ...argv.slice(1)];
   const own = ["khutulun", logPath, record?.path ?? "", record?.note ?? ""];
@@ -111,7 +115,7 @@ function checkCommand(command: DetachedCommand, searchPath: string): string {
   throw new ProblemError(commandProblem(name, found.failure));
 }
 
-/** Returns the problem of a command that cannot be run. */
+/** Returns the problem for a command that is missing or not executable. */
 export function commandProblem(name: string, failure: "not-found" | "not-executable") {
   return failure === "not-found"
     ? problem("PLATFORM_COMMAND_MISSING", {
@@ -124,7 +128,7 @@ export function commandProblem(name: string, failure: "not-found" | "not-executa
     });
 }
 
-/** Makes the log where it is missing: what is wrong with it is said here, and not by a shell that has nowhere to say it. */
+/** Creates the log file in advance, because the wrapper script could not report a failure to open it. */
 function makeLog(path: string): void {
   try {
     fs.mkdirSync(path.slice(0, path.lastIndexOf("/")) || "/", { recursive: true });
@@ -158,7 +162,7 @@ function spawned(
   });
 }
 
-/** Waits until the process has written its record, or has ended. */
+/** Waits until the process has written its pid file. Throws if the process exits or times out first. */
 async function recorded(path: string, identity: ProcessIdentity): Promise<void> {
   const deadline = performance.now() + recordWaitMs;
   while (performance.now() < deadline) {

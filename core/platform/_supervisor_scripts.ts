@@ -45,14 +45,17 @@ echo $code >exit
 `;
 }
 
-/** Returns the script that becomes the command. The variables are in a private file, because all users can read a unit's properties. */
+/**
+ * Returns the script that execs the command. The variables are in a private file, because all users can read a unit's
+ * properties.
+ */
 export function commandScript(
   path: string,
   { argv, cwd = "/" }: BackgroundCommandSpec,
   environment: Readonly<Record<string, string>>,
 ): string {
   const { outer, argv: [, ...envArguments] } = environmentThroughShell(environment);
-  // env(1) would take a path with "=" for a variable.
+  // env(1) would parse a path that contains "=" as an assignment.
   const guard = path.includes("=") ? ["nice", "-n", "0"] : [];
   const words = ["/usr/bin/env", ...envArguments, ...guard, path, ...argv.slice(1)];
   return [

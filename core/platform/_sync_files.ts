@@ -2,14 +2,17 @@ import { FileError, type FileInfo, isSameFile, type ReplaceOptions } from "../po
 import { pathOf, toFileError } from "./_file_errors.ts";
 import { isNfsDevice, isOnNfs, nfsFiles } from "./_nfs_files.ts";
 
-/** How long one message has paths looked at, one after the other: others wait for it, and its deadline is near on a slow network. */
+/**
+ * The time budget for one batch of operations. It keeps a slow network file system from delaying other calls or hitting
+ * the deadline.
+ */
 export const looksMs = 100;
 
 /**
- * The operations of the port `Files` as synchronous calls: what runs inside the worker of `IsolatedFiles`.
+ * Synchronous implementations of the `Files` operations, for the worker thread of `IsolatedFiles`.
  *
- * They are synchronous there on purpose: hung asynchronous ones would fill the pool of threads that all of them share, and files
- * are closed on the thread that asks. They are Deno's own calls, as Node's modules would take the worker 5 MB.
+ * Asynchronous calls on a hung mount would exhaust the shared thread pool, and would still close files on the calling
+ * thread. Deno's own API is used because Node's modules would add 5 MB to the worker.
  */
 export const syncFiles = {
   readText: (path: string): string => Deno.readTextFileSync(path),
@@ -44,7 +47,7 @@ export const syncFiles = {
         file.close();
       }
     } catch (error) {
-      removeQuietly(path); // on a full disk, a torn file would only keep it full
+      removeQuietly(path); // a partial file would keep a full disk full
       throw error;
     }
   },
@@ -108,7 +111,7 @@ export const syncFiles = {
   },
 
   removeDirectory(path: string): void {
-    // Deno's rmdir takes a file too, where rmdir(2) does not.
+    // Unlike rmdir(2), `Deno.removeSync` also removes files.
     if (!Deno.lstatSync(path).isDirectory) throw new FileError("ENOTDIR", "removeDirectory", path);
     Deno.removeSync(path);
   },
@@ -139,7 +142,7 @@ export const syncFiles = {
   realPath: (path: string): string => Deno.realPathSync(path),
   setMode: (path: string, mode: number): void => Deno.chmodSync(path, mode),
 
-  /** Deno's own call would follow a symbolic link. */
+  /** Uses Node's lchown, because Deno's chown follows symbolic links. */
   setOwner: (path: string, uid: number, gid: number): void =>
     process.getBuiltinModule("node:fs").lchownSync(path, uid, gid),
 
@@ -153,10 +156,9 @@ export const syncFiles = {
   },
 };
 
-/** The name of an operation. */
 export type FileOperation = keyof typeof syncFiles;
 
-/** Runs one operation, turning the system's errors into `FileError`s. */
+/** Runs one operation, and converts system errors to `FileError`s. */
 export function runFileOperation(operation: FileOperation, args: readonly unknown[]): unknown {
   try {
     const isDirect = operation in nfsFiles && isOnNfs(pathOf(args));
@@ -167,7 +169,6 @@ export function runFileOperation(operation: FileOperation, args: readonly unknow
   }
 }
 
-/** Returns the facts of a path from the system's own. */
 export function toFileInfo(info: Deno.FileInfo): FileInfo {
   const { isFile, isDirectory, isSymlink } = info;
   return {
@@ -184,7 +185,7 @@ export function toFileInfo(info: Deno.FileInfo): FileInfo {
   };
 }
 
-/** Looks at a path; nothing where there is none. */
+/** Calls the given stat function, and returns `undefined` if the path does not exist. */
 function quickInfo(
   path: string,
   look: (path: string) => Deno.FileInfo,
@@ -197,7 +198,10 @@ function quickInfo(
   }
 }
 
-/** Opens a directory to look at it: the kernel then asks an NFS server, as for a listing, and not its own cache. */
+/**
+ * Stats a directory through an open descriptor, which makes an NFS client revalidate its cached attributes with the
+ * server.
+ */
 export function lookOpened(path: string): Deno.FileInfo {
   const directory = Deno.openSync(path);
   try {
@@ -207,12 +211,12 @@ export function lookOpened(path: string): Deno.FileInfo {
   }
 }
 
-/** Deno's unlink takes an empty directory for a file, where unlink(2) does not. */
+/** Throws `EISDIR` for a directory. Unlike unlink(2), Deno's remove would delete an empty directory. */
 export function refuseDirectory({ isDirectory }: Deno.FileInfo, path: string): void {
   if (isDirectory) throw new FileError("EISDIR", "remove", path);
 }
 
-/** Whether an error says that a path is not there. */
+/** Whether an error means that the path does not exist. */
 export function isAbsence(error: unknown): boolean {
   const code = (error as { code?: string }).code;
   return code === "ENOENT" || code === "ENOTDIR";
@@ -228,5 +232,5 @@ function writeAll(file: Deno.FsFile, content: string | Uint8Array): void {
 function removeQuietly(path: string): void {
   try {
     Deno.removeSync(path);
-  } catch { /* the error that brought us here says more */ }
+  } catch { /* the caller throws the original error */ }
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { listsAsNfs } from "./_nfs_files.ts";
 import { lookOpened } from "./_sync_files.ts";
 
-Deno.test("lookOpened() opens what it tells of, so that an NFS client asks the server", async () => {
+Deno.test("statOpened() opens the directory, so that an NFS client revalidates its attributes", async () => {
   const directory = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${directory}/a`);
@@ -18,7 +18,7 @@ Deno.test("lookOpened() opens what it tells of, so that an NFS client asks the s
   }
 });
 
-Deno.test("listsAsNfs() finds the mount of a device, also of one with a large number", () => {
+Deno.test("listsAsNfs() recognizes NFS devices, including those with a large minor number", () => {
   const mounts = `22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw
 36 22 0:45 / /mnt/a\\040b rw shared:2 master:3 - nfs4 nas:/a rw,vers=4.2
 37 22 0:300 / /mnt/old rw - nfs nas:/old rw
@@ -28,7 +28,7 @@ Deno.test("listsAsNfs() finds the mount of a device, also of one with a large nu
   assert.deepEqual(found, [false, true, true, false, false]);
 });
 
-Deno.test("the worker for the state's files loads none of Node's modules, which would take 5 MB", async () => {
+Deno.test("the file worker imports no Node modules, which would add 5 MB", async () => {
   const worker = new URL("./files_worker.ts", import.meta.url).pathname;
   const args = ["info", "--json", worker];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args }).output();

@@ -1,12 +1,12 @@
 import { toFileError } from "./_file_errors.ts";
 
 /**
- * Takes the flock(2) on `path` without waiting, making the file where it is missing. Returns how to let go, or nothing
- * where another holds it.
+ * Takes a non-blocking flock(2) on `path`, creating the file if necessary. Returns a function that releases the lock,
+ * or `undefined` if the lock is already held.
  *
- * Whoever may read a file can lock it, and hold up all others for as long as it likes: so its owner alone may.
+ * The file has mode 0600, because any user who can read it could hold the lock indefinitely.
  *
- * A lock on a file that was removed meanwhile guards nothing: what was locked is compared with what the path names.
+ * A lock on a deleted file protects nothing, so the locked inode is compared with the inode at `path`.
  */
 export function tryLockSync(path: string): (() => void) | undefined {
   const attemptsMax = 3;
@@ -29,13 +29,13 @@ export function tryLockSync(path: string): (() => void) | undefined {
   }
 }
 
-/** Takes the rights of others from a lock that was made with them. */
+/** Removes the group and other permissions from an existing lock file. */
 function closeToOthers(file: Deno.FsFile, path: string): void {
   if (((file.statSync().mode ?? 0) & 0o077) === 0) return;
   try {
     Deno.chmodSync(path, 0o600);
   } catch {
-    // It is another user's, or the file system knows no modes: the lock is as good as before.
+    // Another user owns the file, or the file system has no modes. The lock still works.
   }
 }
 
@@ -54,6 +54,6 @@ function releaseOnce(file: Deno.FsFile): () => void {
   return () => {
     if (!held) return;
     held = false;
-    file.close(); // closing lets go: nobody else shares this open file
+    file.close(); // releases the lock, because no other descriptor shares this open file
   };
 }

@@ -16,7 +16,7 @@ import { bootId } from "./_proc.ts";
 import { CommandDirectory } from "./_command_directory.ts";
 import { commandScript, supervisorScript } from "./_supervisor_scripts.ts";
 
-/** The start of the names of units and directories. Workloads have names that start with `khutulun.`. */
+/** The name prefix of units and directories. It differs from the prefix of workloads, `khutulun.`. */
 const prefix = "khutulun-step-";
 
 const startMsMax = 30_000;
@@ -33,7 +33,7 @@ export interface BackgroundOptions {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** The file `record`. Other versions of the agent read it after an upgrade. */
+/** The content of the file `record`. Other versions of the agent read it after an upgrade. */
 interface CommandRecord {
   readonly note: string;
   readonly boot: string;
@@ -41,7 +41,10 @@ interface CommandRecord {
   readonly timeoutMs: number;
 }
 
-/** Runs each command under a shell supervisor (`_supervisor_scripts.ts`), and follows the command through the supervisor's files. */
+/**
+ * Runs each command under a shell supervisor (`supervisor_scripts.ts`), and monitors the command through the
+ * supervisor's files.
+ */
 export class SystemBackgroundCommands implements BackgroundCommands {
   readonly #clock: Clock;
   readonly #processes: Processes;

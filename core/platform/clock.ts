@@ -1,6 +1,5 @@
 import type { Clock } from "../ports/mod.ts";
 
-/** The machine's own clocks. */
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),

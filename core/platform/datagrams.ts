@@ -1,32 +1,31 @@
 import dgram from "node:dgram";
 import type { Endpoint } from "../ports/mod.ts";
 
-/** What is asked of the system as buffer for datagrams that wait to be read; halved until it agrees. */
+/** The requested size of the socket's receive buffer. It is halved until the kernel accepts it. */
 const receiveBufferBytes = 2 * 1_048_576;
 const receiveBufferBytesMin = 64 * 1_024;
-/** No datagram is longer. */
 const datagramBytesMax = 65_536;
-/** After a receive that failed, so that a socket which fails on and on does not keep the process busy. */
+/** The pause after a failed receive, so that a permanently failing socket does not cause a busy loop. */
 const failurePauseMs = 50;
 
-/** A UDP socket of one address and port. */
+/** A bound UDP socket. */
 export interface Datagrams {
-  /** The port that it got, also where any was asked for. */
+  /** The actual port, even if port 0 was requested. */
   readonly port: number;
-  /** Sends; what cannot be sent is as good as lost, and nobody is told. */
+  /** Sends a datagram. Errors are ignored, like packet loss. */
   send(to: Endpoint, bytes: Uint8Array): void;
   close(): Promise<void>;
 }
 
-/** Told of each datagram. The bytes are the listener's own. */
+/** Receives each datagram. The callback may keep the bytes. */
 export type OnDatagram = (from: Endpoint, bytes: Uint8Array) => void;
 
-/** Opens a socket. Rejects where the port is taken. */
+/** Binds a UDP socket. Rejects if the port is in use. */
 export type OpenDatagrams = (at: Endpoint, onDatagram: OnDatagram) => Promise<Datagrams>;
 
 /**
- * Opens a socket by Deno's own interface where this process may use it (`--unstable-net`, in `deno.json` and in the
- * executable), else by Node's, which makes 64 KiB anew for each datagram: three to ten times slower, else the same.
+ * Uses Deno's UDP API if it is enabled (`--unstable-net`, set in `deno.json` and in the executable). Otherwise falls
+ * back to Node's API, which allocates 64 KiB per datagram and is three to ten times slower.
  */
 export const openDatagrams: OpenDatagrams = (at, onDatagram) =>
   "listenDatagram" in Deno ? openByDeno(at, onDatagram) : openByNode(at, onDatagram);
@@ -73,7 +72,7 @@ export const openByNode: OpenDatagrams = ({ host, port }, onDatagram) => {
     });
     socket.bind(port, host, () => {
       socket.removeAllListeners("error");
-      // An unreachable peer shows as an error of a later send.
+      // An unreachable peer causes an error on a later send. Ignore it.
       socket.on("error", () => {});
       growReceiveBuffer(socket);
       resolve({
@@ -90,7 +89,7 @@ function growReceiveBuffer(socket: dgram.Socket): void {
     try {
       return socket.setRecvBufferSize(bytes);
     } catch {
-      // The system allows less: ask for half.
+      // The size exceeds the system's limit, so retry with half.
     }
   }
 }

@@ -1,10 +1,9 @@
 import { formatBytes, formatDurationMs } from "../base/mod.ts";
 import type { Download, DownloadLimits, LargeDownload } from "../ports/mod.ts";
 
-/** How often a server may send on to another place. */
 const redirectsMax = 5;
 
-/** Fetches a file over this machine's network, within bounds. Nobody is sent on from https to http. */
+/** Downloads a file into memory, with a timeout and a size limit. Redirects from https to http are rejected. */
 export async function download(
   url: string,
   { timeoutMs, bytesMax }: DownloadLimits,
@@ -18,7 +17,7 @@ export async function download(
   }
 }
 
-/** Fetches a file of any size to the disk. `timeoutMs` is how long the server may be silent. */
+/** Downloads a large file to a temporary file. `timeoutMs` is an idle timeout, not a limit on the total time. */
 export async function downloadLarge(
   url: string,
   { timeoutMs, bytesMax }: DownloadLimits,
@@ -40,7 +39,7 @@ export async function downloadLarge(
   }
 }
 
-/** Asks for a file, and follows where the server sends on to. */
+/** Requests a URL and follows redirects. */
 async function open(
   url: string,
   signal: AbortSignal,
@@ -77,14 +76,14 @@ async function readBounded(answer: Response, bytesMax: number): Promise<Download
   let length = 0;
   for await (const chunk of answer.body ?? []) {
     length += chunk.length;
-    // Leaving the loop cancels the stream, so the rest is not fetched.
+    // Leaving the loop cancels the stream, so the rest is not downloaded.
     if (length > bytesMax) return { failure: `the file is longer than ${bytesMax} bytes` };
     chunks.push(chunk);
   }
   return { bytes: await new Blob(chunks).bytes() };
 }
 
-/** The file has no name, so that nothing is left of it however the program ends. */
+/** Writes the body to an unlinked temporary file, so that no file is left behind however the program exits. */
 async function writeBounded(
   answer: Response,
   bytesMax: number,

@@ -5,9 +5,9 @@ import { toFileError } from "./_file_errors.ts";
 import { isAbsence, refuseDirectory, runFileOperation, toFileInfo } from "./_sync_files.ts";
 
 /**
- * The host's own file system, without a guard against hanging: for paths on local disks.
+ * File operations for local disks, without protection against a hung mount.
  *
- * The shared state goes through `IsolatedFiles`.
+ * Shared storage is accessed through `IsolatedFiles`.
  */
 export class LocalFiles implements Files {
   readText(path: string): Promise<string> {
@@ -47,7 +47,7 @@ export class LocalFiles implements Files {
         await writeAll(file, content);
         await file.sync();
       } catch (error) {
-        await fs.unlink(path).catch(() => {}); // on a full disk, a torn file would only keep it full
+        await fs.unlink(path).catch(() => {}); // a partial file would keep a full disk full
         throw error;
       } finally {
         await file.close();

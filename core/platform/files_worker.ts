@@ -1,12 +1,12 @@
 /**
- * The worker of `IsolatedFiles`: does one operation after the other, each as a synchronous call. They come in batches, each
- * of which is answered by one message.
+ * The worker thread of `IsolatedFiles`. It receives batches of operations, runs them synchronously in order, and sends
+ * one reply per batch.
  */
 import { FileError } from "../ports/mod.ts";
 import { type FileOperation, looksMs, runFileOperation } from "./_sync_files.ts";
 import { tryLockSync } from "./_sync_locks.ts";
 
-/** What the worker is asked. */
+/** One operation for the worker. */
 export interface FilesRequest {
   readonly id: number;
   readonly operation: FileOperation | "tryLock" | "release";
@@ -20,8 +20,8 @@ export interface FilesMessage {
 }
 
 /**
- * What the worker answers to a batch, in its order; `ready` once, before anything else. Of a batch that takes long, or whose answer
- * would be large, only the first requests are done: one at least.
+ * The worker first sends `ready`, and then the results of each batch, in order. If a batch is slow or its results are
+ * large, the worker runs only the first requests, but always at least one.
  */
 export type FilesAnswers = { readonly ready: true } | readonly FilesAnswer[];
 
@@ -37,7 +37,7 @@ export type FilesAnswer =
     };
   };
 
-/** Once the texts that were read are this long together, the answer is sent. */
+/** The worker ends a batch early once the text that it has read reaches this total length. */
 const answerCharactersMax = 4 * 1_024 * 1_024;
 
 const heldLocks = new Map<number, () => void>();
@@ -74,7 +74,7 @@ function run({ id, operation, args }: FilesRequest): unknown {
   return runFileOperation(operation, args);
 }
 
-/** The request's id names the lock, so that a release which reaches a later worker cannot release another lock. */
+/** The request's id identifies the lock, so that a release which reaches a later worker cannot release another lock. */
 function takeLock(id: number, path: string): number | undefined {
   const release = tryLockSync(path);
   if (!release) return undefined;

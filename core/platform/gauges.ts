@@ -3,8 +3,8 @@ import process from "node:process";
 import type { Gauges, Use } from "../ports/mod.ts";
 
 /**
- * The kernel's own counters. The files of `/proc` are made in memory when they are read, so that reading them at once costs less
- * than to hand that to a thread.
+ * Reads the kernel's resource counters. Files in `/proc` are generated in memory, so a synchronous read is cheaper than
+ * using the thread pool.
  */
 export const systemGauges: Gauges = {
   processors: () => processorTime(Deno.readTextFileSync("/proc/stat")),
@@ -15,7 +15,7 @@ export const systemGauges: Gauges = {
   async disk(mountPoint) {
     const { blocks, bfree, bavail } = await fs.statfs(mountPoint);
     const used = blocks - bfree;
-    // What is kept for root is neither used nor free to others.
+    // Blocks that are reserved for root count as neither used nor free.
     return { used, total: used + bavail };
   },
   self() {
@@ -28,7 +28,10 @@ export const systemGauges: Gauges = {
   },
 };
 
-/** Reads the first line of `/proc/stat` (proc_stat(5)): user, nice, system, idle, iowait, irq, softirq, steal; guests are in `user`. */
+/**
+ * Parses the first line of `/proc/stat` (proc_stat(5)): user, nice, system, idle, iowait, irq, softirq, steal. Guest
+ * time is included in `user`.
+ */
 export function processorTime(text: string): Use {
   const ticks = text.slice(0, text.indexOf("\n")).split(/ +/).slice(1, 9).map(Number);
   const total = ticks.reduce((sum, each) => sum + each, 0);

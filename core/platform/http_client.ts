@@ -1,7 +1,7 @@
 import { formatDurationMs } from "../base/mod.ts";
 import type { HttpAnswer, HttpClient, HttpRequest } from "../ports/mod.ts";
 
-/** Requests over this machine's network. */
+/** Implements the `HttpClient` port with `fetch`. */
 export const networkHttp: HttpClient = {
   async request(asked: HttpRequest): Promise<HttpAnswer> {
     const signal = AbortSignal.timeout(asked.timeoutMs);
@@ -26,7 +26,7 @@ async function readBounded(answer: Response, bytesMax: number): Promise<HttpAnsw
   let length = 0;
   for await (const chunk of answer.body ?? []) {
     length += chunk.length;
-    // Leaving the loop cancels the stream, so the rest is not fetched.
+    // Leaving the loop cancels the stream, so the rest is not downloaded.
     if (length > bytesMax) return { failure: `the answer is longer than ${bytesMax} bytes` };
     chunks.push(chunk);
   }

@@ -46,7 +46,7 @@ type Operation = FilesRequest["operation"];
 
 const deadlineMsDefault = 10_000;
 
-/** After this long, an operation no longer holds up the queue. */
+/** After this long, an operation counts as slow and no longer blocks the queue. */
 const slowMs = 500;
 
 /** A blocked worker takes about 12 MB until the kernel releases it. */
@@ -160,7 +160,7 @@ export class IsolatedFiles {
     return batch;
   }
 
-  /** Returns the slow calls that keep a call from starting. */
+  /** Returns the slow calls that prevent a call from starting. */
   #blockersOf({ operation, paths }: Call): readonly SlowCall[] {
     if (this.#slow.size === 0) return [];
     const all = [...this.#slow];
@@ -190,7 +190,7 @@ export class IsolatedFiles {
     this.#dispatch();
   }
 
-  /** Leaves the worker to the call that it is running. The other reads of the batch are repeated by the next worker. */
+  /** Sets the worker aside to finish its slow call. The next worker repeats the other reads of the batch. */
   #leaveSlowCall(): void {
     const thread = this.#thread!;
     const call = this.#batch[thread.runningIndex];

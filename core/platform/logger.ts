@@ -3,7 +3,7 @@ import type { Logger, LogLevel } from "../ports/mod.ts";
 
 const ranks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warning: 2, error: 3 };
 
-/** Syslog's numbers, which the journal takes at the start of a line (sd-daemon(3)). */
+/** Syslog priority prefixes, which journald parses at the start of a line (sd-daemon(3)). */
 const journalPrefixes: Readonly<Record<LogLevel, string>> = {
   debug: "<7>",
   info: "<6>",
@@ -12,11 +12,11 @@ const journalPrefixes: Readonly<Record<LogLevel, string>> = {
 };
 
 export interface LineLoggerOptions {
-  /** Lines below this level are left out; `info` unless told. */
+  /** The minimum level to log; `info` by default. */
   readonly level?: LogLevel;
-  /** `journal` where systemd keeps the lines (it adds the time itself), else `text`. */
+  /** Use `journal` if the output goes to journald, which adds its own timestamps. The default is `text`. */
   readonly form?: "text" | "journal";
-  /** Takes each line, newline included; standard error unless told. */
+  /** Receives each line, including the newline. By default, lines go to stderr. */
   readonly write?: (line: string) => void;
   readonly nowMs?: () => number;
 }
@@ -33,7 +33,7 @@ export function lineLogger(options: LineLoggerOptions = {}): Logger {
         : `${new Date(nowMs()).toISOString()} ${level} `;
       const facts = Object.entries(fields).filter(([, value]) => value !== undefined)
         .map(([name, value]) => ` ${name}=${formatField(value)}`);
-      // A line break in a message would let a workload's text pass for an entry of ours.
+      // Escape the message, so that a line break in a workload's text cannot forge a log entry.
       write(`${head}${visibleLine(message)}${facts.join("")}\n`);
     },
   };
@@ -54,6 +54,6 @@ function writeStandardError(line: string): void {
       written += Deno.stderr.writeSync(bytes.subarray(written));
     }
   } catch {
-    // Nobody reads our standard error any more; there is no better place to say so.
+    // Stderr is closed, so the error cannot be reported.
   }
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { lineLogger } from "./logger.ts";
 
-Deno.test("lineLogger() writes one line with facts that read back", () => {
+Deno.test("lineLogger() writes each entry as one line with parseable fields", () => {
   const lines: string[] = [];
   const logger = lineLogger({ write: (line) => void lines.push(line), nowMs: () => 0 });
   logger.log("warning", "Mount\nis slow", {
@@ -14,7 +14,7 @@ Deno.test("lineLogger() writes one line with facts that read back", () => {
   ]);
 });
 
-Deno.test("lineLogger() leaves out what is below its level and speaks the journal's form", () => {
+Deno.test("lineLogger() omits entries below its level, and supports the journald format", () => {
   const lines: string[] = [];
   const logger = lineLogger({ write: (line) => void lines.push(line), form: "journal" });
   logger.log("debug", "Nothing");
@@ -22,7 +22,7 @@ Deno.test("lineLogger() leaves out what is below its level and speaks the journa
   assert.deepEqual(lines, ["<3>All is lost\n"]);
 });
 
-Deno.test("lineLogger() writes out what a terminal would obey", () => {
+Deno.test("lineLogger() escapes terminal control characters", () => {
   const lines: string[] = [];
   const logger = lineLogger({ write: (line) => lines.push(line), nowMs: () => 0 });
   logger.log("warning", "Peer \x1b[2J\rsays", { peer: "\x1b]0;x\x07", why: "a \x9b b" });

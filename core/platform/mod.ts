@@ -1,7 +1,8 @@
 /**
- * Deno behind the ports: the machine's clock, files, locks, processes.
+ * Implements the interfaces of `ports/` with Deno and Linux: clock, files, locks, processes and network.
  *
- * Nothing here decides anything. `main.ts` alone joins this room to the others, which see interfaces only.
+ * This module contains no policy. Only `main.ts` and `wiring/` connect it to the other modules, which depend on the
+ * interfaces.
  *
  *     const isolated = new IsolatedFiles();
  *     await isolated.files.list("/mnt/khutulun");

@@ -3,20 +3,20 @@ import { ProcessEnds } from "./_process_ends.ts";
 import type { SystemProcesses } from "./processes.ts";
 
 export interface PidFileWatchOptions {
-  /** The directory of the pid files: `<unit>.pid`, holding `PID STARTTICKS REVISION`. */
+  /** The directory of the pid files. Each is named `<unit>.pid` and contains `PID STARTTICKS REVISION`. */
   readonly directory: string;
-  /** How often it looks at processes whose ends the kernel does not tell; 1 s unless told. */
+  /** The polling interval for processes that have no pidfd; 1 s by default. */
   readonly intervalMs?: number;
-  /** Tells of the ends of processes that are not our children. */
+  /** Creates the watcher for exits of non-child processes. */
   readonly ends?: () => Pick<ProcessEnds, "add" | "run" | "close">;
 }
 
 /**
- * Tells when processes that the agent supervises by itself have ended.
+ * Reports the exits of processes that the agent supervises without systemd.
  *
- * The kernel reports the ends of its own children. Processes that were started before the agent restarted are not its
- * children: it waits for these by their descriptors or, where a kernel has none, looks in `/proc` every second, the same as
- * the shortest restart delay.
+ * The kernel notifies the agent when one of its children exits. Processes that were started before the agent restarted
+ * are not its children, so they are watched through pidfds. If the kernel has no pidfds, `/proc` is polled every
+ * second, which equals the shortest restart delay.
  */
 export class PidFileWatch implements UnitWatch {
   readonly #clock: Clock;
@@ -59,7 +59,7 @@ export class PidFileWatch implements UnitWatch {
     const untold = new Map<string, ProcessIdentity>();
     for (const [unit, identity] of running) {
       const isTold = ends.add(identity.pid, () => onChange(unit));
-      // One that has ended meanwhile may have left its number to another.
+      // Check again after opening the pidfd: the process may have exited, and its pid may have been reused.
       if (!isTold || !await this.#processes.isRunning(identity)) untold.set(unit, identity);
     }
     await Promise.all([ends.run(), this.#look(untold, onChange, signal)]);
@@ -82,7 +82,7 @@ export class PidFileWatch implements UnitWatch {
     }
   }
 
-  /** Returns what runs by unit. */
+  /** Returns the running processes by unit name. */
   async #running(): Promise<Running> {
     const running = new Map<string, ProcessIdentity>();
     for await (const name of namesIn(this.#options.directory)) {
@@ -98,7 +98,7 @@ export class PidFileWatch implements UnitWatch {
 
 type Running = ReadonlyMap<string, ProcessIdentity>;
 
-/** The pid file is named after what runs. */
+/** Extracts the unit name from the path of a pid file. */
 function unitOf(path: string): string | undefined {
   return /([^/]+)\.pid$/.exec(path)?.[1];
 }
@@ -112,7 +112,7 @@ async function* namesIn(directory: string): AsyncGenerator<string> {
 }
 
 async function readIdentity(path: string): Promise<ProcessIdentity | undefined> {
-  const text = await Deno.readTextFile(path).catch(() => ""); // gone meanwhile: not running
+  const text = await Deno.readTextFile(path).catch(() => ""); // a deleted pid file means that the process is not running
   const [pid, startTicks] = text.split(" ").map(Number);
   return pid > 1 && startTicks >= 0 ? { pid, startTicks } : undefined;
 }

@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { formatDurationMs } from "../base/mod.ts";
 import type { ProbeResult, Probes } from "../ports/mod.ts";
 
-/** Probes over this machine's network. */
+/** Implements the `Probes` port: TCP and HTTP health checks. */
 export class NetworkProbes implements Probes {
   tcp(
     address: string,
@@ -48,7 +48,7 @@ export class NetworkProbes implements Probes {
           const ok = statusCode >= 200 && statusCode < 400;
           settle({ ok, detail: `answered ${statusCode}` });
         });
-        request.on("error", refuse); // also once it has ended: its end is an error to it
+        request.on("error", refuse); // stays registered, because aborting the finished request also emits an error
       } catch (error) {
         refuse(error as Error);
       }
@@ -57,10 +57,10 @@ export class NetworkProbes implements Probes {
   }
 }
 
-/** `proxyEnv`, which the types do not know yet, stands in for the environment's proxies: none. */
+/** An empty `proxyEnv` disables the proxies from the environment. The type definitions lack this option. */
 const withoutProxy = { keepAlive: false, proxyEnv: {} };
 
-/** Sends a GET to the service itself: a proxy that the environment names is for the world outside. */
+/** Sends a GET directly to the service, bypassing any proxy in the environment, which is meant for external traffic. */
 function getDirectly(url: string, signal: AbortSignal): http.ClientRequest {
   const library = url.startsWith("https:") ? https : http;
   return library.get(url, { agent: new library.Agent(withoutProxy), signal });

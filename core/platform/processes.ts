@@ -24,16 +24,16 @@ import { attachProcess } from "./_attach_process.ts";
 import { runCommand } from "./_run_command.ts";
 import { bootVariable, processVariable, spawnDetached } from "./_spawn_detached.ts";
 
-/** How long a killed process may take to go before that is a problem (it hangs in the kernel). */
+/** If a process survives SIGKILL for this long, it is considered stuck in the kernel. */
 const goneAfterKillMs = 5_000;
 
-/** The processes of this machine, through Deno and `/proc`. */
+/** Implements the `Processes` port with Deno and `/proc`. */
 export class SystemProcesses implements Processes {
   readonly #clock: Clock;
   readonly #environment: Readonly<Record<string, string>>;
   readonly #onEnd = new Set<(recordPath: string) => void>();
 
-  /** `environment` is given to the commands that we run for ourselves, not to workloads (`systemctl --user` needs some). */
+  /** `environment` is added for the agent's own commands, such as `systemctl --user`, but not for workloads. */
   constructor(clock: Clock, environment: Readonly<Record<string, string>> = {}) {
     this.#clock = clock;
     this.#environment = environment;
@@ -50,8 +50,8 @@ export class SystemProcesses implements Processes {
   }
 
   /**
-   * Calls back when a process with a record has ended that was started by `spawnDetached()` here, in this life: once its
-   * record says how. Returns how to stop.
+   * Registers a callback for exits of processes that this instance started with `spawnDetached()` and a pid file. The
+   * callback runs after the exit status is recorded. Returns a function that unregisters it.
    */
   onEnd(callback: (recordPath: string) => void): () => void {
     this.#onEnd.add(callback);
@@ -88,8 +88,9 @@ export class SystemProcesses implements Processes {
   }
 
   /**
-   * Signals each process of an identity once, those `known` before, and those that appear meanwhile; returns which have not gone in
-   * time. What was signalled is watched by itself: a look at all of `/proc` costs milliseconds on a busy host.
+   * Signals the `known` processes and every related process of `identity` once, including processes that appear later.
+   * Returns the processes that have not exited in time. Polls the signalled pids individually, because scanning `/proc`
+   * takes milliseconds on a busy host.
    */
   async #signalUntilGone(
     identity: ProcessIdentity,
@@ -120,12 +121,12 @@ function isSame(a: ProcessIdentity, b: ProcessIdentity): boolean {
 }
 
 /**
- * Returns the living processes that belong to an identity, as a service manager would: its own, those of its session, and what any of
- * them has started, also in sessions of their own.
+ * Returns the running processes that belong to a detached process: the process itself, the members of its session, and
+ * all their descendants, even in other sessions.
  *
- * While the leader is there its session is known for certain. Once it is gone, the kernel keeps its number from being used
- * again for as long as its session lives, but a number of an earlier boot may be anyone's: then only processes
- * that were started by us in this boot, and not before it, count.
+ * While the session leader exists, its start time identifies the session. After it has exited, the kernel does not
+ * reuse its pid as long as the session has members, but a pid from an earlier boot can belong to any process. So a
+ * process then counts only if Khutulun started it in this boot, and not before the leader.
  */
 function remainsOf(identity: ProcessIdentity): ProcessStat[] {
   const leader = readProcessStat(identity.pid);
@@ -153,5 +154,5 @@ function isVery(identity: ProcessIdentity, stat: ProcessStat | undefined): boole
 function send(pid: number, signal: "SIGTERM" | "SIGKILL"): void {
   try {
     Deno.kill(pid, signal);
-  } catch { /* it went by itself */ }
+  } catch { /* the process has already exited */ }
 }

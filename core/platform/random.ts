@@ -1,6 +1,6 @@
 import type { Random } from "../ports/mod.ts";
 
-/** The machine's own randomness. */
+/** `bytes` is cryptographically secure, and `next` is not. */
 export const systemRandom: Random = {
   next: () => Math.random(),
   bytes: (count) => crypto.getRandomValues(new Uint8Array(count)),

@@ -4,10 +4,12 @@ import type { HostFunction, PluginCallLimits, PluginModule, PluginRuntime } from
 const authorFix = "Report it to the author of the plugin";
 
 /**
- * Asks plugins that are programs over their Unix sockets, and leaves the others to another runtime.
+ * Calls plugins that run as servers on Unix sockets, and delegates all other plugins to another runtime.
  *
- * A call is one connection, with a line of JSON for each message: the request; then `{"call": NAME, "input": …}` from the plugin and
- * the output from us, any number of times; last `{"response": …}` from the plugin.
+ * Each call uses one connection, with one line of JSON per message:
+ * 1. The agent sends the request.
+ * 2. Any number of times, the plugin sends `{"call": NAME, "input": …}` and the agent sends the output.
+ * 3. The plugin sends `{"response": …}`.
  */
 export class ServedPlugins implements PluginRuntime {
   readonly #others: PluginRuntime;
@@ -96,7 +98,7 @@ function messageOf(line: string): { call?: unknown; input?: unknown; response?: 
     const message = JSON.parse(line);
     if (typeof message.call === "string" || message.response !== undefined) return message;
   } catch {
-    // told below
+    // reported below
   }
   fail("PLUGIN_ANSWER", {
     what: "Its answer cannot be read",

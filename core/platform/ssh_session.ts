@@ -2,29 +2,31 @@ import { readProcessStat } from "./_proc.ts";
 
 /** The SSH session from which this process was started. */
 export interface SshSession {
-  /** The address of this machine to which it has come. */
+  /** The local address that the SSH client connected to. */
   readonly address: string;
-  /** Calls back when it has ended, until what is returned is called; never where nohup(1) was typed. */
+  /**
+   * Registers a callback for the end of the session, and returns a function that unregisters it. Under nohup(1), the
+   * callback never runs.
+   */
   onEnd(callback: () => void): () => void;
 }
 
-/** How often it is looked whether a session is still there. */
 const lookEveryMs = 1_000;
-/** More processes than stand above any command. */
+/** A bound on the walk up the process tree, far above any real depth. */
 const ancestorsMax = 64;
 
 /**
- * Returns the session, also where `sudo` has taken it out of the environment.
+ * Returns the current SSH session, even if `sudo` has removed `SSH_CONNECTION` from the environment.
  *
- * The kernel ends what runs at a terminal when its session ends. Without a terminal nothing tells: the process is only handed to
- * another parent, or one above it is.
+ * Without a terminal, a process gets no SIGHUP when its session ends. The only sign is that the process or one of its
+ * ancestors is reparented, so the ancestors are polled.
  */
 export function sshSession(): SshSession | undefined {
   const above = ancestors();
   const [, , address] = (Deno.env.get("SSH_CONNECTION") ??
     above.map(connectionOf).find((each) => each !== undefined) ?? "").split(" ");
   if (!address) return undefined;
-  const isToStay = isHangupIgnored(); // the runtime listens to the signal itself once one is listened to
+  const isToStay = isHangupIgnored(); // check this early: Deno handles SIGHUP itself once any signal listener exists
   return {
     address,
     onEnd(callback) {
@@ -40,13 +42,13 @@ export function sshSession(): SshSession | undefined {
   };
 }
 
-/** Whether this process is to outlive its session: SIGHUP is the first of the signals that it ignores (proc_pid_status(5)). */
+/** Whether SIGHUP is ignored, as under nohup(1). SIGHUP is the lowest bit of `SigIgn` (proc_pid_status(5)). */
 function isHangupIgnored(): boolean {
   const [, digits] = /^SigIgn:\s*(\w+)$/m.exec(Deno.readTextFileSync("/proc/self/status")) ?? [];
   return (parseInt(digits.slice(-1), 16) & 1) === 1;
 }
 
-/** Returns who has started this process, who has started that one, and so on. */
+/** Returns the pids of this process's ancestors, starting with the parent. */
 function ancestors(): number[] {
   const found: number[] = [];
   let pid = Deno.ppid;
@@ -57,7 +59,10 @@ function ancestors(): number[] {
   return found;
 }
 
-/** Root alone can read this of others, and needs to. */
+/**
+ * Reads `SSH_CONNECTION` of another process. Only root can read other users' environments, which covers the `sudo`
+ * case.
+ */
 function connectionOf(pid: number): string | undefined {
   try {
     const variables = Deno.readTextFileSync(`/proc/${pid}/environ`).split("\0");

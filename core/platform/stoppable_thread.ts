@@ -1,11 +1,11 @@
-/** The part of the Web Locks API that is used; the types of this runtime lack it. */
+/** The part of the Web Locks API that this file uses. Deno's type definitions lack it. */
 interface LockManagerLike {
   request(name: string, callback: () => Promise<unknown>): Promise<unknown>;
 }
 
 /**
- * Lets `terminate()` end this worker of `node:worker_threads` in the middle of a busy loop: in this runtime the loop would run on
- * for ever, but for a Web Lock that is held. Web workers run on in any case.
+ * Lets `terminate()` interrupt a busy loop in this `node:worker_threads` worker. Deno does this only if the worker
+ * holds a Web Lock. A busy loop in a web worker cannot be interrupted at all.
  */
 export function makeStoppable(): void {
   const { locks } = navigator as unknown as { locks: LockManagerLike };

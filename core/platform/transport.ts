@@ -8,11 +8,11 @@ import type {
 } from "../ports/mod.ts";
 import { type Datagrams, openDatagrams } from "./datagrams.ts";
 
-/** How often a port is looked for that is free for both TCP and UDP. */
+/** The number of attempts to find a port that is free for both TCP and UDP. */
 const portTriesMax = 20;
 const chunkBytes = 65_536;
 
-/** UDP and TCP of this machine, on one port. */
+/** Implements the `Transports` port with a UDP socket and a TCP listener on the same port. */
 export const networkTransports: Transports = {
   async listen(at: Endpoint, listener: TransportListener): Promise<Transport> {
     const triesMax = at.port === 0 ? portTriesMax : 1;
@@ -72,12 +72,12 @@ class NetworkTransport implements Transport {
   sendPacket({ host, port }: Endpoint, bytes: Uint8Array): void {
     if (this.#isClosed) return;
     const isIpv6 = host.includes(":");
-    if (isIpv6 && !this.#isIpv6) return; // there is no way to it from here
+    if (isIpv6 && !this.#isIpv6) return; // an IPv4 socket cannot send to an IPv6 address
     const address = this.#isIpv6 && !isIpv6 ? `::ffff:${host}` : host;
     try {
       this.#udp.send({ host: address, port }, bytes);
     } catch {
-      // As good as lost.
+      // Treat a failed send like packet loss.
     }
   }
 
@@ -94,7 +94,7 @@ class NetworkTransport implements Transport {
       if (isLate) conn.close();
       return conn;
     });
-    opening.catch(() => {}); // the deadline may have been told already
+    opening.catch(() => {}); // avoids an unhandled rejection after the timeout
     try {
       return new TcpConnection(await Promise.race([opening, deadline]), { host, port });
     } finally {
@@ -116,7 +116,7 @@ class NetworkTransport implements Transport {
         conn = await this.#tcp.accept();
       } catch {
         if (this.#isClosed) return;
-        // Too many open files, or a peer that gave up at once: the next may do.
+        // The error is temporary, such as too many open files or an aborted connection, so retry.
         await new Promise((resolve) => setTimeout(resolve, 50));
         continue;
       }
@@ -162,7 +162,7 @@ class TcpConnection implements Connection {
     try {
       this.#conn.close();
     } catch {
-      // Closed by the peer already.
+      // The peer has already closed the connection.
     }
   }
 }

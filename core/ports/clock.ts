@@ -1,8 +1,8 @@
-/** Time, as a room may see it. */
+/** The source of time for all modules. */
 export interface Clock {
-  /** Wall time in milliseconds since 1970. It may jump; use it for records that people read. */
+  /** Wall-clock time in milliseconds since 1970. It can jump, so use it only for timestamps that people read. */
   nowMs(): number;
-  /** Milliseconds since an arbitrary start; never falls. Use it for deadlines and waits. */
+  /** Monotonic time in milliseconds since an arbitrary origin. Use it for deadlines and delays. */
   monotonicMs(): number;
   /** Resolves after `durationMs`, or rejects with the signal's reason. */
   sleep(durationMs: number, signal?: AbortSignal): Promise<void>;

@@ -1,21 +1,21 @@
-/** What a file is. */
+/** The result of stat(2). */
 export interface FileInfo {
   readonly kind: "file" | "directory" | "symlink" | "other";
   readonly sizeBytes: number;
   readonly modifiedMs: number;
-  /** Permission bits, as `0o644`. */
+  /** Permission bits, such as `0o644`. */
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
   readonly device: number;
   readonly inode: number;
-  /** How many names the file has. */
+  /** The number of hard links. */
   readonly links: number;
   /** The file is on NFS, where the kernel caches missing names and the results of `stat()` for up to a minute. */
   readonly isNfs?: true;
 }
 
-/** POSIX names of the failures that callers tell apart; anything else is `EIO` with its own message. */
+/** The POSIX error codes that callers distinguish. Any other error is reported as `EIO` with its original message. */
 export type FileErrorCode =
   | "ENOENT"
   | "EEXIST"
@@ -34,10 +34,10 @@ export type FileErrorCode =
   | "ENAMETOOLONG"
   | "EMFILE"
   | "ENOTCONN"
-  /** Ours: the operation did not come back before its deadline (a hung mount). */
+  /** Raised by Khutulun if an operation misses its deadline, as on a hung mount. */
   | "ETIMEDOUT";
 
-/** A failed file operation. The state of the file is as the operation's own docstring says. */
+/** A failed file operation. Each operation documents the state in which a failure leaves the file. */
 export class FileError extends Error {
   override readonly name = "FileError";
 
@@ -51,46 +51,45 @@ export class FileError extends Error {
   }
 }
 
-/** How a file is replaced. */
 export interface ReplaceOptions {
   readonly temporary: string;
-  /** Another file, as it was seen. */
+  /** A precondition: this other file must still match the given stat result. */
   readonly witness?: { readonly path: string; readonly info: FileInfo };
 }
 
-/** Whether two looks at a path have found one file, unchanged. */
+/** Whether two stat results describe the same, unmodified file. */
 export function isSameFile(a: FileInfo | undefined, b: FileInfo): boolean {
   return a !== undefined && a.device === b.device && a.inode === b.inode &&
     a.modifiedMs === b.modifiedMs && a.sizeBytes === b.sizeBytes;
 }
 
 /**
- * A file system. Paths are absolute. Every operation may throw a `FileError`.
+ * A file system. Paths are absolute. Every operation can throw a `FileError`.
  *
- * The operations are few and small so that a simulation can fail, or stop the host, between any two of them.
+ * The operations are few and small, so that the simulator can inject a fault or a crash between any two of them.
  */
 export interface Files {
   readText(path: string): Promise<string>;
   readBytes(path: string): Promise<Uint8Array>;
-  /** Returns bytes from an offset on; fewer than `length` where the file ends. */
+  /** Reads up to `length` bytes at an offset. Returns fewer bytes at the end of the file. */
   readPart(path: string, offset: number, length: number): Promise<Uint8Array>;
-  /** Creates a new file with this content and fsyncs it; `EEXIST` where there is one. A crash may leave it torn. */
+  /** Creates a file and fsyncs it. Fails with `EEXIST` if the file exists. A crash can leave a partial file. */
   writeNew(path: string, content: string | Uint8Array, options?: { mode?: number }): Promise<void>;
-  /** Appends to a file, making it where it is missing, and fsyncs where asked. */
+  /** Appends to a file, creating it if necessary. Fsyncs the file if `sync` is set. */
   append(
     path: string,
     content: string | Uint8Array,
     options?: { mode?: number; sync?: boolean },
   ): Promise<void>;
-  /** Makes `to` another name of the file `from`; `EEXIST` where `to` exists. Atomic (link(2)). */
+  /** Atomically creates the hard link `to` (link(2)). Fails with `EEXIST` if `to` exists. */
   link(from: string, to: string): Promise<void>;
-  /** Renames, replacing what `to` was. Atomic. */
+  /** Atomically renames a file or directory, replacing any existing `to`. */
   rename(from: string, to: string): Promise<void>;
   /**
-   * Appends to the file `temporary`, which should not be there, and renames it to `path`; nothing is fsynced. Where the
-   * witness is not the file any more that it was, it fails with `ESTALE` and leaves nothing behind.
+   * Writes the file `temporary`, which should not exist, and renames it to `path`, without fsync. If the witness file
+   * has changed, fails with `ESTALE` and leaves no temporary file.
    *
-   * All of it is one operation, so that a file can be written every few seconds at little cost.
+   * This is a single operation, so that rewriting a file every few seconds is cheap.
    */
   replace(path: string, content: string, options: ReplaceOptions): Promise<void>;
   /** Writes over the start of an existing file, and fsyncs it. Not atomic for readers, but a single write for a file server. */
@@ -100,25 +99,27 @@ export interface Files {
    * is to follow, this call has no late effect if it times out, and does not lock the file's directory while it waits.
    */
   recall(path: string): Promise<void>;
-  /** Removes one name of a file. */
+  /** Unlinks a file. */
   remove(path: string): Promise<void>;
-  /** Makes a directory; with `parents`, what is missing above it, and an existing one is no error. */
+  /** Creates a directory. With `parents`, behaves like `mkdir -p`. */
   makeDirectory(path: string, options?: { mode?: number; parents?: boolean }): Promise<void>;
   removeDirectory(path: string): Promise<void>;
   /** Returns the names in a directory, sorted. The list is fresh on NFS, but may be stale on other network file systems. */
   list(path: string): Promise<string[]>;
-  /** Returns what a path is, without following a final symbolic link; nothing where there is none. */
+  /** Like lstat(2), but returns `undefined` if the path does not exist. */
   stat(path: string): Promise<FileInfo | undefined>;
   /**
-   * Returns the inode and the time of the last change (in ms) of each directory, one pair after the other; `NaN` where there is none.
-   * They are as up to date as a listing, where `stat()` may tell what a host remembers of a network file system.
-   * All are one operation. Where a slow file system keeps it long, only the first paths are answered for: one at least.
+   * Returns the inode and mtime (in ms) of each directory as consecutive pairs, or `NaN` for a missing directory.
+   * Unlike `stat()`, which can return cached attributes on a network file system, the results are as fresh as a
+   * listing.
+   *
+   * This is a single operation. On a slow file system it may cover only the first paths, but always at least one.
    */
   statMany(paths: readonly string[]): Promise<Float64Array>;
   /** Returns the path with every symbolic link resolved. */
   realPath(path: string): Promise<string>;
   setMode(path: string, mode: number): Promise<void>;
   setOwner(path: string, uid: number, gid: number): Promise<void>;
-  /** Makes renames, links and removals in a directory last through a power loss. */
+  /** Fsyncs a directory, so that renames, links and removals in it survive a power loss. */
   syncDirectory(path: string): Promise<void>;
 }

@@ -1,22 +1,22 @@
-/** How much there is of something, and how much of that is in use, in one unit. */
+/** The used and total amount of a resource, in the same unit. */
 export interface Use {
   readonly used: number;
   readonly total: number;
 }
 
-/** How busy this machine is. A look takes well below a millisecond, and never waits for a network. */
+/** The machine's resource usage. Each reading takes well under a millisecond, and never waits for the network. */
 export interface Gauges {
-  /** Time of all processors since the boot. One that waits for a disk does nothing. */
+  /** The time of all CPUs since boot. I/O wait counts as idle. */
   processors(): Use;
-  /** What programs could not get is in use: caches are not. */
+  /** Memory usage. Reclaimable caches count as free. */
   memory(): Use;
-  /** The file system that is mounted there, as df(1) counts. */
+  /** The usage of the file system at a mount point, calculated like df(1). */
   disk(mountPoint: string): Promise<Use>;
-  /** This process itself. */
+  /** The resource usage of this process. */
   self(): {
     readonly cpuSeconds: number;
     readonly residentBytes: number;
-    /** When it started, in seconds since 1970. */
+    /** The process's start time, in seconds since 1970. */
     readonly startedSeconds: number;
   };
 }

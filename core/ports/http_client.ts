@@ -1,4 +1,4 @@
-/** One request. The answer's body is text; what is longer than `bodyBytesMax` is a failure. */
+/** An HTTP request. The response body is read as text, and the request fails if the body exceeds `bodyBytesMax`. */
 export interface HttpRequest {
   readonly method: string;
   readonly url: string;
@@ -6,11 +6,11 @@ export interface HttpRequest {
   readonly body?: string;
   readonly timeoutMs: number;
   readonly bodyBytesMax: number;
-  /** Headers that the answer is to tell, in lower case. */
+  /** The lower-case names of the response headers to return. */
   readonly answerHeaders?: readonly string[];
 }
 
-/** The answer, whatever its status, or half a sentence on why there is none. */
+/** A response with any status, or a short phrase that explains why the request failed. */
 export type HttpAnswer =
   | {
     readonly status: number;
@@ -19,23 +19,28 @@ export type HttpAnswer =
   }
   | { readonly failure: string };
 
-/** A file from a server, or half a sentence on why there is none. */
+/** A downloaded file, or a short phrase that explains why the download failed. */
 export type Download = { readonly bytes: Uint8Array } | { readonly failure: string };
 
-/** A file that was fetched to the disk, as it may be larger than the memory; it is gone once nobody has it any more. */
+/**
+ * A download that is stored on disk, because it may not fit in memory. The file is deleted when it is no longer
+ * referenced.
+ */
 export interface LargeDownload {
   readonly sizeBytes: number;
-  /** Returns bytes from an offset on; fewer where the file ends. */
+  /** Reads up to `length` bytes at an offset. Returns fewer bytes at the end of the file. */
   readonly readPart: (offset: number, length: number) => Promise<Uint8Array>;
 }
 
-/** Bounds on fetching a file. */
 export interface DownloadLimits {
   readonly timeoutMs: number;
   readonly bytesMax: number;
 }
 
-/** Asks servers over HTTP. Redirects are not followed: whoever may reach one place may not be sent to another. */
+/**
+ * An HTTP client. It does not follow redirects, because permission to access one URL does not extend to the redirect's
+ * target.
+ */
 export interface HttpClient {
   request(request: HttpRequest): Promise<HttpAnswer>;
 }

@@ -1,15 +1,15 @@
-/** A held lock. */
 export interface HeldLock {
-  /** Lets go. Letting go twice is harmless. */
+  /** Releases the lock. Idempotent. */
   release(): Promise<void>;
 }
 
 /**
- * Advisory locks on files (flock(2)).
+ * Advisory file locks (flock(2)).
  *
- * A lock saves work; it never decides (network file systems lose locks). See `store/`.
+ * Locks only avoid duplicate work. Correctness must not depend on them, because network file systems can lose locks.
+ * See `store/`.
  */
 export interface Locks {
-  /** Takes the lock on `path`, making the file where it is missing; nothing where another holds it. */
+  /** Locks `path` without waiting, creating the file if necessary. Returns `undefined` if the lock is already held. */
   tryLock(path: string): Promise<HeldLock | undefined>;
 }

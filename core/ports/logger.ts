@@ -1,6 +1,6 @@
 export type LogLevel = "debug" | "info" | "warning" | "error";
 
-/** Where a room says what it does. Lines are for sysadmins: one sentence, then facts as fields. */
+/** A structured logger. Entries are for system administrators: a one-sentence message, with details in the fields. */
 export interface Logger {
   log(level: LogLevel, message: string, fields?: Readonly<Record<string, unknown>>): void;
 }

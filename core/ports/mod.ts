@@ -1,8 +1,8 @@
 /**
- * The outside world as interfaces alone. `platform/` puts Deno behind them, `sim/` puts one seed behind them.
+ * Interfaces to the outside world. `platform/` implements them with Deno, and `sim/` with a deterministic simulation.
  *
- * Nothing here runs. A room takes the ports it needs in this order: clock, random, files, locks, processes,
- * transport, plugin runtime, logger.
+ * This module has no side effects. Other modules take the ports that they need in this order: clock, random, files,
+ * locks, processes, transport, plugin runtime, logger.
  */
 export type {
   BackgroundCommand,

@@ -1,19 +1,24 @@
-/** A plugin's code, known by its digest so that a compiled module is made once. */
+/** A plugin's code. Compiled modules are cached by digest. */
 export interface PluginModule {
   /** The plugin's name, for messages. */
   readonly name: string;
   /** `sha256:…` of the bytes. */
   readonly digest: string;
-  /** Reads the bytes; called once a digest. */
+  /** Loads the WebAssembly binary. Called once per digest. */
   readonly load: () => Promise<Uint8Array>;
-  /** Where a program serves the plugin and there are no bytes: returns the path of its Unix socket, or throws `PLUGIN_AWAY`. */
+  /**
+   * Set if the plugin runs as a server instead of WebAssembly. Returns the path of its Unix socket, or throws
+   * `PLUGIN_AWAY`.
+   */
   readonly socket?: () => Promise<string>;
 }
 
-/** Answers one host function call of a guest: JSON in, JSON out. A thrown `ProblemError` ends the guest's call. */
+/**
+ * Handles a guest's call of a host function, with JSON input and output. Throwing a `ProblemError` ends the guest's
+ * call.
+ */
 export type HostFunction = (name: string, input: Uint8Array) => Promise<Uint8Array>;
 
-/** Bounds of one call. */
 export interface PluginCallLimits {
   readonly deadlineMs: number;
   readonly memoryBytesMax: number;
@@ -21,10 +26,10 @@ export interface PluginCallLimits {
 }
 
 /**
- * Runs plugin code: bytes in, bytes out. Each call gets a fresh instance.
+ * Runs plugin code, with bytes as input and output. Each call gets a fresh instance.
  *
- * A guest that traps, spins past its deadline, wants more memory or imports what is not allowed ends the call
- * with a `ProblemError` of a `PLUGIN_…` code; the runtime stays usable.
+ * If a guest traps, exceeds its deadline or memory limit, or has a forbidden import, the call throws a `ProblemError`
+ * with a `PLUGIN_…` code. The runtime stays usable.
  */
 export interface PluginRuntime {
   call(
@@ -34,10 +39,10 @@ export interface PluginRuntime {
     limits: PluginCallLimits,
   ): Promise<Uint8Array>;
   /**
-   * Checks a module before it is stored: throws `PLUGIN_MODULE` where no call could load it. A runtime whose modules are
-   * no code has nothing to check.
+   * Validates a module before it is stored, and throws `PLUGIN_MODULE` if it could not be loaded. Runtimes that do not
+   * run WebAssembly can omit this method.
    */
   check?(name: string, bytes: Uint8Array, memoryBytesMax: number): void;
-  /** Ends all workers. */
+  /** Terminates all worker threads. */
   close(): Promise<void>;
 }

@@ -1,14 +1,14 @@
-/** How one look at a workload from outside ended. */
+/** The result of one health check probe. */
 export interface ProbeResult {
   readonly ok: boolean;
-  /** Half a sentence for people: `answered 200`, `connection refused`, `no answer within 2s`. */
+  /** A short phrase for users, such as `answered 200`, `connection refused` or `no answer within 2s`. */
   readonly detail: string;
 }
 
-/** Looks at workloads from outside, as their clients would: what health checks are made of. */
+/** Network probes for health checks. They connect to a workload in the same way as its clients. */
 export interface Probes {
-  /** Whether something accepts a connection. The connection is closed at once. */
+  /** Checks whether the port accepts a TCP connection, and closes the connection immediately. */
   tcp(address: string, port: number, timeoutMs: number, signal?: AbortSignal): Promise<ProbeResult>;
-  /** Whether a GET answers with a status of 200 to 399. Redirects are not followed; the body is not read. */
+  /** Checks whether a GET returns a status from 200 to 399. Redirects are not followed, and the body is not read. */
   http(url: string, timeoutMs: number, signal?: AbortSignal): Promise<ProbeResult>;
 }

@@ -2,20 +2,19 @@
 export interface Command {
   /** `argv[0]` is a name to be found in `PATH`, or an absolute path. */
   readonly argv: readonly string[];
-  /** The whole environment, but for what `Processes` adds for every command (`PATH`, `LANG`). */
+  /** The complete environment, except for the defaults that `Processes` adds (`PATH`, `LANG`). */
   readonly env?: Readonly<Record<string, string>>;
-  /** `/` where absent. */
+  /** The working directory; `/` by default. */
   readonly cwd?: string;
   readonly stdin?: string | Uint8Array;
-  /** Ends the command (TERM, then KILL) when passed. */
+  /** After this time, the command gets SIGTERM and then SIGKILL. */
   readonly timeoutMs: number;
-  /** How much of each stream is kept, its end first to go; 1 MiB unless told. */
+  /** How many bytes from the start of each output stream are kept; 1 MiB by default. */
   readonly outputBytesMax?: number;
 }
 
-/** How a command ended. */
 export interface CommandResult {
-  /** The exit code; 128 + N for signal N; absent where it could not be started or passed its deadline. */
+  /** The exit code, or 128 + N for signal N. Absent if the command could not start, timed out or was aborted. */
   readonly exit?: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -24,7 +23,7 @@ export interface CommandResult {
   readonly failure?: "not-found" | "not-executable" | "timeout" | "aborted";
 }
 
-/** A detached process to start: the agent's own supervision (see `plugin/`, effect `spawn`). */
+/** A long-running process that the agent supervises without systemd (see the `spawn` effect in `plugin/`). */
 export interface DetachedCommand {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -32,64 +31,64 @@ export interface DetachedCommand {
   /** Standard output and error are appended here. */
   readonly logPath: string;
   /**
-   * Where the process itself writes `PID STARTTICKS NOTE\n` (atomically) before it becomes `argv`, so that a crash of
-   * ours between its start and our next step leaves no process that nobody knows. Where it ends while we live, a second
-   * line says how: `exit 3` or `signal SIGKILL`.
+   * The pid file. The process writes the line `PID STARTTICKS NOTE` atomically before it execs `argv`, so that an agent
+   * crash cannot leave an untracked process. If the process exits while this agent is running, a second line records
+   * the status: `exit 3` or `signal SIGKILL`.
    */
   readonly record?: { readonly path: string; readonly note: string };
 }
 
-/** Names one process for good: pids are used again, a pid with its start time is not. */
+/** Identifies a process uniquely. Pids are reused, but the combination of pid and start time is not. */
 export interface ProcessIdentity {
   readonly pid: number;
   /** Field 22 of /proc/PID/stat: clock ticks since boot. */
   readonly startTicks: number;
 }
 
-/** How much a terminal shows, in characters. */
+/** A terminal's size in characters. */
 export interface TerminalSize {
   readonly rows: number;
   readonly columns: number;
 }
 
-/** A terminal to be made for a process. */
+/** The pseudo-terminal to allocate for a process. */
 export interface TerminalWish extends TerminalSize {
-  /** What it is called in `TERM`. */
+  /** The value of `TERM`. */
   readonly type: string;
 }
 
-/** A process whose streams are ours. */
+/** A command whose standard streams are connected to the caller. */
 export interface AttachCommand extends Omit<Command, "stdin" | "timeoutMs" | "outputBytesMax"> {
-  /** Runs it at a terminal of its own: then its standard error comes with its output. */
+  /** Runs the command in a pseudo-terminal, which merges its stderr into its stdout. */
   readonly terminal?: TerminalWish;
 }
 
-/** How an attached process is spoken to (`exec`, `logs -f`): bytes both ways. */
+/** The streams and controls of an attached process, as used by `exec` and `logs -f`. */
 export interface AttachedProcess {
   readonly stdin: WritableStream<Uint8Array>;
   readonly stdout: ReadableStream<Uint8Array>;
   readonly stderr: ReadableStream<Uint8Array>;
   readonly exit: Promise<number>;
-  /** `SIGHUP` also takes its terminal away. */
+  /** `SIGHUP` also closes the process's terminal. */
   kill(signal: "SIGTERM" | "SIGKILL" | "SIGINT" | "SIGHUP"): void;
-  /** There where it has a terminal. */
+  /** Present only if the process has a terminal. */
   resize?(size: TerminalSize): void;
 }
 
 /** The processes of this host. */
 export interface Processes {
   run(command: Command, signal?: AbortSignal): Promise<CommandResult>;
-  /** Starts a process that outlives us, in a session of its own. */
+  /** Starts a process in a new session, so that it outlives this process. */
   spawnDetached(command: DetachedCommand): Promise<ProcessIdentity>;
-  /** Starts a process whose streams are ours; it ends with us. */
+  /** Starts a process whose standard streams are connected to the caller. It ends when this process does. */
   attach(command: AttachCommand): AttachedProcess;
-  /** Whether that very process still runs (a zombie does not). */
+  /** Whether the process with this pid and start time is running. A zombie does not count. */
   isRunning(identity: ProcessIdentity): Promise<boolean>;
   /**
-   * Ends a process and its session: TERM, and KILL after `graceMs`. Resolves when it is gone; at once where it
-   * was not there.
+   * Stops a process and its session with SIGTERM, and with SIGKILL after `graceMs`. Resolves when they have exited, or
+   * immediately if they were not running.
    */
   end(identity: ProcessIdentity, graceMs: number): Promise<void>;
-  /** Returns where a command is, or nothing. */
+  /** Returns the path of a command, or `undefined` if it is not found. */
   which(name: string): Promise<string | undefined>;
 }

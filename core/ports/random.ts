@@ -1,4 +1,7 @@
-/** Randomness, as a room may see it. Keys are made of `bytes` alone: the machine's are fit for that. */
+/**
+ * The source of randomness for all modules. Generate keys only with `bytes`, whose real implementation is
+ * cryptographically secure.
+ */
 export interface Random {
   /** Returns a number in [0, 1). */
   next(): number;

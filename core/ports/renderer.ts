@@ -1,20 +1,20 @@
 import type { JsonObject } from "../base/mod.ts";
 
-/** A Jinja file as it came with a template. */
+/** A Jinja file that was uploaded with a service template. */
 export interface JinjaFile {
-  /** As its author knows it, for messages: `haproxy.cfg.j2`. */
+  /** The file's name for error messages, such as `haproxy.cfg.j2`. */
   readonly name: string;
   readonly text: string;
 }
 
 /**
- * Makes texts of Jinja files. A file sees the values that it is given, and can look up nothing.
+ * Renders Jinja files. A file can access only the values that are passed in.
  *
- * Throws `PLATFORM_TEMPLATE` where the file is at fault, with the line: the same values will give the same again. Throws
- * `PLATFORM_RENDERER` where it may go well another time. The renderer stays usable in any case.
+ * Throws `PLATFORM_TEMPLATE`, with the line number, for an error in the file, which a retry will not fix. Throws
+ * `PLATFORM_RENDERER` for a transient failure. The renderer stays usable after either error.
  */
 export interface Renderer {
   render(file: JinjaFile, values: JsonObject): Promise<string>;
-  /** Ends its thread; what is under way fails. */
+  /** Terminates the worker thread. Pending renders fail. */
   close(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Where a datagram or connection goes to or comes from. */
+/** A network address and port. */
 export interface Endpoint {
   /** An IP address as text. */
   readonly host: string;
@@ -8,34 +8,37 @@ export interface Endpoint {
 /** One TCP connection. */
 export interface Connection {
   readonly peer: Endpoint;
-  /** Returns the next bytes; nothing when the peer has closed its side. Rejects where the connection broke. */
+  /** Returns the next chunk, or `undefined` if the peer has closed its side. Rejects if the connection is broken. */
   read(): Promise<Uint8Array | undefined>;
   write(bytes: Uint8Array): Promise<void>;
-  /** Closes both sides. Closing twice is harmless; a pending read ends. */
+  /** Closes the connection and ends any pending read. Idempotent. */
   close(): void;
 }
 
-/** Who is told what arrives. */
+/** Callbacks for incoming datagrams and connections. */
 export interface TransportListener {
-  /** A datagram. The bytes are the listener's own. */
+  /** Receives a datagram. The listener may keep the bytes. */
   packet(from: Endpoint, bytes: Uint8Array): void;
-  /** A connection that a peer opened. The listener closes it. */
+  /** Receives an incoming connection. The listener must close it. */
   connection(connection: Connection): void;
 }
 
-/** Datagrams and connections of one address and port, the same for UDP and TCP. */
+/** A UDP socket and a TCP listener on the same address and port. */
 export interface Transport {
-  /** Where it listens; the port is a real one even where 0 was asked for. */
+  /** The bound address, with the actual port even if port 0 was requested. */
   readonly local: Endpoint;
-  /** Sends a datagram from that port. It may be lost; nobody is told. */
+  /** Sends a datagram from the bound port. Losses and errors are not reported. */
   sendPacket(to: Endpoint, bytes: Uint8Array): void;
-  /** Opens a connection; rejects where that takes longer than `timeoutMs` or the peer refuses. */
+  /** Opens a TCP connection. Rejects if the peer refuses it or `timeoutMs` expires. */
   dial(to: Endpoint, timeoutMs: number): Promise<Connection>;
-  /** Stops listening. Connections that are open stay so. */
+  /** Stops listening. Open connections are not affected. */
   close(): Promise<void>;
 }
 
-/** Opens transports. Port 0 takes any port that is free for both. Rejects with a `ProblemError` where it is taken. */
+/**
+ * Opens transports. Port 0 selects a port that is free for both UDP and TCP. Rejects with a `ProblemError` if the port
+ * is in use.
+ */
 export interface Transports {
   listen(at: Endpoint, listener: TransportListener): Promise<Transport>;
 }

@@ -1,14 +1,15 @@
 /**
- * Tells when running things on this host change, so that nobody polls.
+ * Reports state changes of this host's units, so that callers need not poll.
  *
- * With systemd: one bus subscription per manager. Without: the ends of the children that the agent supervises.
+ * With systemd, it uses one D-Bus subscription per manager. Without systemd, it reports the exits of processes that the
+ * agent supervises.
  */
 export interface UnitWatch {
   /**
-   * Calls back with the name of a unit (without `.service`) whose state changed, or with nothing where everything
-   * may have changed (the subscription was lost and made again). Returns how to stop.
+   * Calls back with the name of a changed unit (without `.service`), or with `undefined` if any unit may have changed
+   * because the subscription was re-established. Returns a function that stops watching.
    *
-   * Of units that others have made it tells only those that `isMeant` names.
+   * Units that Khutulun did not create are reported only if `isWatched` selects them.
    */
   watch(
     onChange: (unit: string | undefined) => void,

@@ -1,9 +1,9 @@
-/** Returns bytes as base64 (RFC 4648, section 4). */
+/** Encodes bytes as base64 (RFC 4648, section 4). */
 export function encodeBase64(bytes: Uint8Array): string {
   return bytes.toBase64();
 }
 
-/** Returns the bytes of a base64 text; nothing where it is none. */
+/** Decodes base64. Returns `undefined` for invalid input. */
 export function decodeBase64(text: string): Uint8Array<ArrayBuffer> | undefined {
   try {
     return Uint8Array.fromBase64(text);
@@ -12,12 +12,12 @@ export function decodeBase64(text: string): Uint8Array<ArrayBuffer> | undefined 
   }
 }
 
-/** Returns bytes as base64 that stands in a word (RFC 4648, section 5), without padding. */
+/** Encodes bytes as base64url without padding (RFC 4648, section 5). */
 export function encodeBase64Url(bytes: Uint8Array): string {
   return bytes.toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
-/** Returns the bytes of such a word; nothing where it is none. */
+/** Decodes base64url. Returns `undefined` for invalid input. */
 export function decodeBase64Url(text: string): Uint8Array<ArrayBuffer> | undefined {
   try {
     return Uint8Array.fromBase64(text, { alphabet: "base64url" });

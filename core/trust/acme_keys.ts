@@ -5,9 +5,9 @@ import { importKey, publicKeyOf, signingAlgorithm } from "./keys.ts";
 /** The key of an account at an ACME server (RFC 8555). */
 export interface AccountKey {
   readonly jwk: Readonly<Record<string, string | undefined>>;
-  /** Returns the answer to a challenge (section 8.1). */
+  /** Returns the key authorization for a challenge's token (section 8.1). */
   authorize(token: string): string;
-  /** Returns the body of a request (section 6.2); one without a payload only reads. */
+  /** Returns the signed body of a request (section 6.2). Without a payload, the request is a POST-as-GET. */
   sign(header: object, payload?: object): Promise<string>;
 }
 
@@ -15,7 +15,7 @@ export interface AccountKey {
 export async function openAccountKey(privateKey: string): Promise<AccountKey> {
   const key = await importKey(privateKey);
   const { crv, kty, x, y } = await crypto.subtle.exportKey("jwk", key);
-  const jwk = { crv, kty, x, y }; // a thumbprint has them in this order (RFC 7638)
+  const jwk = { crv, kty, x, y }; // a thumbprint requires this key order (RFC 7638)
   const thumbprint = await digestOf(JSON.stringify(jwk));
   return {
     jwk,
@@ -71,12 +71,12 @@ async function signJws(
   return { ...parts, signature };
 }
 
-/** Returns the value of the TXT record for an answer to a challenge (section 8.4). */
+/** Returns the TXT record value for a DNS challenge's key authorization (section 8.4). */
 export function dnsValueOf(authorization: string): Promise<string> {
   return digestOf(authorization);
 }
 
-/** Returns the request for a server's certificate, as an order is finalized with it (section 7.4). */
+/** Returns the certificate signing request (CSR) that finalizes an ACME order (section 7.4). */
 export async function requestForNames(
   privateKey: string,
   names: readonly string[],

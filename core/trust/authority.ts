@@ -7,37 +7,42 @@ import { x509 } from "./_x509.ts";
 
 const dayMs = 24 * 60 * 60 * 1_000;
 
-/** How long an authority lasts. Only a person rotates it: `doctor` warns a year before. */
+/** The validity period of a CA. Rotation is manual, so `doctor` warns a year before the CA expires. */
 export const authorityLifeMs = 10 * 365 * dayMs;
-/** How long the certificates of hosts and administrators last; they are renewed at two thirds of it. */
+/** The validity period of host and administrator certificates. They are renewed after two thirds of it. */
 export const certificateLifeMs = 90 * dayMs;
-/** What is new is valid from a while ago: other clocks may be behind. */
+/** New certificates are backdated by this much, because other hosts' clocks may be behind. */
 export const backdatedMs = 10 * 60 * 1_000;
 
 /** A cluster's certificate authority. */
 export interface Authority {
   /** PEM. */
   readonly certificate: string;
-  /** PEM; never leaves the hosts. */
+  /** PEM. The key never leaves the cluster's hosts. */
   readonly privateKey: string;
   readonly facts: CertificateFacts;
 
-  /** Returns a certificate (PEM) for a request (PEM) that its maker has signed. */
+  /** Issues a certificate (PEM) for a certificate signing request (PEM). */
   issue(request: string, options: IssueOptions): Promise<string>;
-  /** Returns a certificate for a public key that no request can be signed with: one that secrets are sealed to. */
+  /**
+   * Issues a certificate directly for a public key. Sealing keys need this, because an ECDH key cannot sign a request.
+   */
   issueFor(publicKey: CryptoKey, subject: Subject, options: IssueOptions): Promise<string>;
-  /** Returns what a certificate of ours says; why it is none, or not now, is a problem of its own code. */
+  /**
+   * Verifies a certificate's signature and validity period, and returns its fields. Each kind of failure has its own
+   * problem code.
+   */
   verify(certificate: string | Uint8Array, nowMs: number): Promise<CertificateFacts>;
 }
 
 export interface IssueOptions {
   readonly nowMs: number;
-  /** Names and addresses that a server is reached by. */
+  /** The subject alternative names: the server's DNS names and IP addresses. */
   readonly names?: readonly string[];
   readonly lifeMs?: number;
 }
 
-/** Makes the authority of a new cluster. */
+/** Creates the self-signed CA of a new cluster. */
 export async function createAuthority(
   { cluster, nowMs, lifeMs = authorityLifeMs }: {
     readonly cluster: string;
@@ -51,7 +56,7 @@ export async function createAuthority(
     name: `O=khutulun, CN=${cluster}`,
     keys,
     signingAlgorithm,
-    // The clock may be ahead now: once it is set right, all certificates below this one have to be valid.
+    // The clock may be ahead. Certificates that are issued after it is corrected must still chain to a valid CA.
     notBefore: new Date(0),
     notAfter: new Date(nowMs + lifeMs),
     extensions: [
@@ -66,7 +71,7 @@ export async function createAuthority(
   );
 }
 
-/** Returns the authority that a certificate and its private key (PEM) are. */
+/** Loads a CA from its certificate and private key (PEM). */
 export async function openAuthority(certificate: string, privateKey: string): Promise<Authority> {
   return new X509Authority(
     certificate,
@@ -139,7 +144,8 @@ class X509Authority implements Authority {
         fix: "Use a certificate of this cluster: khutulun context create, or khutulun join",
       });
     }
-    // Secrets are sealed to a key for as long as the host has it, whatever the clock says.
+    // Skip the validity check for sealing keys, so that a wrong clock cannot prevent secrets from being sealed to a
+    // host.
     if (facts.role !== "seal") checkTime(facts, nowMs);
     return facts;
   }
@@ -149,11 +155,11 @@ function isSignedBy(certificate: X509Certificate, authority: X509Certificate): b
   try {
     return certificate.verify(authority.publicKey);
   } catch {
-    return false; // by a key of another kind
+    return false; // the certificate was signed with another key type
   }
 }
 
-/** Refuses a certificate outside of its time. */
+/** Throws if a certificate has expired or is not valid yet. */
 export function checkTime(
   { name, notBeforeMs, notAfterMs }: Pick<CertificateFacts, "name" | "notBeforeMs" | "notAfterMs">,
   nowMs: number,

@@ -17,7 +17,7 @@ import {
 const nowMs = Date.UTC(2030, 0, 1);
 const dayMs = 86_400_000;
 
-Deno.test("createAuthority() issues certificates that say whom they are of, and that it verifies", async () => {
+Deno.test("a CA issues certificates with the requested subject and names, and verifies them", async () => {
   const authority = await createAuthority({ cluster: "c1", nowMs });
   const certificate = await issue(authority, { names: ["alpha.example", "10.0.0.7", "fd00::7"] });
   const facts = await authority.verify(certificate, nowMs);
@@ -29,33 +29,33 @@ Deno.test("createAuthority() issues certificates that say whom they are of, and 
   assert.equal(authority.facts.notAfterMs, nowMs + authorityLifeMs);
 });
 
-Deno.test("openAuthority() goes on as the same authority", async () => {
+Deno.test("openAuthority() restores the same CA from its certificate and key", async () => {
   const authority = await createAuthority({ cluster: "c1", nowMs });
   const again = await openAuthority(authority.certificate, authority.privateKey);
   await authority.verify(await issue(again), nowMs);
   assert.equal(again.facts.fingerprint, authority.facts.fingerprint);
 });
 
-Deno.test("verify() refuses certificates of another authority, even of the same name", async () => {
+Deno.test("verify() rejects certificates from another CA, even one with the same name", async () => {
   const authority = await createAuthority({ cluster: "c1", nowMs });
   const other = await createAuthority({ cluster: "c1", nowMs });
   await refused("TRUST_CERTIFICATE_FOREIGN", authority.verify(await issue(other), nowMs));
 });
 
-Deno.test("verify() refuses certificates before and after their time", async () => {
+Deno.test("verify() rejects certificates that have expired or are not valid yet", async () => {
   const authority = await createAuthority({ cluster: "c1", nowMs });
   const certificate = await issue(authority, { lifeMs: 10_000 });
   await refused("TRUST_CERTIFICATE_EXPIRED", authority.verify(certificate, nowMs + 11_000));
   await refused("TRUST_CERTIFICATE_EARLY", authority.verify(certificate, nowMs - dayMs));
 });
 
-Deno.test("issue() gives no certificate that outlasts its authority", async () => {
+Deno.test("issue() limits a certificate's validity to that of the CA", async () => {
   const authority = await createAuthority({ cluster: "c1", nowMs, lifeMs: dayMs });
   const facts = readCertificate(await issue(authority));
   assert.equal(facts.notAfterMs, nowMs + dayMs);
 });
 
-Deno.test("issue() refuses requests that were changed, too large, or for what nobody may ask for", async () => {
+Deno.test("issue() rejects signing requests that are modified, too large or for a forbidden role", async () => {
   const authority = await createAuthority({ cluster: "c1", nowMs });
   const request = await createRequest(await createKeyPair(), { role: "host", name: "alpha" });
   const seal = await createRequest(await createKeyPair(), { role: "seal", name: "alpha" });
@@ -66,26 +66,26 @@ Deno.test("issue() refuses requests that were changed, too large, or for what no
   }
 });
 
-Deno.test("createRequest() refuses names that would change the subject", async () => {
+Deno.test("createRequest() rejects names that could inject subject attributes", async () => {
   const pair = await createKeyPair();
   for (const name of ["", "a, O=admin", "a=b", "-a", "x".repeat(64), "a\nb"]) {
     await refused("TRUST_REQUEST_INVALID", createRequest(pair, { role: "host", name }));
   }
 });
 
-Deno.test("readCertificate() and openAuthority() say what is no certificate and no key", async () => {
+Deno.test("readCertificate() and openAuthority() reject a malformed certificate or key", async () => {
   const { certificate } = await createAuthority({ cluster: "c1", nowMs });
   await refused("TRUST_CERTIFICATE_INVALID", Promise.try(() => readCertificate("no certificate")));
   await refused("TRUST_CERTIFICATE_INVALID", openAuthority(certificate, "no key"));
 });
 
-Deno.test("renewalOf() renews at two thirds of the life, and is late long before the end", () => {
+Deno.test("renewalOf() reports renewal as due after two thirds of the validity period, and as late well before expiry", () => {
   const facts = { notBeforeMs: 0, notAfterMs: 90 * dayMs };
   const states = [0, 59, 61, 76, 89, 91].map((day) => renewalOf(facts, day * dayMs).state);
   assert.deepEqual(states, ["fresh", "fresh", "due", "late", "late", "expired"]);
 });
 
-Deno.test("identityOf() takes hosts and administrators within the time of their certificates, and nobody else", () => {
+Deno.test("identityOf() accepts only hosts and administrators with currently valid certificates", () => {
   const valid = {
     isAuthorized: true,
     organisation: "host",

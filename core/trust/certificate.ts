@@ -3,39 +3,40 @@ import { fail } from "../base/mod.ts";
 import { encodeHex } from "./_base64.ts";
 
 /**
- * What a certificate entitles to: agents of hosts, people who administer, those who may only read, and keys that secrets are
- * sealed to.
+ * The role that a certificate grants: a host's agent, an administrator, a read-only user, or a key to which secrets are
+ * sealed.
  */
 export type Role = "host" | "admin" | "reader" | "seal";
 
-/** What a certificate says. */
+/** The parsed fields of a certificate. */
 export interface CertificateFacts {
   readonly role: Role | undefined;
   /** A host's id, or the name of a context. */
   readonly name: string;
   readonly issuer: string;
-  /** In lower-case hexadecimal digits. */
+  /** In lower-case hexadecimal. */
   readonly serial: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** SHA-256 over the whole certificate, in lower-case hexadecimal digits. */
+  /** The SHA-256 of the whole certificate, in lower-case hexadecimal. */
   readonly fingerprint: string;
-  /** Names and addresses that a server may be reached by. */
+  /** The subject alternative names: the server's DNS names and IP addresses. */
   readonly names: readonly string[];
 }
 
 const roles: readonly string[] = ["host", "admin", "reader", "seal"] satisfies Role[];
 
 /**
- * Returns what a certificate (PEM or DER) says; `TRUST_CERTIFICATE_INVALID` where it is none. Nothing is verified.
+ * Parses a certificate (PEM or DER) without verifying it. Throws `TRUST_CERTIFICATE_INVALID` if it is malformed.
  *
- * Read by the runtime itself: the library that makes certificates takes 19 MB, which an agent that makes none should not.
+ * Uses the runtime's parser, because the X.509 library takes 19 MB, which an agent that issues no certificates should
+ * not need.
  */
 export function readCertificate(certificate: string | Uint8Array): CertificateFacts {
   return factsOf(openCertificate(certificate));
 }
 
-/** Returns the runtime's view of a certificate. */
+/** Parses a certificate into the runtime's `X509Certificate`. */
 export function openCertificate(certificate: string | Uint8Array): X509Certificate {
   try {
     return new X509Certificate(certificate);
@@ -49,9 +50,9 @@ export function openCertificate(certificate: string | Uint8Array): X509Certifica
   }
 }
 
-/** Returns what an opened certificate says. */
+/** Extracts the fields of a parsed certificate. */
 export function factsOf(it: X509Certificate): CertificateFacts {
-  // An ACME server may leave the subject empty, and the runtime then has none.
+  // An ACME server can leave the subject empty, and the runtime then reports it as `undefined`.
   const { subject = "", issuer = "" } = it;
   const organisation = partOf(subject, "O");
   return {
@@ -68,20 +69,22 @@ export function factsOf(it: X509Certificate): CertificateFacts {
   };
 }
 
-/** A part that is there twice is nothing that we have issued. */
+/**
+ * Returns a subject attribute, or an empty string if it is missing or repeated, which the cluster's CA never issues.
+ */
 function partOf(subject: string, part: string): string {
   const found = subject.split("\n").filter((line) => line.startsWith(`${part}=`));
   return found.length === 1 ? found[0].slice(part.length + 1) : "";
 }
 
-/** Returns a name or address in the one form in which it is compared: IPv6 has many. */
+/** Normalizes a DNS name or IP address for comparison, because an IPv6 address has many spellings. */
 export function canonicalName(name: string): string {
   if (!name.includes(":")) return name.toLowerCase();
   const url = URL.parse(`http://[${name}]`);
   return url ? url.hostname.slice(1, -1) : name.toLowerCase();
 }
 
-/** Returns the SHA-256 of a certificate (PEM or DER) in lower-case hexadecimal digits. */
+/** Returns the SHA-256 of a certificate (PEM or DER) in lower-case hexadecimal. */
 export async function fingerprintOf(certificate: string | Uint8Array): Promise<string> {
   if (typeof certificate === "string") return factsOf(openCertificate(certificate)).fingerprint;
   const bytes = certificate as Uint8Array<ArrayBuffer>;

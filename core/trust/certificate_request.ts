@@ -3,16 +3,19 @@ import type { Role } from "./certificate.ts";
 import { signingAlgorithm } from "./keys.ts";
 import { x509 } from "./_x509.ts";
 
-/** Whom a certificate is of. */
+/** The subject of a certificate. */
 export interface Subject {
   readonly role: Role;
   readonly name: string;
 }
 
-/** A request is a few hundred bytes; what is larger is none of ours. */
+/** A valid certificate signing request has only a few hundred bytes, so much larger input is rejected. */
 const requestCharactersMax = 8_192;
 
-/** Returns a request for a certificate as PEM (PKCS #10, RFC 2986), signed to show that the private key is held. */
+/**
+ * Creates a certificate signing request (PKCS #10, RFC 2986) in PEM. Its signature proves possession of the private
+ * key.
+ */
 export async function createRequest(pair: CryptoKeyPair, subject: Subject): Promise<string> {
   const { Pkcs10CertificateRequestGenerator } = await x509();
   const request = await Pkcs10CertificateRequestGenerator.create({
@@ -24,8 +27,8 @@ export async function createRequest(pair: CryptoKeyPair, subject: Subject): Prom
 }
 
 /**
- * Returns whom a request is for, and its public key. Its signature is verified: nobody gets a certificate for another's
- * key. `TRUST_REQUEST_INVALID` otherwise.
+ * Returns the subject and public key of a certificate signing request. Verifies the signature, so that a client cannot
+ * get a certificate for a key that it does not own. Throws `TRUST_REQUEST_INVALID` for an invalid request.
  */
 export async function openRequest(
   pem: string,
@@ -51,7 +54,7 @@ export async function openRequest(
   }
 }
 
-/** Whether a name can stand in a subject: hosts and people are called by such. */
+/** Whether a host or context name is allowed as a certificate's common name. */
 function isSubjectName(name: string | undefined): name is string {
   return name !== undefined && /^[A-Za-z0-9]([A-Za-z0-9._@-]{0,61}[A-Za-z0-9])?$/.test(name);
 }

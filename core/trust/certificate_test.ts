@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import { readCertificate } from "./certificate.ts";
 
-/** Made by `openssl req -x509 -subj / -addext subjectAltName=critical,DNS:shop.example.org`. */
+/** Created with `openssl req -x509 -subj / -addext subjectAltName=critical,DNS:shop.example.org`. */
 const nameless = `-----BEGIN CERTIFICATE-----
 MIIBdDCCARugAwIBAgIUSIsyjbMEBazCKGoe2D6Zt6WrBeIwCgYIKoZIzj0EAwIw
 ADAeFw0yNjEyMjUyMjU3NTBaFw0yNzAxMjQyMjU3NTBaMAAwWTATBgcqhkjOPQIB
@@ -14,7 +14,7 @@ GN/FF6AFAiAyVkgdWAPlC6WvF1fr+groAjk112W/sQHgozqe+9FIVw==
 -----END CERTIFICATE-----
 `;
 
-Deno.test("a certificate without a subject has its names, and no role", () => {
+Deno.test("a certificate with an empty subject has alternative names but no role", () => {
   const { role, name, names } = readCertificate(nameless);
   deepEqual([role, name, names], [undefined, "", ["shop.example.org"]]);
 });

@@ -1,9 +1,11 @@
 import { fail, formatDurationMs } from "../base/mod.ts";
 
-/** Clocks of one cluster may differ so much: certificates, tokens and records are compared across hosts. */
+/**
+ * The maximum clock skew within a cluster. Timestamps in certificates, tokens and records are compared across hosts.
+ */
 export const clockSkewMsMax = 5 * 60 * 1_000;
 
-/** Refuses two hosts whose clocks differ by more than `clockSkewMsMax`. */
+/** Throws `TRUST_CLOCK_OFF` if the clocks of two hosts differ by more than `clockSkewMsMax`. */
 export function checkClock(
   here: { readonly host: string; readonly nowMs: number },
   there: { readonly host: string; readonly nowMs: number },

@@ -2,29 +2,29 @@ import { type Authority, backdatedMs, isAddress } from "./authority.ts";
 import { importKey, signingAlgorithm } from "./keys.ts";
 import { x509 } from "./_x509.ts";
 
-/** What an end of a connection proves by its certificate, and for how long. */
+/** The content of a mutual TLS certificate for one end of a connection between two instances. */
 export interface EdgeCertificate {
-  /** The program at that end: `web-0` of service `shop`. */
+  /** The instance's name, such as `web-0`. `service` is its service, such as `shop`. */
   readonly name: string;
   readonly service: string;
-  /** Where it is reached: names and addresses. */
+  /** The subject alternative names: the instance's DNS names and IP addresses. */
   readonly names: readonly string[];
-  /** A server's certificate is refused as a client's, and the other way round. */
+  /** Selects the extended key usage: client authentication for the source, or server authentication for the target. */
   readonly side: "source" | "target";
-  /** Hexadecimal digits, the first of them from 1 to 7: so every reader of certificates has the same text for it. */
+  /** Hexadecimal, with a first digit from 1 to 7, so that all certificate parsers print the same text. */
   readonly serial: string;
   readonly nowMs: number;
   readonly lifeMs: number;
 }
 
-/** The longest text that X.509 allows for a part of a name (RFC 5280, appendix A.1: `ub-common-name`). */
+/** The maximum length of a subject attribute (RFC 5280, appendix A.1: `ub-common-name`). */
 const partCharactersMax = 64;
 
 /**
- * Returns a certificate (PEM) for one end of a connection, by the authority of its target.
+ * Issues a certificate (PEM) for one end of a connection, signed by the CA of the connection's target.
  *
- * It has the key identifiers and usages that RFC 5280 asks for: OpenSSL with `X509_V_FLAG_X509_STRICT`, as Python has it from 3.13 on,
- * refuses it without.
+ * It includes the key identifiers and key usages that RFC 5280 requires. Without them, OpenSSL rejects it under
+ * `X509_V_FLAG_X509_STRICT`, which is the default since Python 3.13.
  */
 export async function issueForEdge(
   authority: Authority,
@@ -58,10 +58,10 @@ export async function issueForEdge(
 }
 
 /**
- * Returns the list (PEM) of the certificates of an authority that are refused before their end.
+ * Creates a CA's certificate revocation list (CRL) in PEM.
  *
- * It is valid for as long as the authority, whatever the clock says now: OpenSSL refuses every certificate by a list that is over, or that
- * has not begun. This one is written again whenever it changes.
+ * The CRL has the same validity period as the CA, because OpenSSL rejects all certificates if the CRL has expired or is
+ * not valid yet. Callers rewrite the CRL whenever it changes.
  */
 export async function listRevoked(
   authority: Authority,
@@ -83,7 +83,7 @@ export async function listRevoked(
     signingKey: await importKey(authority.privateKey),
     signingAlgorithm,
   });
-  // The library writes "BEGIN CRL", which OpenSSL does not know.
+  // The library writes "BEGIN CRL", but OpenSSL requires "BEGIN X509 CRL".
   return `${list.toString("pem").trim().replaceAll(/(?<=BEGIN |END )CRL/g, "X509 CRL")}\n`;
 }
 

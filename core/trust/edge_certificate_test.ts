@@ -18,7 +18,7 @@ const source = {
   lifeMs: 90 * dayMs,
 } as const;
 
-Deno.test("a certificate for an end of a connection names its program, its addresses, and its one use", async () => {
+Deno.test("a connection certificate contains the instance's name, its addresses and a single extended key usage", async () => {
   const authority = await createAuthority({ cluster: "db.shop", nowMs });
   const { publicKey } = await createKeyPair();
   const x = await x509();
@@ -37,14 +37,14 @@ Deno.test("a certificate for an end of a connection names its program, its addre
   }
 });
 
-Deno.test("long names are cut to what X.509 allows", async () => {
+Deno.test("long subject names are truncated to the X.509 limit of 64 characters", async () => {
   const authority = await createAuthority({ cluster: "db.shop", nowMs });
   const { publicKey } = await createKeyPair();
   const pem = await issueForEdge(authority, publicKey, { ...source, name: "w".repeat(100) });
   equal(readCertificate(pem).name.length, 64);
 });
 
-Deno.test("a list of refused certificates is signed by the authority, and lasts as long", async () => {
+Deno.test("a certificate revocation list is signed by the CA, and is valid until the CA expires", async () => {
   const authority = await createAuthority({ cluster: "db.shop", nowMs });
   const x = await x509();
   const list = new x.X509Crl(await listRevoked(authority, ["4badc0de"]));

@@ -2,23 +2,23 @@ import { type Problem, problem, ProblemError } from "../base/mod.ts";
 import { checkTime } from "./authority.ts";
 import { type Revocation, revokedProblem } from "./revocation.ts";
 
-/** Whose certificates are for connections. */
+/** The roles whose certificates can authenticate a connection. */
 type PeerRole = "host" | "admin" | "reader";
 
-/** Who is at the other end of a connection. */
+/** The authenticated identity of a TLS peer. */
 export interface PeerIdentity {
   readonly role: PeerRole | "none";
   /** A host's id or the name of a context; empty for `none`. */
   readonly name: string;
-  /** Why a certificate that was shown is not taken. */
+  /** The reason why the peer's certificate was rejected. */
   readonly refused?: Problem;
 }
 
-/** A certificate as the TLS library tells of it. */
+/** A peer's certificate, as reported by the TLS library. */
 export interface PeerCertificate {
-  /** Whether the handshake proved the private key and the chain to our authority. */
+  /** Whether the handshake proved possession of the private key and a valid chain to the cluster's CA. */
   readonly isAuthorized: boolean;
-  /** Why not, in the library's words. */
+  /** The TLS library's error if `isAuthorized` is false. */
   readonly why?: string;
   readonly organisation: string;
   readonly name: string;
@@ -27,8 +27,8 @@ export interface PeerCertificate {
 }
 
 /**
- * Returns who the holder of a certificate is. A connection stays open for long: time and revocations are looked at for each
- * request, not only at the handshake.
+ * Returns the identity of a certificate's holder. Connections are long-lived, so expiry and revocation are checked on
+ * every request, not only in the handshake.
  */
 export function identityOf(
   certificate: PeerCertificate | undefined,

@@ -2,40 +2,40 @@ import { fail } from "../base/mod.ts";
 import type { Random } from "../ports/mod.ts";
 import { decodeBase64Url, encodeBase64Url, encodeHex } from "./_base64.ts";
 
-/** What a host needs to join a cluster, in one word that a person can copy. */
+/** The data that a host needs to join a cluster. It is encoded as one string that a user can copy. */
 export interface JoinToken {
-  /** Of the record in the state. */
+  /** The id of the token's record in shared storage. */
   readonly id: string;
-  /** Whoever knows it may join; the state has its hash alone. */
+  /** The secret that authorizes a join. Shared storage holds only its hash. */
   readonly secret: string;
   readonly cluster: string;
-  /** SHA-256 of the authority's certificate: whoever answers must have it. */
+  /** The SHA-256 fingerprint of the CA certificate, which the joining host uses to verify the server. */
   readonly authority: string;
-  /** `address:port` of hosts to ask. */
+  /** The `address:port` of each host to contact. */
   readonly endpoints: readonly string[];
   readonly expiresMs: number;
-  /** Where the state is on the host that made the token. */
+  /** The path of the shared storage on the host that created the token. */
   readonly state: string;
 }
 
 const prefix = "kht1_";
 const tokenCharactersMax = 4_096;
 
-/** Returns a token as a word: `kht1_…`. */
+/** Encodes a token as a string that starts with `kht1_`. */
 export function formatToken(token: JoinToken): string {
   const { id, secret, cluster, authority, endpoints, expiresMs, state } = token;
   const parts = [id, secret, cluster, authority, endpoints, expiresMs, state];
   return prefix + encodeBase64Url(new TextEncoder().encode(JSON.stringify(parts)));
 }
 
-/** Returns the token that a word is; `TRUST_TOKEN_INVALID` where it is none, `TRUST_TOKEN_EXPIRED` where its time is over. */
+/** Decodes a token. Throws `TRUST_TOKEN_INVALID` if it is malformed, or `TRUST_TOKEN_EXPIRED` if it has expired. */
 export function parseToken(word: string, nowMs: number): JoinToken {
   const token = read(word.trim());
   checkExpiry(token.expiresMs, nowMs);
   return token;
 }
 
-/** Refuses a token whose time is over. */
+/** Throws `TRUST_TOKEN_EXPIRED` if the token has expired. */
 export function checkExpiry(expiresMs: number, nowMs: number): void {
   if (nowMs <= expiresMs) return;
   fail("TRUST_TOKEN_EXPIRED", {
@@ -85,7 +85,7 @@ export function newSecret(random: Random): { readonly id: string; readonly secre
   return { id: encodeHex(random.bytes(4)), secret: encodeBase64Url(random.bytes(16)) };
 }
 
-/** Returns what the state keeps of a secret. It has 128 random bits, so that one hash is enough. */
+/** Hashes a token's secret for storage. The secret has 128 random bits, so it needs no key stretching. */
 export async function hashSecret(secret: string): Promise<string> {
   const bytes = new TextEncoder().encode(`khutulun join ${secret}`);
   return encodeHex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)));

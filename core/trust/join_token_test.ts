@@ -26,12 +26,12 @@ const token: JoinToken = {
   state: "/mnt/khutulun",
 };
 
-Deno.test("parseToken() reads what formatToken() wrote, with blanks around it", () => {
+Deno.test("parseToken() decodes the output of formatToken(), ignoring surrounding whitespace", () => {
   assert.deepEqual(parseToken(` ${formatToken(token)}\n`, nowMs), token);
   assert.match(formatToken(token), /^kht1_[\w-]+$/);
 });
 
-Deno.test("parseToken() refuses what is cut short, changed or of another version", () => {
+Deno.test("parseToken() rejects a token that is truncated, modified or from another version", () => {
   const word = formatToken(token);
   for (
     const each of ["", "hello", word.slice(0, -9), `kht2_${word}`, `kht1_${"A".repeat(5_000)}`]
@@ -43,14 +43,14 @@ Deno.test("parseToken() refuses what is cut short, changed or of another version
   }));
 });
 
-Deno.test("parseToken() refuses a token whose time is over", () => {
+Deno.test("parseToken() rejects an expired token", () => {
   assert.equal(
     codeOf(() => parseToken(formatToken(token), nowMs + 2)),
     "TRUST_TOKEN_EXPIRED",
   );
 });
 
-Deno.test("checkTokenUse() counts uses, and lets one host alone use a token for one use", async () => {
+Deno.test("checkTokenUse() records uses, and lets only one host use a single-use token", async () => {
   const record = await recordOf({ isSingleUse: true });
   const used = await checkTokenUse(record, { secret: token.secret, host: "b", nowMs });
   assert.deepEqual(used.uses, [{ host: "b", atMs: nowMs }]);
@@ -60,7 +60,7 @@ Deno.test("checkTokenUse() counts uses, and lets one host alone use a token for 
   assert.equal(await rejection(other), "TRUST_TOKEN_USED");
 });
 
-Deno.test("checkTokenUse() lets many hosts use a token that is for many", async () => {
+Deno.test("checkTokenUse() lets many hosts use a reusable token", async () => {
   let record = await recordOf({});
   for (const host of ["b", "c", "d"]) {
     record = await checkTokenUse(record, { secret: token.secret, host, nowMs });
@@ -68,7 +68,7 @@ Deno.test("checkTokenUse() lets many hosts use a token that is for many", async 
   assert.deepEqual(record.uses.map(({ host }) => host), ["b", "c", "d"]);
 });
 
-Deno.test("checkTokenUse() refuses unknown, wrong, revoked and expired tokens", async () => {
+Deno.test("checkTokenUse() rejects unknown, wrong, revoked and expired tokens", async () => {
   const cases = [
     [undefined, token.secret, nowMs, "TRUST_TOKEN_REFUSED"],
     [await recordOf({}), "wrong", nowMs, "TRUST_TOKEN_REFUSED"],
@@ -81,7 +81,7 @@ Deno.test("checkTokenUse() refuses unknown, wrong, revoked and expired tokens", 
   }
 });
 
-Deno.test("checkClock() refuses clocks that differ by more than five minutes, either way", () => {
+Deno.test("checkClock() rejects a clock skew of more than five minutes in either direction", () => {
   const at = (ms: number) => () =>
     checkClock({ host: "a", nowMs: 1e9 }, { host: "b", nowMs: 1e9 + ms });
   assert.equal(codeOf(at(290_000)), undefined);

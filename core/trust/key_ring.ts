@@ -4,19 +4,19 @@ import { decodeBase64, encodeBase64, encodeHex } from "./_base64.ts";
 import { mergeRevocations, type Revocation } from "./revocation.ts";
 
 /**
- * The keys of the gossip, and whose certificates are good no longer, as one value that hosts hand on: of two, the newer one is
- * taken, with the revocations of both.
+ * The gossip keys and the certificate revocations, which hosts replicate as one value. A merge keeps the newer keys and
+ * the revocations of both sides.
  *
- * A rotation goes through three rings, each of which all live hosts hold before the next is made: the new key is added
- * (all can read it), it is used (all write it), the old one is removed. Whoever holds the newest ring can go on with a
- * rotation that was cut short.
+ * A key rotation has three generations: the new key is added, then made primary, and then the old key is removed. All
+ * live hosts must have each generation before the next is created. Any host with the newest generation can resume an
+ * interrupted rotation.
  */
 export interface KeyRing {
-  /** Each change makes the next. */
+  /** Incremented by every change. */
   readonly generation: number;
-  /** Base64 of 32 bytes each (AES-256). */
+  /** AES-256 keys of 32 bytes each, in base64. */
   readonly keys: readonly string[];
-  /** Index in `keys` of the one that encrypts. */
+  /** The index in `keys` of the key that encrypts. */
   readonly primary: number;
   readonly revoked?: readonly Revocation[];
 }
@@ -24,56 +24,57 @@ export interface KeyRing {
 const keyBytes = 32;
 const keysMax = 8;
 
-/** Returns the ring of a new cluster. */
+/** Creates the keyring of a new cluster. */
 export function createRing(random: Random): KeyRing {
   return { generation: 1, keys: [encodeBase64(random.bytes(keyBytes))], primary: 0 };
 }
 
 /**
- * Returns what a host has that has lost its ring: a key that nobody knows. Every other ring is newer, and no host takes this one
- * (`parseRing`).
+ * Creates a placeholder with a random key, for a host that has lost its keyring. Its generation is 0, so any real
+ * keyring replaces it, and `parseRing` on other hosts rejects it.
  */
 export function lostRing(random: Random): KeyRing {
   return { generation: 0, keys: [encodeBase64(random.bytes(keyBytes))], primary: 0 };
 }
 
-/** Whether it is one of `lostRing`. */
+/** Whether the keyring is a placeholder from `lostRing`. */
 export function isLostRing({ generation }: KeyRing): boolean {
   return generation === 0;
 }
 
-/** Returns where a rotation stands; `none` is under way where there is one key. */
+/** Returns the phase of the key rotation. `none` means that the keyring has a single key. */
 export function rotationOf(ring: KeyRing): "none" | "added" | "used" {
   if (ring.keys.length === 1) return "none";
   return ring.primary === ring.keys.length - 1 ? "used" : "added";
 }
 
-/** Returns the ring with a new key that is not used yet. */
+/** Returns the keyring with an additional key that is not primary yet. */
 export function addKey(ring: KeyRing, random: Random): KeyRing {
   const keys = [...ring.keys, encodeBase64(random.bytes(keyBytes))];
   return { ...ring, generation: ring.generation + 1, keys };
 }
 
-/** Returns the ring in which the newest key encrypts. */
+/** Returns the keyring with the newest key as the primary key. */
 export function useNewKey(ring: KeyRing): KeyRing {
   return { ...ring, generation: ring.generation + 1, primary: ring.keys.length - 1 };
 }
 
-/** Returns the ring with nothing but the key that encrypts. */
+/** Returns the keyring with only the primary key. */
 export function removeOldKeys(ring: KeyRing): KeyRing {
   const keys = [ring.keys[ring.primary]];
   return { ...ring, generation: ring.generation + 1, keys, primary: 0 };
 }
 
-/** Returns the ring that says of these certificates that they are good no longer. */
+/** Returns the keyring with an additional certificate revocation. */
 export function revokeIn(ring: KeyRing, revocation: Revocation): KeyRing {
   const revoked = mergeRevocations(ring.revoked ?? [], [revocation]);
   return { ...ring, generation: ring.generation + 1, revoked };
 }
 
 /**
- * Returns the ring that is to be taken of two. Of two of one generation (two rotations at once) all choose the same; both
- * can read what the others write, for both still have the key that encrypts.
+ * Merges two keyrings: keeps the newer keys and the revocations of both. If concurrent rotations produce the same
+ * generation, all hosts break the tie in the same way. Both keyrings still contain the primary key, so gossip keeps
+ * working.
  */
 export function newerRing(a: KeyRing, b: KeyRing): KeyRing {
   const newer = newerKeys(a, b);
@@ -86,13 +87,13 @@ function newerKeys(a: KeyRing, b: KeyRing): KeyRing {
   return formatRing(a) >= formatRing(b) ? a : b;
 }
 
-/** Returns the keys as the gossip takes them: the one that encrypts first. */
+/** Returns the decoded keys for the gossip module, primary key first. */
 export function ringKeys({ keys, primary }: KeyRing): Uint8Array[] {
   return [keys[primary], ...keys.filter((_, index) => index !== primary)]
     .map((key) => decodeBase64(key)!);
 }
 
-/** Returns a name of a key that tells nothing of it: the first digits of its SHA-256. */
+/** Returns a non-secret id for a key: the first digits of its SHA-256. */
 export async function keyIdOf(key: string): Promise<string> {
   const digest = await crypto.subtle.digest("SHA-256", decodeBase64(key)!);
   return encodeHex(new Uint8Array(digest)).slice(0, 12);
@@ -103,13 +104,13 @@ export function formatRing({ generation, keys, primary, revoked = [] }: KeyRing)
   return JSON.stringify({ generation, keys, primary, ...(list.length > 0 && { revoked: list }) });
 }
 
-/** Returns the ring of a text; `TRUST_KEYS_INVALID` where it is none. */
+/** Parses a keyring. Throws `TRUST_KEYS_INVALID` if it is malformed. */
 export function parseRing(text: string): KeyRing {
   let json: Partial<KeyRing> | null = null;
   try {
     json = JSON.parse(text);
   } catch {
-    // said below
+    // reported below
   }
   const { generation, keys, primary, revoked = [] } = json ?? {};
   const isWhole = Number.isSafeInteger(generation) && generation! > 0 && Array.isArray(keys) &&

@@ -18,7 +18,7 @@ const random = {
   bytes: (count: number) => crypto.getRandomValues(new Uint8Array(count)),
 };
 
-Deno.test("a rotation adds, uses and removes, and each ring reads what the one before wrote", () => {
+Deno.test("each phase of a key rotation can decrypt the messages of the previous phase", () => {
   const rings = [createRing(random)];
   rings.push(addKey(rings[0], random));
   rings.push(useNewKey(rings[1]));
@@ -33,7 +33,7 @@ Deno.test("a rotation adds, uses and removes, and each ring reads what the one b
   assert.notEqual(rings[3].keys[0], rings[0].keys[0]);
 });
 
-Deno.test("newerRing() takes the higher generation, and of two of one generation all take the same", () => {
+Deno.test("newerRing() selects the higher generation, and breaks ties deterministically", () => {
   const ring = createRing(random);
   const [a, b] = [addKey(ring, random), addKey(ring, random)];
   assert.equal(newerRing(ring, a), a);
@@ -42,7 +42,7 @@ Deno.test("newerRing() takes the higher generation, and of two of one generation
   assert(has(a, b) && has(b, a));
 });
 
-Deno.test("parseRing() reads what formatRing() wrote, and nothing else", () => {
+Deno.test("parseRing() decodes the output of formatRing(), and rejects malformed keyrings", () => {
   const ring = addKey(createRing(random), random);
   assert.deepEqual(parseRing(formatRing(ring)), ring);
   const bad = [
@@ -62,7 +62,7 @@ Deno.test("parseRing() reads what formatRing() wrote, and nothing else", () => {
   }
 });
 
-Deno.test("ringKeys() gives the key that encrypts first; keyIdOf() tells keys apart", async () => {
+Deno.test("ringKeys() returns the primary key first, and keyIdOf() returns distinct ids", async () => {
   const ring = useNewKey(addKey(createRing(random), random));
   const [first, second] = ringKeys(ring);
   assert.deepEqual([first, second].map((key) => key.toBase64()), [ring.keys[1], ring.keys[0]]);
@@ -70,7 +70,7 @@ Deno.test("ringKeys() gives the key that encrypts first; keyIdOf() tells keys ap
   assert.equal(new Set(ids).size, 2);
 });
 
-/** Whether holders of a ring can read what holders of another write. */
+/** Whether the `reader` keyring contains the primary key of the `writer` keyring. */
 function has(reader: ReturnType<typeof createRing>, writer: ReturnType<typeof createRing>) {
   return reader.keys.includes(writer.keys[writer.primary]);
 }

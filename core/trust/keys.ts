@@ -1,7 +1,7 @@
 import { fail } from "../base/mod.ts";
 import { decodeBase64, encodeBase64 } from "./_base64.ts";
 
-/** What certificates are signed with: ECDSA over P-256 with SHA-256, which every TLS stack and browser takes. */
+/** Certificates are signed with ECDSA over P-256 and SHA-256, which every TLS stack and browser supports. */
 const keyAlgorithm = { name: "ECDSA", namedCurve: "P-256" } as const;
 export const signingAlgorithm = { name: "ECDSA", hash: "SHA-256" } as const;
 
@@ -17,7 +17,7 @@ export async function exportKey(key: CryptoKey): Promise<string> {
   return `-----BEGIN PRIVATE KEY-----\n${lines.join("\n")}\n-----END PRIVATE KEY-----\n`;
 }
 
-/** Returns the private key of a PEM text; `TRUST_CERTIFICATE_INVALID` where it is none of ours. */
+/** Imports a private key from PEM. Throws `TRUST_CERTIFICATE_INVALID` unless it is a P-256 key in PKCS #8 format. */
 export async function importKey(pem: string): Promise<CryptoKey> {
   const body = /-----BEGIN PRIVATE KEY-----([\s\S]+)-----END PRIVATE KEY-----/.exec(pem)?.[1];
   const bytes = body === undefined ? undefined : decodeBase64(body.replaceAll(/\s/g, ""));
@@ -34,7 +34,7 @@ export async function importKey(pem: string): Promise<CryptoKey> {
   }
 }
 
-/** Returns the public key that belongs to a private one (PEM). */
+/** Derives the public key from a private key (PEM). */
 export async function publicKeyOf(privateKey: string): Promise<CryptoKey> {
   const { kty, crv, x, y } = await crypto.subtle.exportKey("jwk", await importKey(privateKey));
   return await crypto.subtle.importKey("jwk", { kty, crv, x, y }, keyAlgorithm, true, ["verify"]);

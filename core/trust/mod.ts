@@ -1,10 +1,10 @@
 /**
- * Who may speak in a cluster: its certificate authority, certificates of hosts and administrators, join tokens, the keys of
- * the gossip, and secrets sealed to hosts.
+ * The cluster's cryptography: the certificate authority (CA), host and administrator certificates, join tokens, gossip
+ * keys, and secrets that are sealed to hosts.
  *
- * Values in, values out, over WebCrypto. No file, socket or clock is touched here: the agent keeps the keys, `platform/`
- * speaks TLS, and every function that depends on time is told what time it is. X.509 (RFC 5280) is written by
- * `@peculiar/x509`, which is loaded when the first certificate is made, and read by the runtime.
+ * The functions use WebCrypto and do no I/O. The agent stores the keys, `platform/` implements TLS, and callers pass in
+ * the current time. X.509 certificates (RFC 5280) are parsed by the runtime, and created with `@peculiar/x509`, which
+ * is loaded on first use.
  *
  *     const authority = await createAuthority({ cluster: "…", nowMs });
  *     const pair = await createKeyPair();

@@ -1,16 +1,16 @@
 import type { CertificateFacts } from "./certificate.ts";
 
-/** What is to be done about the end of a certificate. */
+/** A certificate's renewal status. */
 export interface Renewal {
-  /** `late` is past the time at which it should have been renewed by itself, long before it ends. */
+  /** `late` means that automatic renewal is overdue, although the certificate has not expired yet. */
   readonly state: "fresh" | "due" | "late" | "expired";
-  /** How long it is still valid. */
+  /** The time until the certificate expires. */
   readonly leftMs: number;
 }
 
 /**
- * Returns whether a certificate is to be renewed: at two thirds of its life. At five sixths it is late: a person should
- * know, while there is a sixth left.
+ * Returns a certificate's renewal status. Renewal is due after two thirds of the validity period. After five sixths it
+ * is late, which leaves time to warn an administrator.
  */
 export function renewalOf(
   { notBeforeMs, notAfterMs }: Pick<CertificateFacts, "notBeforeMs" | "notAfterMs">,

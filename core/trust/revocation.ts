@@ -2,23 +2,28 @@ import { type Problem, problem } from "../base/mod.ts";
 import { backdatedMs } from "./authority.ts";
 import type { CertificateFacts } from "./certificate.ts";
 
-/** Certificates that are good no longer: all that a host or a context was given until a moment. */
+/** Revokes all certificates that were issued to a host or context before a given time. */
 export interface Revocation {
-  /** `admin` is for every context of that name, read-only ones too: older agents know no other word. */
+  /**
+   * `admin` covers all contexts with this name, including read-only contexts, because older agents know no other role.
+   */
   readonly role: "host" | "admin";
   /** A host's id, or the name of a context. */
   readonly name: string;
-  /** What was issued before is refused; who is let in again afterwards gets new ones. */
+  /**
+   * Certificates issued before this time are rejected. A host or context that is admitted again gets a newer
+   * certificate.
+   */
   readonly beforeMs: number;
 }
 
 /** How many revocations are kept; the oldest are dropped. */
 const revocationsMax = 1_000;
 
-/** What X.509 rounds a time down by, and a bit. */
+/** A margin for X.509 timestamps, which are rounded down to whole seconds. */
 const roundedMs = 2_000;
 
-/** Returns both lists as one: of one holder the latest, in one order on all hosts. */
+/** Merges two revocation lists, keeping the latest entry per subject. The order is the same on all hosts. */
 export function mergeRevocations(
   a: readonly Revocation[],
   b: readonly Revocation[],
@@ -34,7 +39,7 @@ export function mergeRevocations(
   ).slice(-revocationsMax).map(([, each]) => each);
 }
 
-/** Returns why a certificate that was issued to this holder is good no longer; nothing where it is. */
+/** Returns a problem if the certificate is revoked, or else `undefined`. */
 export function revokedProblem(
   { role, name, notBeforeMs }: {
     readonly role: string;
@@ -56,7 +61,10 @@ export function revokedProblem(
   });
 }
 
-/** Returns when a new certificate for this holder is to be issued, so that no revocation covers it: now, as a rule. */
+/**
+ * Returns the issue time for a new certificate: the current time, or later if a revocation would otherwise cover the
+ * certificate.
+ */
 export function issueTimeMs(
   role: CertificateFacts["role"],
   name: string,

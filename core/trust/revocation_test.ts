@@ -25,7 +25,7 @@ function identity(facts: Awaited<ReturnType<typeof issued>>, revoked: readonly R
   return identityOf(shown, nowMs + 60_000, revoked);
 }
 
-Deno.test("identityOf() refuses what was issued before its holder was revoked, and takes what was after", async () => {
+Deno.test("identityOf() rejects certificates issued before a revocation, and accepts those issued after it", async () => {
   const revoked: Revocation[] = [{ role: "admin", name: "laptop", beforeMs: nowMs }];
   const before = identity(await issued("laptop", nowMs - 5_000), revoked);
   assert.deepEqual([before.role, before.refused?.code], ["none", "TRUST_CERTIFICATE_REVOKED"]);
@@ -35,7 +35,7 @@ Deno.test("identityOf() refuses what was issued before its holder was revoked, a
   assert.equal(issueTimeMs("host", "laptop", revoked, nowMs), nowMs);
 });
 
-Deno.test("a context is revoked by its name, read-only ones too, in words that older agents know", async () => {
+Deno.test("an admin revocation also covers a read-only context with the same name", async () => {
   const revoked: Revocation[] = [{ role: "admin", name: "wall", beforeMs: nowMs }];
   const before = identity(await issued("wall", nowMs - 5_000, "reader"), revoked);
   assert.deepEqual([before.role, before.refused?.code], ["none", "TRUST_CERTIFICATE_REVOKED"]);
@@ -43,14 +43,14 @@ Deno.test("a context is revoked by its name, read-only ones too, in words that o
   assert.equal(identity(await issued("wall", again, "reader"), revoked).role, "reader");
 });
 
-Deno.test("revokedProblem() tells a host from a context of its name", () => {
+Deno.test("revoking a host does not revoke a context with the same name", () => {
   const revoked: Revocation[] = [{ role: "host", name: "alpha", beforeMs: nowMs }];
   const shown = { name: "alpha", notBeforeMs: nowMs - 3_600_000 };
   assert.match(revokedProblem({ ...shown, role: "host" }, revoked)!.why!, /removed/);
   assert.equal(revokedProblem({ ...shown, role: "admin" }, revoked), undefined);
 });
 
-Deno.test("newerRing() never loses a revocation, whichever ring is newer and in whatever order", () => {
+Deno.test("newerRing() keeps all revocations of both keyrings, in either argument order", () => {
   const entry = fc.record({
     role: fc.constantFrom("host" as const, "admin" as const),
     name: fc.constantFrom("a", "b", "c"),

@@ -5,39 +5,38 @@ import { decodeBase64, encodeBase64 } from "./_base64.ts";
 import { openCertificate, readCertificate } from "./certificate.ts";
 
 /**
- * Secrets that some hosts alone can open, so that they can lie where everybody reads.
+ * A secret that is encrypted so that only selected hosts can decrypt it, and so can be kept in shared storage.
  *
- * One random key (AES-256-GCM) encrypts the value; for each host that key is wrapped by what ECDH over P-256 between a key
- * made for this alone and the host's own gives, through HKDF-SHA-256. It is the shape of ECIES (SEC 1, section 5.1) and of
- * HPKE's base mode (RFC 9180). Name, generation of the format and host are bound in as associated data, so that a sealed
- * secret cannot be passed off as another. A host's public key comes in a certificate of the cluster's authority: whoever can
- * write the share cannot have secrets sealed to a key of their own.
+ * A random AES-256-GCM key encrypts the value. For each host, that key is wrapped with a key derived by HKDF-SHA-256
+ * from ECDH over P-256, between an ephemeral key and the host's key. This follows ECIES (SEC 1, section 5.1) and HPKE's
+ * base mode (RFC 9180). The secret's name, the format version and the host are bound to the ciphertext, so that one
+ * secret cannot be substituted for another. A host's public key must be certified by the cluster's CA, so that write
+ * access to shared storage is not enough to add a recipient.
  */
 export interface Sealed {
   readonly format: 1;
-  /** Base64: of nonce and ciphertext. */
+  /** The nonce and ciphertext, in base64. */
   readonly value: string;
-  /** Base64 of the public key that the wraps were made with (raw point). */
+  /** The ephemeral public key (a raw point), in base64. */
   readonly key: string;
-  /** By host: base64 of the wrapped key. */
+  /** The wrapped content key for each host, in base64. */
   readonly wraps: Readonly<Record<string, string>>;
 }
 
-/** The key that secrets are sealed to. */
+/** A host's key for decrypting sealed secrets. */
 export interface SealKey {
-  /** JSON Web Key, as text; never leaves its host. */
+  /** A serialized JSON Web Key. It never leaves its host. */
   readonly privateKey: string;
   /** PEM. */
   readonly certificate: string;
 }
 
-/** How large a secret may be. */
 export const secretBytesMax = 64 * 1_024;
 
 const curve = { name: "ECDH", namedCurve: "P-256" } as const;
 const nonceBytes = 12;
 
-/** Returns a new key of a host, certified by its cluster's authority. */
+/** Generates a host's sealing key, certified by the cluster's CA. */
 export async function createSealKey(
   authority: Authority,
   host: string,
@@ -52,7 +51,9 @@ export async function createSealKey(
   };
 }
 
-/** Returns the same key, certified by another authority: what is sealed to it can still be opened. */
+/**
+ * Certifies an existing sealing key with another CA. The key is unchanged, so existing secrets can still be decrypted.
+ */
 export async function certifySealKey(
   authority: Authority,
   { privateKey, certificate }: SealKey,
@@ -65,7 +66,7 @@ export async function certifySealKey(
   return { privateKey, certificate: await authority.issueFor(key, subject, { nowMs, lifeMs }) };
 }
 
-/** Returns a value sealed to the hosts of the certificates; each is verified. `name` is what the secret is called. */
+/** Encrypts the secret `name` for the hosts whose certificates are given. Verifies each certificate first. */
 export async function seal(
   value: Uint8Array,
   options: {
@@ -104,7 +105,7 @@ export async function seal(
   };
 }
 
-/** Returns the value of a secret that is sealed to this host; `TRUST_SECRET_INVALID` where it is not, or was changed. */
+/** Decrypts a sealed secret. Throws `TRUST_SECRET_INVALID` if it was not sealed to this host, or was modified. */
 export async function openSealed(
   sealed: Sealed,
   options: { readonly name: string; readonly host: string; readonly privateKey: string },
@@ -199,7 +200,7 @@ function damaged(name: string, why: string): never {
   });
 }
 
-/** What is typed to set a secret, of which `name` is `NAMESPACE/NAME`. */
+/** Returns the command that sets a secret. `name` has the form `NAMESPACE/NAME`. */
 function howToSet(name: string): string {
   const [namespace, own] = name.split("/");
   return `khutulun secret set ${own} --namespace ${namespace} --file FILE`;

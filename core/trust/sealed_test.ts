@@ -17,7 +17,7 @@ const random = {
 };
 const value = new TextEncoder().encode("correct horse battery staple");
 
-Deno.test("openSealed() gives the value to each host that it is sealed to, and to no other", async () => {
+Deno.test("only the hosts that a secret was sealed to can decrypt it", async () => {
   const { sealed, alpha, beta, gamma } = await scene();
   for (const [host, key] of [["alpha", alpha], ["beta", beta]] as const) {
     const { privateKey } = key;
@@ -29,7 +29,7 @@ Deno.test("openSealed() gives the value to each host that it is sealed to, and t
   }
 });
 
-Deno.test("openSealed() refuses a secret that was changed, or passed off as another", async () => {
+Deno.test("openSealed() rejects a secret that was modified or substituted for another secret", async () => {
   const { sealed, alpha: { privateKey }, beta } = await scene();
   const at = { name: "default/db", host: "alpha", privateKey };
   await refused(openSealed(sealed, { ...at, name: "default/other" }));
@@ -41,7 +41,7 @@ Deno.test("openSealed() refuses a secret that was changed, or passed off as anot
   await refused(openSealed(sealed, { ...at, privateKey: beta.privateKey }));
 });
 
-Deno.test("seal() seals to certified keys for secrets alone", async () => {
+Deno.test("seal() accepts only sealing keys that the cluster's CA has certified", async () => {
   const { authority } = await scene();
   const other = await createSealKey(
     await createAuthority({ cluster: "c2", nowMs }),
@@ -57,7 +57,7 @@ Deno.test("seal() seals to certified keys for secrets alone", async () => {
   }
 });
 
-Deno.test("seal() takes a host's key by any clock: a secret is sealed to all hosts or set again", async () => {
+Deno.test("seal() accepts a host's sealing key even if the clock is wrong by decades", async () => {
   const { authority, alpha } = await scene();
   for (const years of [-59, 30]) {
     const certificates = [alpha.certificate];
@@ -73,7 +73,7 @@ Deno.test("seal() takes a host's key by any clock: a secret is sealed to all hos
   }
 });
 
-Deno.test("seal() shows nothing of the value, differs each time, and has a bound", async () => {
+Deno.test("seal() hides the value, produces a different ciphertext each time, and limits the size", async () => {
   const { sealed, authority, alpha } = await scene();
   const options = {
     name: "default/db",

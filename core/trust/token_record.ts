@@ -1,7 +1,7 @@
 import { fail } from "../base/mod.ts";
 import { checkExpiry, hashSecret } from "./join_token.ts";
 
-/** What the state keeps of a join token. */
+/** A join token's record in shared storage. */
 export interface TokenRecord {
   readonly id: string;
   /** See `hashSecret`. */
@@ -9,31 +9,32 @@ export interface TokenRecord {
   readonly createdMs: number;
   readonly expiresMs: number;
   readonly isSingleUse: boolean;
-  /** Who made it. */
+  /** The token's creator. */
   readonly by: string;
   readonly isRevoked: boolean;
-  /** When it was; told of those that were revoked since that is kept. */
+  /** When the token was revoked. Absent in records from older versions. */
   readonly revokedMs?: number;
-  /** Hosts that have joined by it, the last `usesMax` of them. */
+  /** The last `usesMax` hosts that joined with this token. */
   readonly uses: readonly { readonly host: string; readonly atMs: number }[];
 }
 
-/** For so long the state tells of a token that is of no use any more; after that the audit log alone does. */
+/** How long the record of an unusable token is retained. Afterwards, the token appears only in the audit log. */
 const keptMs = 30 * 24 * 60 * 60 * 1_000;
 
-/** Whether a token has been expired, revoked or used up for so long that nobody asks for it any more. */
+/** Whether a token has been expired, revoked or used up for longer than the retention period. */
 export function isLongUseless(record: TokenRecord, nowMs: number): boolean {
   const { expiresMs, revokedMs = Infinity, isSingleUse, uses } = record;
   const usedMs = isSingleUse ? uses.at(0)?.atMs ?? Infinity : Infinity;
   return nowMs - Math.min(expiresMs, revokedMs, usedMs) > keptMs;
 }
 
-/** How many uses a record tells of. */
+/** The maximum number of uses that a record lists. */
 const usesMax = 64;
 
 /**
- * Returns the record with one more use, or refuses: unknown, wrong secret, revoked, expired, used. The same host may come
- * again by a token for one use: its first attempt may have been cut short.
+ * Validates a join, and returns the record with the use added. Throws if the token is unknown, has a wrong secret, or
+ * is revoked, expired or used up. The same host may reuse a single-use token, because its first attempt may have been
+ * interrupted.
  */
 export async function checkTokenUse(
   record: TokenRecord | undefined,

@@ -1,8 +1,8 @@
-/** Backups that people bring: made by the real tar, also compressed, also broken. */
+/** Tests backup files that users supply: created by real tar, compressed or truncated. */
 import assert from "node:assert/strict";
 import { localParts, withCopy } from "../support/copied_directory.ts";
 
-Deno.test("readArchive() reads compressed archives too, and says of one that it is cut off", async () => {
+Deno.test("readArchive() reads compressed archives, and reports a truncated archive", async () => {
   await withCopy(async ({ from, to }) => {
     for (const name of ["a", "b"]) await Deno.writeTextFile(`${from}/${name}`, name.repeat(700));
     const signal = new AbortController().signal;
@@ -29,7 +29,7 @@ Deno.test("readArchive() reads compressed archives too, and says of one that it 
     assert.deepEqual(await restored(packed), ["a,b", []]);
     await assert.rejects(restored(packed.subarray(0, packed.length / 2)), /read|unpack|gzip/i);
     await Deno.remove(to, { recursive: true });
-    // Between two files: tar itself takes that for the end.
+    // Truncate between two files, which tar itself treats as a normal end.
     const second = new TextDecoder("latin1").decode(bytes).lastIndexOf("./b");
     const headers = Math.floor(second / 512) * 512;
     const [, complaints] = await restored(bytes.subarray(0, headers));

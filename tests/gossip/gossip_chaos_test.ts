@@ -1,17 +1,17 @@
-/** Fixed seeds; `scripts/gossip_chaos.ts` runs any number. */
+/** A fixed set of seeds. `scripts/gossip_chaos.ts` can run any number. */
 import assert from "node:assert/strict";
 import { runSeeds } from "../../scripts/gossip_chaos.ts";
 import { testSize } from "../support/test_size.ts";
 
 const seeds = testSize({ sample: 10, full: 60 });
 
-Deno.test(`chaos: ${seeds} seeds of ten minutes of faults each end in agreement`, () => {
+Deno.test(`all members agree on the membership after ten minutes of random faults (${seeds} seeds)`, () => {
   const { failures, agreedMs } = runSeeds({ first: 10_000, seeds, members: 5, minutes: 10 });
   assert.equal(failures.join("\n"), "");
   assert.equal(agreedMs.length, seeds);
 });
 
-Deno.test("chaos: a larger cluster in trouble ends in agreement too", () => {
+Deno.test("24 members agree on the membership after five minutes of random faults", () => {
   const { failures } = runSeeds({ first: 1, seeds: 2, members: 24, minutes: 5 });
   assert.equal(failures.join("\n"), "");
 });

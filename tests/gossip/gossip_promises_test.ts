@@ -1,4 +1,4 @@
-/** What gossip promises, in virtual time: the worst of many seeds. */
+/** Tests gossip's convergence times in virtual time. Every seed must meet the bound. */
 import assert from "node:assert/strict";
 import { gossipProfiles } from "../../core/gossip/mod.ts";
 import {
@@ -21,7 +21,7 @@ function cluster(
   return simulator;
 }
 
-/** A cluster whose members have known each other for a while. */
+/** Returns a cluster that has already converged. */
 function oldCluster(seed: number, members: number): GossipSimulator {
   const simulator = cluster(seed, members);
   simulator.acquaint();
@@ -29,7 +29,7 @@ function oldCluster(seed: number, members: number): GossipSimulator {
   return simulator;
 }
 
-/** Asserts that all is done in time, whatever the seed: `ms` returns how long it took, or nothing where it took longer. */
+/** Asserts that every seed converges in time. `ms` returns the duration, or `undefined` on timeout. */
 function assertInTime(count: number, ms: (seed: number) => number | undefined): void {
   const late: number[] = [];
   for (let seed = 1; seed <= count; seed++) if (ms(seed) === undefined) late.push(seed);
@@ -53,7 +53,7 @@ for (const [name, faults] of Object.entries(networks)) {
 }
 
 for (const members of [16, 64]) {
-  Deno.test(`512 bytes of new metadata are known to all of ${members} members within a second`, () => {
+  Deno.test(`512 bytes of new metadata reach all ${members} members within a second`, () => {
     assertInTime(members === 16 ? seeds : 5, (seed) => {
       const simulator = oldCluster(seed, members);
       const meta = new Uint8Array(512).fill(seed);

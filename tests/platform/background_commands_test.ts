@@ -78,7 +78,7 @@ Deno.test("a stopped background command gets one SIGTERM and the time to save it
     assert.deepEqual([result?.failure, result?.stdout], ["aborted", "up\nTERM\nsaved\n"]);
   }));
 
-Deno.test("a background command that ignores its timeout is killed, but a child in its own session is not", () =>
+Deno.test("a background command that ignores SIGTERM after its timeout is killed, but a child in its own session is not", () =>
   withHost(async (open, cwd) => {
     const child = "touch up; until [ -e go ]; do sleep 0.02; done; echo writes; touch done";
     const command = await open().start(spec(`trap : TERM; setsid sh -c '${child}'`, {

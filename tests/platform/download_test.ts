@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { download, downloadLarge } from "../../core/platform/mod.ts";
 
-Deno.test("download() fetches bytes, follows a few redirects, and bounds what it takes", async () => {
+Deno.test("download() returns the bytes, follows a limited number of redirects, and enforces its limits", async () => {
   let hops = 0;
   const never = Promise.withResolvers<Response>();
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
@@ -40,7 +40,7 @@ Deno.test("download() fetches bytes, follows a few redirects, and bounds what it
   assert.ok("failure" in await download("no url", { timeoutMs: 1_000, bytesMax: 10 }));
 });
 
-Deno.test("downloadLarge() fetches to the disk, and lets a server be slow but not silent", async () => {
+Deno.test("downloadLarge() writes to disk, tolerates a slow server, and times out on a stalled server", async () => {
   const isSilent = Promise.withResolvers<void>();
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
     let sent = 0;

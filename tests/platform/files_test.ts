@@ -9,7 +9,7 @@ interface Subject {
   close?(): void;
 }
 
-/** What is real, and what stands for it in simulations: all must behave the same. */
+/** The real and simulated file systems, which must all behave the same. */
 const subjects: Readonly<Record<string, (directory: string) => Subject>> = {
   LocalFiles: () => ({ files: new LocalFiles(), locks: new LocalLocks() }),
   IsolatedFiles: () => new IsolatedFiles(),
@@ -200,7 +200,7 @@ check("keeps errors' paths and the order of operations", async ({ files }, direc
 });
 
 for (const kind of ["LocalFiles", "IsolatedFiles"]) {
-  Deno.test(`${kind} keep locks that no other user can open, and so hold`, async () => {
+  Deno.test(`${kind} uses lock files that other users cannot open, and so cannot lock`, async () => {
     const directory = await Deno.makeTempDir({ prefix: "khutulun-locks-" });
     const subject = subjects[kind](directory);
     try {
@@ -217,7 +217,7 @@ for (const kind of ["LocalFiles", "IsolatedFiles"]) {
     }
   });
 
-  Deno.test(`${kind} names what only a real disk says`, async () => {
+  Deno.test(`${kind} reports ENOSPC and ENAMETOOLONG from a real file system`, async () => {
     const subject = subjects[kind]("");
     try {
       assert.equal(await codeOf(subject.files.append("/dev/full", "x")), "ENOSPC");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { networkHttp } from "../../core/platform/http_client.ts";
 
-Deno.test("networkHttp answers with status and text, follows no redirect, and bounds what it takes", async () => {
+Deno.test("networkHttp returns the status and body, does not follow redirects, and limits the body size", async () => {
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
     const { pathname } = new URL(request.url);
     if (pathname === "/away") return Response.redirect("http://127.0.0.1:1/elsewhere", 302);

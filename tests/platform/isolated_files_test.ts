@@ -6,7 +6,7 @@ import { eventually } from "../support/eventually.ts";
 /** The deadline includes the start of a worker, which is slow on a busy machine. */
 const deadlineMs = 4_000;
 
-/** A FIFO stands for a mount that hangs: opening it for reading blocks in the kernel until somebody writes. */
+/** A FIFO simulates a hung mount: opening it for reading blocks in the kernel until a writer opens it. */
 async function withFifo(work: (fifo: string, directory: string) => Promise<void>): Promise<void> {
   const directory = await Deno.makeTempDir();
   const fifo = `${directory}/fifo`;
@@ -18,7 +18,7 @@ async function withFifo(work: (fifo: string, directory: string) => Promise<void>
   }
 }
 
-/** Lets every reader that hangs on the FIFO go on. */
+/** Unblocks all readers of the FIFO. */
 async function unblock(fifo: string): Promise<void> {
   const file = await Deno.open(fifo, { write: true }); // Waits for the reader.
   file.close();
@@ -31,7 +31,7 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   );
 }
 
-Deno.test("IsolatedFiles serves other files while one hangs, and gives that one up at the deadline", () =>
+Deno.test("IsolatedFiles serves other files while one operation hangs, and fails that operation at the deadline", () =>
   withFifo(async (fifo, directory) => {
     const isolated = new IsolatedFiles({ deadlineMs });
     try {
@@ -54,7 +54,7 @@ Deno.test("IsolatedFiles serves other files while one hangs, and gives that one 
     }
   }));
 
-Deno.test("IsolatedFiles limits the blocked workers, and keeps one for the heartbeat", () =>
+Deno.test("IsolatedFiles limits the number of blocked workers, and reserves one for the heartbeat", () =>
   withFifo(async (_, directory) => {
     const paths = Array.from({ length: 8 }, (_, index) => `${directory}/hung${index}`);
     await new Deno.Command("mkfifo", { args: paths }).output();
@@ -73,7 +73,7 @@ Deno.test("IsolatedFiles limits the blocked workers, and keeps one for the heart
     }
   }));
 
-Deno.test("IsolatedFiles does not take a file system for hung that answers many looks slowly", () =>
+Deno.test("IsolatedFiles does not time out on a series of slow reads that each meet the deadline", () =>
   withFifo(async (_, directory) => {
     const paths = Array.from({ length: 10 }, (_, index) => `${directory}/slow${index}`);
     await new Deno.Command("mkfifo", { args: paths }).output();
@@ -81,7 +81,7 @@ Deno.test("IsolatedFiles does not take a file system for hung that answers many 
     try {
       const read = Promise.all(paths.map((path) => codeOf(isolated.files.readText(path))));
       for (const path of paths) {
-        const file = await Deno.open(path, { write: true }); // waits for who reads it
+        const file = await Deno.open(path, { write: true }); // waits for the reader
         await new Promise((resolve) => setTimeout(resolve, deadlineMs / 8));
         file.close();
       }
@@ -91,7 +91,7 @@ Deno.test("IsolatedFiles does not take a file system for hung that answers many 
     }
   }));
 
-Deno.test("IsolatedFiles gets much text in several messages", async () => {
+Deno.test("IsolatedFiles splits large read results across several worker messages", async () => {
   const directory = await Deno.makeTempDir();
   const text = "x".repeat(1_024 * 1_024);
   await Deno.writeTextFile(`${directory}/large`, text);
@@ -115,7 +115,7 @@ Deno.test("IsolatedFiles gets much text in several messages", async () => {
   }
 });
 
-Deno.test("IsolatedFiles lets go of the locks of a worker that hung", () =>
+Deno.test("IsolatedFiles releases the locks of a hung worker", () =>
   withFifo(async (fifo, directory) => {
     const isolated = new IsolatedFiles({ deadlineMs });
     try {
@@ -139,13 +139,13 @@ Deno.test("IsolatedFiles lets go of the locks of a worker that hung", () =>
     }
   }));
 
-Deno.test("IsolatedFiles refuses what comes after close()", async () => {
+Deno.test("IsolatedFiles rejects operations after close()", async () => {
   const isolated = new IsolatedFiles();
   isolated.close();
   assert.equal(await codeOf(isolated.files.list("/")), "ETIMEDOUT");
 });
 
-Deno.test("IsolatedFiles replaces workers that die, however many", async () => {
+Deno.test("IsolatedFiles replaces crashed workers any number of times", async () => {
   let deaths = 0;
   const isolated = new IsolatedFiles({
     startWorker: () => {

@@ -3,7 +3,7 @@ import { render } from "../../core/platform/jinja/render.ts";
 
 const page = new URL("../../docs/connections.md", import.meta.url);
 
-Deno.test("the load balancer's file of the manual names each copy, without a line of what renders it", async () => {
+Deno.test("the manual's load balancer template renders every replica, and leaves no Jinja lines in the output", async () => {
   const [, text] = /^```jinja\n(.*?)^```$/ms.exec(await Deno.readTextFile(page))!;
   const web = ["web-0", "web-1"].map((instance, index) => ({
     instance,

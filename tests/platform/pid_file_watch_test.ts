@@ -7,7 +7,7 @@ const noEnds = () => ({ add: () => false, run: () => Promise.resolve(), close: (
 for (
   const [how, ends] of [["", undefined], [", where the kernel does not tell", noEnds]] as const
 ) {
-  Deno.test(`PidFileWatch tells of a process of before that ended, and of none that runs on${how}`, async () => {
+  Deno.test(`PidFileWatch reports only the exited processes among those that an earlier agent started${how}`, async () => {
     const directory = await Deno.makeTempDir();
     const before = new SystemProcesses(systemClock);
     const [ending, stays] = [
@@ -31,7 +31,7 @@ for (
   });
 }
 
-Deno.test("PidFileWatch tells of a process that was started meanwhile, once its record says how it ended", async () => {
+Deno.test("PidFileWatch reports the exit of a newly started process after its exit status is recorded", async () => {
   const directory = await Deno.makeTempDir();
   const processes = new SystemProcesses(systemClock);
   const told: (string | undefined)[] = [];

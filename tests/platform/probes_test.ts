@@ -3,7 +3,7 @@ import { NetworkProbes } from "../../core/platform/probes.ts";
 
 const probes = new NetworkProbes();
 
-Deno.test("tcp() tells a listening socket from a closed one", async () => {
+Deno.test("the TCP probe passes for a listening port and fails for a closed port", async () => {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = listener.addr as Deno.NetAddr;
   assert.deepEqual(await probes.tcp("127.0.0.1", port, 5_000), {
@@ -17,7 +17,7 @@ Deno.test("tcp() tells a listening socket from a closed one", async () => {
   });
 });
 
-Deno.test("http() takes 2xx and 3xx for an answer, and gives up at its deadline", async () => {
+Deno.test("the HTTP probe passes for 2xx and 3xx, and times out if the server hangs", async () => {
   const hung = Promise.withResolvers<Response>();
   const server = Deno.serve(
     { hostname: "127.0.0.1", port: 0, onListen: () => {} },
@@ -39,7 +39,7 @@ Deno.test("http() takes 2xx and 3xx for an answer, and gives up at its deadline"
   await server.shutdown();
 });
 
-Deno.test("http() says what is wrong with an address, and ends where it is no longer wanted", async () => {
+Deno.test("the HTTP probe fails for an invalid URL, and reports an abort as an interruption", async () => {
   assert.equal((await probes.http("http://[", 5_000)).ok, false);
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const url = `http://127.0.0.1:${(listener.addr as Deno.NetAddr).port}/`;

@@ -49,7 +49,7 @@ function environmentOf(text: string): Record<string, string> {
   }));
 }
 
-Deno.test("run() hands every argument over as it is", async () => {
+Deno.test("run() passes arguments unchanged", async () => {
   const { exit, stdout } = await processes.run({
     argv: ["printf", "%s\\0", ...awkward],
     timeoutMs: 30_000,
@@ -58,7 +58,7 @@ Deno.test("run() hands every argument over as it is", async () => {
   assert.deepEqual(stdout.split("\0").slice(0, -1), awkward);
 });
 
-Deno.test("run() gives a command the environment that it was given, PATH and LANG, and nothing else", async () => {
+Deno.test("run() passes only the given variables plus PATH and LANG", async () => {
   const env = Object.fromEntries(awkward.map((value, index) => [`V${index}`, value]));
   const { stdout } = await processes.run({ argv: ["env", "-0"], env, timeoutMs: 30_000 });
   const { PATH, LANG, ...rest } = environmentOf(stdout);
@@ -66,7 +66,7 @@ Deno.test("run() gives a command the environment that it was given, PATH and LAN
   assert.deepEqual(rest, env);
 });
 
-Deno.test("run() feeds standard input, tells exit codes and keeps the streams apart", async () => {
+Deno.test("run() writes stdin, and returns the exit code with separate stdout and stderr", async () => {
   const { exit, stdout, stderr } = await processes.run({
     argv: ["sh", "-c", "cat; echo wrong >&2; exit 3"],
     stdin: "in\n",
@@ -75,7 +75,7 @@ Deno.test("run() feeds standard input, tells exit codes and keeps the streams ap
   assert.deepEqual({ exit, stdout, stderr }, { exit: 3, stdout: "in\n", stderr: "wrong\n" });
 });
 
-Deno.test("run() keeps the first bytes of a command that says too much, and lets it end", async () => {
+Deno.test("run() truncates long output without blocking the command", async () => {
   const { exit, stdout, truncated } = await processes.run({
     argv: ["sh", "-c", "head -c 3000000 /dev/zero | tr '\\0' x; echo end >&2"],
     outputBytesMax: 1_000,
@@ -88,7 +88,7 @@ Deno.test("run() keeps the first bytes of a command that says too much, and lets
   });
 });
 
-Deno.test("run() says why a command could not be started", async () => {
+Deno.test("run() reports why a command could not be started", async () => {
   const run = async (argv: string[], cwd?: string) =>
     (await processes.run({ argv, cwd, timeoutMs: 30_000 })).failure;
   assert.equal(await run(["khutulun-has-no-such-command"]), "not-found");
@@ -97,7 +97,7 @@ Deno.test("run() says why a command could not be started", async () => {
   assert.equal(await run([]), "not-found");
 });
 
-Deno.test("run() ends the whole group at its deadline, TERM or no TERM", () =>
+Deno.test("run() kills the whole process group on timeout, even if it ignores SIGTERM", () =>
   withDirectory(async (directory) => {
     const { failure, exit } = await processes.run({
       argv: [
@@ -112,7 +112,7 @@ Deno.test("run() ends the whole group at its deadline, TERM or no TERM", () =>
     await until("its child is gone", () => !isThere(child));
   }));
 
-Deno.test("run() ends a command when its caller does not want it any more", async () => {
+Deno.test("run() stops a command if the signal is aborted", async () => {
   const aborter = new AbortController();
   setTimeout(() => aborter.abort(), 100);
   const command = { argv: ["sleep", "600"], timeoutMs: 600_000 };
@@ -120,7 +120,7 @@ Deno.test("run() ends a command when its caller does not want it any more", asyn
   assert.equal((await processes.run(command, aborter.signal)).failure, "aborted");
 });
 
-Deno.test("run() does not wait for what a command leaves in the background", () =>
+Deno.test("run() does not wait for a command's background children", () =>
   withDirectory(async (directory) => {
     const { exit, stdout } = await processes.run({
       argv: ["sh", "-c", `sleep 600 & echo $! > ${directory}/child; echo done`],
@@ -133,7 +133,7 @@ Deno.test("run() does not wait for what a command leaves in the background", () 
 for (const isRecorded of [false, true]) {
   const how = isRecorded ? "with a record" : "without a record";
 
-  Deno.test(`spawnDetached() ${how} hands every argument over as it is`, () =>
+  Deno.test(`spawnDetached() ${how} passes arguments unchanged`, () =>
     withDirectory(async (directory) => {
       await processes.spawnDetached({
         argv: ["printf", "%s\\0", ...awkward],
@@ -146,7 +146,7 @@ for (const isRecorded of [false, true]) {
       assert.deepEqual(printed(), awkward);
     }));
 
-  Deno.test(`spawnDetached() ${how} hands the environment over, and what shells spoil too`, () =>
+  Deno.test(`spawnDetached() ${how} passes the environment unchanged, including variables that a shell would alter`, () =>
     withDirectory(async (directory) => {
       const names = ["PWD", "SHLVL", "_", "IFS", "a.b-c", "path", "khutulun_log", "HOME", "V8"];
       const env = Object.fromEntries(awkward.map((value, index) => [names[index], value]));
@@ -171,7 +171,7 @@ for (const isRecorded of [false, true]) {
     }));
 }
 
-Deno.test("spawnDetached() adds to the record how a process ended, at once or later", () =>
+Deno.test("spawnDetached() appends the exit status to the pid file, whether the process exits immediately or later", () =>
   withDirectory(async (directory) => {
     const start = (name: string, script: string) =>
       processes.spawnDetached({
@@ -190,7 +190,7 @@ Deno.test("spawnDetached() adds to the record how a process ended, at once or la
     assert.match(lines(`${directory}/killed`)[0], new RegExp(`^${pid} \\d+ r1$`));
   }));
 
-Deno.test("spawnDetached() hands down no open files of ours but the three", () =>
+Deno.test("spawnDetached() leaks no file descriptors besides the standard streams", () =>
   withDirectory(async (directory) => {
     const lock = await new LocalLocks().tryLock(`${directory}/lock`);
     const identity = await processes.spawnDetached({
@@ -223,7 +223,7 @@ Deno.test("spawnDetached() runs a command whose path has an equals sign", () =>
     await until("it ran", () => lines(`${directory}/log`)[0] === "it ran");
   }));
 
-Deno.test("spawnDetached() refuses what cannot be started, and starts nothing", () =>
+Deno.test("spawnDetached() rejects a command that cannot be started, and starts no process", () =>
   withDirectory(async (directory) => {
     const start = async (argv: string[], cwd?: string) => {
       try {
@@ -247,7 +247,7 @@ Deno.test("spawnDetached() refuses what cannot be started, and starts nothing", 
     );
   }));
 
-Deno.test("spawnDetached() starts a process that survives the kill of its parent, in its own session", () =>
+Deno.test("spawnDetached() starts a process in its own session, which survives if its parent is killed", () =>
   withDirectory(async (directory) => {
     const module = new URL("../../core/platform/mod.ts", import.meta.url).href;
     const code = `
@@ -270,7 +270,7 @@ Deno.test("spawnDetached() starts a process that survives the kill of its parent
     assert.equal(await processes.isRunning(identity), false);
   }));
 
-Deno.test("isRunning() knows an ended process, and a pid that another has now", () =>
+Deno.test("isRunning() is false for an exited process and for a reused pid", () =>
   withDirectory(async (directory) => {
     const identity = await processes.spawnDetached({
       argv: ["sleep", "600"],
@@ -287,7 +287,7 @@ Deno.test("isRunning() knows an ended process, and a pid that another has now", 
     await processes.end(identity, 1_000);
   }));
 
-Deno.test("end() ends the whole session, also what ignores TERM and what its leader left behind", () =>
+Deno.test("end() stops the whole session, including orphans and processes that ignore SIGTERM", () =>
   withDirectory(async (directory) => {
     const identity = await processes.spawnDetached({
       argv: [
@@ -306,7 +306,7 @@ Deno.test("end() ends the whole session, also what ignores TERM and what its lea
     assert.equal(isThere(Number(stubborn)), false);
   }));
 
-Deno.test("end() ends what made a session of its own, with and without its leader", () =>
+Deno.test("end() stops descendants that started their own session, even if the original process has exited", () =>
   withDirectory(async (directory) => {
     const stubborn = "setsid sh -c 'trap \"\" TERM; echo $$; while :; do sleep 1; done' &";
     const bare = "env -i setsid sh -c 'echo $$; exec sleep 600' &";
@@ -332,8 +332,9 @@ Deno.test("end() ends what made a session of its own, with and without its leade
     await check(stubborn, 1, false);
   }));
 
-Deno.test("end() leaves a session of the same number alone that we did not start", async () => {
-  // A daemon's way: the leader of the session ends, its child lives on. After a reboot its number may be an old one of ours.
+Deno.test("end() does not signal an unrelated session that has the same id", async () => {
+  // Simulate a daemon whose session leader has exited. After a reboot, its session id can equal a pid that Khutulun
+  // recorded.
   const daemon = new Deno.Command("setsid", {
     args: ["sh", "-c", "sleep 600 & echo $$ $!"],
     stdout: "piped",
@@ -354,7 +355,7 @@ Deno.test("end() leaves a session of the same number alone that we did not start
   }
 });
 
-Deno.test("attach() speaks with a process both ways, and can end it", async () => {
+Deno.test("attach() connects a process's stdin and stdout, and can kill the process", async () => {
   const echo = processes.attach({ argv: ["cat"] });
   const writer = echo.stdin.getWriter();
   await writer.write(new TextEncoder().encode("hello"));
@@ -368,7 +369,7 @@ Deno.test("attach() speaks with a process both ways, and can end it", async () =
   assert.equal(await endless.exit, 143);
 });
 
-Deno.test("which() finds a command in PATH, and nothing where there is none", async () => {
+Deno.test("which() finds a command in PATH, and returns undefined for a missing command", async () => {
   assert.match(await processes.which("sh") ?? "", /\/sh$/);
   assert.equal(await processes.which("khutulun-has-no-such-command"), undefined);
 });
@@ -381,7 +382,7 @@ function isThere(pid: number): boolean {
   }
 }
 
-Deno.test("run() of a command without a working directory is not where we were started", async () => {
+Deno.test("run() uses / as the default working directory", async () => {
   const { stdout } = await processes.run({ argv: ["pwd"], timeoutMs: 30_000 });
   assert.equal(stdout, "/\n");
 });

@@ -1,4 +1,4 @@
-/** What is on this machine or in the cluster is asked directly, whatever proxy the environment names for the world outside. */
+/** Requests to this machine or the cluster must bypass any proxy in the environment. */
 import assert from "node:assert/strict";
 
 const program = `
@@ -14,7 +14,7 @@ socket.close();
 agent.close();
 `;
 
-Deno.test("health checks and the agent's socket use no proxy of the environment", async () => {
+Deno.test("health checks and the agent's socket ignore proxy environment variables", async () => {
   const directory = await Deno.makeTempDir();
   const path = `${directory}/agent.sock`;
   const onListen = () => {};

@@ -9,10 +9,10 @@ const program = `
   console.log(session.address);
 `;
 
-Deno.test("sshSession() finds the session above sudo, and tells when it has ended", async () => {
+Deno.test("sshSession() finds the SSH session through sudo, and detects when it ends", async () => {
   const path = await Deno.makeTempFile({ suffix: ".ts" });
   await Deno.writeTextFile(path, program);
-  // The shell is what sshd starts; the command below it has another environment, and outlives it.
+  // The shell stands in for the one that sshd starts. Its child has a different environment and outlives it.
   const shell = new Deno.Command("sh", {
     args: [
       "-c",

@@ -4,7 +4,7 @@ import type { AttachedProcess } from "../../core/ports/mod.ts";
 
 const processes = new SystemProcesses(systemClock);
 
-/** A process at a terminal, and what it has said so far. */
+/** A process in a pseudo-terminal, and its output so far. */
 class Session {
   text = "";
   readonly ended: Promise<void>;
@@ -25,7 +25,7 @@ class Session {
     return this.#writer.close();
   }
 
-  /** Waits until the text matches; the test's own guard is against hanging. */
+  /** Waits until the output matches. The deadline only keeps the test from hanging. */
   async says(expected: RegExp): Promise<void> {
     for (const deadline = Date.now() + 30_000; !expected.test(this.text);) {
       assert.ok(Date.now() < deadline, `says ${expected}, said ${JSON.stringify(this.text)}`);
@@ -39,7 +39,7 @@ function start(script: string, env: Record<string, string> = {}): Session {
   return new Session(processes.attach({ argv: ["sh", "-c", script], env, cwd: "/", terminal }));
 }
 
-Deno.test("attach() gives a process a terminal of the wished size, and its exit code", async () => {
+Deno.test("attach() gives a process a terminal of the requested size, and returns its exit code", async () => {
   const session = start('stty size; echo "$TERM $A"; pwd; echo direct >/dev/tty; exit 7', {
     A: "b c",
   });
@@ -48,7 +48,7 @@ Deno.test("attach() gives a process a terminal of the wished size, and its exit 
   assert.equal(session.text, "33 99\r\nvt100 b c\r\n/\r\ndirect\r\n");
 });
 
-Deno.test("attach() tells a process that its terminal's size has changed", async () => {
+Deno.test("attach() sends SIGWINCH to the process when its terminal is resized", async () => {
   const session = start("trap 'stty size; exit' WINCH; echo ready; while :; do sleep 0.01; done");
   await session.says(/ready/);
   session.process.resize!({ rows: 12, columns: 34 });
@@ -57,7 +57,7 @@ Deno.test("attach() tells a process that its terminal's size has changed", async
   assert.match(session.text, /12 34\r\n$/);
 });
 
-Deno.test("attach() interrupts what runs at the terminal by Ctrl-C", async () => {
+Deno.test("Ctrl-C interrupts a process that is attached to a terminal", async () => {
   const session = start("trap 'echo caught; exit 3' INT; echo ready; while :; do sleep 0.01; done");
   await session.says(/ready/);
   await session.type("\x03");
@@ -66,7 +66,7 @@ Deno.test("attach() interrupts what runs at the terminal by Ctrl-C", async () =>
   assert.match(session.text, /caught/);
 });
 
-Deno.test("attach() ends input at a terminal by what a person would type", async () => {
+Deno.test("closing stdin sends end of file to a process that is attached to a terminal", async () => {
   for (const input of ["one\ntwo\n", "one\ntwo"]) {
     const session = start("stty -echo; echo ready; cat; echo over");
     await session.says(/ready/);
@@ -78,7 +78,7 @@ Deno.test("attach() ends input at a terminal by what a person would type", async
   }
 });
 
-Deno.test("attach() hands over all that was said before the end, however much", async () => {
+Deno.test("attach() delivers all terminal output that was written before the process exited", async () => {
   const session = start("head -c 1000000 /dev/zero | tr '\\0' x; sleep 1000 & exit 0");
   assert.equal(await session.process.exit, 0);
   await session.ended;
@@ -86,7 +86,7 @@ Deno.test("attach() hands over all that was said before the end, however much", 
   session.process.kill("SIGHUP");
 });
 
-Deno.test("attach() hangs up what is at the terminal when it is taken away", async () => {
+Deno.test("kill(\"SIGHUP\") hangs up a process that is attached to a terminal", async () => {
   const session = start("trap 'exit 9' HUP; echo ready; while :; do sleep 0.01; done");
   await session.says(/ready/);
   session.process.kill("SIGHUP");
@@ -94,7 +94,7 @@ Deno.test("attach() hangs up what is at the terminal when it is taken away", asy
   await session.ended;
 });
 
-Deno.test("attach() leaves no descriptor of a terminal open", async () => {
+Deno.test("attach() leaks no terminal file descriptors", async () => {
   const open = () =>
     [...Deno.readDirSync("/proc/self/fd")].filter(({ name }) => {
       try {

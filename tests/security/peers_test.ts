@@ -5,7 +5,7 @@ import { serveByTls } from "../../core/platform/tls/mod.ts";
 import { tlsPeers } from "../../core/wiring/tls.ts";
 import { anAuthority, cluster, credentialsOf } from "../support/trust_material.ts";
 
-Deno.test("tlsPeers() throws the problem for which another agent refuses", async () => {
+Deno.test("tlsPeers() throws the problem from another agent's error response", async () => {
   const authority = await anAuthority();
   const refusal = problem("AGENT_NOT_SEEDED", { what: "Cannot answer yet" });
   const server = await serveByTls({

@@ -1,18 +1,18 @@
-/** What the tests of the codec share. */
+/** Helpers for the codec tests. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { ProblemError } from "../../base/mod.ts";
 import { noBytes } from "./bytes.ts";
 
-/** Options of a wire without a label or keys. */
+/** Codec options without a label or encryption. */
 export const plain = { label: noBytes };
 
-/** A key of each length. */
+/** One key of each AES key length. */
 export const keys = [16, 24, 32].map((length) => new Uint8Array(length).fill(length));
 
 export const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
 
-/** Returns the bytes that hexadecimal text stands for; blanks are left out. */
+/** Parses hexadecimal text, ignoring whitespace. */
 export function hex(text: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(Buffer.from(text.replaceAll(/\s/g, ""), "hex"));
 }

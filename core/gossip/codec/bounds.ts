@@ -1,35 +1,34 @@
 /**
- * Limits on each thing that a peer can make us hold or do (memberlist net.go, section 15 of the protocol page; the
- * ones of our own are marked). All are checked before anything of that size is allocated.
+ * Limits on the memory and work that a peer can cause (memberlist's net.go; section 15 of the protocol page). Limits
+ * that differ from memberlist's are marked. Each limit is checked before the memory is allocated.
  */
 export const bounds = {
-  /** One datagram. */
   packetBytesMax: 65_536,
-  /** All that one datagram may inflate to, over all its nested parts (ours; memberlist allows 40 MiB). */
+  /** The total decompressed size of one datagram, over all nested parts (memberlist allows 40 MiB). */
   packetInflatedBytesMax: 1_048_576,
-  /** Compound and compress inside each other (ours; memberlist does not stop). */
+  /** The nesting depth of compound and compressed messages (memberlist has no limit). */
   nestingMax: 4,
-  /** Parts of one compound message: its count is one byte. */
+  /** A compound message stores its number of parts in one byte. */
   compoundPartsMax: 255,
-  /** One part of a compound message: its length is two bytes. */
+  /** A compound message stores each part's length in two bytes. */
   compoundPartBytesMax: 65_535,
-  /** Members in one push/pull (ours; memberlist allows 1,048,576): twice what a member takes in unless told otherwise. */
+  /** Members in one push/pull: twice the default of `membersMax` (memberlist allows 1,048,576). */
   pushPullMembersMax: 131_072,
-  /** User state in one push/pull, a reliable user message, and one encrypted frame, each. */
+  /** The same limit applies to the user state of a push/pull, a reliable user message and an encrypted frame. */
   userStateBytesMax: 20 * 1_048_576,
   userMessageBytesMax: 20 * 1_048_576,
   encryptedFrameBytesMax: 20 * 1_048_576,
-  /** What a compressed stream message may inflate to. */
+  /** The decompressed size of a stream message. */
   streamInflatedBytesMax: 40 * 1_048_576,
-  /** All that one stream may bring (ours). */
+  /** The total bytes received on one stream (not in memberlist). */
   streamBytesMax: 64 * 1_048_576,
   labelBytesMax: 255,
-  /** Metadata that we send; what others send is taken up to `metaReceivedBytesMax`. */
+  /** The size of the local member's metadata. `metaReceivedBytesMax` applies to other members. */
   metaBytesMax: 512,
-  /** Metadata that we keep of another (ours): a real node accepts any. */
+  /** The size of another member's metadata (memberlist accepts any size). */
   metaReceivedBytesMax: 4_096,
-  /** A member's name (ours; Serf allows 128). */
+  /** The length of a member's name (not in memberlist; Serf allows 128). */
   nameBytesMax: 512,
-  /** Payload of an ack (ours). */
+  /** The payload size of an ack (not in memberlist). */
   ackPayloadBytesMax: 65_536,
 } as const;

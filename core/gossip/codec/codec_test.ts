@@ -1,4 +1,4 @@
-/** Round trips, and what real nodes accept although they never send it. */
+/** Tests round trips, and encodings that memberlist accepts but never sends. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { bytes, hex, keys, plain, problemCode } from "./_examples.ts";
@@ -11,7 +11,7 @@ import { utf8 } from "./msgpack.ts";
 import { openPacket, sealPacket } from "./packet.ts";
 import { sealStream, StreamReader } from "./stream.ts";
 
-/** Plain objects, as the codec makes them. */
+/** Generates objects with a normal prototype, like those that the codec returns. */
 const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
   fc.record<T>(model, { noNullPrototype: true });
 const uint32 = fc.integer({ min: 0, max: 0xffff_ffff });
@@ -74,7 +74,7 @@ const pushPulls: fc.Arbitrary<PushPull> = record({
   userState: bytes(2_000),
 });
 
-Deno.test("openPacket() returns what sealPacket() was given, whatever is put around it", () => {
+Deno.test("a packet survives sealPacket() and openPacket() with any compression, checksum, key and label", () => {
   fc.assert(
     fc.property(
       fc.array(packetMessages, { minLength: 1, maxLength: 6 }),
@@ -105,7 +105,7 @@ Deno.test("openPacket() returns what sealPacket() was given, whatever is put aro
   );
 });
 
-Deno.test("StreamReader reads a push/pull that arrives in pieces of any size", () => {
+Deno.test("StreamReader decodes a push/pull that arrives in chunks of any size", () => {
   fc.assert(
     fc.property(
       pushPulls,
@@ -130,7 +130,7 @@ Deno.test("StreamReader reads a push/pull that arrives in pieces of any size", (
   );
 });
 
-Deno.test("StreamReader reads 1,000 members in small pieces in linear time", () => {
+Deno.test("StreamReader decodes 1,000 members from small chunks in linear time", () => {
   const node = { addr: hex("7f000001"), port: 1, incarnation: 1, state: 0, vsn: noBytes };
   const nodes = Array.from(
     { length: 1_000 },
@@ -144,7 +144,7 @@ Deno.test("StreamReader reads 1,000 members in small pieces in linear time", () 
   assert.deepEqual(got, message);
 });
 
-Deno.test("inflateLzw() returns what compressLzw() was given, past dictionary resets", () => {
+Deno.test("data survives compressLzw() and inflateLzw(), including across dictionary resets", () => {
   const noise = new Uint8Array(30_000);
   for (let i = 0, x = 1; i < noise.length; i++) {
     noise[i] = x = (Math.imul(x, 48_271) % 0x7fff_ffff) & 0xff || 1;
@@ -161,7 +161,7 @@ Deno.test("inflateLzw() returns what compressLzw() was given, past dictionary re
   );
 });
 
-Deno.test("openPacket() refuses a wrong checksum, label and key", () => {
+Deno.test("openPacket() rejects a packet with a wrong checksum, label or key", () => {
   const nack = encodePacketMessage({ type: "nack", seqNo: 1 });
   const nonce = new Uint8Array(12);
   const code = (packet: Uint8Array, label = "", key?: Uint8Array) =>
@@ -181,12 +181,12 @@ Deno.test("openPacket() refuses a wrong checksum, label and key", () => {
   const sealed = sealPacket(nack, { label: utf8("a"), keyring: new Keyring([keys[0]]), nonce });
   assert.equal(code(sealed, "a", keys[0]), "none");
   assert.equal(code(sealed, "a", keys[1]), "GOSSIP_REFUSED");
-  sealed[2] = "b".charCodeAt(0); // relabelled by somebody on the way: the label is authenticated
+  sealed[2] = "b".charCodeAt(0); // tampering with the label breaks authentication
   assert.equal(code(sealed, "b", keys[0]), "GOSSIP_REFUSED");
   assert.equal(code(nack, "", keys[0]), "GOSSIP_REFUSED");
 });
 
-Deno.test("decodePacketMessages() accepts what real nodes accept: bin, str8, arrays, wide integers, unknown keys", () => {
+Deno.test("decodePacketMessages() accepts the same encodings as memberlist: bin, str8, arrays, wide integers and unknown keys", () => {
   const suspect = { type: "suspect", incarnation: 7, node: "n", from: "f" };
   const check = (text: string) => {
     assert.deepEqual(decodePacketMessages(hex(text)), { messages: [suspect], problems: [] });
@@ -195,11 +195,11 @@ Deno.test("decodePacketMessages() accepts what real nodes accept: bin, str8, arr
   check(`03 83 ${incarnation} 07 a44e6f6465 d9016e a446726f6d c40166`);
   check(`03 83 ${incarnation} d30000000000000007 a44e6f6465 a16e a446726f6d 9166`);
   check(`03 84 a158 92 81a17801 c0 ${incarnation} cd0007 a44e6f6465 a16e a446726f6d a166`);
-  check("03 93 07 a16e a166"); // positional
-  check(`03 84 ${incarnation} 07 a46e6f6465 a178 a44e6f6465 a16e a446726f6d a166`); // wrong case is unknown
+  check("03 93 07 a16e a166"); // the positional (array) form
+  check(`03 84 ${incarnation} 07 a46e6f6465 a178 a44e6f6465 a16e a446726f6d a166`); // a key in the wrong case is an unknown key
 });
 
-Deno.test("Keyring rotates: add, use, remove", () => {
+Deno.test("Keyring supports key rotation with add, use and remove", () => {
   const ring = new Keyring([keys[0]]);
   ring.add(keys[1]);
   ring.add(keys[1]);

@@ -1,7 +1,8 @@
 /**
- * AES-GCM around messages: `version | nonce 12 | ciphertext | tag 16`.
+ * Messages are encrypted with AES-GCM: `version | nonce 12 | ciphertext | tag 16`.
  *
- * Version 1 encrypts the message as it is; version 0, for peers that speak protocol 1, pads it to 16 first.
+ * Version 1 encrypts the message unpadded. Version 0, for peers that use protocol 1, first pads it to a multiple of 16
+ * bytes.
  */
 import { gcm } from "@noble/ciphers/aes.js";
 import { concatBytes } from "./bytes.ts";
@@ -14,18 +15,20 @@ export const nonceBytes = 12;
 const tagBytes = 16;
 const blockBytes = 16;
 
-/** Returns how many bytes encryption adds at most. */
+/** Returns the maximum number of bytes that encryption adds. */
 export function encryptionOverheadBytes(version: EncryptionVersion): number {
   return 1 + nonceBytes + tagBytes + (version === 0 ? blockBytes : 0);
 }
 
-/** Returns the length of the body that `encrypt` makes of so many bytes. */
+/** Returns the length of `encrypt`'s output for a plaintext of the given length. */
 export function encryptedLength(version: EncryptionVersion, plainBytes: number): number {
   const padded = version === 0 ? plainBytes + blockBytes - plainBytes % blockBytes : plainBytes;
   return 1 + nonceBytes + padded + tagBytes;
 }
 
-/** Returns the body. A nonce must never be used twice with one key: give 12 bytes of good randomness. */
+/**
+ * Encrypts a message. The nonce must be 12 cryptographically random bytes, and must never be reused with the same key.
+ */
 export function encrypt(
   version: EncryptionVersion,
   key: Uint8Array,
@@ -38,7 +41,7 @@ export function encrypt(
   return concatBytes(Uint8Array.of(version), nonce, sealed);
 }
 
-/** Returns what a body holds, trying all keys of the ring; throws where none fits. */
+/** Decrypts a message by trying each key of the keyring. Throws if no key works. */
 export function decrypt(keyring: Keyring, body: Uint8Array, associated: Uint8Array): Uint8Array {
   const version = body[0];
   if (version !== 0 && version !== 1) {
@@ -52,7 +55,7 @@ export function decrypt(keyring: Keyring, body: Uint8Array, associated: Uint8Arr
     try {
       plain = gcm(key, nonce, associated).decrypt(sealed);
     } catch {
-      continue; // a wrong key and a forged packet look the same
+      continue; // a wrong key is indistinguishable from a forged packet
     }
     return version === 0 ? unpad(plain) : plain;
   }

@@ -1,4 +1,4 @@
-/** The envelopes inside a packet: compound and compress. */
+/** Encodes and decodes packet messages, including the compound and compress envelopes. */
 import { type Problem, ProblemError } from "../../base/mod.ts";
 import { bounds } from "./bounds.ts";
 import { compressLzw, inflateLzw } from "./lzw.ts";
@@ -21,7 +21,7 @@ import {
 import { ByteReader, ShortInput } from "./reader.ts";
 import { ByteWriter } from "./writer.ts";
 
-/** Returns a message that is a type byte and one record. */
+/** Encodes a message that consists of a type byte and one msgpack record. */
 export function encodeRecord(message: RecordMessage): Uint8Array {
   const writer = new ByteWriter().byte(messageType[message.type]);
   switch (message.type) {
@@ -52,7 +52,7 @@ export function encodeRecord(message: RecordMessage): Uint8Array {
   return writer.finish();
 }
 
-/** Returns a message of a datagram: a record, or a user message, whose payload follows its type byte as it is. */
+/** Encodes a datagram message: a record, or a user message, which is a type byte followed by the raw payload. */
 export function encodePacketMessage(message: PacketMessage): Uint8Array {
   if (message.type !== "user") return encodeRecord(message);
   return new ByteWriter(message.payload.length + 1)
@@ -61,11 +61,14 @@ export function encodePacketMessage(message: PacketMessage): Uint8Array {
     .finish();
 }
 
-/** Bytes that a compound adds to each of its parts, and once. */
+/** A compound message adds this overhead per part, and `compoundHeaderBytes` once. */
 export const compoundPartOverheadBytes = 2;
 export const compoundHeaderBytes = 2;
 
-/** Returns the messages as one; at most 255 of at most 65535 bytes each. One alone stays as it is. */
+/**
+ * Combines at most 255 messages of at most 65,535 bytes each into a compound message. A single message is returned
+ * unchanged.
+ */
 export function encodeCompound(messages: readonly Uint8Array[]): Uint8Array {
   if (messages.length === 1) return messages[0];
   const size = messages.reduce((sum, message) => sum + message.length + 2, 2);
@@ -75,7 +78,7 @@ export function encodeCompound(messages: readonly Uint8Array[]): Uint8Array {
   return writer.finish();
 }
 
-/** Returns the message compressed, or as it is where that is no longer. */
+/** Compresses a message, or returns it unchanged if compression would not make it shorter. */
 export function compressWherePays(message: Uint8Array): Uint8Array {
   if (message.length < compressBytesMin) return message;
   const buf = compressLzw(message);
@@ -85,24 +88,24 @@ export function compressWherePays(message: Uint8Array): Uint8Array {
   return writer.finish();
 }
 
-/** Shorter messages (every ping and ack) never shrink. */
+/** Shorter messages, such as pings and acks, do not shrink when compressed. */
 const compressBytesMin = 128;
 const compressHeaderBytesMax = 17;
 
-/** Returns what a compress message holds, its type byte taken off already. */
+/** Decompresses a compress message. The reader must be positioned after the type byte. */
 export function inflate(reader: ByteReader, bytesMax: number): Uint8Array {
   const { algo, buf } = compressShape.read(reader);
   if (algo !== 0) malformed(`it is compressed by algorithm ${algo}, which is not known`);
   return inflateLzw(buf, bytesMax);
 }
 
-/** What a datagram held: every message that could be read, and what was wrong with the rest. */
+/** The messages that were decoded from a datagram, and the problems of the parts that could not be decoded. */
 export interface PacketContents {
   readonly messages: PacketMessage[];
   readonly problems: Problem[];
 }
 
-/** Reads the message of a datagram, label, encryption and checksum taken off; opens compounds and compression. */
+/** Decodes the output of `openPacket`, unwrapping compound and compressed messages. */
 export function decodePacketMessages(message: Uint8Array): PacketContents {
   const contents: PacketContents = { messages: [], problems: [] };
   const budget = { inflatedBytesLeft: bounds.packetInflatedBytesMax };
@@ -114,7 +117,7 @@ interface Budget {
   inflatedBytesLeft: number;
 }
 
-/** One bad part does not spoil the others: its problem is noted and reading goes on. */
+/** If a part is malformed, records its problem so that the other parts can still be decoded. */
 function readInto(
   contents: PacketContents,
   message: Uint8Array,
@@ -124,7 +127,7 @@ function readInto(
   try {
     readOne(contents, new ByteReader(message), budget, nesting);
   } catch (error) {
-    // A packet of many broken parts is one broken packet: a few problems tell as much as a thousand.
+    // Cap the problems per packet: a packet can have thousands of malformed parts.
     if (contents.problems.length >= problemsMax) return;
     contents.problems.push(problemOf(error));
   }
@@ -156,7 +159,7 @@ function readOne(
     }
     if (type === messageType.compound) return readCompound(contents, reader, budget, nesting);
     const left = budget.inflatedBytesLeft;
-    budget.inflatedBytesLeft = 0; // a bomb that is given up has cost all of it
+    budget.inflatedBytesLeft = 0; // a rejected decompression bomb uses up the whole budget
     const inflated = inflate(reader, left);
     budget.inflatedBytesLeft = left - inflated.length;
     return readInto(contents, inflated, budget, nesting + 1);
@@ -164,7 +167,7 @@ function readOne(
   contents.messages.push(decodePacketMessage(type, reader));
 }
 
-/** Where the bodies run short, the complete ones are taken and the rest dropped. */
+/** If a compound message is truncated, its complete parts are decoded and the rest is dropped. */
 function readCompound(
   contents: PacketContents,
   reader: ByteReader,
@@ -193,7 +196,7 @@ function decodePacketMessage(type: number, reader: ByteReader): PacketMessage {
   }
 }
 
-/** Reads a record of the given type, its type byte taken off already. */
+/** Decodes a record of the given type. The reader must be positioned after the type byte. */
 export function decodeRecord(
   type: 0 | 1 | 2 | 3 | 4 | 5 | 11,
   reader: ByteReader,
@@ -216,7 +219,7 @@ export function decodeRecord(
   }
 }
 
-/** Reads an error message, its type byte taken off already. */
+/** Decodes an error message. The reader must be positioned after the type byte. */
 export function decodeError(reader: ByteReader): ErrorMessage {
   return { type: "err", ...recordShapes.err.read(reader) };
 }

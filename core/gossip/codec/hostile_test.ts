@@ -1,4 +1,4 @@
-/** Hostile bytes: whatever comes, a problem or a message, within the bounds. */
+/** Tests that malformed or malicious input produces only a message or a problem, within the resource limits. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { bytes, hex, keys, plain, problemCode } from "./_examples.ts";
@@ -11,13 +11,13 @@ import type { NodeState, PacketMessage } from "./message.ts";
 import { openPacket } from "./packet.ts";
 import { sealStream, StreamReader } from "./stream.ts";
 
-Deno.test("inflateLzw() stops a bomb at its limit", () => {
+Deno.test("inflateLzw() aborts a decompression bomb at the size limit", () => {
   const bomb = compressLzw(new Uint8Array(300_000));
   assert.ok(bomb.length < 2_000);
   assert.equal(problemCode(() => inflateLzw(bomb, 100_000)), "GOSSIP_LIMIT");
 });
 
-Deno.test("decodePacketMessages() bounds what all nested bombs of one packet inflate to", () => {
+Deno.test("decodePacketMessages() limits the total decompressed size of all parts of a packet", () => {
   const buf = compressLzw(concatBytes(hex("08"), new Uint8Array(400_000)));
   const compressed = concatBytes(
     hex("0982a4416c676f00a3427566da"),
@@ -31,7 +31,7 @@ Deno.test("decodePacketMessages() bounds what all nested bombs of one packet inf
   assert.deepEqual(new Set(problems.map(({ code }) => code)), new Set(["GOSSIP_LIMIT"]));
 });
 
-Deno.test("decodePacketMessages() inflates nothing more of a packet in which a bomb was", () => {
+Deno.test("decodePacketMessages() decompresses no further parts of a packet after a decompression bomb", () => {
   const compressed = (bytes: number) => {
     const buf = compressLzw(concatBytes(hex("08"), new Uint8Array(bytes)));
     const length = uint32Bytes(buf.length).subarray(2);
@@ -45,7 +45,7 @@ Deno.test("decodePacketMessages() inflates nothing more of a packet in which a b
   assert.deepEqual(problems.map(({ code }) => code), Array(3).fill("GOSSIP_LIMIT"));
 });
 
-Deno.test("decodePacketMessages() takes the complete parts of a truncated compound", () => {
+Deno.test("decodePacketMessages() decodes the complete parts of a truncated compound message", () => {
   const nack = encodePacketMessage({ type: "nack", seqNo: 1 });
   const whole = encodeCompound([nack, nack, nack]);
   const { messages, problems } = decodePacketMessages(whole.subarray(0, whole.length - 1));
@@ -53,7 +53,7 @@ Deno.test("decodePacketMessages() takes the complete parts of a truncated compou
   assert.deepEqual(problems.map(({ code }) => code), ["GOSSIP_MALFORMED"]);
 });
 
-Deno.test("decodePacketMessages() stops at compounds inside compounds", () => {
+Deno.test("decodePacketMessages() rejects compound messages that are nested too deeply", () => {
   let message = encodePacketMessage({ type: "nack", seqNo: 1 });
   for (let i = 0; i <= bounds.nestingMax; i++) {
     message = concatBytes(hex("0701"), uint32Bytes(message.length).subarray(2), message);
@@ -63,7 +63,7 @@ Deno.test("decodePacketMessages() stops at compounds inside compounds", () => {
   assert.deepEqual(problems.map(({ code }) => code), ["GOSSIP_LIMIT"]);
 });
 
-Deno.test("decodePacketMessages() answers every hostile packet with problems, never an error", () => {
+Deno.test("decodePacketMessages() returns problems for malicious packets instead of throwing", () => {
   const deep = "91".repeat(60_000);
   const hostile = [
     "",
@@ -94,7 +94,7 @@ Deno.test("decodePacketMessages() answers every hostile packet with problems, ne
   }
 });
 
-Deno.test("decodePacketMessages() and StreamReader take random and damaged bytes calmly", () => {
+Deno.test("decodePacketMessages() and StreamReader do not crash on random or corrupted bytes", () => {
   const valid = encodeCompound(
     [{ type: "nack", seqNo: 1 }, { type: "suspect", incarnation: 1, node: "a", from: "b" }].map((
       message,
@@ -119,7 +119,7 @@ Deno.test("decodePacketMessages() and StreamReader take random and damaged bytes
   );
 });
 
-Deno.test("StreamReader refuses absurd counts before it holds anything", () => {
+Deno.test("StreamReader rejects oversized counts and lengths before allocating memory", () => {
   const code = (text: string, keyring?: Keyring) =>
     problemCode(() => new StreamReader({ ...plain, keyring, role: "acceptor" }).push(hex(text)));
   assert.equal(code("0681a54e6f646573d27fffffff"), "GOSSIP_LIMIT");
@@ -132,7 +132,7 @@ Deno.test("StreamReader refuses absurd counts before it holds anything", () => {
   assert.equal(code("0982a4416c676f00a3427566dbffffffff"), "GOSSIP_LIMIT");
 });
 
-Deno.test("StreamReader takes damaged and cut exchanges calmly, plain, compressed and encrypted", () => {
+Deno.test("StreamReader does not crash on corrupted or truncated streams, whether plain, compressed or encrypted", () => {
   const nodes = Array.from({ length: 20 }, (_, i): NodeState => ({
     name: `member-${i}`,
     addr: Uint8Array.of(10, 0, 0, i),

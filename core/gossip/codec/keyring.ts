@@ -1,18 +1,18 @@
 import { fail } from "../../base/mod.ts";
 import { sameBytes } from "./bytes.ts";
 
-/** How many keys a ring holds: each is tried on each packet (ours; memberlist has no limit). */
+/** Limits the keyring's size, because every key may be tried on every packet (memberlist has no limit). */
 const keysMax = 16;
 
 /**
- * The gossip keys, the primary first: it encrypts, all are tried to decrypt.
+ * The gossip encryption keys. The first key is the primary key, which encrypts. All keys are tried for decryption.
  *
- * To rotate: `add` the new key everywhere, then `use` it everywhere, then `remove` the old one.
+ * To rotate, `add` the new key on every member, then `use` it on every member, then `remove` the old key.
  */
 export class Keyring {
   #keys: readonly Uint8Array[];
 
-  /** The first key is the primary. */
+  /** The first key becomes the primary key. */
   constructor(keys: readonly Uint8Array[]) {
     if (keys.length === 0) invalid("there is none", "Set at least one key");
     this.#keys = [];
@@ -23,12 +23,12 @@ export class Keyring {
     return this.#keys[0];
   }
 
-  /** All keys in the order in which they are tried. */
+  /** All keys, in the order in which they are tried for decryption. */
   get keys(): readonly Uint8Array[] {
     return this.#keys;
   }
 
-  /** Adds a key behind the others; one that is there already changes nothing. */
+  /** Appends a key, unless the keyring already has it. */
   add(key: Uint8Array): void {
     if (![16, 24, 32].includes(key.length)) {
       invalid(`it has ${key.length} bytes`, "Give 16, 24 or 32 bytes (AES-128, AES-192, AES-256)");
@@ -40,13 +40,13 @@ export class Keyring {
     this.#keys = [...this.#keys, key.slice()];
   }
 
-  /** Makes a key of the ring the primary. */
+  /** Makes an installed key the primary key. */
   use(key: Uint8Array): void {
     if (!this.#has(key)) invalid("it is not in the ring", "Add it on every member first");
     this.#keys = [key.slice(), ...this.#without(key)];
   }
 
-  /** Removes a key; the primary cannot be removed, an unknown one is no error. */
+  /** Removes a key. Throws for the primary key, and ignores an unknown key. */
   remove(key: Uint8Array): void {
     if (sameBytes(key, this.primary)) invalid("it is the primary key", "Use another key first");
     this.#keys = this.#without(key);

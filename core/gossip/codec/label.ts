@@ -1,6 +1,6 @@
 /**
- * The label: a cluster's name in front of every packet and at the start of every stream, so that clusters that share a
- * network do not mix. It is no secret; with keys it is authenticated too.
+ * The label is a cluster name that precedes every packet and stream, so that clusters on one network stay separate. It
+ * is not secret. With encryption, it is also authenticated.
  */
 import { fail } from "../../base/mod.ts";
 import { bounds } from "./bounds.ts";
@@ -10,7 +10,7 @@ import { messageType } from "./message.ts";
 import { utf8 } from "./msgpack.ts";
 import type { ByteReader } from "./reader.ts";
 
-/** Returns the bytes of a label; throws where it is too long to be sent. */
+/** Encodes a label. Throws if it is too long. */
 export function labelBytes(label: string): Uint8Array {
   const bytes = utf8(label);
   if (bytes.length > bounds.labelBytesMax) {
@@ -23,20 +23,20 @@ export function labelBytes(label: string): Uint8Array {
   return bytes;
 }
 
-/** Returns the header that carries a label; no bytes where there is no label. */
+/** Returns the label header, which is empty if the label is empty. */
 export function labelHeader(label: Uint8Array): Uint8Array {
   if (label.length === 0) return label;
   return concatBytes(Uint8Array.of(messageType.label, label.length), label);
 }
 
-/** How an expected label is checked. */
+/** Options for checking the label of incoming data. */
 export interface LabelCheck {
   readonly label: Uint8Array;
-  /** Something in front strips labels: none may be there, and ours is taken as given. */
+  /** Set if a proxy strips labels. Incoming data must then have no label, and is assumed to belong to this cluster. */
   readonly skipLabelCheck?: boolean;
 }
 
-/** Takes the label header off the front; throws where it is not the one expected. */
+/** Consumes the label header. Throws if the label is not the expected one. */
 export function takeLabel(reader: ByteReader, check: LabelCheck): void {
   const hasLabel = reader.peek() === messageType.label;
   if (check.skipLabelCheck) {

@@ -1,7 +1,7 @@
 /**
  * LZW in the GIF style: least significant bit first, 8-bit literals, codes of 9 to 12 bits.
  *
- * The writer is exact to the bit: it resets its dictionary where Go's `compress/lzw` does.
+ * The output is bit-identical to that of Go's `compress/lzw`, because the dictionary is reset at the same points.
  */
 import { checkBound, malformed } from "./malformed.ts";
 import { ByteWriter } from "./writer.ts";
@@ -33,7 +33,7 @@ class BitWriter {
   }
 }
 
-/** The writer's dictionary: (prefix code, next byte) to code, by open addressing. */
+/** The compressor's dictionary: an open-addressing hash table from (prefix code, next byte) to code. */
 class Dictionary {
   readonly #keys = new Int32Array(slots).fill(-1);
   readonly #codes = new Uint16Array(slots);
@@ -42,7 +42,7 @@ class Dictionary {
     this.#keys.fill(-1);
   }
 
-  /** Returns the slot that holds the pair, or the free one where it belongs. */
+  /** Returns the slot that holds the key, or the free slot in which to insert it. */
   slot(key: number): number {
     let slot = ((key >>> 12) ^ key) & (slots - 1);
     while (this.#keys[slot] !== -1 && this.#keys[slot] !== key) slot = (slot + 1) & (slots - 1);
@@ -59,20 +59,22 @@ class Dictionary {
   }
 }
 
-// Tables of some 100 kB are made once: a call runs to its end before the next begins.
+// These tables take about 100 kB, so all calls share them. This is safe because the calls are synchronous.
 const dictionary = new Dictionary();
 const prefixes = new Uint16Array(codeMax + 1);
 const suffixes = new Uint8Array(codeMax + 1);
-/** Filled from its end: a chain of prefixes gives the bytes in reverse. */
+/** A buffer that is filled backwards, because following the prefix chain yields the bytes in reverse order. */
 const string = new Uint8Array(codeMax + 1);
 
-/** Returns the bytes compressed. No bytes give a stream that holds none. */
+/** Compresses bytes. Empty input produces a valid, empty stream. */
 export function compressLzw(bytes: Uint8Array): Uint8Array {
   const out = new BitWriter();
   dictionary.clear();
   let width = 9;
   let high = endCode;
-  /** Counts a code that was written; returns whether the pair may be entered under `high`. */
+  /**
+   * Advances the code counter after a code is written. Returns `false` if the dictionary was full and has been reset.
+   */
   const count = (): boolean => {
     high++;
     if (high === 1 << width) width++;
@@ -129,7 +131,7 @@ class BitReader {
   }
 }
 
-/** Returns the bytes that `compressed` stands for; throws where it is broken or longer than `bytesMax`. */
+/** Decompresses bytes. Throws if the input is malformed or the output exceeds `bytesMax`. */
 export function inflateLzw(compressed: Uint8Array, bytesMax: number): Uint8Array {
   const input = new BitReader(compressed);
   const out = new ByteWriter(Math.min(bytesMax, compressed.length * 4 + 16));
@@ -142,7 +144,7 @@ export function inflateLzw(compressed: Uint8Array, bytesMax: number): Uint8Array
       [width, high, last] = [9, endCode, -1];
       continue;
     }
-    // The code being made now means the previous string and its first byte again.
+    // LZW's special case: the code that is being defined stands for the previous string followed by its first byte.
     const isNew = code === high && last >= 0;
     if (code > high) malformed("a compressed message has an unknown code");
     let start = isNew ? string.length - 1 : string.length;
@@ -161,6 +163,6 @@ export function inflateLzw(compressed: Uint8Array, bytesMax: number): Uint8Array
     if (high < codeMax) {
       high++;
       if (high === 1 << width) width++;
-    } else last = -1; // the dictionary is full: codes go on, nothing more is entered
+    } else last = -1; // the dictionary is full: keep decoding without adding entries
   }
 }

@@ -1,16 +1,16 @@
 import { fail, type Problem, problem } from "../../base/mod.ts";
 
-/** Throws the problem of bytes that are no message of the protocol; `why` says what is wrong with them. */
+/** Throws `GOSSIP_MALFORMED` for bytes that are not a valid protocol message. */
 export function malformed(why: string): never {
   fail("GOSSIP_MALFORMED", { what: "Cannot read a gossip message", why });
 }
 
-/** Throws the problem of bytes that are well formed but not to be trusted: key or checksum differ. */
+/** Throws `GOSSIP_REFUSED` for a well-formed message that fails decryption or its checksum. */
 export function refused(why: string, fix?: string): never {
   fail("GOSSIP_REFUSED", { what: "Cannot accept a gossip message", why, fix });
 }
 
-/** Throws the problem of bytes that belong to a cluster of another label. */
+/** Throws `GOSSIP_OTHER_CLUSTER` for a message with the wrong cluster label. */
 export function otherCluster(why: string): never {
   fail("GOSSIP_OTHER_CLUSTER", {
     what: "Cannot accept a gossip message",
@@ -19,12 +19,12 @@ export function otherCluster(why: string): never {
   });
 }
 
-/** Throws where a peer asks us to hold more than `bounds` allows. */
+/** Throws `GOSSIP_LIMIT` if a size or count from a peer exceeds its limit. */
 export function checkBound(value: number, max: number, what: string): void {
   if (value > max) fail("GOSSIP_LIMIT", limit(value, max, what));
 }
 
-/** Returns the problem of a limit passed, for readers that collect problems. */
+/** Returns the `GOSSIP_LIMIT` problem without throwing it. */
 export function limitProblem(value: number, max: number, what: string): Problem {
   return problem("GOSSIP_LIMIT", limit(value, max, what));
 }

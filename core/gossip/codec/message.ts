@@ -20,7 +20,9 @@ export const messageType = {
   label: 244,
 } as const;
 
-/** Asks a member to answer with `ack`. The answer goes to the source where it is given, else to the packet's sender. */
+/**
+ * Requests an `ack` from a member. The ack goes to the source address if one is given, or else to the packet's sender.
+ */
 export interface Ping {
   readonly type: "ping";
   readonly seqNo: number;
@@ -30,7 +32,9 @@ export interface Ping {
   readonly sourceNode: string;
 }
 
-/** Asks a member to ping `target` and to relay its ack; with `nack` to say so when none came. */
+/**
+ * Asks a member to ping `target` and relay the ack. If `nack` is set, the member sends a nack when the ping times out.
+ */
 export interface IndirectPing {
   readonly type: "indirectPing";
   readonly seqNo: number;
@@ -54,16 +58,16 @@ export interface Nack {
   readonly seqNo: number;
 }
 
-/** Says that `node` is there, at this address, with this metadata. */
+/** Announces that `node` is alive, with its address and metadata. */
 export interface Alive {
   readonly type: "alive";
   readonly incarnation: number;
   readonly node: string;
-  /** 4 or 16 bytes, kept as they came: the two forms of one address count as different. */
+  /** 4 or 16 bytes, kept unchanged, because the protocol treats the two forms of an IPv4 address as different. */
   readonly addr: Uint8Array;
   readonly port: number;
   readonly meta: Uint8Array;
-  /** Protocol min, max, current; then the same of the application. */
+  /** The minimum, maximum and current protocol version, followed by the same three for the application. */
   readonly vsn: Uint8Array;
 }
 
@@ -74,7 +78,7 @@ export interface Suspect {
   readonly from: string;
 }
 
-/** Says that `node` failed, or, where `from` is the node itself, that it left. */
+/** Announces that `node` has failed or, if `from` equals `node`, that it has left. */
 export interface Dead {
   readonly type: "dead";
   readonly incarnation: number;
@@ -88,7 +92,7 @@ export interface UserMessage {
   readonly payload: Uint8Array;
 }
 
-/** What an acceptor answers that could not read the first message of a stream. */
+/** The reply of the accepting side if it cannot decode a stream's first message. */
 export interface ErrorMessage {
   readonly type: "err";
   readonly error: string;
@@ -106,7 +110,7 @@ export interface NodeState {
   readonly vsn: Uint8Array;
 }
 
-/** All that a node knows, and its application's state. */
+/** A full state sync: the sender's member table and application state. */
 export interface PushPull {
   readonly type: "pushPull";
   readonly join: boolean;
@@ -114,7 +118,7 @@ export interface PushPull {
   readonly userState: Uint8Array;
 }
 
-/** What a datagram carries. */
+/** The messages that can be sent over UDP. */
 export type PacketMessage =
   | Ping
   | IndirectPing
@@ -125,7 +129,7 @@ export type PacketMessage =
   | Dead
   | UserMessage;
 
-/** What a stream carries. */
+/** The messages that can be sent over TCP. */
 export type StreamMessage = Ping | Ack | PushPull | UserMessage | ErrorMessage;
 
 /** Messages that are a type byte and one record. */
@@ -163,7 +167,7 @@ const accusation: readonly Field[] = [
   name("From", "from"),
 ];
 
-/** The shapes of messages that are one record, by type. */
+/** The msgpack schema of each single-record message, by message type. */
 export const recordShapes = {
   ping: new RecordShape<Omit<Ping, "type">>([
     unsigned("SeqNo", "seqNo"),
@@ -198,7 +202,7 @@ export const recordShapes = {
   ]),
 } as const;
 
-/** What stands before the members of a push/pull. */
+/** The header that precedes the member entries of a push/pull. */
 export interface PushPullHeader {
   readonly join: boolean;
   readonly nodes: number;

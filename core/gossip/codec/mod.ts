@@ -1,9 +1,10 @@
 /**
- * memberlist's wire: bytes to messages and back, and nothing else. It knows no member, no time and no socket.
+ * Codec for memberlist's wire format. It converts between bytes and messages, and has no membership state, clock or
+ * sockets.
  *
- * Two ways in, `openPacket` with `decodePacketMessages` for UDP and `StreamReader` for TCP; two ways out, `sealPacket` and
- * `sealStream`. Everything that a peer can make us hold has a limit in `bounds`. A peer's bytes never throw anything
- * but a `ProblemError`.
+ * To decode, use `openPacket` and `decodePacketMessages` for UDP, and `StreamReader` for TCP. To encode, use
+ * `sealPacket` and `sealStream`. `bounds` limits every allocation that a peer can cause. Invalid input only ever throws
+ * a `ProblemError`.
  *
  *     const packet = sealPacket(encodePacketMessage(ping), { label: noBytes });
  *     const { messages } = decodePacketMessages(openPacket(packet, { label: noBytes }));

@@ -1,6 +1,6 @@
 /**
- * msgpack as memberlist writes it: the old family, in which strings and byte strings are both "raw". Reading takes the
- * newer family (str8, bin) too, as real nodes do.
+ * msgpack as memberlist writes it: the old specification, in which strings and byte strings are both "raw". Like
+ * memberlist, the decoder also accepts the newer str8 and bin types.
  */
 import { bounds } from "./bounds.ts";
 import { noBytes, sameBytes } from "./bytes.ts";
@@ -11,21 +11,24 @@ import { ByteWriter } from "./writer.ts";
 const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder("utf-8", { fatal: true });
 
-/** How a field is written. Signed and unsigned differ above 127: Go's `int` and `uint32` are packed differently. */
+/** A field's encoding. Signed and unsigned values above 127 are encoded differently, like Go's `int` and `uint32`. */
 export type FieldKind = "unsigned" | "signed" | "boolean" | "text" | "bytes";
 
-/** One field of a record: its name on the wire, its name in our value, its kind. */
+/** One field of a record. `wire` is its name on the wire, and `key` is its property name in the decoded object. */
 export interface Field {
   readonly wire: string;
   readonly key: string;
   readonly kind: FieldKind;
-  /** Left out where it is zero or empty. */
+  /** The field is omitted if it is zero or empty. */
   readonly optional?: true;
-  /** Most bytes of a text or byte string; nothing where the enclosing message is the bound. */
+  /** The maximum length of a text or byte string. If absent, only the size of the enclosing message limits it. */
   readonly bytesMax?: number;
 }
 
-/** A record's shape. Fields stand in the order of the positional form; they are written in ASCII order. */
+/**
+ * A record's schema. Fields are declared in the order of the positional (array) form, and written in ASCII order of
+ * their names.
+ */
 export class RecordShape<T> {
   readonly #fields: readonly Field[];
   readonly #sorted: readonly WireField[];
@@ -51,7 +54,7 @@ export class RecordShape<T> {
     }
   }
 
-  /** Reads a map or a positional array; unknown keys are skipped, missing ones are zero. */
+  /** Reads a record in map or array form. Unknown keys are skipped, and missing fields get their zero value. */
   read(reader: ByteReader): T {
     const record: Record<string, FieldValue> = {};
     for (const field of this.#fields) record[field.key] = zero(field.kind);
@@ -77,7 +80,10 @@ export class RecordShape<T> {
     }
   }
 
-  /** Takes a field's name and returns which it is, or -1. Real nodes write in our order, so the one expected is tried first. */
+  /**
+   * Consumes a field name and returns the field's index, or -1. Tries the next field in sorted order first, because
+   * memberlist writes that order.
+   */
   #takeName(reader: ByteReader, expected: number): number {
     const next = this.#sorted[expected];
     if (next && reader.takeIf(next.wireBytes)) return expected;
@@ -101,13 +107,12 @@ export class RecordShape<T> {
 
 interface WireField extends Field {
   readonly nameBytes: Uint8Array;
-  /** The name as msgpack has it. */
+  /** The field's name, encoded as msgpack. */
   readonly wireBytes: Uint8Array;
 }
 
 type FieldValue = number | boolean | string | Uint8Array;
 
-/** Returns the bytes of a text in UTF-8. */
 export function utf8(text: string): Uint8Array {
   return textEncoder.encode(text);
 }
@@ -166,7 +171,7 @@ function writeSigned(writer: ByteWriter, value: number): void {
   else writer.byte(0xd2).unsigned(value, 4);
 }
 
-/** Names of members are nearly always short and ASCII; for those there is no need to ask the encoder. */
+/** Fast path: member names are nearly always short and ASCII, and then need no `TextEncoder`. */
 function writeText(writer: ByteWriter, text: string): void {
   if (text.length >= 32 || !isAscii(text)) return writeRaw(writer, utf8(text));
   writer.byte(0xa0 | text.length).ascii(text);
@@ -201,7 +206,7 @@ function readValue(reader: ByteReader, field: Field): FieldValue {
   }
 }
 
-/** Integers of either family and any width are taken as long as the value fits 32 bits and is not negative. */
+/** Accepts any msgpack integer encoding, if the value is not negative and fits in 32 bits. */
 function readInteger(reader: ByteReader, head: number, field: Field): number {
   const value = integerOf(reader, head);
   if (value === undefined) malformed(`field "${field.wire}" is no integer`);
@@ -238,7 +243,7 @@ function signed(value: number, bits: number): number {
   return value >= 2 ** (bits - 1) ? value - 2 ** bits : value;
 }
 
-/** Reads a raw, str8, bin or (where bytes are wanted) an array of small integers. */
+/** Reads a byte string that is encoded as raw, str8, bin or an array of small integers. */
 function readRaw(reader: ByteReader, head: number, field?: Field): Uint8Array {
   const length = rawLength(head, reader);
   const max = field?.bytesMax ?? bounds.streamBytesMax;
@@ -258,7 +263,7 @@ function readRaw(reader: ByteReader, head: number, field?: Field): Uint8Array {
   return bytes;
 }
 
-/** A name must come out as it went in when it is gossiped on, so text that is no UTF-8 is refused. */
+/** Rejects invalid UTF-8, because a name must be re-encoded to the same bytes when it is gossiped on. */
 function decodeText(bytes: Uint8Array, field: Field): string {
   if (bytes.length <= 64 && bytes.every((byte) => byte < 0x80)) {
     return String.fromCharCode.apply(undefined, bytes as unknown as number[]);
@@ -313,7 +318,7 @@ const fixedWidths: Readonly<Record<number, number>> = {
   0xd8: 17,
 };
 
-/** Skips one value of any kind. A counter in place of recursion, so that nesting cannot exhaust the stack. */
+/** Skips one value of any type. Uses a counter instead of recursion, so that deep nesting cannot overflow the stack. */
 function skipValue(reader: ByteReader): void {
   for (let pending = 1; pending > 0; pending--) {
     const head = reader.byte();

@@ -1,4 +1,4 @@
-/** One UDP packet: what is put around a message, in this order: compression, checksum, encryption, label. */
+/** The layers of a UDP packet, from the inside out: compression, checksum, encryption, label. */
 import { bounds } from "./bounds.ts";
 import { concatBytes, uint32At, uint32Bytes } from "./bytes.ts";
 import { crc32 } from "./crc.ts";
@@ -10,18 +10,18 @@ import { checkBound, malformed, refused } from "./malformed.ts";
 import { messageType } from "./message.ts";
 import { ByteReader, ShortInput } from "./reader.ts";
 
-/** How a message is sealed for sending, over either transport. */
+/** Options for encoding an outgoing packet or stream. */
 export interface SealOptions {
   readonly label: Uint8Array;
-  /** Encrypts where it is given; with `nonce`, 12 random bytes never used before. */
+  /** Enables encryption. `nonce` must then be 12 random bytes that were never used before. */
   readonly keyring?: Keyring;
   readonly nonce?: Uint8Array;
   readonly encryptionVersion?: EncryptionVersion;
-  /** Compresses where that makes it shorter. */
+  /** Compress the message if that makes it shorter. */
   readonly compress?: boolean;
 }
 
-/** Returns the packet of a message. `crc` adds a checksum, which peers of protocol 5 and later understand. */
+/** Wraps a message in a packet. `crc` adds a checksum, which requires protocol version 5 or later at the peer. */
 export function sealPacket(
   message: Uint8Array,
   options: SealOptions & { readonly crc?: boolean },
@@ -38,14 +38,14 @@ export function sealPacket(
   return options.label.length > 0 ? concatBytes(labelHeader(options.label), body) : body;
 }
 
-/** How what arrives is opened, over either transport. */
+/** Options for decoding an incoming packet or stream. */
 export interface OpenOptions extends LabelCheck {
   readonly keyring?: Keyring;
-  /** With keys: take plain messages too (a cluster on its way to encryption). */
+  /** Also accept unencrypted messages, while a cluster is migrating to encryption. */
   readonly acceptPlain?: boolean;
 }
 
-/** Returns the message of a packet; throws a problem where label, key or checksum are not ours. */
+/** Unwraps a packet's message. Throws a problem if the label, key or checksum does not match. */
 export function openPacket(packet: Uint8Array, options: OpenOptions): Uint8Array {
   checkBound(packet.length, bounds.packetBytesMax, "length of a packet");
   const reader = new ByteReader(packet);
@@ -62,7 +62,7 @@ export function openPacket(packet: Uint8Array, options: OpenOptions): Uint8Array
   return message;
 }
 
-/** Whether a packet is encrypted shows only in whether it decrypts: types 0 and 1 are messages too. */
+/** The only way to detect encryption is to try decrypting, because the version bytes 0 and 1 are also message types. */
 function decryptPacket(body: Uint8Array, options: OpenOptions): Uint8Array {
   if (!options.keyring) return body;
   try {

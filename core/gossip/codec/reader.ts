@@ -1,7 +1,7 @@
 /**
- * Thrown where bytes run short: `neededBytes` is the least length of the whole input with which reading can go on.
+ * Thrown if the input ends too early. `neededBytes` is the minimum total input length with which decoding can continue.
  *
- * A stream waits for that many; a datagram, which is all there will be, turns it into a problem.
+ * A stream reader waits for that many bytes. For a datagram, the error becomes a problem.
  */
 export class ShortInput extends Error {
   override readonly name = "ShortInput";
@@ -11,11 +11,11 @@ export class ShortInput extends Error {
   }
 }
 
-/** Reads bytes from the front. What it returns are views, not copies. */
+/** Reads a buffer sequentially. Returned arrays are views of the buffer, not copies. */
 export class ByteReader {
   constructor(readonly bytes: Uint8Array, public position = 0) {}
 
-  /** Bytes not read yet. */
+  /** The number of unread bytes. */
   get left(): number {
     return this.bytes.length - this.position;
   }
@@ -25,13 +25,13 @@ export class ByteReader {
     return this.bytes[this.position++];
   }
 
-  /** Returns the next byte without taking it. */
+  /** Returns the next byte without consuming it. */
   peek(): number {
     if (this.position >= this.bytes.length) throw new ShortInput(this.position + 1);
     return this.bytes[this.position];
   }
 
-  /** Takes these very bytes, if they are the next, and returns whether they were. */
+  /** Consumes `expected` if the input continues with it, and returns whether it did. */
   takeIf(expected: Uint8Array): boolean {
     const { bytes, position } = this;
     if (bytes.length - position < expected.length) return false;

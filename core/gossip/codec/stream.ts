@@ -1,4 +1,7 @@
-/** One TCP exchange: label once by the dialler, then in each direction one message, compressed and encrypted as set. */
+/**
+ * The format of a TCP exchange: the dialling side sends the label, then each side sends one message, optionally
+ * compressed and encrypted.
+ */
 import { type Problem, problem, ProblemError } from "../../base/mod.ts";
 import { bounds } from "./bounds.ts";
 import { concatBytes, uint32Bytes } from "./bytes.ts";
@@ -19,7 +22,7 @@ import type { OpenOptions, SealOptions } from "./packet.ts";
 import { ByteReader, ShortInput } from "./reader.ts";
 import { ByteWriter } from "./writer.ts";
 
-/** Returns a message as it stands in a stream before compression and encryption. */
+/** Encodes a stream message, without compression or encryption. */
 export function encodeStreamMessage(message: StreamMessage): Uint8Array {
   if (message.type === "pushPull") {
     const { join, nodes, userState } = message;
@@ -40,7 +43,7 @@ export function encodeStreamMessage(message: StreamMessage): Uint8Array {
   return encodeRecord(message);
 }
 
-/** Returns the bytes of one direction of an exchange; the dialler's begin with the label. */
+/** Encodes one direction of a TCP exchange. The dialling side's bytes start with the label. */
 export function sealStream(
   message: StreamMessage,
   options: SealOptions & { readonly role: "dialler" | "acceptor" },
@@ -61,7 +64,7 @@ function frameHead(length: number): Uint8Array {
   return concatBytes(Uint8Array.of(messageType.encrypt), uint32Bytes(length));
 }
 
-/** Members read so far, so that a stream that arrives in pieces is not read from its start again and again. */
+/** The decoded part of a push/pull, saved so that decoding does not restart from the beginning with every chunk. */
 interface PartialPushPull {
   header?: PushPullHeader;
   readonly nodes: NodeState[];
@@ -69,20 +72,20 @@ interface PartialPushPull {
 }
 
 /**
- * Reads one direction of an exchange as it arrives. `push` returns the message once it is whole, and throws a
- * problem for bytes that cannot become one. Bytes behind the message are ignored.
+ * Incrementally decodes one direction of a TCP exchange. `push` returns the message once it is complete, and throws a
+ * problem for invalid input. Bytes after the message are ignored.
  */
 export class StreamReader {
   readonly #options: OpenOptions & { readonly role: "dialler" | "acceptor" };
   #buffer = new Uint8Array(4_096);
   #length = 0;
-  /** No message is whole before so many bytes are there. */
+  /** Decoding is not retried until this many bytes are buffered. */
   #neededBytes = 1;
-  /** Where the message starts, once the label is taken off. */
+  /** The offset of the message after the label; `undefined` until the label is read. */
   #start: number | undefined;
   #partial: PartialPushPull = { nodes: [], position: 0 };
 
-  /** `role` is the reader's own: an acceptor expects the label, a dialler reads a reply, which carries none. */
+  /** `role` is the local side: an acceptor expects a label, and a dialler reads a reply, which has no label. */
   constructor(options: OpenOptions & { readonly role: "dialler" | "acceptor" }) {
     this.#options = options;
     if (options.role === "dialler") this.#start = 0;
@@ -138,7 +141,7 @@ export class StreamReader {
 
 const fixKey = "Give all members of one cluster the same gossip keys";
 
-/** Returns the problem behind an error that reading a stream threw; a bug of ours is thrown on. */
+/** Converts an error from decoding a stream to a problem. Rethrows unexpected errors. */
 export function streamProblem(error: unknown): Problem {
   if (error instanceof ProblemError) return error.problem;
   if (!(error instanceof ShortInput)) throw error;
@@ -148,7 +151,7 @@ export function streamProblem(error: unknown): Problem {
   });
 }
 
-/** Reads a message of which all bytes are there. */
+/** Decodes a message from a complete buffer. */
 function wholeMessage(bytes: Uint8Array): StreamMessage {
   try {
     return readMessage(new ByteReader(bytes), { nodes: [], position: 0 });
@@ -196,7 +199,7 @@ function readInflated(inflated: Uint8Array): StreamMessage {
   }
 }
 
-/** Goes on where the last call ran short. */
+/** Decodes a push/pull, resuming at the point where the previous call ran out of input. */
 function readPushPull(reader: ByteReader, partial: PartialPushPull): StreamMessage {
   if (!partial.header) {
     const header = pushPullHeaderShape.read(reader);

@@ -1,6 +1,6 @@
 /**
- * Packets recorded from real memberlist nodes ("captured") and made by an independent script whose output real nodes
- * accepted ("computed"), both ways: bytes to messages, and messages to the same bytes.
+ * Wire compatibility tests, for both decoding and encoding. "Captured" packets were recorded from real memberlist
+ * nodes. "Computed" packets come from an independent script whose output real nodes accepted.
  */
 import assert from "node:assert/strict";
 import { hex } from "./_examples.ts";
@@ -33,14 +33,14 @@ const alive = (node: string, port: number, meta: string): Alive => ({
   vsn: versions,
 });
 
-/** Checks a packet without label and key, both ways. */
+/** Tests decoding and encoding of a packet without a label or encryption. */
 function checkPacket(
   name: string,
   text: string,
   messages: readonly PacketMessage[],
   crc = false,
 ): void {
-  Deno.test(`wire example, both ways: ${name}`, () => {
+  Deno.test(`the codec decodes and re-encodes a memberlist packet: ${name}`, () => {
     const packet = hex(text);
     const contents = decodePacketMessages(openPacket(packet, { label: noBytes }));
     assert.deepEqual(contents, { messages, problems: [] });
@@ -125,13 +125,13 @@ checkPacket(
   true,
 );
 
-/** Checks one direction of a stream without label and key, both ways. */
+/** Tests decoding and encoding of one direction of a stream without a label or encryption. */
 function checkStream(name: string, text: string, message: StreamMessage, compress = false): void {
-  Deno.test(`wire example, both ways: ${name}`, () => {
+  Deno.test(`the codec decodes and re-encodes a memberlist stream: ${name}`, () => {
     const bytes = hex(text);
     const reader = new StreamReader({ label: noBytes, role: "acceptor" });
     assert.deepEqual(reader.push(bytes), message);
-    if (compress) return; // a message that does not shrink is not compressed by us
+    if (compress) return; // this codec does not compress a message that would not shrink
     assert.equal(toHex(sealStream(message, { label: noBytes, role: "dialler" })), toHex(bytes));
   });
 }
@@ -171,7 +171,7 @@ checkStream(
   { type: "err", error: "remote state is encrypted and encryption is not configured" },
 );
 
-Deno.test("wire example: 140 members are counted as Go's int", () => {
+Deno.test("a push/pull encodes a member count of 140 like Go's signed int", () => {
   const nodes = Array.from({ length: 140 }, (_, i) => ({
     ...bravoPush.nodes[0],
     name: `node-${i}`,
@@ -185,14 +185,14 @@ const plainPing = hex(
 );
 const fixedNonce = hex("0f0e0d0c0b0a090807060504");
 
-/** Checks an encrypted packet both ways: it opens to the message and the message seals to it. */
+/** Tests decryption and encryption of a packet. */
 function checkEncrypted(
   name: string,
   text: string,
   plain: Uint8Array,
   options: { label?: Uint8Array; encryptionVersion?: 0 | 1; crc?: boolean } = {},
 ): void {
-  Deno.test(`wire example, both ways: encrypted, ${name}`, () => {
+  Deno.test(`the codec decrypts and re-encrypts a memberlist packet: ${name}`, () => {
     const packet = hex(text);
     const { label = noBytes } = options;
     const keyring = new Keyring([key]);
@@ -240,7 +240,7 @@ checkEncrypted(
   { encryptionVersion: 0 },
 );
 
-Deno.test("wire example: encrypted frame of a stream authenticates its own head", () => {
+Deno.test("an encrypted stream frame authenticates its header, as in memberlist", () => {
   const head = hex("0a0000005f");
   const body = hex(
     "010f0e0d0c0b0a09080706050422e17110a35a59c70742b2d9a45e970552c340c5132e49b130db5508b30f34e355917c6f0e6a5ac35f6b0c82e078a6eafd77e7231a12760da841ecbb1164be2477f4 739e5e29c684d02cfd23f75a8765def3",
@@ -262,7 +262,7 @@ Deno.test("wire example: encrypted frame of a stream authenticates its own head"
   assert.equal(toHex(sealed), toHex(concatBytes(head, body)));
 });
 
-Deno.test("wire example: encrypted stream with label, both ways", () => {
+Deno.test("the codec decrypts and re-encrypts a memberlist stream with a label", () => {
   const frame = hex(
     "0a 00000033 01 48e4eaa4dc5afe06428f1c69 e5e0580a3ce463baf68e2fb6e729606b00c41bceb2d8b1499483c64170513c843806e97fcf85",
   );
@@ -279,7 +279,7 @@ Deno.test("wire example: encrypted stream with label, both ways", () => {
   assert.equal(toHex(sealStream(reliable, { ...seal, role: "acceptor" })), toHex(frame));
 });
 
-Deno.test("wire example: checksum in front of a ping", () => {
+Deno.test("sealPacket() puts the checksum before a ping, as in memberlist", () => {
   assert.equal(
     toHex(sealPacket(plainPing, { label: noBytes, crc: true })),
     `0ccae4b524${toHex(plainPing)}`,

@@ -1,4 +1,4 @@
-/** Writes bytes to a buffer that grows. */
+/** Writes bytes to a growable buffer. */
 export class ByteWriter {
   #buffer: Uint8Array;
   #length = 0;
@@ -33,20 +33,20 @@ export class ByteWriter {
     return this;
   }
 
-  /** Writes a text of which every character is ASCII. */
+  /** Writes a string that contains only ASCII characters. */
   ascii(text: string): this {
     this.#reserve(text.length);
     for (let i = 0; i < text.length; i++) this.#buffer[this.#length++] = text.charCodeAt(i);
     return this;
   }
 
-  /** Writes the end of an array, from `start` on: for a few bytes quicker than a view of them. */
+  /** Writes `bytes` from offset `start`. For a few bytes, this is faster than creating a subarray. */
   tail(bytes: Uint8Array, start: number): void {
     this.#reserve(bytes.length - start);
     for (let i = start; i < bytes.length; i++) this.#buffer[this.#length++] = bytes[i];
   }
 
-  /** Returns what was written, as a copy of its own. */
+  /** Returns a copy of the written bytes. */
   finish(): Uint8Array {
     return this.#buffer.slice(0, this.#length);
   }

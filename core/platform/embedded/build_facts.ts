@@ -1,21 +1,22 @@
-/** What `khutulun version` tells of the program itself. */
+/** The build information that `khutulun version` prints. */
 export interface BuildFacts {
-  /** How the program came here: `executable` is one file, `bundle` and `checkout` need a Deno. */
+  /** How the program is packaged. `executable` is a single file; `bundle` and `checkout` need an installed Deno. */
   readonly kind: "executable" | "bundle" | "checkout";
   /** `x86_64` or `aarch64`. */
   readonly architecture: string;
-  /** `Deno 2.9.5`. */
+  /** For example `Deno 2.9.5`. */
   readonly runtime: string;
   /** Names of the included plugins, sorted. */
   readonly plugins: readonly string[];
-  /** Absolute path of the one file that was started, where the program is an executable. */
+  /** The absolute path of the executable, if `kind` is `executable`. */
   readonly executable?: string;
 }
 
 /**
- * Reads how this program was built; `root` is the folder of `main.ts` or `main.js`, `env` this process's environment.
+ * Reads the build information. `root` is the directory of `main.ts` or `main.js`, and `env` is this process's
+ * environment.
  *
- * The self-extracting executable names itself in `KHUTULUN_EXECUTABLE`, for the process that runs is Deno's.
+ * The self-extracting executable passes its path in `KHUTULUN_EXECUTABLE`, because the running binary is Deno.
  */
 export async function readBuildFacts(
   root: URL,
@@ -32,7 +33,7 @@ export async function readBuildFacts(
   };
 }
 
-/** Returns the licences of all that the program carries; nothing in a checkout that was not built. */
+/** Returns the licences of all bundled software, or `undefined` in a checkout that was not built. */
 export async function readLicences(root: URL): Promise<string | undefined> {
   try {
     return await Deno.readTextFile(new URL("build/licences.txt", root));

@@ -1,20 +1,20 @@
-/** Path inside a package, with `/` → bytes. */
+/** File contents by slash-separated path within a package. */
 type FileTree = ReadonlyMap<string, Uint8Array>;
 
 /** The packages that every cluster starts with. */
 export interface EmbeddedFiles {
-  /** Profile name (`org.khutulun:1.0`) → its files. */
+  /** The files of each profile, by name (`org.khutulun:1.0`). */
   readonly profiles: ReadonlyMap<string, FileTree>;
-  /** Plugin name → `plugin.yaml` and `plugin.wasm`. */
+  /** The `plugin.yaml` and `plugin.wasm` of each plugin, by name. */
   readonly plugins: ReadonlyMap<string, FileTree>;
 }
 
 const depthMax = 8;
 
 /**
- * Reads the profiles and plugins that come with the program whose `main.ts` (or `main.js`) is in the folder `root`.
+ * Reads the bundled profiles and plugins. `root` is the directory of `main.ts` or `main.js`.
  *
- * A checkout in which the plugins were not built has none.
+ * A checkout that was not built has no plugins.
  */
 export async function readEmbedded(root: URL): Promise<EmbeddedFiles> {
   const profiles = new Map<string, FileTree>();
@@ -35,13 +35,13 @@ export async function readEmbedded(root: URL): Promise<EmbeddedFiles> {
   return { profiles, plugins };
 }
 
-/** Reads the files of one example (`hello-world`); nothing where there is no such example. */
+/** Reads the files of an example such as `hello-world`. Returns `undefined` if there is no such example. */
 export async function readExample(root: URL, name: string): Promise<FileTree | undefined> {
   const names = await namesIn(new URL("examples/", root));
   return names.includes(name) ? await readTree(new URL(`examples/${name}/`, root)) : undefined;
 }
 
-/** Reads what a new plugin begins with, by language; nothing in a checkout that was not built. */
+/** Reads the starter files for new plugins, by language. The map is empty in a checkout that was not built. */
 export async function readKits(root: URL): Promise<ReadonlyMap<string, FileTree>> {
   const folder = new URL("build/kits/", root);
   const kits = new Map<string, FileTree>();
@@ -51,7 +51,9 @@ export async function readKits(root: URL): Promise<ReadonlyMap<string, FileTree>
   return kits;
 }
 
-/** Reads a file of the dashboard; nothing in a checkout in which it was not built. */
+/**
+ * Reads a file of the dashboard. Returns `undefined` if the file does not exist, as in a checkout that was not built.
+ */
 export async function readDashboardFile(
   root: URL,
   name: string,

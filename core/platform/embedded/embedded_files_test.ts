@@ -16,7 +16,7 @@ async function withFiles(paths: readonly string[], check: (root: URL) => Promise
   }
 }
 
-Deno.test("readEmbedded() names profiles by name and version, and plugins by their folder", async () => {
+Deno.test("readEmbedded() keys profiles by name and version, and plugins by directory name", async () => {
   await withFiles([
     "profiles/org.khutulun/1.0/profile.yaml",
     "profiles/org.khutulun/1.0/types/a b.yaml",
@@ -36,7 +36,7 @@ Deno.test("readEmbedded() names profiles by name and version, and plugins by the
   });
 });
 
-Deno.test("readEmbedded() finds nothing in a checkout that was not built", async () => {
+Deno.test("readEmbedded() returns no assets in a checkout that was not built", async () => {
   await withFiles(["main.ts"], async (root) => {
     const { profiles, plugins } = await readEmbedded(root);
     assert.deepEqual([profiles.size, plugins.size], [0, 0]);
@@ -45,7 +45,7 @@ Deno.test("readEmbedded() finds nothing in a checkout that was not built", async
   });
 });
 
-Deno.test("readBuildFacts() tells a checkout, a bundle and an executable apart", async () => {
+Deno.test("readBuildFacts() distinguishes a checkout, a bundle and an executable", async () => {
   await withFiles(["main.ts", "build/plugins/tcp/plugin.yaml"], async (root) => {
     const facts = await readBuildFacts(root, {});
     assert.deepEqual([facts.kind, facts.plugins], ["checkout", ["tcp"]]);

@@ -1,9 +1,9 @@
 /**
- * What comes with the program: profiles, plugins, examples, the dashboard.
+ * Reads the assets that ship with the program: profiles, plugins, examples and the dashboard.
  *
- * They are plain files beside `main.ts`. A bundle has them at the same places beside its `main.js`, and an executable
- * unpacks (or carries) that bundle: so there is one way to read them, and nothing is held in memory that nobody asked
- * for. See `docs/design/executable.md`.
+ * They are plain files next to `main.ts`. A bundle has the same layout next to its `main.js`, and an executable unpacks
+ * or contains that bundle. So all builds read them in the same way, and only on demand. See
+ * `docs/design/executable.md`.
  */
 export {
   type EmbeddedFiles,

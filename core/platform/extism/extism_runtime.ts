@@ -9,35 +9,37 @@ import { libc } from "../pty/libc.ts";
 import { type GuardedModule, guardModule } from "./guard_module.ts";
 import { lost, PluginThread } from "./plugin_thread.ts";
 
-/** How the runtime spends threads. */
+/** Options for the worker thread pool. */
 export interface ExtismRuntimeOptions {
-  /** The worker's script: another one in a bundle, where this file's neighbours are not files. */
+  /** Overrides the worker script. A bundle needs this, because its modules are not separate files. */
   readonly workerScript?: URL;
-  /** Most threads at a time; 2 unless told. Calls that wait for the host share one. */
+  /** The maximum number of threads; 2 by default. Calls that wait for the host can share a thread. */
   readonly threadsMax?: number;
-  /** How long a thread is kept that has nothing to do; 10 s unless told (a thread costs about 14 MB). */
+  /** How long an idle thread is kept; 10 s by default. Each thread uses about 14 MB. */
   readonly idleMs?: number;
-  /** Gives memory back to the system some time after the last thread has ended; that of the C library unless told. */
+  /**
+   * Returns free memory to the operating system some time after the last thread has exited; `malloc_trim` by default.
+   */
   readonly returnMemory?: () => void;
 }
 
-/** A thread that has compiled so many modules is left to end when idle: it keeps them all. */
+/** A thread caches every module that it compiles. After this many modules it gets no new calls, and exits when idle. */
 const modulesPerThreadMax = 64;
 
 /**
- * After so many times `idleMs` without a thread, memory is given back: by then the garbage collector has freed what a deploy left,
- * and the C library would keep it.
+ * Free memory is returned to the operating system after this many `idleMs` periods without a thread. By then the
+ * garbage collector has freed a deploy's allocations, which the C library would otherwise retain.
  */
 const idleTimesMax = 12;
 
-/** How many guarded modules are kept here. */
+/** The size of the cache of validated modules. */
 const modulesMax = 128;
 
 /**
- * Runs plugins with Extism in a small pool of worker threads, started at the first call and ended when idle.
+ * Runs plugins with Extism in a small pool of worker threads, which start on demand and exit when idle.
  *
- * The threads keep compiled modules by digest; each call gets a fresh instance. See `docs/design/plugins.md` for what was
- * measured and why Extism's own workers are not used.
+ * Threads cache compiled modules by digest, and each call gets a fresh instance. `docs/design/plugins.md` has the
+ * measurements, and explains why Extism's own workers are not used.
  */
 export class ExtismRuntime implements PluginRuntime {
   readonly #script: URL;
@@ -57,7 +59,7 @@ export class ExtismRuntime implements PluginRuntime {
     this.#returnMemory = options.returnMemory ?? (() => void libc().malloc_trim(0n));
   }
 
-  /** How many threads there are now. */
+  /** The current number of threads. */
   get threads(): number {
     return this.#threads.size;
   }
@@ -148,7 +150,7 @@ function cacheKey(module: PluginModule, memoryBytesMax: number): string {
   return `${module.digest} ${memoryBytesMax}`;
 }
 
-/** Reads a module's bytes and refuses them where their digest is not the one that was asked for. */
+/** Loads a module's bytes, and throws `PLUGIN_DIGEST` if they do not match the expected digest. */
 async function loadChecked(module: PluginModule): Promise<Uint8Array> {
   const bytes = await module.load();
   const hash = await crypto.subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>);

@@ -1,7 +1,7 @@
 import { fail } from "../../base/mod.ts";
 import { concatBytes, encodeI32, encodeU32, WasmReader } from "./wasm_bytes.ts";
 
-/** How much room the engine has for programs: `program` in plugin-pdk/javascript/engine.c. */
+/** The size of the `program` buffer in plugin-pdk/javascript/engine.c. */
 const programBytesMax = 262_144;
 
 const section = { global: 6, export: 7, data: 11, dataCount: 12 } as const;
@@ -9,8 +9,8 @@ const constant = 0x41;
 const end = 0x0b;
 
 /**
- * Returns the engine for JavaScript with programs in it: one more data segment at the address that it exports as `program`. So a
- * plugin in JavaScript needs no compiler.
+ * Embeds JavaScript sources in the engine's WebAssembly binary, as an extra data segment at the address exported as
+ * `program`. This lets a JavaScript plugin be built without a compiler.
  */
 export function fillEngine(engine: Uint8Array, texts: readonly string[]): Uint8Array {
   const program = new TextEncoder().encode(texts.map((text) => `${text}\0`).join(""));
@@ -48,7 +48,7 @@ function sectionBytes(id: number, content: Uint8Array): (number[] | Uint8Array)[
   return [[id, ...encodeU32(content.length)], content];
 }
 
-/** Returns the values of globals, each of which begins as an `i32.const`. */
+/** Returns the initial values of the globals, each of which must be an `i32.const`. */
 function constantsOf(reader: WasmReader): number[] {
   return Array.from({ length: reader.u32() }, () => {
     reader.take(3);

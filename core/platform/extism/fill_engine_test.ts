@@ -2,10 +2,13 @@ import assert from "node:assert/strict";
 import { fillEngine } from "./fill_engine.ts";
 import { concatBytes, encodeName, encodeU32 } from "./wasm_bytes.ts";
 
-/** Where the engine below has room for programs: a number of several bytes in which the sign matters. */
+/**
+ * The address of the test engine's program buffer. Its LEB128 encoding has several bytes, and differs between signed
+ * and unsigned.
+ */
 const address = 0x1_2040;
 
-/** Returns a module with a memory, two globals of which the second is exported as `program`, and one data segment. */
+/** Returns a module with a memory, one data segment and two globals. The second global is exported as `program`. */
 function smallEngine(): Uint8Array {
   const section = (
     id: number,
@@ -24,7 +27,7 @@ function smallEngine(): Uint8Array {
   ]);
 }
 
-Deno.test("fillEngine() puts each text at the exported place, and keeps what is in the memory", async () => {
+Deno.test("fillEngine() writes the sources at the exported address, and keeps the existing data", async () => {
   const filled = fillEngine(smallEngine(), ["kit 🦊", "plugin"]);
   const { instance } = await WebAssembly.instantiate(filled as Uint8Array<ArrayBuffer>);
   const memory = new Uint8Array((instance.exports.memory as WebAssembly.Memory).buffer);
@@ -33,6 +36,6 @@ Deno.test("fillEngine() puts each text at the exported place, and keeps what is 
   assert.equal(memory[0], 7);
 });
 
-Deno.test("fillEngine() refuses a program for which there is no room", () => {
+Deno.test("fillEngine() rejects a program that does not fit into the buffer", () => {
   assert.throws(() => fillEngine(smallEngine(), ["x".repeat(300_000)]), /PLUGIN_MODULE/);
 });

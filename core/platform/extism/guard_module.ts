@@ -4,15 +4,14 @@ import { joinSegments } from "./join_segments.ts";
 import { concatBytes, encodeName, encodeU32, MalformedWasm, WasmReader } from "./wasm_bytes.ts";
 import { wasiFunctionNames } from "./wasi_shim.ts";
 
-/** The largest module that is read. */
 const moduleBytesMax = 32 * 1024 * 1024;
 
-/** Entries of a table: V8 would let a guest grow one to ten million. */
+/** Caps the size of tables, which V8 would let a guest grow to ten million entries. */
 const tableEntriesMax = 65_536;
 
 const pageBytes = 65_536;
 
-/** What is offered of Extism's own kernel: memory, input, output and errors; no HTTP. */
+/** The Extism kernel functions that a guest may import. HTTP is excluded. */
 const kernelFunctions: ReadonlySet<string> = new Set([
   ...["alloc", "free", "length", "length_unsafe"],
   ...["load_u8", "load_u64", "store_u8", "store_u64"],
@@ -21,36 +20,36 @@ const kernelFunctions: ReadonlySet<string> = new Set([
   ...["get_log_level", "log_trace", "log_debug", "log_info", "log_warn", "log_error"],
 ]);
 
-/** Modules of imports, as guests name them. */
+/** The module names in a guest's imports. */
 const kernelModule = "extism:host/env";
 const userModule = "extism:host/user";
 const wasiModule = "wasi_snapshot_preview1";
 
 /**
- * What the imports from WASI are renamed to: Extism would put the machine's own WASI behind the usual name, and ours
- * denies everything.
+ * WASI imports are redirected to this module name, which the restricted shim implements. Under the standard name,
+ * Extism would bind them to the real WASI.
  */
 export const deniedWasiModule = "khutulun:wasi";
 
 /**
- * What `_initialize` is renamed to: Extism would call it before the instance is known, and a toolchain's start-up
- * code already calls WASI, which needs the instance's memory.
+ * `_initialize` is renamed to this. Extism would otherwise call it before the instance is available, but start-up code
+ * calls WASI functions, which need the instance's memory.
  */
 export const initializeExport = "khutulun_initialize";
 
 /**
- * What a module's start function is exported as, which would run while the instance is made, when nobody can tell whose
- * code has the thread.
+ * The module's start function is exported under this name. It would otherwise run during instantiation, when its time
+ * cannot be attributed to a call.
  */
 export const startExport = "khutulun_start";
 
-/** The one function of a plugin that is called from outside. */
+/** The entry point that every plugin must export. */
 export const entryExport = "call";
 
-/** A module that may be run. */
+/** A module that has been validated and rewritten for the sandbox. */
 export interface GuardedModule {
   readonly bytes: Uint8Array;
-  /** Exports that are called on a new instance, in this order: nothing of a guest runs while it is made. */
+  /** The exports to call on a new instance, in order. No guest code runs during instantiation. */
   readonly initializers: readonly string[];
 }
 
@@ -66,11 +65,14 @@ const section = {
 } as const;
 
 /**
- * Returns the module with its memory capped, after checking that it reaches for nothing but what is offered.
+ * Checks that a module imports only allowed functions, and rewrites it with a memory cap.
  *
- * The cap is in the module itself (its memory section says a maximum), because no option of the runtime caps linear
- * memory. Refused with `PLUGIN_MODULE`: imports that are not on the list; shared, 64-bit, imported or several
- * memories; types of the garbage-collected heap, which no memory section would cap; commands (`_start`), which run once.
+ * The cap is written into the module's memory section, because the runtime has no option to limit linear memory. Throws
+ * `PLUGIN_MODULE` for:
+ * - imports that are not on the allowlist;
+ * - shared, 64-bit, imported or multiple memories;
+ * - garbage-collected heap types, which the memory section does not limit;
+ * - WASI commands (`_start`), which can run only once.
  */
 export function guardModule(
   plugin: string,
@@ -104,7 +106,7 @@ function rewrite(plugin: string, bytes: Uint8Array, pagesMax: number): GuardedMo
   }
   const parts: (Uint8Array | number[])[] = [header];
   let exports: string[] = [];
-  // Code can name segments of data by their numbers only where they are counted before it.
+  // Code can refer to data segments by index only if the module has a data count section.
   let isDataCounted = false;
   const start = findStart(bytes);
   while (!reader.isAtEnd) {
@@ -141,7 +143,10 @@ function rewrite(plugin: string, bytes: Uint8Array, pagesMax: number): GuardedMo
   return { bytes: concatBytes(parts), initializers };
 }
 
-/** Returns the index of the module's start function; it stands after the exports, to which it is to be added. */
+/**
+ * Returns the index of the start function. This needs a separate pass, because the start section follows the export
+ * section.
+ */
 function findStart(bytes: Uint8Array): number | undefined {
   const reader = new WasmReader(bytes, 8);
   while (!reader.isAtEnd) {
@@ -255,7 +260,7 @@ function readExportNames(reader: WasmReader): string[] {
   for (let count = reader.u32(); count > 0; count--) {
     const [name, kind] = [reader.name(), reader.byte()];
     reader.u32();
-    // A function by name, anything else by a name that no check asks for.
+    // Add a suffix to exports that are not functions, so that the checks for function names do not match them.
     names.push(kind === 0 ? name : `${name} (${kind})`);
   }
   return names;

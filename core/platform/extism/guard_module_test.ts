@@ -11,7 +11,7 @@ const guard = (bytes: Uint8Array) => guardModule("guest", bytes, memoryBytesMax)
 
 const memoryExport = section(7, 2, ...name("call"), 0, 0, ...name("memory"), 2, 0);
 
-Deno.test("guardModule() caps a memory, whether or not it has a maximum of its own", () => {
+Deno.test("guardModule() caps a memory, whether or not it declares a maximum", () => {
   for (const limits of [[0, 1], [1, 1, 0xff, 0x01], [1, 1, 2]]) {
     const bytes = wasmModule(
       parts.types,
@@ -32,7 +32,7 @@ Deno.test("guardModule() caps a memory, whether or not it has a maximum of its o
   }
 });
 
-Deno.test("guardModule() caps a table", () => {
+Deno.test("guardModule() caps the size of a table", () => {
   const bytes = wasmModule(
     parts.types,
     parts.functions,
@@ -44,7 +44,7 @@ Deno.test("guardModule() caps a table", () => {
   assert.throws(() => (table as WebAssembly.Table).grow(70_000), RangeError);
 });
 
-Deno.test("guardModule() renames WASI and the initializer", () => {
+Deno.test("guardModule() renames WASI imports and the _initialize export", () => {
   const bytes = wasmModule(
     parts.types,
     section(2, 1, ...name("wasi_snapshot_preview1"), ...name("sched_yield"), 0, 0),
@@ -64,7 +64,7 @@ Deno.test("guardModule() renames WASI and the initializer", () => {
   ]);
 });
 
-Deno.test("guardModule() makes a start function an export, so that nothing runs by itself", () => {
+Deno.test("guardModule() turns the start function into an export, so that instantiation runs no code", () => {
   const bytes = wasmModule(
     section(1, 2, 0x60, 0, 1, 0x7f, 0x60, 0, 0),
     section(3, 2, 0, 1),
@@ -79,7 +79,7 @@ Deno.test("guardModule() makes a start function an export, so that nothing runs 
   assert.throws(exports[startExport] as () => void, WebAssembly.RuntimeError);
 });
 
-Deno.test("guardModule() refuses what it does not offer", () => {
+Deno.test("guardModule() rejects forbidden imports and features", () => {
   const check = (why: RegExp, ...sections: readonly (readonly number[])[]) =>
     assert.throws(() => guard(wasmModule(...sections)), ({ problem }: ProblemError) => {
       assert.equal(problem.code, "PLUGIN_MODULE");
@@ -98,7 +98,7 @@ Deno.test("guardModule() refuses what it does not offer", () => {
   check(/is a command/, section(7, 2, ...name("call"), 0, 0, ...name("_start"), 0, 0));
 });
 
-Deno.test("guardModule() says how to build what it refuses", () => {
+Deno.test("guardModule() suggests how to rebuild a rejected module", () => {
   const check = (fix: RegExp, bytes: Uint8Array) =>
     assert.throws(() => guard(bytes), ({ problem }: ProblemError) => {
       assert.match(problem.fix!, fix);
@@ -111,7 +111,7 @@ Deno.test("guardModule() says how to build what it refuses", () => {
   check(/returns a 32-bit integer/, wasmModule(parts.types));
 });
 
-Deno.test("guardModule() takes or refuses any bytes, and never lets a memory past the cap", () => {
+Deno.test("guardModule() either rejects a corrupted module or caps its memory", () => {
   const whole = wasmModule(
     parts.types,
     parts.functions,

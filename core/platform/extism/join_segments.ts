@@ -1,9 +1,9 @@
 import { concatBytes, encodeI32, encodeU32, type WasmReader } from "./wasm_bytes.ts";
 
-/** Segments with no more zeros than this between them are joined. */
+/** Data segments are merged if the gap between them is at most this long. */
 const gapBytesMax = 256;
 
-/** Engines refuse more. It also bounds what joining adds. */
+/** WebAssembly engines reject more segments than this. The limit also bounds the padding that merging adds. */
 const segmentsMax = 100_000;
 
 const constant = 0x41;
@@ -15,10 +15,11 @@ interface Segment {
 }
 
 /**
- * Returns a section of data that fills a new memory with the same bytes by fewer segments; nothing where one of them has no fixed
- * address, or overwrites another.
+ * Merges nearby segments of a data section without changing the initial memory. Returns `undefined` if a segment has no
+ * constant address or overlaps another segment.
  *
- * Go's linker leaves out each run of eight zeros, which makes tens of thousands. To copy them one by one took much of the time of a call.
+ * Go's linker omits every run of eight zeros, which produces tens of thousands of segments. Copying them separately
+ * would dominate the time of a call.
  */
 export function joinSegments(reader: WasmReader): Uint8Array | undefined {
   const segments = readSegments(reader)?.sort((a, b) => a.address - b.address);

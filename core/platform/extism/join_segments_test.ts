@@ -26,13 +26,13 @@ function memoryOf(bytes: Uint8Array): Uint8Array {
 
 const guarded = (bytes: Uint8Array) => guardModule("guest", bytes, 65_536).bytes;
 
-Deno.test("joinSegments() joins what is near, and leaves what is far", () => {
+Deno.test("joinSegments() merges nearby data segments and keeps distant segments separate", () => {
   const data = dataOf([[11, [2]], [1_000, [3]], [8, [1]]]);
   const joined = joinSegments(new WasmReader(Uint8Array.from(data)));
   assert.deepEqual([...joined!], dataOf([[8, [1, 0, 0, 2]], [1_000, [3]]]));
 });
 
-Deno.test("a guarded module begins with the memory of the module itself", () => {
+Deno.test("merging data segments does not change a module's initial memory", () => {
   const step = fc.tuple(
     fc.integer({ min: -40, max: 400 }),
     fc.array(fc.nat(255), { maxLength: 9 }),
@@ -47,7 +47,7 @@ Deno.test("a guarded module begins with the memory of the module itself", () => 
   );
 });
 
-Deno.test("segments that code may name by their numbers stay as they are", () => {
+Deno.test("data segments are not merged if code can refer to them by index", () => {
   const data = dataOf([[8, [1]], [9, [2]]]);
   assert.deepEqual([...guarded(moduleOf(data, section(12, 2))).slice(-data.length)], data);
 });

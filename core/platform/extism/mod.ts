@@ -1,8 +1,8 @@
 /**
- * Plugin code behind the port `PluginRuntime`: WebAssembly by Extism, in worker threads that can be stopped.
+ * Implements the `PluginRuntime` port: runs WebAssembly plugins with Extism, in worker threads that can be terminated.
  *
- * What a guest may reach is decided by whoever serves its host functions (`agent/plugins/`); what its *code* may be,
- * how much memory and time it gets is decided here.
+ * This module validates a guest's code, and limits its memory and time. The host functions, which the agent provides,
+ * determine which resources a guest can access.
  *
  *     const runtime = new ExtismRuntime();
  *     const output = await runtime.call(module, input, host, limits);

@@ -4,7 +4,7 @@ import type { HostFunction, PluginCallLimits } from "../../ports/mod.ts";
 import type { GuardedModule } from "./guard_module.ts";
 import type { FromWorker, ToWorker, WorkerStart } from "./worker_messages.ts";
 
-/** One call as a thread is given it. */
+/** A plugin call to run on a worker thread. */
 export interface ThreadCall {
   readonly plugin: string;
   readonly digest: string;
@@ -14,36 +14,37 @@ export interface ThreadCall {
   readonly limits: PluginCallLimits;
 }
 
-/** When a guest is looked at first: whether it has the thread by then. Short calls are over before. */
+/** The delay before the watchdog first checks whether a guest is running. Short calls finish earlier. */
 const firstLookMs = 20;
 
-/** How often it is looked at while another guest has the thread, or the thread is still starting. */
+/** The watchdog's interval while another guest is running or the thread is still starting. */
 const idleLookMs = 50;
 
-/** How often that is done before the thread is taken for lost: a minute. */
+/** After this many checks (one minute) in which the guest has not run, the thread is considered hung. */
 const idleLooksMax = 1_200;
 
 interface PendingCall extends ThreadCall {
   readonly id: number;
   readonly resolve: (output: Uint8Array) => void;
   readonly reject: (error: Error) => void;
-  /** What is left of the guest's own time; waiting for the host, or for the thread, does not count. */
+  /** The guest's remaining execution time. Time spent waiting for the host or for the thread is not counted. */
   remainingMs: number;
-  /** When the guest was given control, on the monotonic clock; absent while the host works for it. */
+  /** When the guest was started or resumed, on the monotonic clock. Absent while the host serves one of its calls. */
   givenMs?: number;
-  /** Since when it is known to have the thread without a pause, and which turn on the thread that is. */
+  /** The time slice in which the watchdog saw the guest running, and when it first saw that slice. */
   seen?: { readonly turn: number; readonly sinceMs: number };
   idleLooks: number;
   timer?: ReturnType<typeof setTimeout>;
-  /** Set when its caller has been answered already: what is left is to see the guest end. */
+  /** Set if the caller's promise is already settled, and only the guest's exit is still awaited. */
   isSettled: boolean;
 }
 
 /**
- * A worker thread that runs guests, seen from outside.
+ * The main thread's handle to a worker thread that runs guests.
  *
- * It watches each guest's own time (looking, for a guest cannot tell that it spins), and ends the thread when one passes its deadline: WebAssembly cannot be
- * interrupted in another way. The other calls on the thread then fail with `PLUGIN_WORKER`.
+ * A watchdog polls which guest is running, because a guest in a busy loop cannot send messages. If a guest exceeds its
+ * deadline, the thread is terminated, which is the only way to interrupt WebAssembly. The thread's other calls then
+ * fail with `PLUGIN_WORKER`.
  */
 export class PluginThread {
   readonly #worker: Worker;
@@ -69,7 +70,7 @@ export class PluginThread {
     return this.#calls.size;
   }
 
-  /** How many modules the worker has compiled: it keeps them all. */
+  /** The number of compiled modules that the worker has cached. The worker never evicts any. */
   get modules(): number {
     return this.#digests.size;
   }
@@ -97,7 +98,7 @@ export class PluginThread {
     });
   }
 
-  /** Ends the thread; what still runs on it fails with the problem that `why` gives for it. */
+  /** Terminates the thread. Each pending call fails with the problem that `why` returns for it. */
   end(why: (call: ThreadCall) => Problem): Promise<unknown> {
     if (this.#isEnded) return this.#ending;
     this.#isEnded = true;
@@ -155,7 +156,7 @@ export class PluginThread {
     this.#tell({ type: "answer", hostCall, output: output && bufferOf(output), ahead });
   }
 
-  /** Answers the caller; the guest is watched until it ends. */
+  /** Rejects the caller's promise. The watchdog keeps monitoring the guest until it exits. */
   #fail(call: PendingCall, error: unknown): void {
     call.isSettled = true;
     call.reject(error as Error);
@@ -172,7 +173,7 @@ export class PluginThread {
     clearTimeout(call.timer);
     if (call.givenMs === undefined) return;
     const nowMs = performance.now();
-    // Not seen on the thread: it had it for less than the time until it was looked at first.
+    // If the watchdog never saw the guest running, the guest ran for at most `firstCheckMs`.
     call.remainingMs -= call.seen
       ? nowMs - call.seen.sinceMs
       : Math.min(nowMs - call.givenMs, firstLookMs);
@@ -184,7 +185,7 @@ export class PluginThread {
     call.timer = setTimeout(() => this.#look(call), afterMs);
   }
 
-  /** Looks whether the guest has the thread, and stops it when it has had it for all of its time. */
+  /** The watchdog: checks whether the guest is running, and stops the guest if it has used up its time. */
   #look(call: PendingCall): void {
     const [id, turn] = [Atomics.load(this.#running, 0), Atomics.load(this.#running, 1)];
     if (id !== call.id) {
@@ -200,7 +201,7 @@ export class PluginThread {
     else this.#lookIn(call, leftMs);
   }
 
-  /** Ends the thread because of this guest; where others ran on it, they are told whose fault it was. */
+  /** Terminates the thread because this guest timed out. The errors of the thread's other calls name this guest. */
   #stop(call: PendingCall): void {
     void this.end((each) => each === call ? deadlineProblem(each) : victimProblem(each, call));
   }
@@ -210,7 +211,7 @@ export class PluginThread {
   }
 }
 
-/** Returns a buffer that holds these bytes and nothing else. */
+/** Returns an `ArrayBuffer` with exactly these bytes, copying them if the array is a partial view. */
 function bufferOf(bytes: Uint8Array): ArrayBuffer {
   const { buffer, byteLength } = bytes;
   return buffer instanceof ArrayBuffer && buffer.byteLength === byteLength
@@ -287,7 +288,7 @@ function victimProblem(call: ThreadCall, culprit: ThreadCall): Problem {
   });
 }
 
-/** The problem of every call on a thread that ended for no reason of a guest. */
+/** Builds the problem for calls whose thread ended for a reason that no guest caused. */
 export function lost(why: string): (call: ThreadCall) => Problem {
   return (call) =>
     problem("PLUGIN_WORKER", {

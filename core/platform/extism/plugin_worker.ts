@@ -1,8 +1,8 @@
 /**
- * Runs guests inside a worker thread: one module cache, one fresh instance for each call, calls interleaved where
- * they wait for the host.
+ * The worker thread that runs guests. It caches compiled modules, creates a fresh instance for each call, and
+ * interleaves calls while they wait for the host.
  *
- * It decides nothing: what a guest asks of the host is passed on by message, and who is stopped is decided outside.
+ * It forwards host function calls to the main thread, which also enforces the deadlines.
  */
 import createPlugin, { type CurrentPlugin, type Plugin } from "@extism/extism";
 import { parentPort, workerData } from "node:worker_threads";
@@ -22,13 +22,13 @@ import type {
 type Call = Extract<ToWorker, { type: "call" }>;
 type Answer = Extract<ToWorker, { type: "answer" }>;
 
-/** How much a guest may append before it has to wait until the host has taken it. */
+/** After a guest has appended this many bytes of steps, it must wait until the host has processed them. */
 const appendedBytesMax = 256 * 1_024;
 
-/** What the host returns for each step. */
+/** The host's result for an appended step, which is always the same. */
 const appended = new TextEncoder().encode("{}");
 
-/** How much is kept of what a guest wrote to standard error. */
+/** The maximum length of a guest's stderr that is kept. */
 const saidLengthMax = 4_096;
 
 const port = parentPort!;
@@ -38,8 +38,8 @@ const waiting = new Map<number, (answer: Answer) => void>();
 let lastHostCall = 0;
 
 /**
- * Lets one guest at a time have the thread, from when it is called or resumed until it waits or ends, and says whose
- * turn it is where the outside can read it: a guest that spins cannot be mistaken for another.
+ * A mutex that lets one guest run at a time, from its start or resumption until it waits or exits. It publishes the
+ * running call's id in shared memory, so that the watchdog attributes a busy loop to the right guest.
  */
 class Turns {
   readonly #queue: (() => void)[] = [];
@@ -52,12 +52,12 @@ class Turns {
     Atomics.store(running, 0, id);
   }
 
-  /** Gives the thread to the next one; nothing where it is another's turn. */
+  /** Hands the thread to the next waiting guest. Does nothing if call `id` does not hold the thread. */
   end(id: number): void {
     if (this.#holder !== id) return;
     Atomics.store(running, 0, 0);
     const next = this.#queue.shift();
-    // Whoever is next resumes after this; until then nobody else may begin.
+    // The next guest resumes asynchronously. Until then, -1 keeps other guests from starting.
     this.#holder = next ? -1 : 0;
     next?.();
   }
@@ -85,7 +85,7 @@ async function run(call: Call): Promise<void> {
     } else tell({ type: "done", id: call.id, output });
   } catch (error) {
     const memoryBytes = guest.memoryBytes();
-    // A step that the host refuses came first, and says more.
+    // Flush the buffered steps first: if the host rejects one, that error is earlier and more informative.
     await guest.handOver().catch(() => {});
     const { said } = guest;
     tell({ type: "failed", id: call.id, ...describeFailure(error, guest), memoryBytes, said });
@@ -94,18 +94,18 @@ async function run(call: Call): Promise<void> {
   }
 }
 
-/** One instance, for one call. */
+/** A WebAssembly instance that serves one call. */
 class Guest {
   #plugin?: Plugin;
   #instance?: WebAssembly.Instance;
   #allocatedBytes = 0;
-  /** Steps that the host has not been given yet. */
+  /** Buffered steps that have not been sent to the host yet. */
   #steps: CalledFunction[] = [];
   #stepBytes = 0;
   readonly #ahead: ReadAhead;
   isCompiled = false;
   isOutOfKernelMemory = false;
-  /** The end of what it wrote to standard error. */
+  /** The tail of the guest's stderr. */
   said = "";
 
   constructor(readonly call: Call) {
@@ -137,7 +137,7 @@ class Guest {
   #functions(): Record<string, Record<string, HostImport>> {
     const user: Record<string, HostImport> = {};
     for (const name of hostFunctionNames) {
-      // Extism suspends the guest in a host function only when its constructor is AsyncFunction's.
+      // Extism suspends the guest during a host function only if the function is declared `async`.
       user[name] = async (context: CurrentPlugin, address: bigint) =>
         await this.#askHost(name, context, address);
     }
@@ -157,7 +157,7 @@ class Guest {
     };
   }
 
-  /** Counts what the guest takes of Extism's own memory, which no memory section caps. */
+  /** Limits the guest's allocations in Extism's kernel memory, which the module's memory cap does not cover. */
   #alloc(context: CurrentPlugin, size: bigint): bigint {
     this.#allocatedBytes += Number(size);
     if (this.#allocatedBytes > this.call.memoryBytesMax) {
@@ -173,12 +173,15 @@ class Guest {
     throw new Error('a guest that uses WASI must export its memory as "memory"');
   }
 
-  /** Gives the host the steps that are left. */
+  /** Sends the remaining buffered steps to the host. */
   async handOver(): Promise<void> {
     if (this.#steps.length > 0) await this.#ask(this.#takeSteps());
   }
 
-  /** A guest need not wait for a step to be taken: it learns nothing by that. They go with what it asks next. */
+  /**
+   * Handles a host function call. Appended steps have a constant result, so they are buffered and sent with the next
+   * other call.
+   */
   async #askHost(name: string, context: CurrentPlugin, address: bigint): Promise<bigint> {
     const input = context.read(address)?.bytes().slice() ?? new Uint8Array();
     const called = { name, input };

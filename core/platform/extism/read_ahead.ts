@@ -1,16 +1,20 @@
 import type { CalledFunction } from "./worker_messages.ts";
 
-/** Of how many items something is read together: each may be a file of 1 MiB. */
+/** The maximum number of items to prefetch at once. Each result can be a file of 1 MiB. */
 const itemsMax = 64;
 
-/** After so many answers of no use it is left: the guest reads in another order, or of a few items alone. */
+/**
+ * Prefetching stops after this many unused results, because the guest then reads in another order or reads only a few
+ * items.
+ */
 const unusedMax = 4 * itemsMax;
 
 const reading: ReadonlySet<string> = new Set(["read_file", "list_dir"]);
 
 /**
- * What a guest reads of one of its items, it soon reads of the others. So the host is asked about the next ones too, and the
- * guest need not wait again. Whatever else it does comes after what it has read by then: the rest is forgotten.
+ * Prefetches file reads. A guest that reads a file for one item usually reads the corresponding file for the following
+ * items, so these are requested in the same round trip. Any host call other than a read clears the cache, because later
+ * reads must see its effects.
  */
 export class ReadAhead {
   readonly #request: ArrayBuffer;
@@ -18,12 +22,12 @@ export class ReadAhead {
   #names: readonly string[] | undefined;
   #unused = 0;
 
-  /** `request` is the guest's input. */
+  /** `request` is the guest's input, which lists the items. */
   constructor(request: ArrayBuffer) {
     this.#request = request;
   }
 
-  /** Returns what was read already. */
+  /** Removes and returns the prefetched result of a call, if there is one. */
   take(called: CalledFunction): Uint8Array | undefined {
     if (!reading.has(called.name)) this.#answers.clear();
     if (this.#answers.size === 0) return undefined;
@@ -33,11 +37,11 @@ export class ReadAhead {
     return answer;
   }
 
-  /** Returns the same questions about the items that come next; none where it is about no item. */
+  /** Returns the same read for each of the following items, or an empty list if the read does not refer to an item. */
   next({ name, input }: CalledFunction): CalledFunction[] {
     if (!reading.has(name) || this.#unused >= unusedMax) return [];
     const text = new TextDecoder().decode(input);
-    // To digest large files side by side would take longer.
+    // Do not prefetch digests: hashing large files concurrently is slower.
     if (text.includes('"digestOnly"')) return [];
     this.#names ??= namesIn(this.#request);
     const index = this.#names.findIndex((each) =>
@@ -53,7 +57,7 @@ export class ReadAhead {
     }));
   }
 
-  /** Keeps answers to such questions; those that the host refused are asked again by the guest itself. */
+  /** Caches prefetched results. Failed prefetches are not cached, so the guest's own call reaches the host. */
   keep(asked: readonly CalledFunction[], answers: readonly (ArrayBuffer | undefined)[]): void {
     asked.forEach((each, index) => {
       const answer = answers[index];
@@ -66,7 +70,7 @@ function keyOf({ name, input }: CalledFunction): string {
   return `${name} ${new TextDecoder().decode(input)}`;
 }
 
-/** Returns the names of a request's items as JSON has them; none where it is no request. */
+/** Returns the JSON-escaped names of a request's items, or an empty list if the request cannot be parsed. */
 function namesIn(request: ArrayBuffer): string[] {
   try {
     const { items } = JSON.parse(new TextDecoder().decode(request));

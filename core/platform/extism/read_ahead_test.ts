@@ -7,7 +7,7 @@ const request = encode({ items: names.map((name) => ({ name })) }).buffer;
 const read = (path: string, more = {}) => ({ name: "read_file", input: encode({ path, ...more }) });
 const unit = (name: string) => read(`/units/${name}.service`);
 
-Deno.test("next() asks of the items that come next what was asked of one", () => {
+Deno.test("ReadAhead.next() prefetches the same read for the following items", () => {
   const ahead = new ReadAhead(request);
   const next = (called: ReturnType<typeof read>) => ahead.next(called);
   assert.deepEqual(next(unit(names[0])), [unit(names[1]), unit(names[2])]);
@@ -20,7 +20,7 @@ Deno.test("next() asks of the items that come next what was asked of one", () =>
   assert.deepEqual(new ReadAhead(encode("hello").buffer).next(unit(names[0])), []);
 });
 
-Deno.test("take() gives an answer once, and none from before anything but reading", () => {
+Deno.test("ReadAhead.take() returns a prefetched result once, and any call other than a read clears the cache", () => {
   const ahead = new ReadAhead(request);
   const [one, other] = [unit(names[1]), unit(names[2])];
   const answer = encode({ exists: false });
@@ -33,7 +33,7 @@ Deno.test("take() gives an answer once, and none from before anything but readin
   assert.equal(ahead.take(one), undefined);
 });
 
-Deno.test("next() gives up where the guest reads in another order", () => {
+Deno.test("ReadAhead stops prefetching if the guest reads items in another order", () => {
   const many = Array.from({ length: 1_000 }, (_, index) => `shop.web-${index}`);
   const ahead = new ReadAhead(encode({ items: many.map((name) => ({ name })) }).buffer);
   const asked = many.toReversed().flatMap((name) => ahead.next(unit(name)));

@@ -1,11 +1,12 @@
 /**
- * WASI preview 1 for guests whose toolchain cannot do without it: clock, randomness and a log, and nothing else.
+ * A minimal WASI preview 1 for guests whose toolchain requires WASI. It provides only the clock, random bytes and
+ * logging.
  *
- * Every other function answers `ENOSYS`, or `EBADF` where a file is asked for: no file, no argument, no environment
- * variable, no socket can be reached. The clock and the randomness are the machine's own: they are no secret.
+ * All other functions return `ENOSYS`, or `EBADF` for file operations, so a guest has no access to files, arguments,
+ * environment variables or sockets. The clock and the random bytes are real, because they reveal no secrets.
  */
 
-/** Names of the functions of `wasi_snapshot_preview1`; an import of another is refused at load. */
+/** The functions of `wasi_snapshot_preview1`. A module that imports any other name is rejected at load time. */
 export const wasiFunctionNames: ReadonlySet<string> = new Set([
   ...["args_get", "args_sizes_get", "environ_get", "environ_sizes_get"],
   ...["clock_res_get", "clock_time_get", "random_get", "sched_yield", "poll_oneoff"],
@@ -24,18 +25,18 @@ const errno = { success: 0, badFile: 8, notImplemented: 52 } as const;
 const standardOutput = 1;
 const standardError = 2;
 
-/** How much of one written line is kept. */
+/** The maximum number of bytes that are logged per write. */
 const logBytesMax = 4096;
 
-/** What the shim needs of the instance that it serves. */
+/** The shim's access to the guest instance. */
 export interface WasiGuest {
-  /** The instance's memory; it is known only after the instance is made. */
+  /** Returns the instance's memory, which is available only after instantiation. */
   memory(): WebAssembly.Memory;
-  /** Takes what the guest writes to standard output and error. */
+  /** Receives the guest's stdout and stderr. */
   log(text: string, isError: boolean): void;
 }
 
-/** Ends the guest: it asked to exit. */
+/** Thrown to unwind a guest that has called `proc_exit`. */
 export class GuestExit extends Error {
   override readonly name = "GuestExit";
 
@@ -46,7 +47,7 @@ export class GuestExit extends Error {
 
 type WasiFunction = (...args: (number | bigint)[]) => number;
 
-/** Returns the functions of WASI for one instance. */
+/** Returns the WASI imports for one instance. */
 export function denyingWasi(guest: WasiGuest): Record<string, WasiFunction> {
   const functions: Record<string, WasiFunction> = {};
   for (const name of wasiFunctionNames) {
@@ -96,14 +97,14 @@ function nanoseconds(milliseconds: number): bigint {
   return BigInt(Math.floor(milliseconds * 1_000)) * 1_000n;
 }
 
-/** Fills an array with randomness; the platform's own call takes at most 64 KiB. */
+/** Fills an array with random bytes in chunks, because `getRandomValues` accepts at most 64 KiB. */
 function fillRandom(bytes: Uint8Array<ArrayBuffer>): void {
   for (let at = 0; at < bytes.length; at += 65_536) {
     crypto.getRandomValues(bytes.subarray(at, at + 65_536));
   }
 }
 
-/** Returns the beginning of what a list of `count` (address, length) pairs points at, and how long all of it is. */
+/** Reads `count` iovecs. Returns their first `logBytesMax` bytes and their total length. */
 function gather(
   view: DataView,
   vectors: number,

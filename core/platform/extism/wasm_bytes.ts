@@ -1,7 +1,7 @@
 /**
- * Reads a WebAssembly binary (WebAssembly core specification, chapter 5): as much of it as the guard needs.
+ * A reader for the parts of the WebAssembly binary format that `guardModule` needs (core specification, chapter 5).
  *
- * Every read is bounded by the section it is in; what runs over the end throws `MalformedWasm`.
+ * Reading past the end of the current section throws `MalformedWasm`.
  */
 export class WasmReader {
   #at: number;
@@ -66,12 +66,12 @@ export class WasmReader {
   }
 }
 
-/** The bytes are not a WebAssembly binary that the guard can read. */
+/** Thrown for bytes that are not a valid WebAssembly binary. */
 export class MalformedWasm extends Error {
   override readonly name = "MalformedWasm";
 }
 
-/** Returns a number as unsigned LEB128. */
+/** Encodes a number as unsigned LEB128. */
 export function encodeU32(value: number): number[] {
   const bytes: number[] = [];
   let rest = value;
@@ -83,7 +83,7 @@ export function encodeU32(value: number): number[] {
   return bytes;
 }
 
-/** Returns a number as signed LEB128. */
+/** Encodes a number as signed LEB128. */
 export function encodeI32(value: number): number[] {
   const bytes: number[] = [];
   for (let rest = value;; rest >>= 7) {
@@ -94,13 +94,12 @@ export function encodeI32(value: number): number[] {
   }
 }
 
-/** Returns a name as the binary format has it: its length in bytes, then UTF-8. */
+/** Encodes a WebAssembly name: the length in bytes, then the UTF-8 bytes. */
 export function encodeName(name: string): number[] {
   const bytes = new TextEncoder().encode(name);
   return [...encodeU32(bytes.length), ...bytes];
 }
 
-/** Returns several parts as one array. */
 export function concatBytes(parts: readonly (Uint8Array | readonly number[])[]): Uint8Array {
   const total = parts.reduce((sum, part) => sum + part.length, 0);
   const joined = new Uint8Array(total);

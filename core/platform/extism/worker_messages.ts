@@ -1,13 +1,16 @@
-/** What the runtime tells a worker. Its bytes are buffers: of an array, `parentPort` would go over each element. */
+/**
+ * A message to the worker. Bytes are sent as `ArrayBuffer`s, because `parentPort` would iterate over each element of a
+ * typed array.
+ */
 export type ToWorker =
   | {
     readonly type: "call";
     readonly id: number;
     readonly plugin: string;
     readonly digest: string;
-    /** The guarded module's bytes; absent where the worker has compiled them before. */
+    /** The validated module. Absent if the worker has already compiled it. */
     readonly bytes?: ArrayBuffer;
-    /** Exports that are called on a new instance, in this order. */
+    /** The exports to call on a new instance, in order. */
     readonly initializers: readonly string[];
     readonly input: ArrayBuffer;
     readonly memoryBytesMax: number;
@@ -16,22 +19,22 @@ export type ToWorker =
   | {
     readonly type: "answer";
     readonly hostCall: number;
-    /** Absent where the host function failed: the guest's call ends. */
+    /** Absent if the host function failed, which ends the guest's call. */
     readonly output?: ArrayBuffer;
-    /** The same for what was asked ahead, where a failure ends nothing. */
+    /** The results of the prefetched calls. A failed prefetch is `undefined`, and does not end the guest's call. */
     readonly ahead: readonly (ArrayBuffer | undefined)[];
   };
 
-/** What a worker tells the runtime. */
+/** A message from the worker to the main thread. */
 export type FromWorker =
   | { readonly type: "ready" }
   | {
     readonly type: "host";
     readonly id: number;
     readonly hostCall: number;
-    /** To be served in this order; what the last one returns is the answer. */
+    /** The calls to serve, in order. The last call's result is returned to the guest. */
     readonly functions: readonly CalledFunction[];
-    /** What the guest will probably ask next (see `ReadAhead`). */
+    /** Calls to prefetch; see `ReadAhead`. */
     readonly ahead: readonly CalledFunction[];
   }
   | { readonly type: "log"; readonly id: number; readonly message: string }
@@ -43,24 +46,24 @@ export type FromWorker =
     readonly message: string;
     /** How much linear memory the guest had when it failed. */
     readonly memoryBytes: number;
-    /** The end of what it wrote to standard error: toolchains say there why they give up. */
+    /** The tail of the guest's stderr, where language runtimes print their panic messages. */
     readonly said: string;
   };
 
-/** A host function as a guest has called it. */
+/** A guest's call of a host function. */
 export interface CalledFunction {
   readonly name: string;
   readonly input: Uint8Array;
 }
 
-/** How a guest's call ended without an answer. */
+/** The reason why a guest failed to return a result. */
 export type GuestFailure = "module" | "trap" | "stack" | "memory" | "output" | "error" | "exit";
 
-/** What a worker is started with. */
+/** The worker's `workerData`. */
 export interface WorkerStart {
   /**
-   * Two 32-bit integers: the id of the call whose guest has the worker's thread, or 0; and the number of that turn, so
-   * that two turns of one guest are told apart.
+   * Two 32-bit integers: the id of the running call (0 if none is running), and a counter that distinguishes time
+   * slices of the same call.
    */
   readonly running: SharedArrayBuffer;
 }

@@ -1,6 +1,6 @@
 import { fail } from "../../base/mod.ts";
 
-/** A way to an agent at a Unix socket; see `Connection` in `api/`. */
+/** A client connection to the agent's Unix socket; see `Connection` in `api/`. */
 export interface SocketConnection {
   fetch(address: string, init: RequestInit): Promise<Response>;
   openSocket(
@@ -10,17 +10,17 @@ export interface SocketConnection {
   close(): void;
 }
 
-/** What to say where no agent answers. */
+/** Context for requests and error messages. */
 export interface SocketHelp {
-  /** The command that starts one. */
+  /** The command that starts the agent, suggested if the agent is not running. */
   readonly startCommand: string;
-  /** Who gives the command, where that is known: `sudo` says it. */
+  /** The user who invoked the command, if `sudo` reports one. */
   readonly user?: string;
 }
 
 /**
- * Returns a way to the agent at a Unix socket. Nothing is opened before the first request; one that does not come through
- * is `API_AGENT_NOT_RUNNING`, `API_SOCKET_FORBIDDEN` or, after the request was sent, `API_CONNECTION_LOST`.
+ * Returns a client for the agent's Unix socket, which connects on the first request. A request fails with
+ * `API_AGENT_NOT_RUNNING`, `API_SOCKET_FORBIDDEN` or, if it was already sent, `API_CONNECTION_LOST`.
  */
 export function connectToSocket(path: string, help: SocketHelp): SocketConnection {
   let opened: Deno.HttpClient | undefined;
@@ -29,7 +29,7 @@ export function connectToSocket(path: string, help: SocketHelp): SocketConnectio
     async fetch(address, init) {
       try {
         const headers = new Headers(init.headers);
-        headers.set("accept-encoding", "identity"); // on one host it would only take time
+        headers.set("accept-encoding", "identity"); // compression only slows down a local connection
         if (help.user) headers.set("khutulun-user", help.user);
         return await fetch(`http://agent${address}`, { ...init, headers, client: client() });
       } catch (error) {
@@ -68,8 +68,8 @@ export function connectToSocket(path: string, help: SocketHelp): SocketConnectio
 }
 
 /**
- * Returns what makes requests go to a Unix socket. To Deno that is a proxy, which `NO_PROXY=*` forbids for all hosts: it
- * must not see that variable.
+ * Creates an HTTP client for a Unix socket. Deno treats the socket as a proxy, which `NO_PROXY=*` would disable, so
+ * that variable is unset temporarily.
  */
 function createSocketClient(path: string): Deno.HttpClient {
   const hidden = ["NO_PROXY", "no_proxy"].map((name) => [name, Deno.env.get(name)] as const);
@@ -81,7 +81,7 @@ function createSocketClient(path: string): Deno.HttpClient {
   }
 }
 
-/** Throws the problem that keeps us from the socket, if there is one. */
+/** Tries to connect to the socket, and throws a problem that explains a failure. */
 async function probe(path: string, help: SocketHelp): Promise<void> {
   try {
     (await Deno.connect({ transport: "unix", path })).close();

@@ -1,24 +1,24 @@
 import { fail } from "../../base/mod.ts";
 
-/** Answers a request of whoever a socket belongs to. */
+/** Handles a request from the instance that owns the socket. */
 type Handle = (request: Request) => Promise<Response>;
 
-/** A user of the host. */
 interface Owner {
   readonly uid: number;
   readonly gid: number;
 }
 
 /**
- * Serves HTTP on Unix sockets, each for one program of this host, in directories of their own: a container can have one mounted, and
- * finds the next socket in it when the agent has restarted.
+ * Serves HTTP on one Unix socket per local instance. Each socket has its own directory, so that a container can mount
+ * the directory and find the new socket after the agent restarts.
  */
 export class SocketDoors {
   readonly #open = new Map<string, Door>();
 
   /**
-   * Serves at a path that `owner` alone can open, or this process's own user; `all` for whoever gets to its directory, which is in one of
-   * this process's own. What is there is replaced, unless it is the same.
+   * Listens on a socket that only `owner` can open, by default this process's user. With `all`, any process that can
+   * reach the socket's directory can connect, and the parent directory is private. An existing socket is replaced
+   * unless its key and owner are unchanged.
    */
   async open(path: string, key: string, handle: Handle, owner?: Owner | "all"): Promise<void> {
     const whole = `${key} ${owner === "all" ? owner : owner?.uid}`;
@@ -27,7 +27,7 @@ export class SocketDoors {
     await this.#end(path);
     const directory = directoryOf(path);
     try {
-      // Nobody else gets in before the socket has its owner.
+      // Keep the directory private until the socket has its owner.
       makeDirectory(owner === "all" ? directoryOf(directory) : directory, 0o700);
       if (owner === "all") makeDirectory(directory, 0o755);
       const end = new AbortController();
@@ -49,13 +49,18 @@ export class SocketDoors {
     }
   }
 
-  /** Removes a socket, or a directory with all that are in it, and ends their connections; none is no error. */
+  /**
+   * Removes a socket, or a directory with all its sockets, and closes their connections. A missing path is not an
+   * error.
+   */
   async close(path: string): Promise<void> {
     const below = [...this.#open.keys()].filter((each) => each.startsWith(`${path}/`));
     for (const each of [...below, path]) await this.#end(each);
   }
 
-  /** Removes what is at a path and ends its connections. The directory stays: a container may have it mounted. */
+  /**
+   * Removes the path and closes its connections. The parent directory is kept, because a container may have mounted it.
+   */
   async #end(path: string): Promise<void> {
     const there = this.#open.get(path);
     this.#open.delete(path);
@@ -64,7 +69,7 @@ export class SocketDoors {
     await there?.server.finished;
   }
 
-  /** Ends all of them with the process. Their directories stay for its next life: containers may have them mounted. */
+  /** Closes all sockets at shutdown. Their directories are kept, because containers may have mounted them. */
   async closeAll(): Promise<void> {
     const all = [...this.#open];
     this.#open.clear();
@@ -77,7 +82,7 @@ export class SocketDoors {
 }
 
 interface Door {
-  /** For whom it is. */
+  /** Identifies the instance and the owner that the socket serves. */
   readonly key: string;
   readonly server: Deno.HttpServer;
   readonly end: AbortController;
@@ -101,7 +106,7 @@ function isThere(path: string): boolean {
   }
 }
 
-/** Lets other users pass a directory, without a look at what is in it. */
+/** Lets all users traverse a directory, without letting them list it. */
 function letPass(directory: string): void {
   const mode = Deno.statSync(directory).mode ?? 0;
   if ((mode & 0o111) !== 0o111) Deno.chmodSync(directory, (mode & 0o777) | 0o111);

@@ -1,5 +1,6 @@
 /**
- * HTTP over a Unix socket, both sides, and to browsers: what `api/` needs of Deno.
+ * The Deno-specific HTTP layer for `api/`: client and server for the agent's Unix socket, per-instance sockets, and the
+ * server for browsers.
  */
 export { connectToSocket, type SocketConnection, type SocketHelp } from "./connect.ts";
 export { SocketDoors } from "./instance_doors.ts";

@@ -4,15 +4,15 @@ import type { Locks } from "../../ports/mod.ts";
 const pathBytesMax = 107;
 
 export interface SocketServer {
-  /** Stops taking requests and resolves when those under way are answered; the socket is gone then. */
+  /** Stops accepting requests, waits for running requests to finish, and removes the socket. */
   close(): Promise<void>;
 }
 
 /**
  * Serves HTTP on a Unix socket in a directory that only its owner can enter.
  *
- * A lock beside the socket says who serves it: a socket that a killed agent left behind is replaced, a live agent's is
- * `API_AGENT_RUNNING`.
+ * A lock file next to the socket shows whether the socket is in use. A stale socket of a killed agent is replaced. If
+ * another agent holds the lock, throws `API_AGENT_RUNNING`.
  */
 export async function serveOnSocket(
   path: string,
@@ -52,11 +52,12 @@ export async function serveOnSocket(
   }
 }
 
-/** Returns the two halves of an upgraded request; see `ApiServerOptions` in `api/`. */
+/** Upgrades a request to a WebSocket; see `ApiServerOptions` in `api/`. */
 export function upgradeToWebSocket(
   request: Request,
 ): { readonly socket: WebSocket; readonly response: Response } {
-  // Deno ends a WebSocket whose client does not answer for 30 s, as one that is suspended. The kernel tells when it has ended.
+  // Disable Deno's idle timeout, which would disconnect a client that is suspended for 30 s. The kernel reports when a
+  // client exits.
   return Deno.upgradeWebSocket(request, { idleTimeout: 0 });
 }
 

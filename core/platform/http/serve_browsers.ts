@@ -1,14 +1,14 @@
 import { fail, formatEndpoint } from "../../base/mod.ts";
 import type { Endpoint } from "../../ports/mod.ts";
 
-/** A port that browsers open. */
+/** An HTTP server on a TCP port, for browsers. */
 export interface BrowserServer {
   readonly local: Endpoint;
-  /** Ends all connections at once. */
+  /** Stops the server and closes all connections immediately. */
   close(): Promise<void>;
 }
 
-/** Serves HTTP to browsers; port 0 is any free one. `API_ADDRESS_TAKEN` where it cannot listen. */
+/** Serves HTTP to browsers. Port 0 selects a free port. Throws `API_ADDRESS_TAKEN` if the address cannot be bound. */
 export function serveBrowsers(
   { host, port }: Endpoint,
   handle: (request: Request) => Promise<Response>,

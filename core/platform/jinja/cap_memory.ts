@@ -4,8 +4,8 @@ const memorySection = 5;
 const pageBytes = 65_536;
 
 /**
- * Returns a WebAssembly binary with its one memory capped. The cap is in the binary itself, as no option of the runtime limits
- * what an instance takes.
+ * Rewrites a WebAssembly binary to cap its single memory, because the runtime has no option to limit an instance's
+ * memory.
  */
 export function capMemory(bytes: Uint8Array, bytesMax: number): Uint8Array<ArrayBuffer> {
   const reader = new WasmReader(bytes, 8);
@@ -14,8 +14,8 @@ export function capMemory(bytes: Uint8Array, bytesMax: number): Uint8Array<Array
     const id = reader.byte();
     const content = new WasmReader(reader.take(reader.u32()));
     if (id !== memorySection) continue;
-    content.u32(); // how many there are
-    content.byte(); // whether it says a maximum
+    content.u32(); // the number of memories
+    content.byte(); // the flag that indicates a maximum
     const pages = [encodeU32(content.u32()), encodeU32(Math.floor(bytesMax / pageBytes))];
     const capped = [1, 1, ...pages.flat()];
     const section = [id, ...encodeU32(capped.length), ...capped];

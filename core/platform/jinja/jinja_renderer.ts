@@ -5,20 +5,21 @@ import type { Rendered } from "./render.ts";
 import type { RenderRequest } from "./render_worker.ts";
 import type { TemplateFault } from "./template_fault.ts";
 
-/** How long the text of a Jinja file may be. */
 const fileBytesMax = 256 * 1_024;
 
 export interface JinjaRendererOptions {
   /**
-   * How long one file may take; 10 s unless told. Steps and memory end nearly all that goes wrong within 0.3 s: this is for a filter
-   * that does much in one step, and so long that a host under load does not fail a file that is well.
+   * The timeout for rendering one file; 10 s by default. The fuel and memory limits stop most runaway templates within
+   * 0.3 s. The timeout catches expensive filters, and is long enough that a valid file does not fail on a busy host.
    */
   readonly deadlineMs?: number;
-  /** How long the thread is kept that has nothing to do; 10 s unless told. */
+  /** How long an idle worker thread is kept; 10 s by default. */
   readonly idleMs?: number;
 }
 
-/** Renders Jinja files by minijinja, one at a time, in a thread that is started when it is needed and can be ended. */
+/**
+ * Renders Jinja files with minijinja, one at a time, in a worker thread that starts on demand and can be terminated.
+ */
 export class JinjaRenderer implements Renderer {
   readonly #deadlineMs: number;
   readonly #idleMs: number;
@@ -26,7 +27,7 @@ export class JinjaRenderer implements Renderer {
   #idle: ReturnType<typeof setTimeout> | undefined;
   #last: Promise<unknown> = Promise.resolve();
   #isClosed = false;
-  /** Takes what became of the file that is under way: a text says why it was not rendered. */
+  /** Settles the running render. A string is the reason why the worker did not return a result. */
   #answer: ((answer: Rendered | string) => void) | undefined;
 
   constructor({ deadlineMs = 10_000, idleMs = 10_000 }: JinjaRendererOptions = {}) {

@@ -5,8 +5,8 @@ import { JinjaRenderer } from "./jinja_renderer.ts";
 const codeOf = (text: Promise<string>) =>
   text.catch(({ problem }: ProblemError) => [problem.code, problem.where?.position?.line]);
 
-Deno.test("render() gives texts in the order in which they are asked for, whatever one of them does", async () => {
-  // The order is tried, not the time: on a busy machine a thread takes seconds to start.
+Deno.test("JinjaRenderer renders files in request order, even if one of them fails", async () => {
+  // Use a long timeout: this tests the order, and a thread can take seconds to start on a busy machine.
   const renderer = new JinjaRenderer({ deadlineMs: 120_000 });
   const render = (text: string) => codeOf(renderer.render({ name: "a.j2", text }, { name: "Ada" }));
   const doubled = "{% set x = namespace(a='aaaaaaaa') %}" + "{% set x.a = x.a ~ x.a %}".repeat(40);
@@ -32,7 +32,7 @@ Deno.test("render() gives texts in the order in which they are asked for, whatev
   }
 });
 
-Deno.test("render() ends the thread of a file that takes too long, and of what is under way when it is closed", async () => {
+Deno.test("JinjaRenderer terminates its thread if a file times out or the renderer is closed", async () => {
   const text = "{% for x in range(9999) %}{% set y = range(99999) | sum %}{% endfor %}";
   const slow = new JinjaRenderer({ deadlineMs: 1 });
   assert.deepEqual(await codeOf(slow.render({ name: "a.j2", text }, {})), [

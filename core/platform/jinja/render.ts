@@ -4,28 +4,28 @@ import type { JsonObject } from "../../base/mod.ts";
 import { capMemory } from "./cap_memory.ts";
 import { readFault, type TemplateFault } from "./template_fault.ts";
 
-/** How much memory one file may take; its text and its values are in there too. */
+/** The memory limit for rendering one file, including its source and values. */
 const memoryBytesMax = 32 * 1_024 * 1_024;
 
-/** How many instructions of a template are carried out: about 60,000 turns of an empty loop. */
+/** The limit on executed template instructions: about 60,000 iterations of an empty loop. */
 const fuelMax = 200_000;
 
-/** How long the text may be that a file gives. */
+/** The size limit for the rendered output. */
 const textBytesMax = 1_024 * 1_024;
 
-/** What came of a file. After a trap nothing more may be rendered in the same thread. */
+/** The result of rendering a file. After a trap, the thread must not be used again. */
 export type Rendered =
   | { readonly text: string }
   | { readonly fault: TemplateFault; readonly isTrap?: true };
 
-/** An instance of the module, as much of it as is used. */
+/** The exports of the minijinja module that this file uses. */
 interface Exports extends WebAssembly.Exports {
   readonly memory: WebAssembly.Memory;
 }
 
 const module = new WebAssembly.Module(capMemory(binary, memoryBytesMax));
 
-/** A panic would be written to the log, with its stack: it is told as a trap. */
+/** Stubs out minijinja's panic logging, which would print a stack trace. A panic is reported as a trap instead. */
 const imports = Object.fromEntries(
   Object.entries(minijinja).map(([name, value]) =>
     name.startsWith("__wbg_error_") ? [name, () => {}] : [name, value]
@@ -33,8 +33,8 @@ const imports = Object.fromEntries(
 ) as WebAssembly.ModuleImports;
 
 /**
- * Renders a Jinja file in an instance of its own, with the settings that Ansible has: the newline after a block is left out, that
- * at the end of the file is kept, nothing is escaped. What is undefined is an error.
+ * Renders a Jinja file in a fresh WebAssembly instance, with Ansible's settings: the newline after a block is trimmed,
+ * the final newline is kept, and no escaping is applied. An undefined variable is an error.
  */
 export function render(text: string, values: JsonObject): Rendered {
   const instance = new WebAssembly.Instance(module, { "./minijinja_js_bg.js": imports });
@@ -45,7 +45,7 @@ export function render(text: string, values: JsonObject): Rendered {
     environment.undefinedBehavior = "strict";
     environment.trimBlocks = true;
     environment.keepTrailingNewline = true;
-    environment.debug = true; // errors say where
+    environment.debug = true; // adds source positions to errors
     environment.fuel = fuelMax;
     environment.enablePyCompat();
     const rendered = renderIn(environment, text, values);
@@ -54,7 +54,7 @@ export function render(text: string, values: JsonObject): Rendered {
   } catch (error) {
     return { fault: { why: whyTrapped(error) }, isTrap: true };
   } finally {
-    memory.grow(0); // detaches it, by which the package sees that its views of it are stale
+    memory.grow(0); // detaches the buffer, so that the package discards its cached views
   }
 }
 

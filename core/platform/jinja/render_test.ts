@@ -16,7 +16,7 @@ function checkFault(text: string, why: string | RegExp, line?: number, column?: 
   assert.deepEqual([rendered.fault.line, rendered.fault.column], [line, column]);
 }
 
-Deno.test("render() leaves out the lines of blocks and escapes nothing, as Ansible does", () => {
+Deno.test("render() trims the newline after a block and escapes nothing, like Ansible", () => {
   check(
     "a\n{% for each in to.web %}\n  server {{ each.instance }}:{{ each.port }}\n{% endfor %}\nb\n",
     "a\n  server web-0:23790\n  server web-1:28664\nb\n",
@@ -26,19 +26,19 @@ Deno.test("render() leaves out the lines of blocks and escapes nothing, as Ansib
   check("{{ to.db | default([]) | length }}", "0");
 });
 
-Deno.test("render() says where something is undefined, and what", () => {
+Deno.test("render() reports the name and position of an undefined variable", () => {
   checkFault("a\nb {{ to.web[0].adress }}\n", '"to.web[0].adress" is undefined', 2, 6);
   checkFault("{% for each in to.wep %}{% endfor %}", '"to.wep" is undefined', 1, 16);
   checkFault("{{ nix }}", '"nix" is undefined', 1, 4);
 });
 
-Deno.test("render() says what is wrong with a file", () => {
+Deno.test("render() reports syntax errors, unknown filters and includes with their position", () => {
   checkFault("\n{% for x in %}", "Syntax error: unexpected end of block", 2, 13);
   checkFault("{{ 1 | nix }}", "Unknown filter: filter nix is unknown", 1, 8);
   checkFault("{% include '/etc/passwd' %}", /^Template not found/, 1, 4);
 });
 
-Deno.test("render() ends what takes too many steps, too much memory or gives too much", () => {
+Deno.test("render() enforces the limits on steps, memory and output size", () => {
   const loop = "{% for x in range(100000) %}";
   checkFault(`${loop}${loop}{% endfor %}{% endfor %}`, /^It takes too many steps/, 1);
   const twice = "{% set x.a = x.a ~ x.a %}";

@@ -1,10 +1,10 @@
-/** The thread of `JinjaRenderer`: renders one file after the other. */
+/** The worker thread of `JinjaRenderer`. It renders files sequentially. */
 import { parentPort } from "node:worker_threads";
 import type { JsonObject } from "../../base/mod.ts";
 import { makeStoppable } from "../stoppable_thread.ts";
 import { render } from "./render.ts";
 
-/** What the worker is asked; it answers with what `render()` returns. */
+/** A request to the worker, which replies with the result of `render()`. */
 export interface RenderRequest {
   readonly text: string;
   readonly values: JsonObject;

@@ -1,15 +1,18 @@
-/** What is wrong with a Jinja file. */
+/** An error in a Jinja file. */
 export interface TemplateFault {
   readonly why: string;
-  /** Both from 1, where they are known. */
+  /** The line and column start at 1, and are absent if unknown. */
   readonly line?: number;
   readonly column?: number;
 }
 
-/** Where minijinja marks a place below a line of the file; no line of a file can look like that, for those have their numbers. */
+/**
+ * Matches the caret line under the error position in minijinja's report. Source lines cannot match, because they have
+ * line numbers.
+ */
 const marked = /^ {5}i ( *)(\^+)/m;
 
-/** Returns in a sentence what minijinja says in a report of many lines, with the expression that it is about. */
+/** Condenses minijinja's multi-line error report to one sentence, with the position and the failing expression. */
 export function readFault(message: string, text: string): TemplateFault {
   const [, said, number] = /^(.*?)(?: \(in <string>:(\d+)\))?$/m.exec(message)!;
   if (number === undefined) return { why: said };
@@ -22,7 +25,7 @@ export function readFault(message: string, text: string): TemplateFault {
   return { why: sentence(said, expression), line, column: start + 1 };
 }
 
-/** The mark is below the last part of `each.address` alone. */
+/** Extends the marked range to the start of the expression: for `each.address`, minijinja marks only the last part. */
 function startOfExpression(source: string, at: number): number {
   return at - /[\w.\]['"]*$/.exec(source.slice(0, at))![0].length;
 }

@@ -13,12 +13,12 @@ const functions = {
   poll: { parameters: ["buffer", "usize", "i32"], result: "i32", nonblocking: true },
 } as const;
 
-/** The functions of the C library that Deno has nothing for; `poll` waits on a thread of its own. */
+/** The libc functions for which Deno has no API. `poll` blocks on a separate thread. */
 export type Libc = Deno.DynamicLibrary<typeof functions>["symbols"];
 
 let loaded: Libc | undefined;
 
-/** Returns the C library, loaded when it is first needed. */
+/** Returns the libc bindings, loading them on first use. */
 export function libc(): Libc {
   return loaded ??= Deno.dlopen("libc.so.6", functions).symbols;
 }

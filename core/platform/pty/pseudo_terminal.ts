@@ -4,7 +4,7 @@ import { type Libc, libc } from "./libc.ts";
 
 const chunkBytes = 32 * 1024;
 
-// open(2), poll(2) and ioctl_tty(2), as they are on both of our architectures.
+// Constants of open(2), poll(2) and ioctl_tty(2). They are the same on x86_64 and aarch64.
 const openFlags = 0o2 | 0o400 | 0o4000 | 0o2000000; // O_RDWR, O_NOCTTY, O_NONBLOCK, O_CLOEXEC
 const eventFlags = 0o4000 | 0o2000000; // EFD_NONBLOCK, EFD_CLOEXEC
 const [pollIn, pollOut, pollGone] = [0x1, 0x4, 0x8 | 0x10]; // POLLIN, POLLOUT, POLLERR or POLLHUP
@@ -12,15 +12,15 @@ const setLock = 0x40045431n; // TIOCSPTLCK
 const getNumber = 0x80045430n; // TIOCGPTN
 const setSize = 0x5414n; // TIOCSWINSZ
 
-/** What a person types at the end of input: a terminal has no other. */
+/** Ctrl-D, the only way to signal end of file on a terminal. */
 const endOfInput = 0x04;
 const lineEnd = 0x0a;
 
 /**
- * Our side of a new pseudo-terminal (pty(7)); a process opens the other at `path`.
+ * The master side of a new pseudo-terminal (pty(7)). A process opens the slave side at `path`.
  *
- * The kernel is asked through libc, because nothing of Deno's makes one. Whoever waits does so in poll(2) on a thread of
- * its own, together with an event that `hangUp()` fires: a plain read(2) could not be called off.
+ * Uses libc, because Deno has no pty API. Reads and writes wait in poll(2) on a separate thread, together with an
+ * eventfd that `hangUp()` signals, because a blocking read(2) could not be cancelled.
  */
 export class PseudoTerminal {
   readonly path: string;
@@ -63,7 +63,7 @@ export class PseudoTerminal {
     }, { highWaterMark: 0 });
     this.input = new WritableStream({
       write: (bytes) => this.#writing = this.#write(bytes),
-      // Input that does not end in a whole line is handed over by a first end of input, and ended by a second.
+      // After an incomplete line, the first Ctrl-D only flushes the line, and a second one signals end of file.
       close: () => {
         const ends = this.#lastTyped === lineEnd ? [endOfInput] : [endOfInput, endOfInput];
         return this.#writing = this.#write(new Uint8Array(ends));
@@ -71,14 +71,16 @@ export class PseudoTerminal {
     });
   }
 
-  /** Tells the processes at the terminal its size: they get SIGWINCH. */
+  /** Sets the window size, which sends SIGWINCH to the terminal's foreground processes. */
   resize({ rows, columns }: TerminalSize): void {
     if (this.#isOpen) {
       this.#libc.ioctl(this.#terminal, setSize, new Uint16Array([rows, columns, 0, 0]));
     }
   }
 
-  /** Ends `output` after what was written so far, and then the terminal: what is still at it is hung up. */
+  /**
+   * Ends `output` after the buffered data, then closes the terminal, which hangs up the processes that still use it.
+   */
   hangUp(): void {
     if (this.#isHungUp || !this.#isOpen) return;
     this.#isHungUp = true;
@@ -108,9 +110,9 @@ export class PseudoTerminal {
     this.#lastTyped = bytes.at(-1) ?? this.#lastTyped;
   }
 
-  /** Waits until the terminal is ready for one of the events, or hung up; returns what it is ready for. */
+  /** Waits until one of the poll events occurs or the terminal is hung up. Returns the terminal's `revents`. */
   async #wait(events: number): Promise<number> {
-    const polled = new Int16Array(8); // two of struct pollfd: a descriptor in 32 bits, events, what came
+    const polled = new Int16Array(8); // two struct pollfd, each with a 32-bit fd, 16-bit events and 16-bit revents
     const descriptors = new Int32Array(polled.buffer);
     descriptors[0] = this.#terminal;
     polled[2] = events;

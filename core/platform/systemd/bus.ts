@@ -1,4 +1,4 @@
-/** A signal on a message bus. */
+/** A D-Bus signal. */
 export interface BusSignal {
   readonly path: string;
   readonly interface: string;
@@ -6,29 +6,29 @@ export interface BusSignal {
   readonly body: readonly unknown[];
 }
 
-/** A method to call. */
+/** A D-Bus method call. */
 export interface BusCall {
   readonly destination: string;
   readonly path: string;
   readonly interface: string;
   readonly member: string;
-  /** The types of its arguments, and these. */
+  /** The D-Bus type signature of the arguments in `body`. */
   readonly signature?: string;
   readonly body?: readonly unknown[];
 }
 
 /** One connection to a message bus (D-Bus specification 0.43). */
 export interface BusConnection {
-  /** Asks the bus for the signals that a rule matches. */
+  /** Subscribes to the signals that a match rule selects. */
   addMatch(rule: string): Promise<void>;
-  /** Resolves with the body of the answer; rejects with the error's name and text. */
+  /** Resolves with the body of the reply, or rejects with the D-Bus error's name and message. */
   call(call: BusCall): Promise<readonly unknown[]>;
-  /** Resolves when the connection is over, whoever ended it. */
+  /** Resolves when either side has closed the connection. */
   readonly closed: Promise<void>;
   close(): void;
 }
 
-/** Connects to the bus behind a Unix socket; rejects where it cannot. */
+/** Connects to the bus at a Unix socket. Rejects if the connection fails. */
 export type ConnectBus = (
   socket: string,
   onSignal: (signal: BusSignal) => void,

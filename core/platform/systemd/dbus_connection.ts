@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { BusCall, BusConnection, BusSignal } from "./bus.ts";
 
-/** What is used of `@homebridge/dbus-native`; its own types have less. */
+/** The part of `@homebridge/dbus-native` that this file uses. The package's own types are incomplete. */
 interface NativeBus {
   readonly connection: {
     readonly stream: Socket;
@@ -27,10 +27,10 @@ type NativeCallback = (
 ) => void;
 
 const signalType = 4;
-/** A bus that does not answer within this time is taken for dead. */
+/** The timeout for connecting to the bus and for each call. */
 const answerMsMax = 10_000;
 
-/** Connects to the bus behind a Unix socket. The package is loaded by the first connection. */
+/** Connects to the bus at a Unix socket. The D-Bus package is loaded on first use. */
 export async function connectBus(
   socket: string,
   onSignal: (signal: BusSignal) => void,
@@ -42,7 +42,7 @@ export async function connectBus(
   const { stream } = bus.connection;
   const closed = Promise.withResolvers<void>();
   const failed = Promise.withResolvers<never>();
-  failed.promise.catch(() => {}); // it is looked at only while something is awaited
+  failed.promise.catch(() => {}); // avoids an unhandled rejection while no call is pending
   bus.connection.on("error", (error) => {
     failed.reject(error);
     stream.destroy();

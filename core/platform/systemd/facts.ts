@@ -1,19 +1,19 @@
 import { userInfo } from "node:os";
 import type { SystemdFacts } from "./manager.ts";
 
-/** Where the facts are on a real machine; tests point it elsewhere. */
+/** The inputs for detecting systemd. Tests override them. */
 export interface SystemdPlaces {
-  /** Put before every absolute path. */
+  /** A prefix for every absolute path. */
   readonly root: string;
   readonly uid: number;
   readonly userName: string;
   /** The value of `PATH`. */
   readonly path: string;
-  /** The value of `XDG_RUNTIME_DIR`, which a shell made by su or sudo lacks or has of another user. */
+  /** The value of `XDG_RUNTIME_DIR`. After su or sudo, it can be unset or belong to another user. */
   readonly runtimeDirectory?: string;
 }
 
-/** Returns the places of this machine and this process. */
+/** Returns the detection inputs for this process. */
 export function systemdPlaces(env: Readonly<Record<string, string>>): SystemdPlaces {
   const uid = Deno.uid() ?? 0;
   return {
@@ -25,7 +25,7 @@ export function systemdPlaces(env: Readonly<Record<string, string>>): SystemdPla
   };
 }
 
-/** Containers run with any uid: one that has no name is called by its number. */
+/** Falls back to the numeric uid, because a container can run with a uid that has no name. */
 function userNameOf(uid: number): string {
   try {
     return userInfo().username;
@@ -35,10 +35,9 @@ function userNameOf(uid: number): string {
 }
 
 /**
- * Reads what this machine shows of systemd. It looks at files and sockets alone and starts nothing.
+ * Detects systemd by checking files and sockets, without running any command.
  *
- * A runtime directory named by the environment is believed only where this user owns it: `su` keeps the variable of
- * the user before.
+ * `XDG_RUNTIME_DIR` is used only if this user owns the directory, because `su` keeps the previous user's value.
  */
 export async function readSystemdFacts(places: SystemdPlaces): Promise<SystemdFacts> {
   const { root, uid, userName } = places;

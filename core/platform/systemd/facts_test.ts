@@ -14,7 +14,7 @@ async function withRoot(paths: readonly string[], check: (root: string) => Promi
 const uid = Deno.uid()!;
 const places = { uid, userName: "alice", path: "/usr/local/bin:/usr/bin" };
 
-Deno.test("readSystemdFacts() finds a booted systemd, its buses and a user that lingers", async () => {
+Deno.test("readSystemdFacts() detects a running systemd, its buses and lingering", async () => {
   await withRoot([
     "/run/systemd/system",
     "/usr/bin/systemctl",
@@ -37,7 +37,7 @@ Deno.test("readSystemdFacts() finds a booted systemd, its buses and a user that 
   });
 });
 
-Deno.test("readSystemdFacts() finds nothing on a machine without systemd", async () => {
+Deno.test("readSystemdFacts() detects no manager or bus on a machine without systemd", async () => {
   await withRoot([], async (root) => {
     const facts = await readSystemdFacts({ ...places, root });
     assert.equal(facts.isBooted || facts.hasSystemctl || facts.hasUserManager, false);
@@ -45,7 +45,7 @@ Deno.test("readSystemdFacts() finds nothing on a machine without systemd", async
   });
 });
 
-Deno.test("readSystemdFacts() does not believe a runtime directory of another user", async () => {
+Deno.test("readSystemdFacts() ignores a runtime directory that another user owns", async () => {
   await withRoot(["/run/user/4000/bus"], async (root) => {
     const wanted = { ...places, root, uid: uid + 1, runtimeDirectory: "/run/user/4000" };
     assert.equal((await readSystemdFacts(wanted)).runtimeDirectory, undefined);

@@ -1,42 +1,42 @@
 import { type Problem, problem } from "../../base/mod.ts";
 
-/** What the machine shows of systemd, read once. See `readSystemdFacts()`. */
+/** The systemd setup of this machine, detected once by `readSystemdFacts()`. */
 export interface SystemdFacts {
   readonly uid: number;
   readonly userName: string;
   /** Whether systemd is this machine's init (sd_booted(3)). */
   readonly isBooted: boolean;
   readonly hasSystemctl: boolean;
-  /** The system bus's socket, where there is one. */
+  /** The socket of the system bus, if it exists. */
   readonly systemBus?: string;
-  /** The user's runtime directory, where there is one; it need not be named in the environment. */
+  /** The user's runtime directory, if it exists, even if `XDG_RUNTIME_DIR` is unset. */
   readonly runtimeDirectory?: string;
-  /** The user bus's socket, where there is one. */
+  /** The socket of the user bus, if it exists. */
   readonly userBus?: string;
-  /** Whether the user's manager answers on its private socket. */
+  /** Whether the private socket of the user's systemd manager exists. */
   readonly hasUserManager: boolean;
   /** Whether the user's manager starts at boot and outlives the last session. */
   readonly isLingering: boolean;
 }
 
-/** Which systemd manager runs our units, and how to reach it. */
+/** The systemd manager that runs the agent's units, and how to reach it. */
 export type SystemdManager =
   | {
     readonly kind: "system" | "user";
-    /** The socket of the bus on which the manager tells what changes. */
+    /** The socket of the bus on which the manager signals unit changes. */
     readonly bus: string;
-    /** What `systemctl`, `systemd-run` and `journalctl` need besides the usual environment. */
+    /** Extra environment variables for `systemctl`, `systemd-run` and `journalctl`. */
     readonly environment: Readonly<Record<string, string>>;
-    /** A warning: units would end with the last session. */
+    /** A warning that lingering is off, so units would stop when the user logs out. */
     readonly problem?: Problem;
   }
   | { readonly kind: "none"; readonly problem: Problem };
 
 /**
- * Chooses the manager for a cluster's mode: the system's for `system`, the user's own for `user`.
+ * Selects the system manager in `system` mode, or the user's manager in `user` mode.
  *
- * Where none serves, the problem says why and what would mend it; the agent then supervises by itself. That is a
- * warning, not an error, for a machine without systemd is a fine place to run.
+ * If that manager is unavailable, the result has a problem with the reason and the fix, and the agent supervises
+ * processes itself. The problem is only a warning, because hosts without systemd are supported.
  */
 export function chooseManager(mode: "system" | "user", facts: SystemdFacts): SystemdManager {
   if (!facts.isBooted) {

@@ -14,7 +14,7 @@ const alice: SystemdFacts = {
 };
 const root: SystemdFacts = { ...alice, uid: 0, userName: "root" };
 
-Deno.test("chooseManager() takes the system's manager for root in system mode", () => {
+Deno.test("chooseManager() selects the system manager for root in system mode", () => {
   assert.deepEqual(chooseManager("system", root), {
     kind: "system",
     bus: "/run/dbus/system_bus_socket",
@@ -22,7 +22,7 @@ Deno.test("chooseManager() takes the system's manager for root in system mode", 
   });
 });
 
-Deno.test("chooseManager() names the user's bus for commands, as a shell made by su does not", () => {
+Deno.test("chooseManager() sets the user bus variables, which are missing after su", () => {
   assert.deepEqual(chooseManager("user", alice), {
     kind: "user",
     bus: "/run/user/1000/bus",
@@ -34,14 +34,14 @@ Deno.test("chooseManager() names the user's bus for commands, as a shell made by
   });
 });
 
-Deno.test("chooseManager() warns where units would end with the session", () => {
+Deno.test("chooseManager() warns if lingering is off", () => {
   const chosen = chooseManager("user", { ...alice, isLingering: false });
   assert.equal(chosen.kind, "user");
   assert.equal(chosen.problem?.code, "PLATFORM_NO_LINGER");
   assert.match(chosen.problem?.fix ?? "", /loginctl enable-linger alice/);
 });
 
-Deno.test("chooseManager() says why no manager serves, and what would mend it", () => {
+Deno.test("chooseManager() gives the reason and the fix if no manager is available", () => {
   const cases: ["system" | "user", SystemdFacts, RegExp, RegExp][] = [
     ["system", { ...root, isBooted: false }, /not the init/, /container/],
     ["system", { ...root, hasSystemctl: false }, /systemctl is not in PATH/i, /PATH/],

@@ -1,9 +1,9 @@
 /**
- * Which systemd manager serves this host, and word of every change of its units.
+ * Detects the host's systemd manager, and watches its units for changes over D-Bus.
  *
- * Commands (`systemctl`, `systemd-run`) are the business of the plugin `systemd`; here is only what a plugin cannot do:
- * to look, before any plugin runs, whether there is a manager, and to hold a subscription. `busctl monitor` shows no
- * unit signals on a user's bus, because nobody has subscribed there: hence a connection of our own.
+ * The `systemd` plugin runs all commands (`systemctl`, `systemd-run`). This module does only the two things that a
+ * plugin cannot: detect the manager before any plugin runs, and hold a subscription. It needs its own connection,
+ * because `busctl monitor` does not subscribe, and so sees no unit signals on a user bus.
  */
 export type { BusCall, BusConnection, BusSignal, ConnectBus } from "./bus.ts";
 export { connectBus } from "./dbus_connection.ts";

@@ -4,10 +4,10 @@ import { managerPath } from "./unit_news.ts";
 const manager = "org.freedesktop.systemd1";
 
 /**
- * Whether a systemd manager ends the unit of a process only to start it again at once.
+ * Whether systemd is stopping the process's unit as part of a restart.
  *
- * A restart is one job until the unit has stopped (org.freedesktop.systemd1(5), `JobType`). A stop, also that of a host which
- * goes down, is a job of another type.
+ * While a unit is stopping for a restart, its job has the type `restart` (`JobType` in org.freedesktop.systemd1(5)). A
+ * plain stop or a host shutdown has another job type.
  *
  * @param bus The manager's socket.
  */

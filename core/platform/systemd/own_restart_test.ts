@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { BusCall, ConnectBus } from "./bus.ts";
 import { isUnitRestarting } from "./own_restart.ts";
 
-/** A manager that has a job of this type for the unit of process 7, or none. */
+/** Returns a fake manager in which the unit of process 7 has a job of this type, or no job. */
 function managerWith(jobType?: string) {
   let open = 0;
   const connect: ConnectBus = () => {
@@ -30,7 +30,7 @@ function managerWith(jobType?: string) {
   return { connect, open: () => open };
 }
 
-Deno.test("isUnitRestarting() tells a restart from a stop, and from a process that ends by itself", async () => {
+Deno.test("isUnitRestarting() is true for a restart job, and false for a stop job or no job", async () => {
   for (
     const [type, expected] of [["restart", true], ["stop", false], [undefined, false]] as const
   ) {
@@ -40,7 +40,7 @@ Deno.test("isUnitRestarting() tells a restart from a stop, and from a process th
   }
 });
 
-Deno.test("isUnitRestarting() fails for a process that is of no unit, and leaves no connection", async () => {
+Deno.test("isUnitRestarting() rejects for a process outside any unit, and closes its connection", async () => {
   const { connect, open } = managerWith("restart");
   await assert.rejects(isUnitRestarting(connect, "/bus", 8), /NoUnitForPID/);
   assert.equal(open(), 0);

@@ -1,6 +1,6 @@
 /**
- * Returns a mark for each unit that has a file in one of the directories: another one once the file, what was added to it by hand
- * (`UNIT.d/`, systemctl edit), or the targets that start it (`TARGET.wants/`, systemctl enable) have changed.
+ * Returns a fingerprint for each unit that has a file in one of the directories. The fingerprint changes with the unit
+ * file, its drop-ins (`UNIT.d/`, systemctl edit) and the targets that want it (`TARGET.wants/`, systemctl enable).
  */
 export function markUnitFiles(
   directories: readonly string[],
@@ -23,16 +23,16 @@ export function markUnitFiles(
   return marks;
 }
 
-/** Sorted, so that the same files give the same marks. */
+/** Sorts the names, so that the same files produce the same fingerprint. */
 function namesIn(directory: string): string[] {
   try {
     return Array.from(Deno.readDirSync(directory), ({ name }) => name).sort();
   } catch {
-    return []; // there is none yet, or it has just gone
+    return []; // the directory does not exist
   }
 }
 
-/** A link is marked as the file that it shows: that of an agent with a root of its own is elsewhere. */
+/** Follows symbolic links, because an agent with a custom root directory links its unit files from there. */
 function markOf(path: string): string {
   try {
     const { ino, size, mtime } = Deno.statSync(path);

@@ -4,25 +4,25 @@ export const managerPath = "/org/freedesktop/systemd1";
 const unitPathPrefix = `${managerPath}/unit/`;
 
 export interface UnitNewsOptions {
-  /** Only units whose name begins so are told of, and those that are meant. */
+  /** Only units with this name prefix are reported, plus those that `isWatched` selects. */
   readonly prefix: string;
-  /** Whether a unit of another name matters, by its full name. */
+  /** Selects additional units to report, by full name. */
   readonly isMeant?: (unit: string) => boolean;
-  /** Returns a mark for each unit that has a file, another one once that has changed. */
+  /** Returns a fingerprint of each unit's files, which changes if the files change. */
   readonly markFiles: () => ReadonlyMap<string, string>;
 }
 
 /**
- * Finds out of a manager's signals which units have changed.
+ * Determines from a manager's D-Bus signals which units have changed.
  *
- * At each `daemon-reload` systemd drops all units, loads them again, and signals that for every one. This
- * changes only the units whose files were edited or removed.
+ * On every `daemon-reload`, systemd unloads and reloads all units, and sends signals for each. Only the units whose
+ * files were edited or removed are reported.
  */
 export class UnitNews {
   readonly #options: UnitNewsOptions;
-  /** Units that systemd has loaded, and of which nothing was told since. */
+  /** Units that systemd has loaded, and for which no other signal has arrived since. */
   readonly #untouched = new Set<string>();
-  /** Units that were dropped in the reload that is under way. */
+  /** Units that were unloaded during the current reload. */
   readonly #dropped = new Set<string>();
   #isReloading = false;
   #marks: ReadonlyMap<string, string>;
@@ -32,7 +32,7 @@ export class UnitNews {
     this.#marks = options.markFiles();
   }
 
-  /** Returns the full names of the units that this signal tells of. */
+  /** Processes a signal, and returns the full names of the units that have changed. */
   take(signal: BusSignal): readonly string[] {
     if (signal.member === "Reloading") return this.#reloading(signal.body[0] === true);
     const unit = unitOf(signal);
@@ -46,7 +46,8 @@ export class UnitNews {
       return [];
     }
     if (signal.member === "UnitRemoved") {
-      // A question about a unit that is not loaded makes systemd load and drop it. The agent asks after each signal.
+      // Querying an unloaded unit makes systemd load and unload it. The agent queries after each change, so reporting
+      // this would loop.
       if (wasUntouched) return [];
       if (this.#isReloading) {
         this.#dropped.add(unit);
@@ -70,7 +71,7 @@ export class UnitNews {
   }
 }
 
-/** Returns the name of the unit that a signal tells of. */
+/** Returns the name of the unit that a signal refers to. */
 function unitOf({ path, member, body }: BusSignal): string | undefined {
   if (member === "UnitNew" || member === "UnitRemoved") {
     return typeof body[0] === "string" ? body[0] : undefined;

@@ -6,8 +6,8 @@ import { managerPath, UnitNews } from "./unit_news.ts";
 const manager = "org.freedesktop.systemd1";
 
 /**
- * The state of a unit changes in its properties; a unit that is gone says so by `UnitRemoved`. Of a unit's several
- * interfaces only `Unit` is asked for: it has the state, and one change would else be told two or three times.
+ * D-Bus match rules. `PropertiesChanged` signals a state change, and `UnitRemoved` an unloaded unit. Only the `Unit`
+ * interface is matched, because it has the state, and other interfaces would repeat each change two or three times.
  */
 const matches = [
   `type='signal',sender='${manager}',interface='org.freedesktop.DBus.Properties',` +
@@ -20,25 +20,24 @@ const matches = [
 const retryMsMin = 100;
 const retryMsMax = 5_000;
 
-/** Which units to tell of. */
 export interface SystemdUnitWatchOptions {
   /** The bus's socket, from `chooseManager()`. */
   readonly bus: string;
-  /** Only units whose name begins so are told of; `khutulun.` unless told. */
+  /** Only units with this name prefix are reported; `khutulun.` by default. */
   readonly prefix?: string;
 }
 
-/** Who is told of changes, and of which units besides ours. */
+/** A change callback, and a filter for the units without the prefix that it also receives. */
 interface Watcher {
   readonly onChange: (unit: string | undefined) => void;
   readonly isMeant: (unit: string) => boolean;
 }
 
 /**
- * Watches units by one subscription to a systemd manager's bus.
+ * Watches units through one subscription to a systemd manager's bus.
  *
- * When the bus goes away (a restart of dbus, or of the user's manager) it is looked for again, and every change missed
- * meanwhile is told by calling back with nothing.
+ * If the connection is lost, for example because dbus or the user's manager restarts, it reconnects with backoff. It
+ * then calls back with `undefined`, because any unit may have changed.
  */
 export class SystemdUnitWatch implements UnitWatch {
   readonly #clock: Clock;
@@ -60,7 +59,7 @@ export class SystemdUnitWatch implements UnitWatch {
     this.#prefix = prefix;
   }
 
-  /** Resolves when the first attempt to subscribe is over, well or not; the attempts go on until stopped. */
+  /** Resolves after the first subscription attempt, even if that fails. Retries continue until the watch is stopped. */
   async watch(
     onChange: (unit: string | undefined) => void,
     isMeant: (unit: string) => boolean = () => false,
@@ -102,20 +101,20 @@ export class SystemdUnitWatch implements UnitWatch {
     let news: UnitNews | undefined;
     const connection = await this.#connect(this.#bus, (signal) => {
       for (const unit of news?.take(signal) ?? []) {
-        // A job's timer has the name of its instance, as the job's service has.
+        // A job's timer unit and its service unit are both reported under the instance's name.
         onChange(unit.startsWith(prefix) ? nameOf(unit).replace(/\.timer$/, "") : nameOf(unit));
       }
     });
     try {
       const directories = await unitDirectories(connection);
-      // Before the first signal can come: no change of a file falls between.
+      // Fingerprint the unit files before subscribing, so that no file change is missed.
       news = new UnitNews({
         prefix,
         isMeant: (unit) => isMeant(nameOf(unit)),
         markFiles: () => markUnitFiles(directories, prefix),
       });
       for (const match of matches) await connection.addMatch(match);
-      // Without a subscriber the manager tells nobody of its units. Its end is the connection's.
+      // The manager sends unit signals only while it has a subscriber. The subscription ends with the connection.
       await connection.call({
         destination: manager,
         path: managerPath,
@@ -135,7 +134,7 @@ export class SystemdUnitWatch implements UnitWatch {
   }
 }
 
-/** Returns where the manager looks for units that people and programs write. */
+/** Returns the manager's unit search path, without the directory of transient units. */
 async function unitDirectories(connection: BusConnection): Promise<readonly string[]> {
   const [[, [directories]]] = await connection.call({
     destination: manager,
@@ -145,7 +144,7 @@ async function unitDirectories(connection: BusConnection): Promise<readonly stri
     signature: "ss",
     body: [`${manager}.Manager`, "UnitPath"],
   }) as [[signature: unknown, values: [string[]]]];
-  // systemd itself writes the files of transient units, as it makes these.
+  // systemd writes the files of transient units itself, when it creates the units.
   return directories.filter((each) => !each.endsWith("/transient"));
 }
 

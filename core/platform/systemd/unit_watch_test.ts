@@ -4,13 +4,15 @@ import type { BusCall, BusConnection, BusSignal, ConnectBus } from "./bus.ts";
 import { unescapeUnitPath } from "./unit_news.ts";
 import { SystemdUnitWatch } from "./unit_watch.ts";
 
-/** A bus in memory: `connections` are those made, newest last; the first `refusals` attempts fail. */
+/**
+ * An in-memory bus. `connections` lists the connections, newest last. The first `refusals` connection attempts fail.
+ */
 class FakeBus {
   readonly connections: { signal: (signal: BusSignal) => void; drop: () => void }[] = [];
   readonly asked: string[] = [];
   refusals = 0;
 
-  /** Units are looked for in these directories. */
+  /** `directories` is the unit search path. */
   constructor(readonly directories: readonly string[]) {}
 
   readonly connect: ConnectBus = (_socket, onSignal) => {
@@ -31,7 +33,7 @@ class FakeBus {
   };
 }
 
-/** A clock on which every sleep is over at once; it keeps how long each would have been. */
+/** A clock whose sleeps return immediately. It records the requested durations. */
 class HastyClock implements Clock {
   readonly slept: number[] = [];
   nowMs = () => 0;
@@ -78,12 +80,12 @@ async function watched(...directories: string[]) {
   return await Promise.resolve({ bus, clock, told, log, start, watch });
 }
 
-/** Lets promises that are ready run. */
+/** Flushes pending microtasks. */
 async function settle() {
   for (let turn = 0; turn < 50; turn++) await Promise.resolve();
 }
 
-Deno.test("watch() tells the names of our units only, without .service", async () => {
+Deno.test("SystemdUnitWatch reports only Khutulun's units, without the .service suffix", async () => {
   const { bus, told, start } = await watched();
   const stop = await start();
   const { signal } = bus.connections[0];
@@ -95,7 +97,7 @@ Deno.test("watch() tells the names of our units only, without .service", async (
   await stop();
 });
 
-Deno.test("watch() tells of units that others have made where they are meant", async () => {
+Deno.test("SystemdUnitWatch also reports other units that the caller selects", async () => {
   const { bus, told, watch } = await watched();
   const stop = await watch.watch((unit) => told.push(unit), (unit) => unit === "nginx");
   const { signal } = bus.connections[0];
@@ -105,7 +107,7 @@ Deno.test("watch() tells of units that others have made where they are meant", a
   await stop();
 });
 
-Deno.test("watch() says nothing of a unit that systemd has only loaded to answer for it", async () => {
+Deno.test("SystemdUnitWatch ignores a unit that systemd loaded only to answer a query", async () => {
   const { bus, told, start } = await watched();
   const stop = await start();
   const { signal } = bus.connections[0];
@@ -121,7 +123,7 @@ Deno.test("watch() says nothing of a unit that systemd has only loaded to answer
   await stop();
 });
 
-Deno.test("watch() tells at a reload of the units whose files have changed, and of those that are gone", async () => {
+Deno.test("after a daemon-reload, SystemdUnitWatch reports the units whose files were changed or removed", async () => {
   const directory = await Deno.makeTempDir();
   const write = (name: string, text: string) => Deno.writeTextFile(`${directory}/${name}`, text);
   const units = ["a", "b", "c", "d"].map((name) => `khutulun.${name}.service`);
@@ -152,7 +154,7 @@ Deno.test("watch() tells at a reload of the units whose files have changed, and 
   }
 });
 
-Deno.test("watch() tells at a reload of the units that were disabled, or edited in another directory", async () => {
+Deno.test("after a daemon-reload, SystemdUnitWatch reports units that were disabled, or edited in another directory", async () => {
   const root = await Deno.makeTempDir();
   const [etc, run, elsewhere] = ["etc", "run", "root"].map((name) => `${root}/${name}`);
   const units = ["a", "b", "c", "d"].map((name) => `khutulun.${name}.service`);
@@ -184,7 +186,7 @@ Deno.test("watch() tells at a reload of the units that were disabled, or edited 
   }
 });
 
-Deno.test("watch() asks for matches before it subscribes, so that no change falls between", async () => {
+Deno.test("SystemdUnitWatch adds its match rules before subscribing, so that no change is missed", async () => {
   const { bus, start } = await watched();
   const stop = await start();
   assert.deepEqual(bus.asked.map((each) => each.replace(/.*member='(\w+)'.*/, "$1")), [
@@ -198,7 +200,7 @@ Deno.test("watch() asks for matches before it subscribes, so that no change fall
   await stop();
 });
 
-Deno.test("watch() subscribes again when the bus went away, and says that all may have changed", async () => {
+Deno.test("SystemdUnitWatch resubscribes after losing the bus, and reports that any unit may have changed", async () => {
   const { bus, told, start } = await watched();
   const stop = await start();
   assert.deepEqual(told, []);
@@ -211,7 +213,7 @@ Deno.test("watch() subscribes again when the bus went away, and says that all ma
   await stop();
 });
 
-Deno.test("watch() goes on trying with longer waits where there is no bus, and logs each failure", async () => {
+Deno.test("SystemdUnitWatch retries an unavailable bus with exponential backoff, and logs each failure", async () => {
   const { bus, clock, told, log, start } = await watched();
   bus.refusals = 8;
   const stop = await start();
@@ -222,7 +224,7 @@ Deno.test("watch() goes on trying with longer waits where there is no bus, and l
   await stop();
 });
 
-Deno.test("watch() ends its connection when stopped and makes no other", async () => {
+Deno.test("a stopped SystemdUnitWatch closes its connection and does not reconnect", async () => {
   const { bus, start } = await watched();
   const stop = await start();
   await stop();
@@ -230,7 +232,7 @@ Deno.test("watch() ends its connection when stopped and makes no other", async (
   assert.equal(bus.connections.length, 1);
 });
 
-Deno.test("unescapeUnitPath() gives back the unit's name", () => {
+Deno.test("unescapeUnitPath() decodes a unit name from its D-Bus object path", () => {
   assert.equal(unescapeUnitPath("a_2db_40c_2eservice"), "a-b@c.service");
   assert.equal(unescapeUnitPath("_c3_a9_5fx_2eservice"), "é_x.service");
 });

@@ -1,9 +1,12 @@
-/** Contexts of one user: a directory that nobody else can enter, a file for each, and the name of the one in use. */
+/**
+ * Stores a user's CLI contexts: one file per context in a private directory, and a file with the name of the current
+ * context.
+ */
 export class UserContexts {
   readonly #directory: string;
   readonly #current: string;
 
-  /** `directory` is the user's own (`~/.config/khutulun`). */
+  /** `directory` is the user's configuration directory (`~/.config/khutulun`). */
   constructor(directory: string) {
     this.#directory = `${directory}/contexts`;
     this.#current = `${directory}/context`;
@@ -65,10 +68,10 @@ export class UserContexts {
 
   async use(name: string | undefined): Promise<void> {
     if (name !== undefined) return await Deno.writeTextFile(this.#current, `${name}\n`);
-    await Deno.remove(this.#current).catch(() => {}); // none was in use
+    await Deno.remove(this.#current).catch(() => {}); // no context was selected
   }
 
-  /** Names come from a command line: none leads out of the directory. */
+  /** Escapes the name, which comes from the command line, to prevent path traversal. */
   #path(name: string): string {
     return `${this.#directory}/${encodeURIComponent(name).replace(/^\./, "%2E")}.json`;
   }

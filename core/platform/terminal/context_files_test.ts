@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { UserContexts } from "./context_files.ts";
 
-Deno.test("writeFolder() makes a directory, and replaces files that one user alone can read", async () => {
+Deno.test("writeFolder() creates the directory, and replaces files with private permissions", async () => {
   const root = await Deno.makeTempDir();
   try {
     const contexts = new UserContexts(root);

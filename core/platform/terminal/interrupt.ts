@@ -1,4 +1,7 @@
-/** Calls back at Ctrl-C instead of ending the process; a second Ctrl-C ends it. Returns how to stop. */
+/**
+ * Calls back on the first Ctrl-C instead of exiting. A second Ctrl-C exits. Returns a function that removes the
+ * handler.
+ */
 export function onInterrupt(callback: () => void): () => void {
   let isPressed = false;
   const listener = () => {

@@ -1,6 +1,4 @@
-/**
- * The terminal, standard streams and files of whoever started this process: what `cli/` needs of Deno.
- */
+/** The Deno-specific layer for `cli/`: the user's terminal, standard streams, files and contexts. */
 export { UserContexts } from "./context_files.ts";
 export { onInterrupt } from "./interrupt.ts";
 export { openBrowser } from "./open_browser.ts";

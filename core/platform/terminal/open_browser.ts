@@ -1,11 +1,11 @@
 /**
- * Opens an address in the browser of the desktop at which this user sits, and says whether there is one. Root has none: a
- * browser run by root is refused by most desktops, and does harm on others. Over SSH it would run on the far side.
+ * Opens a URL in the user's desktop browser, and returns `false` if that is not possible. Never opens a browser as
+ * root, which desktops either forbid or which is unsafe, or over SSH, where it would run on the remote host.
  */
 export function openBrowser(url: string): boolean {
   if (!hasDesktop((name) => Deno.env.get(name), Deno.uid())) return false;
   try {
-    // In a session of its own: Ctrl-C is for the command, not for the browser.
+    // Use a new session, so that Ctrl-C stops the command but not the browser.
     const program = new Deno.Command("xdg-open", {
       args: [url],
       detached: true,
@@ -21,7 +21,7 @@ export function openBrowser(url: string): boolean {
   }
 }
 
-/** Whether whoever has this environment sits at a desktop where a browser may be opened. */
+/** Whether the environment is a local desktop session of a user other than root. */
 export function hasDesktop(env: (name: string) => string | undefined, uid: number | null): boolean {
   const isShown = Boolean(env("DISPLAY") || env("WAYLAND_DISPLAY"));
   return isShown && !env("SSH_CONNECTION") && uid !== 0;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { hasDesktop } from "./open_browser.ts";
 
-Deno.test("hasDesktop() is for who sits at a desktop, neither for root nor over SSH", () => {
+Deno.test("hasDesktop() is true for a local desktop session, and false for root or over SSH", () => {
   const cases = [
     [{ DISPLAY: ":0" }, 1_000, true],
     [{ WAYLAND_DISPLAY: "wayland-0" }, 1_000, true],

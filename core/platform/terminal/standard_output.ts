@@ -1,10 +1,10 @@
 const columnsDefault = 80;
 const rowsDefault = 24;
 
-/** The exit code of a process that SIGPIPE ended, as a shell tells it. */
+/** The exit code that a shell reports for a process killed by SIGPIPE. */
 const brokenPipeExit = 141;
 
-/** Standard output or standard error. When its reader goes away the process ends at once and says nothing. */
+/** Stdout or stderr. If the reader closes the pipe, the process exits silently. */
 export class StandardOutput {
   readonly isTerminal: boolean;
   readonly #stream: typeof Deno.stdout | typeof Deno.stderr;
@@ -42,6 +42,6 @@ function consoleSize(): { readonly columns: number; readonly rows: number } | un
   try {
     return Deno.consoleSize();
   } catch {
-    return undefined; // no terminal on any of the three streams
+    return undefined; // none of the standard streams is a terminal
   }
 }

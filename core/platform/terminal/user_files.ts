@@ -1,4 +1,3 @@
-/** What a path is. */
 interface PathInfo {
   readonly kind: "file" | "directory";
   readonly sizeBytes: number;
@@ -6,11 +5,11 @@ interface PathInfo {
   readonly isPrivate: boolean;
 }
 
-/** The files of whoever runs the command; relative paths start at the working directory. */
+/** File access for the CLI user. Relative paths are resolved from the working directory. */
 export const userFiles = {
   read: (path: string): Promise<Uint8Array> => Deno.readFile(path),
 
-  /** Returns bytes from an offset on; fewer where the file ends. */
+  /** Reads up to `length` bytes at an offset. Returns fewer bytes at the end of the file. */
   async readPart(path: string, offset: number, length: number): Promise<Uint8Array> {
     const file = await Deno.open(path);
     try {
@@ -30,7 +29,7 @@ export const userFiles = {
 
   write: (path: string, text: string): Promise<void> => Deno.writeTextFile(path, text),
 
-  /** Begins a file, readable by this user alone, that takes its place when all of it is written. */
+  /** Starts an atomic write of a private file. The data goes to `PATH.part`, which `finish()` renames. */
   async begin(path: string) {
     if ((await Deno.stat(path).catch(() => undefined))?.isDirectory) {
       throw new Deno.errors.IsADirectory(`"${path}" is a folder`);
@@ -53,13 +52,13 @@ export const userFiles = {
     };
   },
 
-  /** Returns the names in a folder, sorted. */
+  /** Returns the sorted names in a directory. */
   async list(path: string): Promise<string[]> {
     const entries = await Array.fromAsync(Deno.readDir(path));
     return entries.map((each) => each.name).sort();
   },
 
-  /** Follows symbolic links; nothing where there is nothing, or neither file nor folder. */
+  /** Follows symbolic links. Returns `undefined` if the path is missing, or is neither a file nor a directory. */
   async stat(path: string): Promise<PathInfo | undefined> {
     const info = await Deno.stat(path).catch(() => undefined);
     if (!info || !(info.isFile || info.isDirectory)) return undefined;

@@ -2,7 +2,9 @@ import { libc } from "../pty/libc.ts";
 
 const standardInput = 0;
 
-/** `struct termios` is smaller than this; it begins with the flags of input, output, control and lines, of 32 bits each. */
+/**
+ * An upper bound for the size of `struct termios`, which starts with the 32-bit input, output, control and local flags.
+ */
 const termiosBytes = 64;
 const outputFlags = 4;
 const lineFlags = 12;
@@ -12,10 +14,10 @@ const echoLineEnds = 0x40; // ECHONL
 const whenDrained = 1; // TCSADRAIN
 const forgetTyped = 2; // TCSAFLUSH
 
-/** How a signal that ends us is told by a shell: 128 and its number. */
+/** The exit code that a shell reports for each terminating signal: 128 plus the signal's number. */
 const endings = { SIGTERM: 143, SIGHUP: 129, SIGQUIT: 131 } as const;
 
-/** Returns the terminal at standard input, or nothing where that is none; see `UserTerminal` in `cli/`. */
+/** Returns the terminal on stdin, or `undefined` if stdin is not a terminal; see `UserTerminal` in `cli/`. */
 export function userTerminal(type: string | undefined) {
   if (!Deno.stdin.isTerminal()) return undefined;
   return { type: type || "dumb", size: sizeNow, lend, hideTyping, onResize };
@@ -27,11 +29,11 @@ function sizeNow(): { rows: number; columns: number } {
 }
 
 /**
- * Lends the terminal to a program elsewhere; see `UserTerminal.lend` in `cli/`. However we end, but for a KILL, it is as it
- * was: whoever typed the command goes on typing there.
+ * Configures the terminal for a remote program; see `UserTerminal.lend` in `cli/`. The settings are restored on any
+ * exit except SIGKILL, so that the user's shell keeps working.
  *
- * Deno's own raw mode goes on turning line feeds into line ends, which the program's terminal has done already: programs
- * that draw would be spoilt.
+ * Deno's raw mode is not used, because it still translates LF to CRLF. The remote terminal has already done that, and
+ * translating twice garbles full-screen programs.
  */
 function lend(
   { keys, screen = false }: { readonly keys: boolean; readonly screen?: boolean },
@@ -44,8 +46,8 @@ function lend(
 }
 
 /**
- * Another screen without a cursor, and the one before with it: what xterm and all that came after it obey. A line that is too long, as
- * characters may be wider than one column, ends at the edge there.
+ * xterm sequences that switch to the alternate screen, hide the cursor and disable line wrapping, and that undo this.
+ * Without wrapping, a line that overflows because of wide characters is cut off at the edge.
  */
 const otherScreen = "\x1b[?1049h\x1b[?25l\x1b[?7l";
 const firstScreen = "\x1b[?7h\x1b[?25h\x1b[?1049l";
@@ -54,14 +56,17 @@ function show(sequence: string): void {
   Deno.stdout.writeSync(new TextEncoder().encode(sequence));
 }
 
-/** See `UserTerminal.hideTyping` in `cli/`. The end of the line is shown, so that what follows has a line of its own. */
+/**
+ * Disables echo; see `UserTerminal.hideTyping` in `cli/`. The newline is still echoed, so that later output starts on a
+ * new line.
+ */
 function hideTyping(): () => void {
   return changed(forgetTyped, (hidden) => {
     hidden[lineFlags] = hidden[lineFlags] & ~echo | echoLineEnds;
   });
 }
 
-/** Changes how the terminal behaves, until what is returned is called or we end. */
+/** Changes the termios settings until the returned function is called or the process exits. */
 function changed(
   when: number,
   edit: (settings: Uint8Array<ArrayBuffer>) => void,

@@ -7,7 +7,7 @@ import type { Endpoint } from "../../ports/mod.ts";
 import { endWhenSilent, keepAlive, type PingedSocket } from "./lost_peers.ts";
 import type { TlsCredentials } from "./serve.ts";
 
-/** A way to an agent by TLS; see `Connection` in `api/`. */
+/** A TLS client connection to an agent; see `Connection` in `api/`. */
 export interface TlsConnection {
   fetch(address: string, init: RequestInit): Promise<Response>;
   openSocket(
@@ -18,24 +18,25 @@ export interface TlsConnection {
 }
 
 export interface TlsClientOptions {
-  /** Tried in this order until one can be reached, which is the first to be asked from then on. */
+  /** Endpoints are tried in order. The first reachable endpoint is tried first for later requests. */
   readonly endpoints: readonly Endpoint[];
   /** The name that the server's certificate must have. */
   readonly serverName: string;
-  /** What is shown; a host that joins has only the authority. */
+  /** The client's credentials. A joining host has only the CA certificate. */
   readonly credentials: Pick<TlsCredentials, "authority"> & Partial<TlsCredentials>;
-  /** How long to wait for a connection, and then for the head of the answer. */
+  /** The timeouts for connecting, and for receiving the response headers. */
   readonly connectTimeoutMs?: number;
   readonly answerTimeoutMs?: number;
-  /** How often the server of a WebSocket is asked whether it is still there; 15 s unless told. */
+  /** The interval between WebSocket pings; 15 s by default. */
   readonly pingEveryMs?: number;
 }
 
 const connectTimeoutMsDefault = 5_000;
 
 /**
- * Returns a way to an agent. Nothing is opened before the first request; one that does not come through is
- * `API_UNREACHABLE`, `TRUST_WRONG_AUTHORITY` where somebody else answers, or `API_CONNECTION_LOST` after it was sent.
+ * Returns a TLS client for an agent, which connects on the first request. A request fails with `API_UNREACHABLE`, with
+ * `TRUST_WRONG_AUTHORITY` if the server's certificate is not trusted, or with `API_CONNECTION_LOST` if it was already
+ * sent.
  */
 export function connectByTls(given: TlsClientOptions): TlsConnection {
   const endpoints = [...given.endpoints];
@@ -54,7 +55,7 @@ export function connectByTls(given: TlsClientOptions): TlsConnection {
   };
 }
 
-/** What kept a request from being sent: another endpoint may be tried. */
+/** A failure before the request was sent, so it is safe to try another endpoint. */
 class NotSent extends Error {
   constructor(readonly code: string, message: string) {
     super(message);
@@ -69,7 +70,7 @@ async function firstOf<T>(
   for (const at of [...endpoints]) {
     try {
       const answer = await attempt(at);
-      // Who asks again and again would wait for each host that is off.
+      // Move the working endpoint to the front, so that later requests do not wait for hosts that are down.
       if (at !== endpoints[0]) endpoints.unshift(...endpoints.splice(endpoints.indexOf(at), 1));
       return answer;
     } catch (error) {
@@ -187,7 +188,7 @@ function request(
   return promise;
 }
 
-/** The request may have been carried out: nobody knows. */
+/** The connection broke after the request was sent, so the server may or may not have executed it. */
 function lost({ host, port }: Endpoint, why: string): ProblemError {
   return new ProblemError(problem("API_CONNECTION_LOST", {
     what: `The request was interrupted: lost the connection to the agent at ${host}:${port}`,
@@ -239,7 +240,7 @@ function openSocket(
   return promise;
 }
 
-/** Returns the first problem that a refusal holds. */
+/** Returns the first problem in an error response. */
 function refusalOf(text: string, status: number): Error {
   try {
     const { problems } = JSON.parse(text) as { problems: readonly Problem[] };

@@ -1,21 +1,21 @@
 import type { Socket } from "node:net";
 
 /**
- * How long a connection is silent before the kernel asks whether the other side is still there. It asks nine times, every 75 s
- * (tcp(7)): Deno can set no other number. Until then it also keeps the connection known to routers that translate addresses.
+ * The idle time before TCP keepalive probes start. The kernel then sends nine probes, 75 s apart (tcp(7)), which Deno
+ * cannot configure. Keepalives also keep NAT mappings open.
  */
 const keepAliveMs = 30_000;
 
-/** A WebSocket is asked so often, and ended when it was silent for so many times in a row. */
+/** A WebSocket is pinged at this interval, and closed after `silentPingsMax` consecutive unanswered pings. */
 const pingEveryMsDefault = 15_000;
 const silentPingsMax = 4;
 
-/** Lets the kernel end a connection whose other side lost its power or network. */
+/** Enables TCP keepalive, so that the kernel closes a connection whose peer has lost power or its network. */
 export function keepAlive(socket: Pick<Socket, "setKeepAlive">): void {
   socket.setKeepAlive(true, keepAliveMs);
 }
 
-/** What the library's socket has beside the web's; its types are not shipped with it. */
+/** The methods that the `ws` library adds to the standard WebSocket. The library ships no types. */
 export interface PingedSocket {
   on(event: "message" | "pong" | "close", then: () => void): void;
   ping(): void;
@@ -23,12 +23,12 @@ export interface PingedSocket {
 }
 
 /**
- * Ends a WebSocket whose server does not answer for a minute.
+ * Closes a WebSocket whose server has not responded for a minute.
  *
- * Only clients do this. A server that did would end the command of a person who has suspended `service exec`.
+ * Only clients do this. On the server, it would kill the command of a user who has suspended `service exec`.
  */
 export function endWhenSilent(socket: PingedSocket, pingEveryMs = pingEveryMsDefault): void {
-  // Pings are counted, not time: a client that was suspended asks once more before it gives up.
+  // Count pings instead of elapsed time, so that a client that was suspended pings again before it gives up.
   let silentPings = 0;
   const timer = setInterval(() => {
     if (silentPings++ < silentPingsMax) socket.ping();

@@ -1,9 +1,10 @@
 /**
- * HTTP over mutual TLS, both sides: what `api/` needs of Deno between hosts and for people far away.
+ * HTTP over mutual TLS, client and server, which `api/` uses between hosts and for remote users. Event streams and
+ * WebSockets are supported.
  *
- * TLS 1.3 alone. The server asks every client for a certificate and hands each request on with what it was shown; it refuses
- * nobody by itself, for a host that joins has no certificate yet. Event streams and WebSockets go over it too. A client says by
- * name whom it wants to reach, whatever the address, and takes certificates of the cluster's authority alone.
+ * Only TLS 1.3 is allowed. The server requests a client certificate and passes it to the request handler, but rejects
+ * no client itself, because a joining host has no certificate yet. The client verifies a server name that is
+ * independent of the address, and trusts only the cluster's CA.
  */
 export { connectByTls, type TlsClientOptions } from "./connect.ts";
 export { readServerAuthority } from "./server_authority.ts";

@@ -1,12 +1,15 @@
 import type { TLSSocket } from "node:tls";
 import type { Endpoint } from "../../ports/mod.ts";
 
-/** Who is at the other end, as TLS tells. */
+/** The address and client certificate of a TLS peer. */
 export interface TlsPeer {
   readonly from: Endpoint;
-  /** Nothing where no certificate was shown. */
+  /** Absent if the peer presented no certificate. */
   readonly certificate?: {
-    /** Whether it is by the authority, in its time, and the private key was proved. */
+    /**
+     * Whether the certificate is signed by a trusted CA and currently valid, and the peer proved that it has the
+     * private key.
+     */
     readonly isAuthorized: boolean;
     readonly why?: string;
     readonly organisation: string;
@@ -16,7 +19,7 @@ export interface TlsPeer {
   };
 }
 
-/** Returns who is at the other end of a socket whose handshake is over. */
+/** Returns the peer of a socket that has completed its handshake. */
 export function peerOf(socket: TLSSocket): TlsPeer {
   const from = { host: socket.remoteAddress ?? "", port: socket.remotePort ?? 0 };
   const shown = socket.getPeerCertificate() as
@@ -36,7 +39,7 @@ export function peerOf(socket: TLSSocket): TlsPeer {
   };
 }
 
-/** What is absent or there twice is nothing that we have issued. */
+/** Returns an empty string for a missing or repeated subject attribute, which the cluster's CA never issues. */
 function textOf(part: unknown): string {
   return typeof part === "string" ? part : "";
 }

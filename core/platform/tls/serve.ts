@@ -11,52 +11,55 @@ import { isUpgraded, noteUpgrade } from "./upgrade.ts";
 
 export type { TlsPeer } from "./peer.ts";
 
-/** What one side shows and what it trusts; all PEM. */
+/** A certificate, its private key and the trusted CA, all in PEM. */
 export interface TlsCredentials {
   readonly certificate: string;
   readonly privateKey: string;
   readonly authority: string;
-  /** Authorities that are trusted too. */
+  /** Additional trusted CA certificates. */
   readonly others?: readonly string[];
 }
 
 export interface TlsServerOptions {
   readonly at: Endpoint;
   readonly credentials: TlsCredentials;
-  /** Answers a request; it must not reject. */
+  /** Handles a request. Must not reject. */
   readonly handle: (request: Request, peer: TlsPeer) => Promise<Response>;
-  /** Told of handshakes that came to nothing: at most `reportsMax` in `reportWindowMs`. */
+  /** Called for failed handshakes, at most `reportsMax` times per `reportWindowMs`. */
   readonly onRefused?: (from: Endpoint, why: string) => void;
   readonly logger: Logger;
 }
 
 export interface TlsServer {
-  /** Where it listens; the port is a real one even where 0 was asked for. */
+  /** The bound address, with the actual port even if port 0 was requested. */
   readonly local: Endpoint;
-  /** Shows another certificate from now on; connections that are open stay so. */
+  /** Uses new credentials for future connections. Open connections are not affected. */
   renew(credentials: TlsCredentials): void;
-  /** Ends the open connections of those whose certificate was taken at the handshake and is `isGood` no longer. */
+  /** Closes each authenticated connection whose peer no longer passes the check. */
   recheck(isGood: (peer: TlsPeer) => boolean): void;
-  /** Stops listening and ends all connections. */
+  /** Stops listening and closes all connections. */
   close(): Promise<void>;
 }
 
-/** Connections at a time; further ones are closed unserved. */
+/** The maximum number of concurrent connections. Further connections are closed immediately. */
 const connectionsMax = 512;
 /**
- * Connections without a certificate of ours, or whose handshake has still to come, of those; then whoever holds the most of them
- * gives way. A host that joins needs one or two.
+ * The maximum number of unauthenticated connections, including those still in the handshake. At the limit, the peer
+ * with the most connections loses one. A joining host needs one or two.
  */
 const strangersMax = 64;
-/** How long a handshake, or a stranger's whole visit, may take. */
+/** The timeout for a handshake, and the maximum lifetime of an unauthenticated connection. */
 const strangerMsMax = 20_000;
-/** Refused handshakes that are told within `reportWindowMs`; the rest is counted. */
+/** At most this many failed handshakes are reported per `reportWindowMs`. The rest are only counted. */
 const reportsMax = 20;
 const reportWindowMs = 10_000;
-/** How much of an address that cannot be read is shown. */
+/** The maximum length of an invalid URL in an error message. */
 const addressCharactersShown = 200;
 
-/** Serves HTTP by TLS, asking every client for a certificate. `API_ADDRESS_TAKEN` where it cannot listen. */
+/**
+ * Serves HTTPS, and requests a certificate from every client. Throws `API_ADDRESS_TAKEN` if the address cannot be
+ * bound.
+ */
 export async function serveByTls(options: TlsServerOptions): Promise<TlsServer> {
   const { at, credentials, handle } = options;
   const server = https.createServer({
@@ -88,7 +91,7 @@ export async function serveByTls(options: TlsServerOptions): Promise<TlsServer> 
 
 function contextOf({ certificate, privateKey, authority, others = [] }: TlsCredentials) {
   return {
-    // The authority's own goes along, for a host that joins by its fingerprint.
+    // Include the CA certificate in the chain, so that a joining host can check it against the token's fingerprint.
     cert: `${certificate.trim()}\n${authority}`,
     key: privateKey,
     ca: [authority, ...others],
@@ -101,7 +104,7 @@ function listen(server: https.Server, { host, port }: Endpoint): Promise<void> {
     server.once("error", reject);
     server.listen(port, host, () => {
       server.off("error", reject);
-      server.on("error", () => {}); // a connection that could not be accepted: the peer tries again
+      server.on("error", () => {}); // ignore a failed accept: the peer will retry
       resolve();
     });
   });
@@ -115,12 +118,12 @@ function listen(server: https.Server, { host, port }: Endpoint): Promise<void> {
   });
 }
 
-/** Counts and bounds what strangers can hold open. */
+/** Limits the number of connections, and the number and lifetime of unauthenticated connections. */
 class ConnectionGuard {
   readonly #options: TlsServerOptions;
   readonly #open = new Set<Socket | TLSSocket>();
   readonly #strangers = new Map<Socket | TLSSocket, number>();
-  /** Those of the open ones that have shown a certificate of ours. */
+  /** The open connections that presented a trusted certificate. */
   readonly #known = new Set<TLSSocket>();
   #reports = { sinceMs: 0, told: 0, dropped: 0 };
 
@@ -128,7 +131,7 @@ class ConnectionGuard {
     this.#options = options;
   }
 
-  /** A connection whose handshake has still to come. */
+  /** Registers a new connection before its handshake. */
   opened(socket: Socket): void {
     if (this.#open.size >= connectionsMax || !this.#makeRoom(socket)) {
       socket.destroy();
@@ -139,7 +142,10 @@ class ConnectionGuard {
     this.#limit(socket);
   }
 
-  /** Returns whether one more stranger can be heard, having hung up on another where that was needed. */
+  /**
+   * Returns whether another unauthenticated connection can be accepted. At the limit, may close another one to free a
+   * slot.
+   */
   #makeRoom({ remoteAddress = "" }: Socket): boolean {
     if (this.#strangers.size < strangersMax) return true;
     const held = [...this.#strangers.keys()].map((it) => [it, it.remoteAddress ?? ""] as const);
@@ -153,7 +159,7 @@ class ConnectionGuard {
   }
 
   secured(socket: TLSSocket): void {
-    // The library gives the handshake's socket anew, under the same address.
+    // Node passes a different socket object after the handshake, so find the original by its remote address.
     for (const [other, timer] of this.#strangers) {
       if (other.remotePort === socket.remotePort && other.remoteAddress === socket.remoteAddress) {
         clearTimeout(timer);
@@ -194,7 +200,7 @@ class ConnectionGuard {
 
   #add(socket: Socket | TLSSocket): void {
     this.#open.add(socket);
-    socket.on("error", () => {}); // a peer that goes away is none
+    socket.on("error", () => {}); // a disconnecting peer is not an error
     socket.once("close", () => {
       this.#open.delete(socket);
       clearTimeout(this.#strangers.get(socket));
@@ -221,7 +227,7 @@ async function answer(
     : unreadable(message);
   response.writeHead(answered.status, Object.fromEntries(answered.headers));
   const reader = answered.body?.getReader();
-  // Without a reader there is nobody to tell that the client went away.
+  // Cancel the body if the client disconnects, so that its producer stops.
   response.on("close", () => reader?.cancel().catch(() => {}));
   try {
     for (;;) {
@@ -233,11 +239,11 @@ async function answer(
     }
     response.end();
   } catch {
-    response.destroy(); // the client knows by the missing end that it has not all
+    response.destroy(); // the client detects the truncated response
   }
 }
 
-/** Resolves once a response takes more, or its client is gone; nobody listens to it any longer by then. */
+/** Resolves when the response can accept more data or is closed, and removes its event listeners. */
 function drained(response: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const done = () => {
@@ -272,8 +278,8 @@ async function upgrade(
 }
 
 /**
- * Returns the request as the web knows it; nothing where that cannot be: an address like `//`, or the method TRACE. Anybody may
- * send those, without a certificate too, so that nothing may be thrown here.
+ * Converts a Node request to a standard `Request`. Returns `undefined` if that is impossible, as for the path `//` or
+ * the method TRACE. Unauthenticated clients can send such requests, so this must not throw.
  */
 function requestOf(
   message: IncomingMessage,
@@ -288,7 +294,7 @@ function requestOf(
         if (each !== undefined) headers.append(name, each);
       }
     }
-    // Whatever the host is called: addresses of ours are paths.
+    // Ignore the host name: the API routes only by path.
     const { pathname, search } = new URL(message.url ?? "/", "https://agent");
     const body = hasBody ? Readable.toWeb(message) as unknown as ReadableStream : undefined;
     const init = { method, headers, body, duplex: "half" };

@@ -6,12 +6,12 @@ interface ShownCertificate {
   readonly issuerCertificate?: ShownCertificate;
 }
 
-/** How many certificates of a chain are looked at. */
+/** The maximum depth to which a certificate chain is followed. */
 const chainMax = 4;
 
 /**
- * Returns the certificate (DER) of the authority that a server shows with its own. Nothing is verified: the caller compares
- * its fingerprint, and then connects with this authority alone. Rejects where nobody answers by TLS in time.
+ * Returns the CA certificate (DER) from a server's chain, without verifying anything. The caller must check its
+ * fingerprint, and then reconnect trusting only this CA. Rejects if the TLS handshake fails or times out.
  */
 export function readServerAuthority(
   at: Endpoint,

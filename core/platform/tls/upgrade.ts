@@ -2,12 +2,12 @@ import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { WebSocketServer } from "ws";
 
-/** What the library's socket has beside the web's; its types are not shipped with it. */
+/** The method that the `ws` library adds to the standard WebSocket. The library ships no types. */
 interface NodeWebSocket extends WebSocket {
   emit(event: "open"): void;
 }
 
-/** How large one message may be: `exec` sends what a pipe gives at a time. */
+/** The maximum size of a WebSocket message. `exec` sends one message for each read from a pipe. */
 const messageBytesMax = 16 * 1024 * 1024;
 
 const server = new WebSocketServer({
@@ -24,17 +24,17 @@ interface Upgradable {
 
 const upgradable = new WeakMap<Request, Upgradable>();
 
-/** Remembers from what a request was made, so that it can become a WebSocket. */
+/** Stores the Node request and socket behind a `Request`, so that it can be upgraded to a WebSocket. */
 export function noteUpgrade(request: Request, parts: Upgradable): void {
   upgradable.set(request, parts);
 }
 
-/** Whether the request has become a WebSocket: there is no answer to write then. */
+/** Whether the request was upgraded to a WebSocket, in which case no HTTP response must be written. */
 export function isUpgraded(request: Request): boolean {
   return !upgradable.has(request);
 }
 
-/** Returns the two halves of a request that came by TLS, upgraded; nothing where it came another way. */
+/** Upgrades a request from the TLS server to a WebSocket. Returns `undefined` for a request from another server. */
 export function upgradeTlsRequest(
   request: Request,
 ): { readonly socket: WebSocket; readonly response: Response } | undefined {
@@ -45,9 +45,9 @@ export function upgradeTlsRequest(
   server.handleUpgrade(parts.message, parts.socket, parts.head, (made: NodeWebSocket) => {
     socket = made;
   });
-  // The library refuses by itself what is no handshake of a WebSocket, and then makes none.
+  // If the WebSocket handshake is invalid, the library rejects it and creates no socket.
   if (!socket) throw new Error("The request is no handshake of a WebSocket");
   const opened = socket;
-  queueMicrotask(() => opened.emit("open")); // open from the start, as the library sees it
+  queueMicrotask(() => opened.emit("open")); // the library emits no open event for a server-side socket
   return { socket, response: new Response(null) };
 }

@@ -1,11 +1,11 @@
 import type { Files } from "../../ports/mod.ts";
 
-/** What the machine is reached by where it has no way out. */
+/** The fallback address for a machine without a default route. */
 const loopback = "127.0.0.1";
 
 /**
- * Returns the address of the interface that the machine's default route leaves by: of IPv4, or else of IPv6. Loopback's where
- * there is none.
+ * Returns the address of the default route's interface, preferring IPv4 to IPv6. Returns the loopback address if there
+ * is no default route.
  */
 export async function defaultAddress(files: Pick<Files, "readText">): Promise<string> {
   const read = (name: string) => files.readText(`/proc/net/${name}`).catch(() => "");
@@ -14,7 +14,7 @@ export async function defaultAddress(files: Pick<Files, "readText">): Promise<st
     loopback;
 }
 
-/** Returns every address that an interface of the machine has. */
+/** Returns the addresses of all network interfaces. */
 export function localAddresses(): string[] {
   return Deno.networkInterfaces().map(({ address }) => address);
 }
@@ -39,7 +39,7 @@ export function chooseAddress(
   return interfaces.find((each) => each.name === name && each.family === "IPv4")?.address;
 }
 
-/** What the kernel has beside the network when it is unreachable (`RTF_REJECT`). */
+/** `RTF_REJECT`, the flag of an "unreachable" route. */
 const rejects = 0x0200;
 
 /**
@@ -56,13 +56,16 @@ export function defaultIpv6Interface(routes: string): string | undefined {
   return ways.sort((a, b) => parseInt(a[5], 16) - parseInt(b[5], 16))[0]?.[9];
 }
 
-/** Addresses that pass: for privacy (`IFA_F_TEMPORARY`), taken by another (`_DADFAILED`), or at their end (`_DEPRECATED`). */
+/**
+ * Flags of addresses to avoid: `IFA_F_TEMPORARY` (privacy), `IFA_F_DADFAILED` (duplicate) and `IFA_F_DEPRECATED`
+ * (expiring).
+ */
 const passing = 0x01 | 0x08 | 0x20;
-/** One that was given for good (`IFA_F_PERMANENT`). */
+/** `IFA_F_PERMANENT`, the flag of a statically assigned address. */
 const permanent = 0x80;
 
 /**
- * Returns the address by which others reach an interface, one that lasts before others, of `/proc/net/if_inet6`:
+ * Returns a global IPv6 address of an interface, preferring a permanent address. Parses `/proc/net/if_inet6`:
  *
  *     Address   Index Length Scope Flags Iface
  *     20010db8… 02    40     00    80    eth0
@@ -75,6 +78,6 @@ export function chooseIpv6Address(name: string | undefined, addresses: string): 
   );
   const lasting = usable.find(([, , , , flags]) => (parseInt(flags, 16) & permanent) !== 0);
   const groups = (lasting ?? usable[0])?.[0].match(/.{4}/g);
-  // An address has one text for all: the shortest.
+  // Normalize the address to its canonical, shortest form.
   return groups ? new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1) : undefined;
 }

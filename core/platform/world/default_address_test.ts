@@ -9,7 +9,7 @@ import {
 
 const header = "Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT\n";
 
-Deno.test("defaultInterface() takes the default route of the lowest metric", () => {
+Deno.test("defaultInterface() selects the default route with the lowest metric", () => {
   const routes = header +
     "wlan0\t00000000\t0100A8C0\t0003\t0\t0\t600\t00000000\t0\t0\t0\n" +
     "eth0\t00000000\t0100000A\t0003\t0\t0\t100\t00000000\t0\t0\t0\n" +
@@ -19,7 +19,7 @@ Deno.test("defaultInterface() takes the default route of the lowest metric", () 
   assert.equal(defaultInterface(""), undefined);
 });
 
-Deno.test("chooseAddress() takes the interface's IPv4 address", () => {
+Deno.test("chooseAddress() returns the interface's IPv4 address", () => {
   const interfaces = [
     { name: "eth0", family: "IPv6" as const, address: "fe80::1" },
     { name: "eth0", family: "IPv4" as const, address: "10.0.0.5" },
@@ -30,7 +30,7 @@ Deno.test("chooseAddress() takes the interface's IPv4 address", () => {
 });
 
 const none = "0".repeat(32);
-/** What every machine has, also without a network. */
+/** The "unreachable" default route that every machine has, even without a network. */
 const unreachable = `${none} 00 ${none} 00 ${none} ffffffff 00000001 00000000 00200200       lo\n`;
 const ipv6Routes = unreachable +
   `${none} 00 ${none} 00 fe80000000000000000000000000000a 00000400 00000002 00000000 00000003   eth1\n` +
@@ -43,20 +43,20 @@ const ipv6Addresses = "fe8000000000000000fc00fffe000001 02 40 20 80     eth0\n" 
   "20010db80000000000000000000000bb 03 40 00 21     eth1\n" +
   "00000000000000000000000000000001 01 80 10 80       lo\n";
 
-Deno.test("defaultIpv6Interface() takes the default route of the lowest metric", () => {
+Deno.test("defaultIpv6Interface() selects the default route with the lowest metric", () => {
   assert.equal(defaultIpv6Interface(ipv6Routes), "eth0");
   assert.equal(defaultIpv6Interface(unreachable), undefined);
   assert.equal(defaultIpv6Interface(""), undefined);
 });
 
-Deno.test("chooseIpv6Address() takes an address that others reach, and that lasts", () => {
+Deno.test("chooseIpv6Address() selects a global, permanent address", () => {
   assert.equal(chooseIpv6Address("eth0", ipv6Addresses), "2001:db8::5");
   assert.equal(chooseIpv6Address("eth1", ipv6Addresses), undefined);
   assert.equal(chooseIpv6Address(undefined, ipv6Addresses), undefined);
   assert.equal(chooseIpv6Address("eth0", ""), undefined);
 });
 
-Deno.test("defaultAddress() is loopback's only where there is neither IPv4 nor IPv6", async () => {
+Deno.test("defaultAddress() returns the loopback address only if there is no IPv4 or IPv6 default route", async () => {
   const files = (texts: Readonly<Record<string, string>>) => ({
     readText: (path: string) => Promise.resolve(texts[path] ?? ""),
   });

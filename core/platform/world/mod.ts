@@ -1,5 +1,3 @@
-/**
- * One machine as an agent meets it: all ports with the machine behind them, and what is known of it.
- */
+/** Assembles the real implementations of all ports for an agent, and detects the host's facts and default address. */
 export { type HostWorld, openWorld, type WorldOptions } from "./open_world.ts";
 export { defaultAddress, localAddresses } from "./default_address.ts";

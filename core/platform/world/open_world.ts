@@ -43,7 +43,7 @@ import {
 
 export interface WorldOptions {
   readonly mode: "system" | "user";
-  /** Where pid files of processes are that the agent supervises by itself. */
+  /** The directory for the pid files of processes that the agent supervises without systemd. */
   readonly runtime: string;
   readonly logger: Logger;
 }
@@ -64,7 +64,7 @@ export interface HostWorld {
     readonly http: HttpClient;
     readonly transports: Transports;
     readonly unitWatch: UnitWatch;
-    /** Whether systemd ends this process only to start it again at once. */
+    /** Whether systemd is stopping this process as part of a restart. */
     readonly isRestart: () => Promise<boolean>;
     readonly pluginRuntime: PluginRuntime;
     readonly renderer: Renderer;
@@ -73,17 +73,17 @@ export interface HostWorld {
   /** Which systemd manager runs the host's units. */
   readonly systemd: "system" | "user" | "none";
   readonly hostName: string;
-  /** Tells this machine from all others, where it has an id. */
+  /** A stable, unique id of this machine, if it has a persistent machine id. */
   readonly machine?: string;
   readonly boot: string;
   readonly facts: JsonObject;
-  /** What is not as it could be: no systemd, no linger. */
+  /** Warnings about the host's setup, such as missing systemd or disabled lingering. */
   readonly problems: readonly Problem[];
-  /** Ends what the ports hold. */
+  /** Stops the worker threads that the ports use. */
   close(): Promise<void>;
 }
 
-/** Returns this machine, for an agent of this mode. */
+/** Creates the ports for this machine, and detects its facts. */
 export async function openWorld(options: WorldOptions): Promise<HostWorld> {
   const { mode, logger } = options;
   const manager = chooseManager(mode, await readSystemdFacts(systemdPlaces(Deno.env.toObject())));
@@ -151,7 +151,7 @@ function unitWatch(
     : new SystemdUnitWatch(systemClock, connectBus, logger, { bus: manager.bus });
 }
 
-/** Returns what os-release(5) says that the host is, and then what that is like: `ubuntu debian`. */
+/** Returns the distribution's `ID` and `ID_LIKE` from os-release(5), such as `ubuntu debian`, and its version. */
 async function distribution(): Promise<JsonObject> {
   const text = await Deno.readTextFile("/etc/os-release").catch(() => "");
   const valueOf = (name: string) => new RegExp(`^${name}=["']?([^"'\n]*)`, "m").exec(text)?.[1];
@@ -163,8 +163,8 @@ async function distribution(): Promise<JsonObject> {
 }
 
 /**
- * Returns an id that follows from that of the machine, which nobody else may see (machine-id(5)). Nothing where there is none, as
- * in some containers, or where it is made at each boot, as on machines without a disk.
+ * Returns a keyed hash of the machine id, because the id itself is confidential (machine-id(5)). Returns `undefined` if
+ * there is no id, as in some containers, or if it is generated at each boot, as on diskless machines.
  */
 async function machineId(): Promise<string | undefined> {
   if (await Deno.lstat("/run/machine-id").catch(() => undefined)) return undefined;
@@ -173,7 +173,7 @@ async function machineId(): Promise<string | undefined> {
   return id && createHmac("sha256", id).update("khutulun").digest("hex").slice(0, 32);
 }
 
-/** A host is called by a DNS label; what a machine is called may be none. */
+/** Converts the machine's hostname to a valid DNS label, which Khutulun requires for host names. */
 function hostName(): string {
   const [label] = Deno.hostname().toLowerCase().split(".");
   const name = label.replaceAll(/[^a-z0-9-]/g, "-").replace(/^-+|-+$/g, "").slice(0, 63);
