@@ -1,9 +1,8 @@
-import { sameAddress } from "./address.ts";
+import { endpointOf, type MemberAddress, sameAddress } from "./address.ts";
 import { type Alive, bounds, sameBytes } from "./codec/mod.ts";
 import { spread } from "./dissemination.ts";
 import { noteNewcomer } from "./echo.ts";
-import { endpointOf, type MemberAddress } from "./address.ts";
-import { type Member, newMember } from "./member.ts";
+import { aliveOf, type Member, newMember } from "./member.ts";
 import { refute } from "./refutation.ts";
 import { forgetLost } from "./rejoin.ts";
 import type { Swim } from "./swim.ts";
@@ -49,20 +48,6 @@ export function announce(swim: Swim, nowMs: number): void {
   member.vsn = swim.versions;
   swim.members.setLiveness(member, "alive", nowMs);
   spread(swim, aliveOf(member), nowMs);
-}
-
-/** Builds the `alive` message for a member from its entry in the member table. */
-export function aliveOf(member: Member): Alive {
-  const { name, incarnation, address, meta, vsn } = member;
-  return {
-    type: "alive",
-    incarnation,
-    node: name,
-    addr: address.bytes,
-    port: address.port,
-    meta,
-    vsn,
-  };
 }
 
 function refusalOf(

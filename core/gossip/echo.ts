@@ -8,17 +8,6 @@
 import { pushPullWithAny } from "./push_pull.ts";
 import type { Swim } from "./swim.ts";
 
-/** The state of the extra push/pull that follows a mass join; see `echo.ts`. */
-export interface Echo {
-  isScheduled: boolean;
-  /** Whether an echo push/pull is still to be started or answered. */
-  isOwed: boolean;
-  /** The number of push/pulls that were started for the pending echo. */
-  tries: number;
-  /** The number of members that joined since the last echo. */
-  newcomers: number;
-}
-
 /** The maximum number of members that are tried for one echo, if the earlier members do not respond. */
 const triesMax = 4;
 

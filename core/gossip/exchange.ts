@@ -3,46 +3,11 @@ import { type Problem, problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import type { StreamMessage } from "./codec/mod.ts";
 import { onEchoAnswered } from "./echo.ts";
+import { merge } from "./merge.ts";
 import { onStreamAck } from "./probe.ts";
-import { merge } from "./push_pull.ts";
 import { onReached, onUnreached } from "./rejoin.ts";
-import { streamBytes } from "./sending.ts";
+import type { Exchange } from "./state.ts";
 import type { Swim } from "./swim.ts";
-
-/** The reason for an outgoing TCP exchange. */
-export type Purpose =
-  | { readonly kind: "ping"; readonly seqNo: number }
-  | { readonly kind: "pushPull" }
-  /** An extra push/pull after a mass join. */
-  | { readonly kind: "echo" }
-  /** A push/pull that tries to reach a seed or a lost member. */
-  | { readonly kind: "rejoin"; readonly key: string }
-  | { readonly kind: "message" };
-
-/**
- * A running outgoing TCP exchange. The caller of `step()` ends each exchange by its timeout, which bounds their number.
- */
-export interface Exchange {
-  readonly purpose: Purpose;
-  readonly to: Endpoint;
-}
-
-export interface DialOptions {
-  readonly purpose: Purpose;
-  readonly to: Endpoint;
-  readonly message: StreamMessage;
-  readonly wantsAnswer: boolean;
-  readonly timeoutMs: number;
-}
-
-/** Adds an outgoing TCP exchange to the step's outputs. */
-export function dial(swim: Swim, options: DialOptions): void {
-  const { purpose, to, message, wantsAnswer, timeoutMs } = options;
-  const exchange = swim.nextExchange();
-  swim.exchanges.set(exchange, { purpose, to });
-  const bytes = streamBytes(swim, message, "dialler");
-  swim.outputs.dials.push({ exchange, to, bytes, wantsAnswer, timeoutMs });
-}
 
 /** Handles a peer's reply in an outgoing TCP exchange. */
 export function onAnswer(swim: Swim, id: number, message: StreamMessage, nowMs: number): void {

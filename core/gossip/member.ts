@@ -1,5 +1,6 @@
 import type { Endpoint } from "../ports/mod.ts";
 import { endpointOf, type MemberAddress } from "./address.ts";
+import type { Alive } from "./codec/mod.ts";
 
 /**
  * A member's SWIM state. A `suspect` member failed a probe and can still refute. A `dead` member did not refute in
@@ -49,4 +50,18 @@ export function newMember(name: string, address: MemberAddress, nowMs: number): 
 /** Whether a member is alive or suspect. */
 export function isPresent(member: MemberView): boolean {
   return member.liveness === "alive" || member.liveness === "suspect";
+}
+
+/** Builds the `alive` message for a member from its entry in the member table. */
+export function aliveOf(member: Member): Alive {
+  const { name, incarnation, address, meta, vsn } = member;
+  return {
+    type: "alive",
+    incarnation,
+    node: name,
+    addr: address.bytes,
+    port: address.port,
+    meta,
+    vsn,
+  };
 }

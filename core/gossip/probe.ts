@@ -2,27 +2,14 @@
  * The failure detector. Each interval it pings one member: first directly, then through other members and over TCP
  * (SWIM, section 3.1).
  */
-import { type Ack, encodePacketMessage, type Nack, type Ping } from "./codec/mod.ts";
-import { dial } from "./exchange.ts";
+import { type Ack, encodePacketMessage, type Nack } from "./codec/mod.ts";
 import type { Member, MemberView } from "./member.ts";
 import { relayAck } from "./relay.ts";
 import { scheduleRound } from "./rounds.ts";
-import { protocolMax, sendToMember, sendWithPiggyback } from "./sending.ts";
+import { dial, pingOf, protocolMax, sendToMember, sendWithPiggyback } from "./sending.ts";
 import { onSuspect } from "./suspect.ts";
 import type { Swim } from "./swim.ts";
 import { protocolWith } from "./versions.ts";
-
-/** The running probe. At most one probe runs at a time. */
-export interface Probe {
-  readonly seqNo: number;
-  readonly member: Member;
-  readonly incarnation: number;
-  readonly startMs: number;
-  readonly deadlineMs: number;
-  /** The number of members that were asked for an indirect ping and support nacks. */
-  nacksWanted: number;
-  nacks: number;
-}
 
 /** Starts the next probe. If a probe is still running, the next probe starts as soon as it ends. */
 export function onProbeTimer(swim: Swim, nowMs: number): void {
@@ -72,19 +59,6 @@ function probe(swim: Swim, member: Member, nowMs: number): void {
   }
   swim.schedule({ kind: "probeTimeout", seqNo }, nowMs + settings.probeTimeoutMs);
   swim.schedule({ kind: "probeDeadline", seqNo }, deadlineMs);
-}
-
-/** Builds a ping that requests the ack at the local member's advertised address. */
-export function pingOf(swim: Swim, seqNo: number, member: string): Ping {
-  const { bytes, port } = swim.address;
-  return {
-    type: "ping",
-    seqNo,
-    node: member,
-    sourceAddr: bytes,
-    sourcePort: port,
-    sourceNode: swim.name,
-  };
 }
 
 /** Handles a timeout of the direct ping: requests indirect pings from other members, and tries a TCP ping. */

@@ -1,20 +1,16 @@
 /**
  * Push/pull: a full state sync with one member over TCP. It is used to join, and repairs updates that gossip missed.
  */
-import { type Problem, problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
-import { onAlive } from "./alive.ts";
 import type { NodeState, PushPull } from "./codec/mod.ts";
-import { onDead } from "./dead.ts";
-import { dial, type Purpose } from "./exchange.ts";
 import type { Liveness } from "./member.ts";
 import { pushPullIntervalMs, scheduleRound } from "./rounds.ts";
-import { onSuspect } from "./suspect.ts";
+import { dial } from "./sending.ts";
+import type { Purpose } from "./state.ts";
 import type { Swim } from "./swim.ts";
-import { incompatible, type Versioned } from "./versions.ts";
 
 /** Member states, indexed by their number on the wire. */
-const livenessNumbers: readonly Liveness[] = ["alive", "suspect", "dead", "left"];
+export const livenessNumbers: readonly Liveness[] = ["alive", "suspect", "dead", "left"];
 
 /** Builds a push/pull message from the member table and the application state. */
 export function everything(swim: Swim, join: boolean): PushPull {
@@ -53,55 +49,4 @@ export function pushPullWithAny(swim: Swim, purpose: Purpose): void {
 export function onPushPullTimer(swim: Swim, nowMs: number): void {
   if (!swim.isLeaving) pushPullWithAny(swim, { kind: "pushPull" });
   scheduleRound(swim, "pushPull", nowMs + pushPullIntervalMs(swim));
-}
-
-/**
- * Merges a peer's push/pull into the member table. If the versions are incompatible, changes nothing and returns a
- * problem.
- *
- * Dead members are merged as suspects, so that a member that is still running can refute.
- */
-export function merge(swim: Swim, message: PushPull, nowMs: number): Problem | undefined {
-  const versions = incompatible(versioned(swim, message));
-  if (versions) {
-    return problem("GOSSIP_MERGE_REFUSED", {
-      what: "Cannot merge another member's list of members",
-      why: versions,
-      fix: "Update the members one by one: each must speak a version that all understand",
-    });
-  }
-  for (const node of message.nodes) mergeOne(swim, node, nowMs);
-  if (message.userState.length > 0) {
-    swim.notify({ kind: "userState", state: message.userState.slice(), isJoin: message.join });
-  }
-  return undefined;
-}
-
-function* versioned(swim: Swim, message: PushPull): Generator<Versioned> {
-  for (const { name, vsn, liveness } of swim.members.all()) {
-    yield { name, vsn, isAlive: liveness === "alive" };
-  }
-  for (const { name, vsn, state } of message.nodes) yield { name, vsn, isAlive: state === 0 };
-}
-
-function mergeOne(swim: Swim, node: NodeState, nowMs: number): void {
-  const { name, incarnation } = node;
-  switch (livenessNumbers[node.state]) {
-    case "alive": {
-      const { addr, port, meta, vsn } = node;
-      const message = { type: "alive", incarnation, node: name, addr, port, meta, vsn } as const;
-      return onAlive(swim, message, nowMs);
-    }
-    case "left":
-      return onDead(swim, { type: "dead", incarnation, node: name, from: name }, nowMs);
-    case "dead":
-    case "suspect":
-      return onSuspect(swim, { type: "suspect", incarnation, node: name, from: swim.name }, nowMs);
-    default:
-      swim.reportPeer(
-        "GOSSIP_MALFORMED",
-        `Cannot merge member "${name}"`,
-        `Its state is ${node.state}, known are 0 to 3`,
-      );
-  }
 }

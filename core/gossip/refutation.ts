@@ -1,6 +1,5 @@
-import { aliveOf } from "./alive.ts";
 import { spread } from "./dissemination.ts";
-import type { Member } from "./member.ts";
+import { aliveOf, type Member } from "./member.ts";
 import type { Swim } from "./swim.ts";
 
 const incarnationMax = 0xffff_ffff;

@@ -8,32 +8,8 @@ import { oweEcho } from "./echo.ts";
 import { isPresent, type Member } from "./member.ts";
 import { pushPullWith } from "./push_pull.ts";
 import { scheduleRound } from "./rounds.ts";
+import type { Attempts, LostMember, Seed } from "./state.ts";
 import type { Swim } from "./swim.ts";
-
-interface Attempts {
-  readonly endpoint: Endpoint;
-  attempts: number;
-  nextAtMs: number;
-}
-
-/**
- * An address that was passed to `join`. Seeds do not expire, so that a cluster can be found even after all its members
- * have changed.
- */
-export interface Seed extends Attempts {
-  /** Whether the application was already notified that the seed is unreachable. */
-  isKnownUnreached: boolean;
-  /** Whether the seed has replied since it was last passed to `join`. */
-  isAnswered: boolean;
-  /** The number of fast retries since the last `join`. */
-  hurries: number;
-  isHurried: boolean;
-}
-
-/** A failed member that is retried periodically. */
-export interface LostMember extends Attempts {
-  readonly sinceMs: number;
-}
 
 /** The maximum number of lost members that are tracked. The oldest entry is evicted first. */
 const lostMax = 4_096;

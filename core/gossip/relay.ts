@@ -2,18 +2,8 @@
 import type { Endpoint } from "../ports/mod.ts";
 import { endpointOf } from "./address.ts";
 import type { IndirectPing, Ping } from "./codec/mod.ts";
-import { pingOf } from "./probe.ts";
-import { sendWithPiggyback } from "./sending.ts";
+import { pingOf, sendWithPiggyback } from "./sending.ts";
 import { relaysMax, type Swim } from "./swim.ts";
-
-/** An indirect ping that runs on behalf of another member. */
-export interface Relay {
-  /** The requester's sequence number, which the relayed ack or nack must carry. */
-  readonly seqNo: number;
-  readonly requester: Endpoint;
-  readonly wantsNack: boolean;
-  isAnswered: boolean;
-}
 
 /** Replies to a ping with an ack. */
 export function onPing(swim: Swim, message: Ping, from: Endpoint): void {

@@ -1,10 +1,9 @@
 /**
- * A periodic task of the protocol. Rounds are paused while there are no other members, so that a lone member does not
+ * Schedules the periodic rounds. They are paused while there are no other members, so that a lone member does not
  * wake up for them. The step that adds a member resumes them on their original schedule.
  */
+import type { Round } from "./state.ts";
 import type { Swim } from "./swim.ts";
-
-export type Round = "probe" | "pushPull" | "rejoin";
 
 /** Schedules the next round, or pauses the round if there is no member to contact. */
 export function scheduleRound(swim: Swim, kind: Round, atMs: number): void {

@@ -1,4 +1,4 @@
-/** Builds outgoing packets: piggybacked broadcasts, size limit, checksum and encryption. */
+/** Builds outgoing packets and streams: piggybacked broadcasts, size limit, checksum and encryption. */
 import type { Endpoint } from "../ports/mod.ts";
 import { copiesOf } from "./broadcasts.ts";
 import {
@@ -10,12 +10,14 @@ import {
   encryptionOverheadBytes,
   nonceBytes,
   type PacketMessage,
+  type Ping,
   type SealOptions,
   sealPacket,
   sealStream,
   type StreamMessage,
 } from "./codec/mod.ts";
 import type { MemberView } from "./member.ts";
+import type { Purpose } from "./state.ts";
 import type { Swim } from "./swim.ts";
 import { protocolWith } from "./versions.ts";
 
@@ -94,4 +96,34 @@ function tellWhenSent(swim: Swim): void {
   if (!swim.awaited || swim.queue.has(swim.name)) return;
   swim.notify({ kind: swim.awaited });
   swim.awaited = undefined;
+}
+
+/** Builds a ping that requests the ack at the local member's advertised address. */
+export function pingOf(swim: Swim, seqNo: number, member: string): Ping {
+  const { bytes, port } = swim.address;
+  return {
+    type: "ping",
+    seqNo,
+    node: member,
+    sourceAddr: bytes,
+    sourcePort: port,
+    sourceNode: swim.name,
+  };
+}
+
+interface DialOptions {
+  readonly purpose: Purpose;
+  readonly to: Endpoint;
+  readonly message: StreamMessage;
+  readonly wantsAnswer: boolean;
+  readonly timeoutMs: number;
+}
+
+/** Adds an outgoing TCP exchange to the step's outputs. */
+export function dial(swim: Swim, options: DialOptions): void {
+  const { purpose, to, message, wantsAnswer, timeoutMs } = options;
+  const exchange = swim.nextExchange();
+  swim.exchanges.set(exchange, { purpose, to });
+  const bytes = streamBytes(swim, message, "dialler");
+  swim.outputs.dials.push({ exchange, to, bytes, wantsAnswer, timeoutMs });
 }

@@ -13,15 +13,16 @@ import {
 import { leave, onDead } from "./dead.ts";
 import { onGossipTimer, spreadPayload } from "./dissemination.ts";
 import { onEchoTimer } from "./echo.ts";
-import { dial, onAnswer, onEnded } from "./exchange.ts";
+import { onAnswer, onEnded } from "./exchange.ts";
 import type { Input, Timer } from "./input.ts";
+import { merge } from "./merge.ts";
 import type { Outputs } from "./output.ts";
 import { onAck, onNack, onProbeDeadline, onProbeTimeout, onProbeTimer } from "./probe.ts";
-import { everything, merge, onPushPullTimer } from "./push_pull.ts";
+import { everything, onPushPullTimer } from "./push_pull.ts";
 import { join, onHurryTimer, onRejoinTimer } from "./rejoin.ts";
 import { onIndirectPing, onPing, onRelayTimeout } from "./relay.ts";
 import { pushPullIntervalMs, resumeRounds, scheduleRound } from "./rounds.ts";
-import { packetSpace, sendToMember, streamBytes } from "./sending.ts";
+import { dial, packetSpace, sendToMember, streamBytes } from "./sending.ts";
 import { onSuspect, onSuspicionTimer } from "./suspect.ts";
 import type { Swim } from "./swim.ts";
 

@@ -4,17 +4,12 @@ import type { MemberAddress } from "./address.ts";
 import { Awareness } from "./awareness.ts";
 import { BroadcastQueue } from "./broadcasts.ts";
 import { bounds, Keyring, labelBytes, noBytes } from "./codec/mod.ts";
-import type { Echo } from "./echo.ts";
-import type { Exchange } from "./exchange.ts";
 import type { Timer } from "./input.ts";
 import type { Member, MemberView } from "./member.ts";
 import { MemberTable } from "./members.ts";
 import { noOutputs, type Notification, type Outputs } from "./output.ts";
-import type { Probe } from "./probe.ts";
-import type { LostMember, Seed } from "./rejoin.ts";
-import type { Relay } from "./relay.ts";
 import { checkSettings, type GossipSettings } from "./settings.ts";
-import type { Round } from "./rounds.ts";
+import type { Echo, Exchange, LostMember, Probe, Relay, Round, Seed } from "./state.ts";
 import type { Suspicion } from "./suspicion.ts";
 import { versionBytes } from "./versions.ts";
 

@@ -42,7 +42,7 @@ interface CommandRecord {
 }
 
 /**
- * Runs each command under a shell supervisor (`supervisor_scripts.ts`), and monitors the command through the
+ * Runs each command under a shell supervisor (`_supervisor_scripts.ts`), and monitors the command through the
  * supervisor's files.
  */
 export class SystemBackgroundCommands implements BackgroundCommands {

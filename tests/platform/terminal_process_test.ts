@@ -86,7 +86,7 @@ Deno.test("attach() delivers all terminal output that was written before the pro
   session.process.kill("SIGHUP");
 });
 
-Deno.test("kill(\"SIGHUP\") hangs up a process that is attached to a terminal", async () => {
+Deno.test('kill("SIGHUP") hangs up a process that is attached to a terminal', async () => {
   const session = start("trap 'exit 9' HUP; echo ready; while :; do sleep 0.01; done");
   await session.says(/ready/);
   session.process.kill("SIGHUP");
