@@ -1,5 +1,6 @@
 import { formatBytes, formatDurationMs } from "../base/mod.ts";
 import type { Download, DownloadLimits, LargeDownload } from "../ports/mod.ts";
+import { describeNetworkError } from "./network_error.ts";
 
 const redirectsMax = 5;
 
@@ -68,7 +69,7 @@ async function open(
 
 function failureOf(error: unknown, signal: AbortSignal, timeoutMs: number) {
   if (signal.aborted) return { failure: `no answer within ${formatDurationMs(timeoutMs)}` };
-  return { failure: (error as Error).message.split("\n")[0] };
+  return { failure: describeNetworkError(error) };
 }
 
 async function readBounded(answer: Response, bytesMax: number): Promise<Download> {

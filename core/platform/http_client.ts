@@ -1,5 +1,6 @@
 import { formatDurationMs } from "../base/mod.ts";
 import type { HttpAnswer, HttpClient, HttpRequest } from "../ports/mod.ts";
+import { describeNetworkError } from "./network_error.ts";
 
 /** Implements the `HttpClient` port with `fetch`. */
 export const networkHttp: HttpClient = {
@@ -16,7 +17,7 @@ export const networkHttp: HttpClient = {
       if (signal.aborted) {
         return { failure: `no answer within ${formatDurationMs(asked.timeoutMs)}` };
       }
-      return { failure: (error as Error).message.split("\n")[0] };
+      return { failure: describeNetworkError(error) };
     }
   },
 };

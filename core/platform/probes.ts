@@ -3,6 +3,7 @@ import https from "node:https";
 import { connect } from "node:net";
 import { formatDurationMs } from "../base/mod.ts";
 import type { ProbeResult, Probes } from "../ports/mod.ts";
+import { describeNetworkError } from "./network_error.ts";
 
 /** Implements the `Probes` port: TCP and HTTP health checks. */
 export class NetworkProbes implements Probes {
@@ -24,7 +25,7 @@ export class NetworkProbes implements Probes {
       const timer = setTimeout(() => settle(noAnswer(timeoutMs)), timeoutMs);
       signal?.addEventListener("abort", onAbort, { once: true });
       socket.once("connect", () => settle({ ok: true, detail: "accepts connections" }));
-      socket.once("error", (error) => settle({ ok: false, detail: describe(error) }));
+      socket.once("error", (error) => settle({ ok: false, detail: describeNetworkError(error) }));
       if (signal?.aborted) onAbort();
     });
   }
@@ -41,7 +42,7 @@ export class NetworkProbes implements Probes {
       const onAbort = () => settle({ ok: false, detail: "the check was interrupted" });
       const timer = setTimeout(() => settle(noAnswer(timeoutMs)), timeoutMs);
       signal?.addEventListener("abort", onAbort, { once: true });
-      const refuse = (error: Error) => settle({ ok: false, detail: describe(error) });
+      const refuse = (error: Error) => settle({ ok: false, detail: describeNetworkError(error) });
       try {
         const request = getDirectly(url, asked.signal);
         request.once("response", ({ statusCode = 0 }) => {
@@ -68,10 +69,4 @@ function getDirectly(url: string, signal: AbortSignal): http.ClientRequest {
 
 function noAnswer(timeoutMs: number): ProbeResult {
   return { ok: false, detail: `no answer within ${formatDurationMs(timeoutMs)}` };
-}
-
-function describe(error: Error & { code?: string }): string {
-  if (error.code === "ECONNREFUSED" || /refused/i.test(error.message)) return "connection refused";
-  if (error.code === "EHOSTUNREACH") return "no route to the host";
-  return error.message.split("\n")[0];
 }
