@@ -7,38 +7,38 @@ import type { Clock } from "../ports/mod.ts";
  *
  * A frame is a type byte, the payload length (4 bytes, big-endian) and the payload.
  */
-const kinds = { data: 0, alive: 1, end: 2, problem: 3 } as const;
-const headBytes = 5;
+const frameTypes = { data: 0, alive: 1, end: 2, problem: 3 } as const;
+const headerBytes = 5;
 
-const aliveMs = 10_000;
+const keepaliveIntervalMs = 10_000;
 /** The receiver gives up if no frame arrives for this long. */
 const silenceMsMax = 60_000;
 /** The sender aborts a response that the receiver has not read for this long. A receiver with a slow disk may pause. */
-const untakenMsMax = 5 * 60_000;
+const unreadMsMax = 5 * 60_000;
 /** Size limit for the payload of the final frame. */
-const endBytesMax = 1024 * 1024;
+const resultBytesMax = 1024 * 1024;
 
 /** Encodes the generator's output as a stream of frames. The signal aborts if the receiver cancels or stops reading. */
-export function sendAnswer<End>(
+export function sendResponse<End>(
   clock: Clock,
   answer: (signal: AbortSignal) => AsyncGenerator<Uint8Array, End>,
 ): ReadableStream<Uint8Array> {
-  const gone = new AbortController();
-  const parts = answer(gone.signal);
+  const aborter = new AbortController();
+  const parts = answer(aborter.signal);
   const end = (why: unknown) => {
-    gone.abort(why);
+    aborter.abort(why);
     parts.return(undefined as never).catch(() => {});
   };
-  let wantedMs: number | undefined; // set while the receiver is waiting for data
-  let saidMs = clock.monotonicMs();
+  let pulledAtMs: number | undefined; // set while the receiver is waiting for data
+  let sentAtMs = clock.monotonicMs();
   const watch = async (controller: ReadableStreamDefaultController<Uint8Array>) => {
     for (;;) {
-      await clock.sleep(aliveMs, gone.signal);
+      await clock.sleep(keepaliveIntervalMs, aborter.signal);
       const nowMs = clock.monotonicMs();
-      if (wantedMs !== undefined && nowMs - saidMs >= aliveMs) {
-        controller.enqueue(encodePart("alive"));
-        saidMs = nowMs;
-      } else if (wantedMs === undefined && nowMs - saidMs >= untakenMsMax) {
+      if (pulledAtMs !== undefined && nowMs - sentAtMs >= keepaliveIntervalMs) {
+        controller.enqueue(encodeFrame("alive"));
+        sentAtMs = nowMs;
+      } else if (pulledAtMs === undefined && nowMs - sentAtMs >= unreadMsMax) {
         const error = new Error("the receiver canceled the copy");
         controller.error(error);
         end(error);
@@ -47,30 +47,30 @@ export function sendAnswer<End>(
   };
   return new ReadableStream<Uint8Array>({
     start(controller) {
-      controller.enqueue(encodePart("alive")); // flushes the HTTP headers immediately
+      controller.enqueue(encodeFrame("alive")); // flushes the HTTP headers immediately
       watch(controller).catch(() => {}); // rejects when the response ends
     },
     async pull(controller) {
-      wantedMs = clock.monotonicMs();
+      pulledAtMs = clock.monotonicMs();
       try {
         const { done, value } = await parts.next();
-        if (gone.signal.aborted) return;
+        if (aborter.signal.aborted) return;
         if (!done) {
-          controller.enqueue(encodePart("data", value));
+          controller.enqueue(encodeFrame("data", value));
         } else {
-          controller.enqueue(encodePart("end", encodeJson(value)));
+          controller.enqueue(encodeFrame("end", encodeJson(value)));
           controller.close();
-          gone.abort();
+          aborter.abort();
         }
       } catch (error) {
-        if (gone.signal.aborted) return;
+        if (aborter.signal.aborted) return;
         const found = toProblem(error, "answer another host");
-        controller.enqueue(encodePart("problem", encodeJson(found)));
+        controller.enqueue(encodeFrame("problem", encodeJson(found)));
         controller.close();
-        gone.abort();
+        aborter.abort();
       }
-      wantedMs = undefined;
-      saidMs = clock.monotonicMs();
+      pulledAtMs = undefined;
+      sentAtMs = clock.monotonicMs();
     },
     cancel: end,
   });
@@ -84,30 +84,30 @@ export async function* receiveAnswer<End>(
   clock: Clock,
   stream: ReadableStream<Uint8Array>,
 ): AsyncGenerator<Uint8Array, End> {
-  const reader = new PartReader(clock, stream);
+  const reader = new FrameReader(clock, stream);
   try {
     for (;;) {
       const { kind, length } = await reader.head();
-      if (kind === kinds.data) {
+      if (kind === frameTypes.data) {
         yield* reader.pass(length);
         continue;
       }
-      if (length > endBytesMax) interrupted("The other host sent invalid data");
+      if (length > resultBytesMax) interrupted("The other host sent invalid data");
       const text = await reader.text(length);
-      if (kind === kinds.end) return JSON.parse(text) as End;
-      if (kind === kinds.problem) throw new ProblemError(JSON.parse(text) as Problem);
+      if (kind === frameTypes.end) return JSON.parse(text) as End;
+      if (kind === frameTypes.problem) throw new ProblemError(JSON.parse(text) as Problem);
     }
   } finally {
     reader.close();
   }
 }
 
-function encodePart(kind: keyof typeof kinds, payload?: Uint8Array): Uint8Array {
+function encodeFrame(kind: keyof typeof frameTypes, payload?: Uint8Array): Uint8Array {
   const length = payload?.length ?? 0;
-  const part = new Uint8Array(headBytes + length);
-  part[0] = kinds[kind];
+  const part = new Uint8Array(headerBytes + length);
+  part[0] = frameTypes[kind];
   new DataView(part.buffer).setUint32(1, length);
-  if (payload) part.set(payload, headBytes);
+  if (payload) part.set(payload, headerBytes);
   return part;
 }
 
@@ -124,7 +124,7 @@ function interrupted(why: string): never {
 }
 
 /** Reads frames from a stream, and fails if the stream stalls. */
-class PartReader {
+class FrameReader {
   readonly #clock: Clock;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
   readonly #closed = new AbortController();
@@ -139,7 +139,7 @@ class PartReader {
   }
 
   async head(): Promise<{ readonly kind: number; readonly length: number }> {
-    const bytes = await this.#take(headBytes);
+    const bytes = await this.#take(headerBytes);
     return { kind: bytes[0], length: new DataView(bytes.buffer, bytes.byteOffset).getUint32(1) };
   }
 
@@ -192,7 +192,7 @@ class PartReader {
 
   async #watch(): Promise<void> {
     for (;;) {
-      await this.#clock.sleep(aliveMs, this.#closed.signal);
+      await this.#clock.sleep(keepaliveIntervalMs, this.#closed.signal);
       const sinceMs = this.#waitingSinceMs;
       if (sinceMs === undefined || this.#clock.monotonicMs() - sinceMs < silenceMsMax) continue;
       this.#isSilent = true;

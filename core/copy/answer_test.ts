@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fail, ProblemError } from "../base/mod.ts";
 import { VirtualClock } from "../sim/mod.ts";
-import { receiveAnswer, sendAnswer } from "./answer.ts";
+import { receiveAnswer, sendResponse } from "./answer.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);
 
@@ -35,7 +35,7 @@ function cut(stream: ReadableStream<Uint8Array>, bytes: number, chunks = Infinit
 Deno.test("receiveResponse() yields the sent data and returns the result value", async () => {
   const clock = new VirtualClock();
   for (const size of [1, 3, 7, 1_000]) {
-    const stream = sendAnswer(clock, async function* () {
+    const stream = sendResponse(clock, async function* () {
       yield encode("one");
       await clock.sleep(50_000); // simulates a slow disk, during which keepalive frames are sent
       yield encode("two");
@@ -49,7 +49,7 @@ Deno.test("receiveResponse() yields the sent data and returns the result value",
 Deno.test("receiveResponse() throws the problem that occurred on the sending host", async () => {
   const clock = new VirtualClock();
   // deno-lint-ignore require-yield -- it fails before
-  const stream = sendAnswer(clock, async function* () {
+  const stream = sendResponse(clock, async function* () {
     await clock.sleep(1);
     fail("COPY_TOOLS", { what: "No tar" });
   });
@@ -60,7 +60,7 @@ Deno.test("receiveResponse() throws the problem that occurred on the sending hos
 Deno.test("receiveResponse() throws COPY_INTERRUPTED for a response that is truncated at any offset", async () => {
   const clock = new VirtualClock();
   for (let chunks = 0; chunks < 20; chunks++) {
-    const stream = sendAnswer(clock, async function* () {
+    const stream = sendResponse(clock, async function* () {
       yield await Promise.resolve(encode("content"));
       return null;
     });
@@ -82,7 +82,7 @@ Deno.test("sendResponse() aborts its producer if the receiver cancels or stops r
   for (const isLeft of [true, false]) {
     const clock = new VirtualClock();
     let ended: unknown;
-    const reader = sendAnswer(clock, async function* (signal) {
+    const reader = sendResponse(clock, async function* (signal) {
       signal.addEventListener("abort", () => ended = signal.reason);
       for (;;) yield await Promise.resolve(new Uint8Array(1_000));
     }).getReader();

@@ -1,14 +1,14 @@
 import { fail } from "../base/mod.ts";
-import { isLinked } from "./differences.ts";
-import { namesOfOneFile } from "./names_of_one_file.ts";
-import { nameSome, type RoundParts, takeLists, type TakenLists } from "./round.ts";
+import { isHardLinked } from "./differences.ts";
+import { groupHardLinks } from "./names_of_one_file.ts";
+import { type CurrentListings, formatNames, type RoundParts, takeListings } from "./round.ts";
 import { Transfer } from "./transfer.ts";
 
 /** File contents are verified by default if the directory is no larger than this. */
-const digestedBytesMax = 2_000_000_000;
-const digestedAtOnce = 8_192;
-const digestedBytesAtOnce = 256 * 1024 * 1024;
-const foundMax = 100;
+const verifyBytesMax = 2_000_000_000;
+const batchEntries = 8_192;
+const batchBytes = 256 * 1024 * 1024;
+const mismatchesMax = 100;
 
 /**
  * Verifies a copy against its source. Neither directory may be written to meanwhile. Always compares the listings, and
@@ -17,9 +17,9 @@ const foundMax = 100;
  */
 export async function compareCopy(parts: RoundParts, isThorough: boolean): Promise<void> {
   const { notes, root, trees } = parts;
-  const lists = await takeLists(parts, `${notes}/compared`);
-  const found = await unlikeNames(parts, lists);
-  if (found.length === 0) found.push(...await otherContents(parts, lists, isThorough));
+  const lists = await takeListings(parts, `${notes}/compared`);
+  const found = await metadataMismatches(parts, lists);
+  if (found.length === 0) found.push(...await contentMismatches(parts, lists, isThorough));
   if (found.length === 0) return;
   const removed = found.filter((each) => each !== ".");
   await trees.remove(
@@ -30,35 +30,35 @@ export async function compareCopy(parts: RoundParts, isThorough: boolean): Promi
   );
   fail("COPY_DIFFERS", {
     what: `The copy in "${root}" differs from its source`,
-    why: `Different files: ${nameSome(found)}`,
+    why: `Different files: ${formatNames(found)}`,
     fix: "Stop other programs that write to these files on either host, then copy again",
   });
 }
 
 /** Returns the paths whose metadata differs between the source listing and the target listing. */
-async function unlikeNames(parts: RoundParts, lists: TakenLists): Promise<string[]> {
+async function metadataMismatches(parts: RoundParts, lists: CurrentListings): Promise<string[]> {
   const { notes, trees } = parts;
   const found: string[] = [];
   let isAnyLinked = false;
-  for await (const rows of lists.unlike()) {
-    for (const { fate, now, here } of rows) {
-      if (fate !== "same") found.push((now ?? here)!.name);
-      isAnyLinked ||= now !== undefined && isLinked(now);
+  for await (const rows of lists.metadataDifferences()) {
+    for (const { action, source, dest } of rows) {
+      if (action !== "same") found.push((source ?? dest)!.name);
+      isAnyLinked ||= source !== undefined && isHardLinked(source);
     }
-    if (found.length >= foundMax) return found;
+    if (found.length >= mismatchesMax) return found;
   }
   if (!isAnyLinked || found.length > 0) return found;
-  for await (const file of namesOfOneFile(trees, lists.unlike(), `${notes}/linked`)) {
+  for await (const file of groupHardLinks(trees, lists.metadataDifferences(), `${notes}/linked`)) {
     if (!file.isSame) found.push(...file.names);
-    if (found.length >= foundMax) break;
+    if (found.length >= mismatchesMax) break;
   }
   return found;
 }
 
 /** Returns the paths whose content or extended attributes differ between the source and the target. */
-async function otherContents(
+async function contentMismatches(
   parts: RoundParts,
-  lists: TakenLists,
+  lists: CurrentListings,
   isThorough: boolean,
 ): Promise<string[]> {
   let totalBytes = 0;
@@ -67,7 +67,7 @@ async function otherContents(
     count += entries.length;
     for (const { kind, sizeBytes } of entries) totalBytes += kind === "f" ? sizeBytes : 0;
   }
-  if (totalBytes > digestedBytesMax && !isThorough) return [];
+  if (totalBytes > verifyBytesMax && !isThorough) return [];
   parts.flow.expect(count, totalBytes);
   const transfer = new Transfer({ ...parts, owners: lists.owners });
   const found: string[] = [];
@@ -84,9 +84,9 @@ async function otherContents(
       if (kind === "s") continue;
       names.push(name);
       bytes += kind === "f" ? sizeBytes : 0;
-      if (names.length >= digestedAtOnce || bytes >= digestedBytesAtOnce) await compare();
+      if (names.length >= batchEntries || bytes >= batchBytes) await compare();
     }
-    if (found.length >= foundMax) return found;
+    if (found.length >= mismatchesMax) return found;
   }
   await compare();
   return found;

@@ -5,16 +5,16 @@ import type { OwnerMap } from "./trees.ts";
 export type EntryList = AsyncIterable<readonly Entry[]>;
 
 /** The three listings from which a diff is computed. */
-export interface Lists {
+export interface Listings {
   /** The source at the last completed round. Absent if there is no reliable listing from that round. */
-  readonly before?: EntryList;
+  readonly previous?: EntryList;
   /** The current listing of the source. */
-  readonly now: EntryList;
+  readonly source: EntryList;
   /** The current listing of the target. */
-  readonly here: EntryList;
+  readonly dest: EntryList;
 }
 
-export interface Rules {
+export interface DiffRules {
   /** When the source was flushed to disk before the `previous` listing was taken, on the source's clock. */
   readonly syncedMs: number;
   readonly owners: OwnerMap;
@@ -23,7 +23,7 @@ export interface Rules {
 }
 
 /** The action that brings one directory entry up to date. */
-export type Fate =
+export type SyncAction =
   | "same"
   /** The entry is not in the source, so it is removed from the target. */
   | "gone"
@@ -32,94 +32,100 @@ export type Fate =
   | "compared";
 
 export interface Difference {
-  readonly fate: Fate;
-  readonly now?: Entry;
-  readonly here?: Entry;
+  readonly action: SyncAction;
+  readonly source?: Entry;
+  readonly dest?: Entry;
 }
 
 /**
  * A file counts as unchanged only if its last change was at least this long before the flush. Writes through mmap(2)
  * update the file's timestamps once, and not again until the page has been written to disk.
  */
-const restMs = 1_000;
+const quietPeriodMs = 1_000;
 
 /**
  * Yields the actions that make the target equal to the source. Hard-linked entries are yielded even if they are
  * unchanged.
  */
 export async function* differences(
-  lists: Lists,
-  rules: Rules,
+  lists: Listings,
+  rules: DiffRules,
 ): AsyncGenerator<readonly Difference[]> {
-  const before = new Cursor(lists.before ?? none());
-  const now = new Cursor(lists.now);
-  const here = new Cursor(lists.here);
-  await Promise.all([before.next(), now.next(), here.next()]);
+  const previous = new Cursor(lists.previous ?? none());
+  const source = new Cursor(lists.source);
+  const dest = new Cursor(lists.dest);
+  await Promise.all([previous.next(), source.next(), dest.next()]);
   let found: Difference[] = [];
-  let looked = 0;
-  while (now.entry !== undefined || here.entry !== undefined) {
-    const order = compare(now.entry, here.entry);
-    const [a, b] = [order <= 0 ? now.entry : undefined, order >= 0 ? here.entry : undefined];
-    while (a && before.entry && compare(before.entry, a) < 0) await before.next();
-    const known = a && before.entry?.name === a.name ? before.entry : undefined;
-    const fate = fateOf(known, a, b, rules);
-    if (fate !== "same" || isLinked(a!)) found.push({ fate, now: a, here: b });
+  let scanned = 0;
+  while (source.entry !== undefined || dest.entry !== undefined) {
+    const order = compare(source.entry, dest.entry);
+    const [a, b] = [order <= 0 ? source.entry : undefined, order >= 0 ? dest.entry : undefined];
+    while (a && previous.entry && compare(previous.entry, a) < 0) await previous.next();
+    const known = a && previous.entry?.name === a.name ? previous.entry : undefined;
+    const action = chooseAction(known, a, b, rules);
+    if (action !== "same" || isHardLinked(a!)) found.push({ action, source: a, dest: b });
     // Entries are string slices that keep their whole chunk in memory, so yield them in small batches.
-    if (++looked % lookedMax === 0 && found.length > 0) {
+    if (++scanned % batchEntries === 0 && found.length > 0) {
       yield found;
       found = [];
     }
     // Try the synchronous step first: the next entry is nearly always buffered, and an await costs more than this loop
     // body.
-    if (a && !now.step()) await now.next();
-    if (b && !here.step()) await here.next();
+    if (a && !source.step()) await source.next();
+    if (b && !dest.step()) await dest.next();
   }
   yield found;
 }
 
-const lookedMax = 1_000;
+const batchEntries = 1_000;
 
-function fateOf(
-  before: Entry | undefined,
-  now: Entry | undefined,
-  here: Entry | undefined,
-  rules: Rules,
-): Fate {
-  if (now === undefined || isLeftOut(now)) return here === undefined ? "same" : "gone";
-  if (here === undefined || !looksLike(here, now, rules)) return "sent";
-  const isRecent = before !== undefined && Number(before.changed) * 1_000 > rules.syncedMs - restMs;
-  if (before?.state === now.state && !isRecent) return "same";
-  return now.kind !== "f" || isRecent ? "sent" : "compared";
+function chooseAction(
+  previous: Entry | undefined,
+  source: Entry | undefined,
+  dest: Entry | undefined,
+  rules: DiffRules,
+): SyncAction {
+  if (source === undefined || isExcluded(source)) return dest === undefined ? "same" : "gone";
+  if (dest === undefined || !hasSameMetadata(dest, source, rules)) return "sent";
+  const isRecent = previous !== undefined &&
+    Number(previous.changed) * 1_000 > rules.syncedMs - quietPeriodMs;
+  if (previous?.state === source.state && !isRecent) return "same";
+  return source.kind !== "f" || isRecent ? "sent" : "compared";
 }
 
 /** Sockets are not copied: the listening process creates them. */
-function isLeftOut({ kind }: Entry): boolean {
+function isExcluded({ kind }: Entry): boolean {
   return kind === "s";
 }
 
 /** Whether the entry is one of several hard links to a file. */
-export function isLinked({ kind, links }: Entry): boolean {
+export function isHardLinked({ kind, links }: Entry): boolean {
   return links > 1 && kind !== "d";
 }
 
 /** Whether a target entry has the same metadata as the source entry. Ignores which hard links share an inode. */
-export function looksLike(here: Entry, now: Entry, { owners, canGive }: Rules): boolean {
-  return here.kind === now.kind && here.mode === now.mode &&
-    isSameTime(here.modified, now.modified) && here.target === now.target &&
-    (now.kind !== "f" || here.sizeBytes === now.sizeBytes) &&
-    (isLinked(now) || !isLinked(here)) &&
+export function hasSameMetadata(
+  dest: Entry,
+  source: Entry,
+  { owners, canGive }: DiffRules,
+): boolean {
+  return dest.kind === source.kind && dest.mode === source.mode &&
+    isSameTime(dest.modified, source.modified) && dest.target === source.target &&
+    (source.kind !== "f" || dest.sizeBytes === source.sizeBytes) &&
+    (isHardLinked(source) || !isHardLinked(dest)) &&
     (!canGive ||
-      (here.uid === mapped(now.uid, owners.users) && here.gid === mapped(now.gid, owners.groups)));
+      (dest.uid === mapId(source.uid, owners.users) &&
+        dest.gid === mapId(source.gid, owners.groups)));
 }
 
 /** Translates a uid or gid of the source host to the corresponding id on the target host. */
-export function mapped(id: number, map: OwnerMap["users"]): number {
+export function mapId(id: number, map: OwnerMap["users"]): number {
   return map.find(([from]) => from === id)?.[1] ?? id;
 }
 
 /** Compares timestamps, allowing for file systems that store fewer fractional digits. */
-function isSameTime(here: string, now: string): boolean {
-  return here === now || now.startsWith(here.replace(/\.?0*$/, ""));
+function isSameTime(dest: string, source: string): boolean {
+  return dest === source || source.startsWith(dest.replace(/\.?0*$/, ""));
 }
 
 /** Compares entries in listing order. `undefined` sorts last. */

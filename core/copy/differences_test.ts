@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { differences, type EntryList, type Rules } from "./differences.ts";
-import { bytesOf, type Entry, formatEntry, parseEntry, readLines } from "./entry.ts";
+import { differences, type DiffRules, type EntryList } from "./differences.ts";
+import { encodeLatin1, type Entry, formatEntry, parseEntry, readLines } from "./entry.ts";
 
-const rules: Rules = {
+const rules: DiffRules = {
   syncedMs: 100_000,
   owners: { users: [[105, 110]], groups: [] },
   canGive: true,
@@ -36,17 +36,17 @@ async function* listOf(entries: readonly Entry[], atOnce = 2): EntryList {
 }
 
 async function fatesOf(
-  lists: { before?: readonly Entry[]; now: readonly Entry[]; here: readonly Entry[] },
-  changed: Partial<Rules> = {},
+  lists: { previous?: readonly Entry[]; source: readonly Entry[]; dest: readonly Entry[] },
+  changed: Partial<DiffRules> = {},
 ): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
-  const { before, now, here } = lists;
+  const { previous, source, dest } = lists;
   const rows = differences(
-    { before: before && listOf(before, 3), now: listOf(now), here: listOf(here, 1) },
+    { previous: previous && listOf(previous, 3), source: listOf(source), dest: listOf(dest, 1) },
     { ...rules, ...changed },
   );
   for await (const some of rows) {
-    for (const { fate, now, here } of some) found[(now ?? here)!.name] = fate;
+    for (const { action, source, dest } of some) found[(source ?? dest)!.name] = action;
   }
   return found;
 }
@@ -65,80 +65,100 @@ Deno.test("differences() finds new, changed and deleted entries, even with unusu
     "./\n",
   ];
   const all = names.map((name) => entry(name));
-  assert.deepEqual(await fatesOf({ before: all, now: all, here: all }), {});
+  assert.deepEqual(await fatesOf({ previous: all, source: all, dest: all }), {});
   for (const [at, each] of all.entries()) {
     const others = all.toSpliced(at, 1);
     const { name } = each;
-    assert.deepEqual(await fatesOf({ before: all, now: others, here: all }), { [name]: "gone" });
-    assert.deepEqual(await fatesOf({ before: others, now: all, here: others }), { [name]: "sent" });
+    assert.deepEqual(await fatesOf({ previous: all, source: others, dest: all }), {
+      [name]: "gone",
+    });
+    assert.deepEqual(await fatesOf({ previous: others, source: all, dest: others }), {
+      [name]: "sent",
+    });
     const changed = others.concat(entry(name, { sizeBytes: 6 }));
-    assert.deepEqual(await fatesOf({ before: all, now: changed, here: all }), { [name]: "sent" });
+    assert.deepEqual(await fatesOf({ previous: all, source: changed, dest: all }), {
+      [name]: "sent",
+    });
   }
 });
 
 /** The expected action for a file, given its previous source, current source and target entries. */
 const cases: readonly (readonly [
   why: string,
-  facts: { before?: Partial<Entry>; now?: Partial<Entry>; here?: Partial<Entry> },
-  fate: string | undefined,
+  facts: { previous?: Partial<Entry>; source?: Partial<Entry>; dest?: Partial<Entry> },
+  action: string | undefined,
 ])[] = [
-  ["its inode differs from host to host", { here: { inode: "8", changed: "99" } }, undefined],
-  ["it changed right before the sync: a map of it may be written to", {
-    before: { changed: "99.5" },
-    now: { changed: "99.5" },
+  ["inode numbers that differ between the hosts are ignored", {
+    dest: { inode: "8", changed: "99" },
+  }, undefined],
+  ["a change just before the flush is sent, because mmap writes may follow", {
+    previous: { changed: "99.5" },
+    source: { changed: "99.5" },
   }, "sent"],
-  ["it changed long before the sync", {
-    before: { changed: "98.5" },
-    now: { changed: "98.5" },
+  ["a change long before the flush is not sent again", {
+    previous: { changed: "98.5" },
+    source: { changed: "98.5" },
   }, undefined],
-  ["it changed, and says that it did not", { now: { changed: "200.5" } }, "compared"],
-  ["another file took its name", { now: { inode: "9" } }, "compared"],
-  ["the copy was cut short", { here: { sizeBytes: 3 } }, "sent"],
-  ["its owner has another number here", {
-    before: { uid: 105 },
-    now: { uid: 105 },
-    here: { uid: 110 },
-  }, undefined],
-  ["its owner is not who it should be", { here: { uid: 110 } }, "sent"],
-  ["the disk here keeps whole seconds", { here: { modified: "50.0000000000" } }, undefined],
-  ["it has only one name any more", { here: { links: 2 } }, "sent"],
+  ["a new ctime with an unchanged mtime triggers a digest comparison", {
+    source: { changed: "200.5" },
+  }, "compared"],
   [
-    "what listens makes it",
-    { before: { kind: "s" }, now: { kind: "s" }, here: { kind: "s" } },
+    "a new inode at the source triggers a digest comparison",
+    { source: { inode: "9" } },
+    "compared",
+  ],
+  ["a truncated copy is sent again", { dest: { sizeBytes: 3 } }, "sent"],
+  ["the owner's uid is mapped to the target host's uid", {
+    previous: { uid: 105 },
+    source: { uid: 105 },
+    dest: { uid: 110 },
+  }, undefined],
+  ["a copy with the wrong owner is sent again", { dest: { uid: 110 } }, "sent"],
+  ["an mtime that the target rounds to whole seconds counts as equal", {
+    dest: { modified: "50.0000000000" },
+  }, undefined],
+  [
+    "a file that is no longer hard-linked at the source is sent again",
+    { dest: { links: 2 } },
+    "sent",
+  ],
+  [
+    "a socket is removed instead of copied",
+    { previous: { kind: "s" }, source: { kind: "s" }, dest: { kind: "s" } },
     "gone",
   ],
-  ["a directory has other attributes", {
-    before: { kind: "d" },
-    now: { kind: "d", changed: "200" },
-    here: { kind: "d" },
+  ["a directory with a new ctime is sent again", {
+    previous: { kind: "d" },
+    source: { kind: "d", changed: "200" },
+    dest: { kind: "d" },
   }, "sent"],
-  ["a link leads elsewhere", {
-    before: { kind: "l", target: "a" },
-    now: { kind: "l", target: "a" },
-    here: { kind: "l", target: "b" },
+  ["a symbolic link with a different target is sent again", {
+    previous: { kind: "l", target: "a" },
+    source: { kind: "l", target: "a" },
+    dest: { kind: "l", target: "b" },
   }, "sent"],
 ];
 
-for (const [why, { before, now, here }, fate] of cases) {
+for (const [why, { previous, source, dest }, action] of cases) {
   Deno.test(`differences() chooses the action for a file: ${why}`, async () => {
     const lists = {
-      before: [entry("./f", before)],
-      now: [entry("./f", now)],
-      here: [entry("./f", here)],
+      previous: [entry("./f", previous)],
+      source: [entry("./f", source)],
+      dest: [entry("./f", dest)],
     };
-    assert.equal((await fatesOf(lists))["./f"], fate);
+    assert.equal((await fatesOf(lists))["./f"], action);
   });
 }
 
 Deno.test("differences() compares the digests of files with equal metadata if there is no previous listing", async () => {
   const both = [entry("./d", { kind: "d" }), entry("./f")];
-  const fates = await fatesOf({ now: both, here: both });
+  const fates = await fatesOf({ source: both, dest: both });
   assert.deepEqual(fates, { "./d": "sent", "./f": "compared" });
 });
 
 Deno.test("readLines() reassembles lines that are split across chunks", async () => {
   const line = formatEntry(entry("./\xc3\xa9\n", { kind: "l", target: "a//b c" }));
-  const bytes = bytesOf(`${line}\0${line}\0`);
+  const bytes = encodeLatin1(`${line}\0${line}\0`);
   for (let size = 1; size < 40; size += 7) {
     const found: string[] = [];
     const chunks = (async function* () {

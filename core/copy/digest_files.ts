@@ -1,10 +1,10 @@
 import { createHash, type Hash } from "node:crypto";
-import { bytesOf } from "./entry.ts";
+import { encodeLatin1 } from "./entry.ts";
 import { type TarEntry, TarReader } from "./read_tar.ts";
 import { type Chunks, type Digest, pieceBytes } from "./trees.ts";
 
 /** Security labels that each host assigns by its own policy. Digests ignore them. */
-const ownLabels = /^SCHILY\.xattr\.security\.(selinux|ima|evm)$/;
+const hostLabels = /^SCHILY\.xattr\.security\.(selinux|ima|evm)$/;
 
 /** Yields the digest of each file in a tar stream, without storing the content. Holes hash like zeros. */
 export async function* digestFiles(
@@ -112,19 +112,19 @@ function hashZeros(hash: Hash, length: number): Hash {
  * or no names on the other host.
  */
 function digestAttributes(records: ReadonlyMap<string, string>): string {
-  const told = [...records].flatMap(([key, value]): string[] => {
-    if (key.startsWith("SCHILY.acl.")) return [`${key}=${anonymous(value)}`];
+  const attributes = [...records].flatMap(([key, value]): string[] => {
+    if (key.startsWith("SCHILY.acl.")) return [`${key}=${stripAclNames(value)}`];
     const isAccess = key.startsWith("SCHILY.xattr.system.posix_acl_");
-    return key.startsWith("SCHILY.xattr.") && !isAccess && !ownLabels.test(key)
+    return key.startsWith("SCHILY.xattr.") && !isAccess && !hostLabels.test(key)
       ? [`${key}=${value}`]
       : [];
   });
-  if (told.length === 0) return "";
-  const text = told.sort().map((each) => `${each.length} ${each}`).join("");
-  return createHash("sha256").update(bytesOf(text)).digest("base64");
+  if (attributes.length === 0) return "";
+  const text = attributes.sort().map((each) => `${each.length} ${each}`).join("");
+  return createHash("sha256").update(encodeLatin1(text)).digest("base64");
 }
 
-function anonymous(access: string): string {
+function stripAclNames(access: string): string {
   return access.split(/[\n,]/).map((each) => each.replace(/^(user|group):[^:]+:/, "$1:?:"))
     .sort().join();
 }

@@ -81,19 +81,19 @@ export function parentsOf(name: string): string[] {
 export async function* readLines(bytes: Chunks): AsyncGenerator<readonly string[]> {
   let rest = "";
   for await (const chunk of bytes) {
-    const lines = (rest + textOf(chunk)).split("\0");
+    const lines = (rest + decodeLatin1(chunk)).split("\0");
     rest = lines.pop()!;
     if (lines.length > 0) yield lines;
   }
 }
 
 /** Decodes bytes as Latin-1: one character per byte. */
-export function textOf(bytes: Uint8Array): string {
+export function decodeLatin1(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("latin1");
 }
 
 /** Encodes a Latin-1 string as bytes. */
-export function bytesOf(text: string): Uint8Array {
+export function encodeLatin1(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text, "latin1"));
 }
 
@@ -102,7 +102,7 @@ export function bytesOf(text: string): Uint8Array {
  */
 export function readableName(name: string): string | undefined {
   try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytesOf(name));
+    return new TextDecoder("utf-8", { fatal: true }).decode(encodeLatin1(name));
   } catch {
     return undefined;
   }

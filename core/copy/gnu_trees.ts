@@ -1,16 +1,16 @@
 import { fail } from "../base/mod.ts";
 import type { CommandResult, Files, Processes, Random } from "../ports/mod.ts";
 import { digestFiles } from "./digest_files.ts";
-import { bytesOf, entryFormat, readableName } from "./entry.ts";
+import { encodeLatin1, entryFormat, readableName } from "./entry.ts";
 import {
-  type Ended,
-  endOf,
+  type ExitStatus,
+  failCommand,
+  failWrite,
   isFull,
   outputOf,
-  refuse,
-  refuseWrite,
   runCommand,
   runToEnd,
+  toExitStatus,
 } from "./run_command.ts";
 import {
   type Chunks,
@@ -26,11 +26,16 @@ import {
 } from "./trees.ts";
 
 /** Timeout for commands that can take long, such as scanning many files or syncing a slow disk. */
-const longMs = 60 * 60 * 1_000;
-const shortMs = 30_000;
+const longTimeoutMs = 60 * 60 * 1_000;
+const shortTimeoutMs = 30_000;
 
 /** The tar options that preserve ACLs, extended attributes and numeric owners, for both packing and unpacking. */
-export const keepAll = ["--acls", "--xattrs", "--xattrs-include=*", "--numeric-owner"] as const;
+export const preserveOptions = [
+  "--acls",
+  "--xattrs",
+  "--xattrs-include=*",
+  "--numeric-owner",
+] as const;
 
 /** Makes tar's records as large as a pipe buffer (64 KiB), because each chunk has a fixed overhead. */
 const blocking = "--blocking-factor=128";
@@ -43,7 +48,7 @@ const createAll = [
   "--format=posix",
   "--pax-option=delete=atime,delete=ctime",
   "--sparse",
-  ...keepAll,
+  ...preserveOptions,
 ] as const;
 
 export interface GnuTreesParts {
@@ -92,8 +97,8 @@ export class GnuTrees implements Trees {
   }
 
   async flush(path: string): Promise<void> {
-    const result = await this.#run(["sync", "--file-system", "."], path, longMs);
-    if (result.exit !== 0) refuse(`write "${path}" to disk`, endOf(result));
+    const result = await this.#run(["sync", "--file-system", "."], path, longTimeoutMs);
+    if (result.exit !== 0) failCommand(`write "${path}" to disk`, toExitStatus(result));
   }
 
   list(path: string): Output {
@@ -112,7 +117,7 @@ export class GnuTrees implements Trees {
       `--output=${file}`,
     ];
     const ended = await this.#toEnd(argv, directory, lines);
-    if (ended.exit !== 0) refuseWrite(`write "${file}"`, directory, ended);
+    if (ended.exit !== 0) failWrite(`write "${file}"`, directory, ended);
   }
 
   read(file: string): Chunks {
@@ -130,7 +135,7 @@ export class GnuTrees implements Trees {
         "--verbatim-files-from",
         "--files-from=-",
       ];
-      return yield* outputOf(this.#stream(argv, path, lined(names)), 2, `read "${path}"`);
+      return yield* outputOf(this.#stream(argv, path, nulTerminated(names)), 2, `read "${path}"`);
     } finally {
       for (const { file } of maps) await this.#parts.files.remove(file).catch(() => {});
     }
@@ -145,7 +150,7 @@ export class GnuTrees implements Trees {
     const head = ["od", "--address-radix=n", "--format=x1", "--read-bytes=6", "--", file];
     const { stdout } = await this.#run(head);
     const start = stdout.replaceAll(/\s/g, "");
-    const tool = packers.find(({ magic }) => start.startsWith(magic))?.tool;
+    const tool = decompressors.find(({ magic }) => start.startsWith(magic))?.tool;
     if (tool !== undefined && (await this.#run([tool, "--version"])).failure) {
       fail("COPY_TOOLS", {
         what: `Cannot unpack "${file}": command "${tool}" not found`,
@@ -171,7 +176,7 @@ export class GnuTrees implements Trees {
       "--extract",
       blocking,
       "--file=-",
-      ...keepAll,
+      ...preserveOptions,
       "--same-permissions",
       // Entries can arrive in any order, so set a directory's mtime only after all of its entries are extracted.
       "--delay-directory-restore",
@@ -188,7 +193,7 @@ export class GnuTrees implements Trees {
       });
     }
     if (ended.exit === 0) return [];
-    if (ended.exit > 2 || isFull(ended)) refuseWrite(`write to "${path}"`, path, ended);
+    if (ended.exit > 2 || isFull(ended)) failWrite(`write to "${path}"`, path, ended);
     return ended.complaints;
   }
 
@@ -196,7 +201,7 @@ export class GnuTrees implements Trees {
     const remove = ["rm", "--recursive", "--force", "--one-file-system", "--"];
     const argv = ["xargs", "--null", "--no-run-if-empty", ...remove];
     const input = (async function* () {
-      for await (const some of names) yield* lined(some);
+      for await (const some of names) yield* nulTerminated(some);
     })();
     const { exit, complaints } = await this.#toEnd(argv, path, input);
     return exit === 0 ? [] : complaints;
@@ -208,20 +213,20 @@ export class GnuTrees implements Trees {
     const children = ["find", "{}", "-mindepth", "1", "-maxdepth", "1", "-print0"];
     const forName = ["xargs", "--null", "--replace={}"];
     const steps = [
-      { argv: ["mkdir", "--", fresh], input: lined([]) },
+      { argv: ["mkdir", "--", fresh], input: nulTerminated([]) },
       {
         argv: ["xargs", "--null", "--no-run-if-empty", "mv", `--target-directory=${fresh}`, "--"],
-        input: this.#stream([...forName, ...children], path, lined([name])),
+        input: this.#stream([...forName, ...children], path, nulTerminated([name])),
       },
-      { argv: [...forName, "rmdir", "--", "{}"], input: lined([name]) },
+      { argv: [...forName, "rmdir", "--", "{}"], input: nulTerminated([name]) },
       {
         argv: [...forName, "mv", "--no-target-directory", "--", fresh, "{}"],
-        input: lined([name]),
+        input: nulTerminated([name]),
       },
     ];
     for (const { argv, input } of steps) {
       const ended = await this.#toEnd(argv, path, input);
-      if (ended.exit !== 0) refuseWrite(`write to "${path}"`, path, ended);
+      if (ended.exit !== 0) failWrite(`write to "${path}"`, path, ended);
     }
   }
 
@@ -241,7 +246,7 @@ export class GnuTrees implements Trees {
   async writePieces(path: string, name: string, first: number, bytes: Chunks): Promise<void> {
     const into = [`of=${textName(name)}`, `seek=${first}`, "conv=notrunc", "iflag=fullblock"];
     const ended = await this.#toEnd(["dd", ...blocks, ...into], path, bytes);
-    if (ended.exit !== 0) refuseWrite(`write to "${path}"`, path, ended);
+    if (ended.exit !== 0) failWrite(`write to "${path}"`, path, ended);
   }
 
   async settle(
@@ -259,36 +264,44 @@ export class GnuTrees implements Trees {
     ];
     for (const argv of commands) {
       const result = await this.#run(argv, path);
-      if (result.exit !== 0) refuseWrite(`write to "${path}"`, path, endOf(result));
+      if (result.exit !== 0) failWrite(`write to "${path}"`, path, toExitStatus(result));
     }
   }
 
   async sizeOf(path: string): Promise<number> {
     const argv = ["du", "--summarize", "--block-size=1", "."];
-    const result = await this.#run(argv, path, longMs);
+    const result = await this.#run(argv, path, longTimeoutMs);
     const size = parseInt(result.stdout);
     // Ignore the exit code: du fails if files vanish during the scan, but still prints a total.
-    return Number.isNaN(size) ? refuse(`measure "${path}"`, endOf(result)) : size;
+    return Number.isNaN(size) ? failCommand(`measure "${path}"`, toExitStatus(result)) : size;
   }
 
   async roomAt(path: string): Promise<{ readonly bytes: number; readonly files: number }> {
     const argv = ["df", "--block-size=1", "--output=avail,iavail,itotal", "."];
     const result = await this.#run(argv, path);
     const [bytes, files, filesMax] = result.stdout.trim().split("\n").at(-1)!.trim().split(/\s+/);
-    if (result.exit !== 0) refuse(`measure the disk of "${path}"`, endOf(result));
+    if (result.exit !== 0) failCommand(`measure the disk of "${path}"`, toExitStatus(result));
     // File systems that allocate inodes dynamically report a total of 0.
     return { bytes: Number(bytes), files: Number(filesMax) > 0 ? Number(files) : Infinity };
   }
 
-  #stream(argv: readonly string[], cwd: string, input?: Chunks): AsyncGenerator<Uint8Array, Ended> {
+  #stream(
+    argv: readonly string[],
+    cwd: string,
+    input?: Chunks,
+  ): AsyncGenerator<Uint8Array, ExitStatus> {
     return runCommand(this.#parts.processes, { argv, cwd, input }, this.#signal);
   }
 
-  #toEnd(argv: readonly string[], cwd: string, input?: Chunks): Promise<Ended> {
+  #toEnd(argv: readonly string[], cwd: string, input?: Chunks): Promise<ExitStatus> {
     return runToEnd(this.#parts.processes, { argv, cwd, input }, this.#signal);
   }
 
-  async #run(argv: readonly string[], cwd = "/", timeoutMs = shortMs): Promise<CommandResult> {
+  async #run(
+    argv: readonly string[],
+    cwd = "/",
+    timeoutMs = shortTimeoutMs,
+  ): Promise<CommandResult> {
     const command = { argv, cwd, timeoutMs, env: { LC_ALL: "C" } };
     const result = await this.#parts.processes.run(command, this.#signal);
     this.#signal.throwIfAborted();
@@ -325,7 +338,7 @@ function trailingZeros(bytes: Uint8Array): number {
 }
 
 /** The magic number and the decompression command of each supported format. */
-const packers = [
+const decompressors = [
   { magic: "1f8b", tool: "gzip" },
   { magic: "28b52ffd", tool: "zstd" },
   { magic: "fd377a585a00", tool: "xz" },
@@ -342,6 +355,6 @@ function textName(name: string): string {
   return readableName(name)!;
 }
 
-async function* lined(names: readonly string[]): AsyncGenerator<Uint8Array> {
-  if (names.length > 0) yield bytesOf(names.join("\0") + "\0");
+async function* nulTerminated(names: readonly string[]): AsyncGenerator<Uint8Array> {
+  if (names.length > 0) yield encodeLatin1(names.join("\0") + "\0");
 }

@@ -3,19 +3,19 @@ import { FileError } from "../ports/mod.ts";
 import { receiveAnswer } from "./answer.ts";
 import { compareCopy } from "./compare.ts";
 import { parseEntry, readLines } from "./entry.ts";
-import { type CopyNotes, NoteBook } from "./notes.ts";
+import { type CopyState, CopyStateStore } from "./notes.ts";
 import {
   checkMounted,
   chooseRoot,
   type CopyTarget,
   isMounted,
   moveDirectory,
-  nearestAbove,
+  nearestExisting,
   parentOf,
-  rootOf,
+  stagingPath,
 } from "./places.ts";
-import { Flow, type FlowOptions } from "./progress.ts";
-import { checkRoom, type RoundParts, runRound } from "./round.ts";
+import { type ProgressOptions, ProgressTracker } from "./progress.ts";
+import { checkFreeSpace, type RoundParts, runRound } from "./round.ts";
 import type { CopyParts, CopyRequest } from "./source.ts";
 import { diskFull } from "./run_command.ts";
 import type { Chunks, Complaints, Numbers, Trees } from "./trees.ts";
@@ -26,12 +26,12 @@ export interface IncomingParts extends CopyParts {
   readonly ask: (request: CopyRequest, signal: AbortSignal) => Promise<ReadableStream<Uint8Array>>;
 }
 
-export interface RoundOptions extends FlowOptions {
+export interface RoundOptions extends ProgressOptions {
   /** Set for the final round, when the source is no longer written to. Any warning then fails the round. */
   readonly isLast?: boolean;
 }
 
-export interface CompareOptions extends Pick<FlowOptions, "onProgress"> {
+export interface CompareOptions extends Pick<ProgressOptions, "onProgress"> {
   /** Compare file contents regardless of the directory's size. */
   readonly isThorough?: boolean;
 }
@@ -56,12 +56,12 @@ export interface RoundReport {
 export class IncomingCopy {
   readonly #parts: IncomingParts;
   readonly #target: CopyTarget;
-  readonly #notes: NoteBook;
+  readonly #state: CopyStateStore;
 
   constructor(parts: IncomingParts, target: CopyTarget) {
     this.#parts = parts;
     this.#target = target;
-    this.#notes = new NoteBook(parts.files, target.notes);
+    this.#state = new CopyStateStore(parts.files, target.notes);
   }
 
   /**
@@ -70,12 +70,16 @@ export class IncomingCopy {
    */
   async check(signal: AbortSignal): Promise<void> {
     const { files } = this.#parts;
-    await this.#during(signal, {}, async (parts) => {
-      if (await this.#notes.read()) return;
+    await this.#withRound(signal, {}, async (parts) => {
+      if (await this.#state.read()) return;
       const root = await chooseRoot(this.#parts, this.#target);
       const size = new WithEnd<number>(parts.ask({ ask: "size" }));
       for await (const _ of size); // the response has a result but no data
-      await checkRoom({ trees: parts.trees, root: await nearestAbove(files, root) }, size.end!, 0);
+      await checkFreeSpace(
+        { trees: parts.trees, root: await nearestExisting(files, root) },
+        size.end!,
+        0,
+      );
     });
   }
 
@@ -86,8 +90,8 @@ export class IncomingCopy {
   async rejoinWithKeys(directory: string): Promise<void> {
     const { files } = this.#parts;
     const notes = await this.#read() ??
-      { ...await this.#notesOf(await rootOf(this.#parts, this.#target)), isTakenUp: true };
-    await this.#notes.write(notes);
+      { ...await this.#newState(await stagingPath(this.#parts, this.#target)), isTakenUp: true };
+    await this.#state.write(notes);
     if (await files.stat(notes.root) === undefined) {
       await moveDirectory(files, directory, notes.root);
     }
@@ -97,11 +101,11 @@ export class IncomingCopy {
   async round(signal: AbortSignal, options: RoundOptions = {}): Promise<RoundReport> {
     const { clock } = this.#parts;
     const startMs = clock.monotonicMs();
-    return await this.#during(signal, options, async (parts) => {
+    return await this.#withRound(signal, options, async (parts) => {
       const notes = await this.#begin();
       const { root } = notes;
       const result = await runRound({ ...parts, root }, this.#nextList(notes), notes.known);
-      await this.#notes.write({ ...notes, known: result.known });
+      await this.#state.write({ ...notes, known: result.known });
       const { complaints } = result;
       if (options.isLast && complaints.length > 0) {
         fail("COPY_INCOMPLETE", {
@@ -120,7 +124,7 @@ export class IncomingCopy {
    * round repairs.
    */
   async compare(signal: AbortSignal, options: CompareOptions = {}): Promise<void> {
-    await this.#during(signal, options, async (parts) => {
+    await this.#withRound(signal, options, async (parts) => {
       const { root } = await this.#begin();
       await compareCopy({ ...parts, root }, options.isThorough ?? false);
     });
@@ -133,9 +137,9 @@ export class IncomingCopy {
     const notes = await this.#read();
     const info = notes && await files.stat(notes.root);
     if (info === undefined) return;
-    await this.#orNothing(async () => {
+    await this.#discardIfDiskFull(async () => {
       await openTrees(new AbortController().signal).flush(notes!.root);
-      await this.#notes.write({ ...notes!, placed: info.inode });
+      await this.#state.write({ ...notes!, placed: info.inode });
       if (notes!.root !== path) await moveDirectory(files, notes!.root, path);
     });
   }
@@ -150,7 +154,7 @@ export class IncomingCopy {
     const isAway = await files.stat(notes.root) === undefined;
     if (isAway && (await files.stat(path))?.inode !== placed) return;
     if (isAway) await moveDirectory(files, path, notes.root);
-    await this.#notes.write(others);
+    await this.#state.write(others);
   }
 
   /** Deletes the staged copy and its persisted state. A copy that is already at the destination is kept. */
@@ -171,12 +175,12 @@ export class IncomingCopy {
         await files.syncDirectory(parentOf(root));
       }
     }
-    await this.#notes.remove();
+    await this.#state.remove();
   }
 
   /** Returns the location of a placed copy whose disk is not mounted, or `undefined` in any other case. */
   async unmounted(): Promise<{ path: string; mount: string; inode: number } | undefined> {
-    const notes = await this.#notes.read();
+    const notes = await this.#state.read();
     if (notes?.mount === undefined || notes.placed === undefined) return undefined;
     if (await isMounted(this.#parts, notes)) return undefined;
     return { path: this.#target.path, mount: notes.mount, inode: notes.placed };
@@ -184,60 +188,60 @@ export class IncomingCopy {
 
   /** Deletes the persisted state of a finished copy, and keeps the copied files. */
   async forget(): Promise<void> {
-    await this.#notes.remove();
+    await this.#state.remove();
   }
 
-  async #read(): Promise<CopyNotes | undefined> {
-    const notes = await this.#notes.read();
+  async #read(): Promise<CopyState | undefined> {
+    const notes = await this.#state.read();
     if (notes) await checkMounted(this.#parts, notes);
     return notes;
   }
 
-  async #notesOf(root: string): Promise<CopyNotes> {
+  async #newState(root: string): Promise<CopyState> {
     const { at } = await this.#parts.mountsAt(root);
     return { root, ...(at !== undefined && { mount: at }) };
   }
 
   /** Runs `work`. If the disk is full, discards the partial copy unless it was seeded from an existing directory. */
-  async #orNothing<T>(work: () => Promise<T>): Promise<T> {
+  async #discardIfDiskFull<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (caught) {
-      const error = ofNotes(caught);
+      const error = toDiskFull(caught);
       const isFull = error instanceof ProblemError && fullCodes.has(error.problem.code);
-      if (isFull && !(await this.#notes.read())?.isTakenUp) await this.discard();
+      if (isFull && !(await this.#state.read())?.isTakenUp) await this.discard();
       throw error;
     }
   }
 
   /** Runs `work`, and stops all commands and requests that it started when it ends, fails or is aborted. */
-  async #during<T>(
+  async #withRound<T>(
     signal: AbortSignal,
-    options: FlowOptions,
+    options: ProgressOptions,
     work: (parts: Omit<RoundParts, "root">) => Promise<T>,
   ): Promise<T> {
     const { ask, clock, openTrees } = this.#parts;
-    const over = new AbortController();
-    const both = AbortSignal.any([signal, over.signal]);
+    const aborter = new AbortController();
+    const both = AbortSignal.any([signal, aborter.signal]);
     const trees = openTrees(both);
     try {
-      return await this.#orNothing(async () => {
+      return await this.#discardIfDiskFull(async () => {
         const { canGive } = await trees.check();
         return await work({
           trees,
           canGive,
           numbers: canGive ? await this.#findOwners(trees) : { users: {}, groups: {} },
           notes: this.#target.notes,
-          flow: new Flow(clock, options),
+          flow: new ProgressTracker(clock, options),
           signal: both,
-          stop: (why) => over.abort(why),
+          stop: (why) => aborter.abort(why),
           ask: async function* (request) {
             return yield* receiveAnswer(clock, await ask(request, both));
           },
         });
       });
     } finally {
-      over.abort(new Error("The copy has ended"));
+      aborter.abort(new Error("The copy has ended"));
     }
   }
 
@@ -258,11 +262,11 @@ export class IncomingCopy {
   }
 
   /** Loads or creates the copy's state, and creates the staging directory if it is missing. */
-  async #begin(): Promise<CopyNotes> {
+  async #begin(): Promise<CopyState> {
     const { files } = this.#parts;
     const before = await this.#read();
-    const notes = before ?? await this.#notesOf(await chooseRoot(this.#parts, this.#target));
-    if (!before) await this.#notes.write(notes);
+    const notes = before ?? await this.#newState(await chooseRoot(this.#parts, this.#target));
+    if (!before) await this.#state.write(notes);
     const isThere = await files.stat(notes.root) !== undefined;
     if (notes.placed !== undefined && (!isThere || notes.root === this.#target.path)) {
       fail("COPY_IN_THE_WAY", {
@@ -274,7 +278,7 @@ export class IncomingCopy {
   }
 
   /** Alternates between two listing files, so that the previous listing is kept until the next is complete. */
-  #nextList({ known }: CopyNotes): string {
+  #nextList({ known }: CopyState): string {
     const [one, other] = ["list-1", "list-2"].map((each) => `${this.#target.notes}/${each}`);
     return known?.file === one ? other : one;
   }
@@ -284,7 +288,7 @@ export class IncomingCopy {
 const fullCodes: ReadonlySet<string> = new Set(["COPY_DISK_FULL", "COPY_NO_ROOM"]);
 
 /** Converts a full-disk error from writing the state files to `COPY_DISK_FULL`. */
-function ofNotes(error: unknown): unknown {
+function toDiskFull(error: unknown): unknown {
   const isFull = error instanceof FileError && /^(ENOSPC|EDQUOT)$/.test(error.code);
   return isFull ? new ProblemError(diskFull(parentOf(error.path), error.message)) : error;
 }

@@ -31,7 +31,7 @@ export {
   CopySource,
   type MountsAt,
 } from "./source.ts";
-export { GnuTrees, type GnuTreesParts, keepAll as tarKeepsAll } from "./gnu_trees.ts";
+export { GnuTrees, type GnuTreesParts, preserveOptions as tarKeepsAll } from "./gnu_trees.ts";
 export { diskFull } from "./run_command.ts";
 export { WithEnd } from "./with_end.ts";
 export { formatEntry } from "./entry.ts";

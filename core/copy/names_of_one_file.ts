@@ -1,10 +1,10 @@
-import { type Difference, isLinked } from "./differences.ts";
-import { bytesOf, readLines } from "./entry.ts";
+import { type Difference, isHardLinked } from "./differences.ts";
+import { encodeLatin1, readLines } from "./entry.ts";
 import { contentBytes } from "./transfer.ts";
 import type { Chunks, Trees } from "./trees.ts";
 
 /** All hard links to one file. */
-export interface LinkedFile {
+export interface HardLinkGroup {
   readonly names: readonly string[];
   readonly bytes: number;
   /** Whether all the links exist unchanged in the target and share one inode that has no other links. */
@@ -15,47 +15,49 @@ export interface LinkedFile {
  * Groups hard links by inode. The links of a file are scattered over the listing and may not fit in memory, so they are
  * sorted on disk, in `file`.
  */
-export async function* namesOfOneFile(
+export async function* groupHardLinks(
   trees: Trees,
   rows: AsyncIterable<readonly Difference[]>,
   file: string,
-): AsyncGenerator<LinkedFile> {
+): AsyncGenerator<HardLinkGroup> {
   await trees.sort(linkedLines(rows), file);
   let inode: string | undefined;
-  let names: Name[] = [];
+  let names: HardLink[] = [];
   for await (const lines of readLines(trees.read(file))) {
     for (const line of lines) {
       const [of, facts, name] = splitTwice(line);
       if (of !== inode && inode !== undefined) {
-        yield fileOf(names);
+        yield toGroup(names);
         names = [];
       }
       inode = of;
-      const [fate, bytes, inodeHere, linksHere] = facts.split(" ");
-      names.push({ name, isSame: fate === "same", bytes: Number(bytes), inodeHere, linksHere });
+      const [action, bytes, destInode, destLinks] = facts.split(" ");
+      names.push({ name, isSame: action === "same", bytes: Number(bytes), destInode, destLinks });
     }
   }
-  if (inode !== undefined) yield fileOf(names);
+  if (inode !== undefined) yield toGroup(names);
 }
 
-interface Name {
+interface HardLink {
   readonly name: string;
   readonly isSame: boolean;
   readonly bytes: number;
-  readonly inodeHere: string;
-  readonly linksHere: string;
+  readonly destInode: string;
+  readonly destLinks: string;
 }
 
 async function* linkedLines(rows: AsyncIterable<readonly Difference[]>): Chunks {
   for await (const some of rows) {
-    const lines = some.flatMap(({ fate, now, here }) =>
-      now !== undefined && fate !== "gone" && isLinked(now)
+    const lines = some.flatMap(({ action, source, dest }) =>
+      source !== undefined && action !== "gone" && isHardLinked(source)
         ? [
-          `${now.inode}//${fate} ${contentBytes(now)} ${here?.inode} ${here?.links}//${now.name}\0`,
+          `${source.inode}//${action} ${
+            contentBytes(source)
+          } ${dest?.inode} ${dest?.links}//${source.name}\0`,
         ]
         : []
     );
-    if (lines.length > 0) yield bytesOf(lines.join(""));
+    if (lines.length > 0) yield encodeLatin1(lines.join(""));
   }
 }
 
@@ -65,13 +67,13 @@ function splitTwice(line: string): [string, string, string] {
   return [line.slice(0, first), line.slice(first + 2, second), line.slice(second + 2)];
 }
 
-function fileOf(names: readonly Name[]): LinkedFile {
-  const [{ bytes, inodeHere }] = names;
+function toGroup(names: readonly HardLink[]): HardLinkGroup {
+  const [{ bytes, destInode }] = names;
   return {
     names: names.map(({ name }) => name),
     bytes,
     isSame: names.every((each) =>
-      each.isSame && each.inodeHere === inodeHere && Number(each.linksHere) === names.length
+      each.isSame && each.destInode === destInode && Number(each.destLinks) === names.length
     ),
   };
 }

@@ -1,27 +1,27 @@
 import { FileError, type Files } from "../ports/mod.ts";
 
 /** The state of a copy that is persisted between rounds and across agent restarts. */
-export interface CopyNotes {
+export interface CopyState {
   /** The staging directory in which the copy is built. */
   readonly root: string;
   /** The mount point of the file system that contains `root`. */
   readonly mount?: string;
   /** The source listing of the last completed round. */
-  readonly known?: KnownList;
+  readonly known?: BaselineListing;
   /** Set if the copy was seeded from an existing directory. */
   readonly isTakenUp?: true;
   /** The inode of the staging directory, recorded before it is renamed to the destination. */
   readonly placed?: number;
 }
 
-export interface KnownList {
+export interface BaselineListing {
   readonly file: string;
   readonly syncedMs: number;
   readonly clockMs: number;
 }
 
 /** Stores the state of one copy in a dedicated directory, which also holds the listing files. */
-export class NoteBook {
+export class CopyStateStore {
   readonly directory: string;
   readonly #files: Files;
 
@@ -30,9 +30,9 @@ export class NoteBook {
     this.directory = directory;
   }
 
-  async read(): Promise<CopyNotes | undefined> {
+  async read(): Promise<CopyState | undefined> {
     try {
-      const { known, ...notes } = JSON.parse(await this.#files.readText(this.#path)) as CopyNotes;
+      const { known, ...notes } = JSON.parse(await this.#files.readText(this.#path)) as CopyState;
       // `remove()` deletes the listings first and can be interrupted, so the listing may be missing.
       const isKnown = known !== undefined && await this.#files.stat(known.file) !== undefined;
       return isKnown ? { ...notes, known } : notes;
@@ -42,7 +42,7 @@ export class NoteBook {
     }
   }
 
-  async write(notes: CopyNotes): Promise<void> {
+  async write(notes: CopyState): Promise<void> {
     const files = this.#files;
     const next = `${this.#path}.next`;
     await files.makeDirectory(this.directory, { parents: true, mode: 0o700 });

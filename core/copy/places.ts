@@ -1,6 +1,6 @@
 import { fail } from "../base/mod.ts";
 import { FileError, type Files } from "../ports/mod.ts";
-import type { CopyNotes } from "./notes.ts";
+import type { CopyState } from "./notes.ts";
 import type { CopyParts } from "./source.ts";
 
 /** The destination of a copy. */
@@ -26,7 +26,7 @@ export interface CopyTarget {
 export async function chooseRoot(parts: CopyParts, target: CopyTarget): Promise<string> {
   const { files } = parts;
   const { path } = target;
-  const root = await rootOf(parts, target);
+  const root = await stagingPath(parts, target);
   for (const each of new Set([path, root])) {
     const info = await files.stat(each);
     if (info === undefined) continue;
@@ -44,7 +44,10 @@ export async function chooseRoot(parts: CopyParts, target: CopyTarget): Promise<
  * Returns the staging directory: a sibling of the destination, or the destination itself if it is a mount point, which
  * cannot be renamed.
  */
-export async function rootOf({ mountsAt }: CopyParts, { id, path }: CopyTarget): Promise<string> {
+export async function stagingPath(
+  { mountsAt }: CopyParts,
+  { id, path }: CopyTarget,
+): Promise<string> {
   const { isMount } = await mountsAt(path);
   return isMount ? path : `${path}.incoming-${id}`;
 }
@@ -53,7 +56,7 @@ export async function rootOf({ mountsAt }: CopyParts, { id, path }: CopyTarget):
  * Throws if the file system on which the copy was started is not mounted. Otherwise a second copy would be written
  * below the mount point, and be hidden when the file system is mounted again.
  */
-export async function checkMounted(parts: CopyParts, notes: CopyNotes): Promise<void> {
+export async function checkMounted(parts: CopyParts, notes: CopyState): Promise<void> {
   if (await isMounted(parts, notes)) return;
   fail("COPY_UNMOUNTED", {
     what: `Cannot continue the copy in "${notes.root}"`,
@@ -65,7 +68,7 @@ export async function checkMounted(parts: CopyParts, notes: CopyNotes): Promise<
 /** Whether the file system on which the copy was started is mounted. */
 export async function isMounted(
   { mountsAt }: CopyParts,
-  { root, mount }: CopyNotes,
+  { root, mount }: CopyState,
 ): Promise<boolean> {
   const { at } = await mountsAt(root);
   // Both paths are ancestors of `root`. If the current mount point is shorter, the recorded file system is unmounted.
@@ -88,7 +91,7 @@ export async function moveDirectory(files: Files, from: string, to: string): Pro
 }
 
 /** Returns the path if it exists, or else its nearest existing ancestor. */
-export async function nearestAbove(files: Files, path: string): Promise<string> {
+export async function nearestExisting(files: Files, path: string): Promise<string> {
   let at = path;
   while (at !== "/" && await files.stat(at) === undefined) at = parentOf(at);
   return at;

@@ -13,34 +13,34 @@ export interface CopyProgress {
   readonly bytesPerSecond: number;
 }
 
-export interface FlowOptions {
+export interface ProgressOptions {
   /** Bandwidth limit for the transfer. */
   readonly bytesPerSecondMax?: number;
   /** Called a few times a second at most. */
   readonly onProgress?: (progress: CopyProgress) => void;
 }
 
-const tellMs = 500;
+const reportIntervalMs = 500;
 const windowMs = 5_000;
 /** Shorter throttling delays are accumulated, because a timer costs more than processing a chunk. */
 const waitMsMin = 20;
 
 /** Tracks and reports the progress of a round, and enforces the bandwidth limit. */
-export class Flow {
+export class ProgressTracker {
   receivedBytes = 0;
   readonly #clock: Clock;
-  readonly #options: FlowOptions;
+  readonly #options: ProgressOptions;
   readonly #total = { entries: 0, bytes: 0 };
   readonly #done = { entries: 0, bytes: 0 };
   /** Bytes processed for entries that are not finished yet. */
-  #underwayBytes = 0;
-  #toldMs = -Infinity;
+  #partialBytes = 0;
+  #reportedAtMs = -Infinity;
   /** The starts of the current and the next window over which the rate is averaged. */
-  #window: readonly [Mark, Mark];
+  #window: readonly [RateSample, RateSample];
   /** The time at which the bytes received so far would have arrived at the maximum rate. */
   #dueMs = 0;
 
-  constructor(clock: Clock, options: FlowOptions) {
+  constructor(clock: Clock, options: ProgressOptions) {
     this.#clock = clock;
     this.#options = options;
     const mark = { atMs: clock.monotonicMs(), bytes: 0 };
@@ -55,14 +55,14 @@ export class Flow {
   finish(entries: number, bytes: number): void {
     this.#done.entries += entries;
     this.#done.bytes += bytes;
-    this.#underwayBytes = 0;
-    this.#tell();
+    this.#partialBytes = 0;
+    this.#report();
   }
 
   /** Records partial progress on a large file or batch. */
   advance(bytes: number): void {
-    this.#underwayBytes += bytes;
-    this.#tell();
+    this.#partialBytes += bytes;
+    this.#report();
   }
 
   /** Passes received chunks through, counting them and throttling them to the bandwidth limit. */
@@ -71,12 +71,12 @@ export class Flow {
       signal.throwIfAborted();
       this.receivedBytes += chunk.length;
       this.advance(chunk.length);
-      await this.#hold(chunk.length, signal);
+      await this.#throttle(chunk.length, signal);
       yield chunk;
     }
   }
 
-  async #hold(bytes: number, signal: AbortSignal): Promise<void> {
+  async #throttle(bytes: number, signal: AbortSignal): Promise<void> {
     const { bytesPerSecondMax } = this.#options;
     if (bytesPerSecondMax === undefined) return;
     const nowMs = this.#clock.monotonicMs();
@@ -85,11 +85,11 @@ export class Flow {
     if (waitMs >= waitMsMin) await this.#clock.sleep(waitMs, signal);
   }
 
-  #tell(): void {
+  #report(): void {
     const nowMs = this.#clock.monotonicMs();
     const { onProgress } = this.#options;
-    if (onProgress === undefined || nowMs - this.#toldMs < tellMs) return;
-    this.#toldMs = nowMs;
+    if (onProgress === undefined || nowMs - this.#reportedAtMs < reportIntervalMs) return;
+    this.#reportedAtMs = nowMs;
     const [since, next] = this.#window;
     if (nowMs - next.atMs >= windowMs) {
       this.#window = [next, { atMs: nowMs, bytes: this.receivedBytes }];
@@ -99,13 +99,13 @@ export class Flow {
       entries: this.#total.entries,
       entriesDone: this.#done.entries,
       bytes: this.#total.bytes,
-      bytesDone: Math.min(this.#done.bytes + this.#underwayBytes, this.#total.bytes),
+      bytesDone: Math.min(this.#done.bytes + this.#partialBytes, this.#total.bytes),
       bytesPerSecond: Math.round((this.receivedBytes - since.bytes) / seconds),
     });
   }
 }
 
-interface Mark {
+interface RateSample {
   readonly atMs: number;
   readonly bytes: number;
 }

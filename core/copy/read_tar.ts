@@ -1,4 +1,4 @@
-import { textOf } from "./entry.ts";
+import { decodeLatin1 } from "./entry.ts";
 import type { Chunks } from "./trees.ts";
 
 const blockBytes = 512;
@@ -45,7 +45,7 @@ export class TarReader {
     await this.#bytes.skip(this.#left + this.#padding);
     let records: ReadonlyMap<string, string> = new Map();
     for (;;) {
-      const header = textOf(await this.#bytes.take(blockBytes));
+      const header = decodeLatin1(await this.#bytes.take(blockBytes));
       if (header[0] === "\0") return await this.#bytes.end();
       const type = header[156] === "\0" ? "0" : header[156];
       const size = Number(records.get("size") ?? readNumber(header.slice(124, 136)));
@@ -53,7 +53,7 @@ export class TarReader {
       this.#left = isFile || type === "x" || type === "g" ? size : 0;
       this.#padding = paddingOf(this.#left);
       if (type !== "x" && type !== "g") return await this.#entry(header, type, records);
-      const text = textOf(await this.#bytes.take(size));
+      const text = decodeLatin1(await this.#bytes.take(size));
       await this.#bytes.skip(this.#padding);
       if (type === "x") records = readRecords(text);
     }
@@ -93,7 +93,7 @@ export class TarReader {
     const numbers: number[] = [];
     let wanted = 1;
     while (numbers.length < wanted) {
-      text += textOf(await this.#bytes.take(blockBytes));
+      text += decodeLatin1(await this.#bytes.take(blockBytes));
       this.#left -= blockBytes;
       const lines = text.split("\n");
       text = lines.pop()!;

@@ -1,20 +1,20 @@
 import { fail, formatBytes } from "../base/mod.ts";
-import { type Difference, differences, isLinked, type Rules } from "./differences.ts";
+import { type Difference, differences, type DiffRules, isHardLinked } from "./differences.ts";
 import { type Entry, parseEntry, readableName, readLines } from "./entry.ts";
-import { namesOfOneFile } from "./names_of_one_file.ts";
-import type { KnownList } from "./notes.ts";
+import { groupHardLinks } from "./names_of_one_file.ts";
+import type { BaselineListing } from "./notes.ts";
 import type { ListEnd } from "./source.ts";
-import { together } from "./together.ts";
+import { runTogether } from "./together.ts";
 import { contentBytes, Transfer, type TransferParts } from "./transfer.ts";
 import type { Complaints, Numbers, OwnerMap } from "./trees.ts";
 import { WithEnd } from "./with_end.ts";
 
 /** Safety margin on the required disk space, so that a copy does not fill the disk completely. */
-const roomFactor = 1.1;
+const spaceMargin = 1.1;
 /**
  * If the offset between the source's wall clock and monotonic clock changes by more than this, the wall clock was set.
  */
-const clockMsMax = 500;
+const clockJumpMsMax = 500;
 /** The maximum number of file names in a message. */
 const namedMax = 5;
 
@@ -26,54 +26,57 @@ export interface RoundParts extends Omit<TransferParts, "owners"> {
 }
 
 /** Lists the source and the target. The listings are stored in files, because they can have millions of entries. */
-export async function takeLists(parts: RoundParts, file: string): Promise<TakenLists> {
+export async function takeListings(parts: RoundParts, file: string): Promise<CurrentListings> {
   const { ask, notes, numbers, root, stop, trees } = parts;
   const users = Object.keys(numbers.users);
   const groups = Object.keys(numbers.groups);
   const answer = new WithEnd<ListEnd>(ask({ ask: "list", users, groups }));
-  const here = `${notes}/here`;
-  await together(stop, trees.sort(answer, file), trees.sort(trees.list(root), here));
-  return new TakenLists(parts, { now: file, here }, answer.end!);
+  const dest = `${notes}/here`;
+  await runTogether(stop, trees.sort(answer, file), trees.sort(trees.list(root), dest));
+  return new CurrentListings(parts, { source: file, dest }, answer.end!);
 }
 
 /** The current listings of the source and the target. */
-export class TakenLists {
+export class CurrentListings {
   readonly end: ListEnd;
   readonly owners: OwnerMap;
   readonly #parts: RoundParts;
-  readonly #files: { readonly now: string; readonly here: string };
+  readonly #files: { readonly source: string; readonly dest: string };
 
   constructor(
     parts: RoundParts,
-    files: { readonly now: string; readonly here: string },
+    files: { readonly source: string; readonly dest: string },
     end: ListEnd,
   ) {
     this.#parts = parts;
     this.#files = files;
     this.end = end;
     this.owners = {
-      users: pairs(end.numbers.users, parts.numbers.users),
-      groups: pairs(end.numbers.groups, parts.numbers.groups),
+      users: idPairs(end.numbers.users, parts.numbers.users),
+      groups: idPairs(end.numbers.groups, parts.numbers.groups),
     };
   }
 
   /** Yields the differences. `known` is the source listing with which the target was last in sync. */
-  differences(known?: KnownList): AsyncIterable<readonly Difference[]> {
+  differences(known?: BaselineListing): AsyncIterable<readonly Difference[]> {
     const { canGive } = this.#parts;
-    const rules: Rules = { owners: this.owners, canGive, syncedMs: known?.syncedMs ?? 0 };
-    const before = known && this.#entries(known.file);
-    const { now, here } = this.#files;
-    return differences({ before, now: this.#entries(now), here: this.#entries(here) }, rules);
+    const rules: DiffRules = { owners: this.owners, canGive, syncedMs: known?.syncedMs ?? 0 };
+    const previous = known && this.#entries(known.file);
+    const { source, dest } = this.#files;
+    return differences(
+      { previous, source: this.#entries(source), dest: this.#entries(dest) },
+      rules,
+    );
   }
 
   /** Yields the differences that show in the metadata alone. */
-  unlike(): AsyncIterable<readonly Difference[]> {
-    return this.differences({ file: this.#files.now, syncedMs: Infinity, clockMs: 0 });
+  metadataDifferences(): AsyncIterable<readonly Difference[]> {
+    return this.differences({ file: this.#files.source, syncedMs: Infinity, clockMs: 0 });
   }
 
   /** Yields all entries of the source. */
   source(): AsyncIterable<readonly Entry[]> {
-    return this.#entries(this.#files.now);
+    return this.#entries(this.#files.source);
   }
 
   async *#entries(file: string): AsyncGenerator<readonly Entry[]> {
@@ -87,7 +90,7 @@ export interface RoundResult {
    */
   readonly complaints: Complaints;
   /** The baseline listing for the next round. Absent if the source's timestamps do not reliably show changes. */
-  readonly known?: KnownList;
+  readonly known?: BaselineListing;
 }
 
 /**
@@ -96,23 +99,23 @@ export interface RoundResult {
 export async function runRound(
   parts: RoundParts,
   file: string,
-  known: KnownList | undefined,
+  known: BaselineListing | undefined,
 ): Promise<RoundResult> {
   const { flow, notes, root, trees } = parts;
-  const lists = await takeLists(parts, file);
+  const lists = await takeListings(parts, file);
   const { clockMs, complaints, syncedMs, tellsChanges } = lists.end;
-  const isClockSet = known !== undefined && Math.abs(known.clockMs - clockMs) > clockMsMax;
-  const before = tellsChanges && !isClockSet ? known : undefined;
-  const { diskBytes, entries, isAnyLinked } = await removeGone(parts, lists, before);
-  await checkRoom(parts, diskBytes, entries);
+  const isClockSet = known !== undefined && Math.abs(known.clockMs - clockMs) > clockJumpMsMax;
+  const previous = tellsChanges && !isClockSet ? known : undefined;
+  const { diskBytes, entries, isAnyLinked } = await removeDeleted(parts, lists, previous);
+  await checkFreeSpace(parts, diskBytes, entries);
   const transfer = new Transfer({ ...parts, owners: lists.owners });
-  for await (const rows of lists.differences(before)) {
+  for await (const rows of lists.differences(previous)) {
     for (const row of rows) {
-      if (row.now && row.fate !== "gone" && !isLinked(row.now)) await transfer.add(row);
+      if (row.source && row.action !== "gone" && !isHardLinked(row.source)) await transfer.add(row);
     }
   }
   if (isAnyLinked) {
-    const files = namesOfOneFile(trees, lists.differences(before), `${notes}/linked`);
+    const files = groupHardLinks(trees, lists.differences(previous), `${notes}/linked`);
     for await (const { names, bytes, isSame } of files) {
       if (isSame) flow.finish(names.length, bytes);
       else await transfer.send(names, bytes);
@@ -131,19 +134,23 @@ export async function runRound(
  * the transfer: a database would replay stale journals, and a symbolic link that became a directory would redirect
  * writes out of the copy.
  */
-async function removeGone(parts: RoundParts, lists: TakenLists, known: KnownList | undefined) {
+async function removeDeleted(
+  parts: RoundParts,
+  lists: CurrentListings,
+  known: BaselineListing | undefined,
+) {
   const { flow, root, trees } = parts;
   const left = { diskBytes: 0, entries: 0, isAnyLinked: false };
   const gone = async function* (): AsyncGenerator<readonly string[]> {
     for await (const rows of lists.differences(known)) {
       const names: string[] = [];
-      for (const { fate, now, here } of rows) {
-        if (here && (fate === "gone" || here.kind !== now!.kind)) names.push(here.name);
-        if (fate === "gone" || now === undefined) continue;
-        flow.expect(1, contentBytes(now));
-        left.entries += here === undefined ? 1 : 0;
-        left.diskBytes += Math.max(0, now.diskBytes - (here?.diskBytes ?? 0));
-        left.isAnyLinked ||= isLinked(now);
+      for (const { action, source, dest } of rows) {
+        if (dest && (action === "gone" || dest.kind !== source!.kind)) names.push(dest.name);
+        if (action === "gone" || source === undefined) continue;
+        flow.expect(1, contentBytes(source));
+        left.entries += dest === undefined ? 1 : 0;
+        left.diskBytes += Math.max(0, source.diskBytes - (dest?.diskBytes ?? 0));
+        left.isAnyLinked ||= isHardLinked(source);
       }
       if (names.length > 0) yield names;
     }
@@ -157,19 +164,19 @@ async function removeGone(parts: RoundParts, lists: TakenLists, known: KnownList
 }
 
 /** Throws `COPY_NO_ROOM` if the target disk lacks the bytes or inodes. */
-export async function checkRoom(
+export async function checkFreeSpace(
   { root, trees }: Pick<RoundParts, "root" | "trees">,
   diskBytes: number,
   entries: number,
 ): Promise<void> {
   const room = await trees.roomAt(root);
-  if (diskBytes * roomFactor <= room.bytes && entries <= room.files) return;
+  if (diskBytes * spaceMargin <= room.bytes && entries <= room.files) return;
   const isNames = entries > room.files;
   fail("COPY_NO_ROOM", {
     what: `Cannot copy to "${root}": not enough free space`,
     why: isNames
       ? `The copy needs ${entries} inodes, and ${room.files} are free`
-      : `The copy needs ${formatBytes(diskBytes * roomFactor)}, and ${
+      : `The copy needs ${formatBytes(diskBytes * spaceMargin)}, and ${
         formatBytes(room.bytes)
       } are free`,
     fix: "Free space on this disk, or choose another host",
@@ -177,17 +184,17 @@ export async function checkRoom(
 }
 
 /** Returns `[source id, local id]` pairs for the names whose ids differ between the hosts. */
-function pairs(
+function idPairs(
   there: Readonly<Record<string, number>>,
-  here: Readonly<Record<string, number>>,
+  dest: Readonly<Record<string, number>>,
 ): [number, number][] {
   return Object.entries(there)
-    .map(([name, number]): [number, number] => [number, here[name]])
+    .map(([name, number]): [number, number] => [number, dest[name]])
     .filter(([from, to]) => to !== undefined && from !== to);
 }
 
 /** Formats the first few file names for a message. */
-export function nameSome(names: readonly string[]): string {
-  const told = names.slice(0, namedMax).map((each) => `"${readableName(each) ?? each}"`);
-  return names.length > namedMax ? `${told.join(", ")}, …` : told.join(", ");
+export function formatNames(names: readonly string[]): string {
+  const shown = names.slice(0, namedMax).map((each) => `"${readableName(each) ?? each}"`);
+  return names.length > namedMax ? `${shown.join(", ")}, …` : shown.join(", ");
 }

@@ -1,6 +1,6 @@
 import { fail, type Problem, problem, ProblemError, visibleLine } from "../base/mod.ts";
 import type { AttachedProcess, CommandResult, Processes } from "../ports/mod.ts";
-import { readableName, textOf } from "./entry.ts";
+import { decodeLatin1, readableName } from "./entry.ts";
 import type { Chunks, Complaints, Output } from "./trees.ts";
 
 /** The maximum number of stderr lines that are kept. Further lines are only counted. */
@@ -15,7 +15,7 @@ export interface StreamCommand {
 }
 
 /** A command's exit code and stderr lines. */
-export interface Ended {
+export interface ExitStatus {
   readonly exit: number;
   readonly complaints: Complaints;
 }
@@ -28,7 +28,7 @@ export async function* runCommand(
   processes: Processes,
   { argv, cwd, input }: StreamCommand,
   signal: AbortSignal,
-): AsyncGenerator<Uint8Array, Ended> {
+): AsyncGenerator<Uint8Array, ExitStatus> {
   signal.throwIfAborted();
   const process = processes.attach({ argv, cwd, env: { LC_ALL: "C" } });
   const end = () => process.kill("SIGTERM");
@@ -39,18 +39,18 @@ export async function* runCommand(
     end();
   });
   const complaints = readComplaints(process.stderr);
-  let isOver = false;
+  let hasExited = false;
   try {
     for await (const chunk of process.stdout) yield chunk;
     const exit = await process.exit;
-    isOver = true;
+    hasExited = true;
     await fed;
     signal.throwIfAborted();
     if (inputError) throw inputError.error;
     return { exit, complaints: await complaints };
   } finally {
     signal.removeEventListener("abort", end);
-    if (!isOver) end();
+    if (!hasExited) end();
   }
 }
 
@@ -59,7 +59,7 @@ export async function runToEnd(
   processes: Processes,
   command: StreamCommand,
   signal: AbortSignal,
-): Promise<Ended> {
+): Promise<ExitStatus> {
   const output = runCommand(processes, command, signal);
   for (;;) {
     const next = await output.next();
@@ -69,18 +69,18 @@ export async function runToEnd(
 
 /** Yields a command's stdout and returns its warnings. Throws if the exit code is greater than `exitMax`. */
 export async function* outputOf(
-  command: AsyncGenerator<Uint8Array, Ended>,
+  command: AsyncGenerator<Uint8Array, ExitStatus>,
   exitMax: number,
   doing: string,
 ): Output {
   const { exit, complaints } = yield* command;
   // A read error is fatal, because tar pads unreadable data with zeros and the archive looks intact.
-  if (exit > exitMax || complaints.some(isReadError)) refuse(doing, { exit, complaints });
+  if (exit > exitMax || complaints.some(isReadError)) failCommand(doing, { exit, complaints });
   return exit === 0 || complaints.length > 0 ? complaints : [`the command ended with code ${exit}`];
 }
 
 /** Throws `COPY_INCOMPLETE` with a failed command's stderr. */
-export function refuse(doing: string, { exit, complaints }: Ended): never {
+export function failCommand(doing: string, { exit, complaints }: ExitStatus): never {
   fail("COPY_INCOMPLETE", {
     what: `Cannot ${doing}`,
     why: complaints.join("; ") || `The command ended with code ${exit}`,
@@ -88,8 +88,8 @@ export function refuse(doing: string, { exit, complaints }: Ended): never {
 }
 
 /** Throws for a failed write: `COPY_DISK_FULL` if the disk is full, or else `COPY_INCOMPLETE`. */
-export function refuseWrite(doing: string, path: string, ended: Ended): never {
-  if (!isFull(ended)) refuse(doing, ended);
+export function failWrite(doing: string, path: string, ended: ExitStatus): never {
+  if (!isFull(ended)) failCommand(doing, ended);
   throw new ProblemError(diskFull(path, ended.complaints[0]));
 }
 
@@ -103,29 +103,29 @@ export function diskFull(path: string, why?: string): Problem {
 }
 
 /** Whether a command failed because the disk or the quota is full. */
-export function isFull({ complaints }: Ended): boolean {
+export function isFull({ complaints }: ExitStatus): boolean {
   return complaints.some((each) => /No space left on device|Disk quota exceeded/.test(each));
 }
 
 /** Converts the result of `Processes.run()` to an exit status. */
-export function endOf({ exit, failure, stderr }: CommandResult): Ended {
+export function toExitStatus({ exit, failure, stderr }: CommandResult): ExitStatus {
   return { exit: exit ?? -1, complaints: [stderr.trim() || failure || ""].filter(Boolean) };
 }
 
 async function feed({ stdin }: AttachedProcess, input: Chunks | undefined): Promise<void> {
   const writer = stdin.getWriter();
-  let isTaken = true;
+  let isReading = true;
   const write = async (chunk: Uint8Array) => {
     try {
       await writer.write(chunk);
     } catch {
-      isTaken = false; // the command has exited, and its exit code reports the cause
+      isReading = false; // the command has exited, and its exit code reports the cause
     }
   };
   try {
     for await (const chunk of input ?? []) {
       await write(chunk);
-      if (!isTaken) return;
+      if (!isReading) return;
     }
   } catch (error) {
     await writer.abort(error).catch(() => {});
@@ -145,15 +145,15 @@ async function readComplaints(stream: ReadableStream<Uint8Array>): Promise<Compl
     else if (lines.length < complaintsMax) lines.push(line);
   };
   for await (const chunk of stream) {
-    const more = (rest + textOf(chunk)).split("\n");
+    const more = (rest + decodeLatin1(chunk)).split("\n");
     rest = more.pop()!.slice(0, lineCharactersMax);
     more.forEach(take);
   }
   take(rest);
-  const told = lines.slice(0, complaintsMax).map((each) =>
+  const shown = lines.slice(0, complaintsMax).map((each) =>
     visibleLine(readableName(each) ?? each).replace(/^\/\S+\/(?=\w+: )/, "")
   );
-  return count > told.length ? [...told, `and ${count - told.length} more`] : told;
+  return count > shown.length ? [...shown, `and ${count - shown.length} more`] : shown;
 }
 
 /** Whether a stderr line of tar or dd reports a disk read error. */

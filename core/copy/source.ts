@@ -1,7 +1,7 @@
 import { fail } from "../base/mod.ts";
 import type { Clock, Files } from "../ports/mod.ts";
-import { sendAnswer } from "./answer.ts";
-import { bytesOf } from "./entry.ts";
+import { sendResponse } from "./answer.ts";
+import { encodeLatin1 } from "./entry.ts";
 import type { Complaints, Numbers, OpenTrees, OwnerMap, Run, Trees } from "./trees.ts";
 
 /** A request from the target host to the source host. */
@@ -79,7 +79,7 @@ export class CopySource {
     if (outside !== undefined) {
       fail("COPY_UNKNOWN", { what: `Cannot copy "${outside}": it is not in the directory` });
     }
-    return sendAnswer<unknown>(
+    return sendResponse<unknown>(
       this.#parts.clock,
       (signal) => this.#answer(this.#parts.openTrees(signal), path, request),
     );
@@ -112,7 +112,7 @@ export class CopySource {
     { users, groups }: Extract<CopyRequest, { ask: "list" }>,
   ): AsyncGenerator<Uint8Array, ListEnd> {
     const { clock } = this.#parts;
-    const { isInMemory } = await this.#checkWhole(trees, path);
+    const { isInMemory } = await this.#checkCopyable(trees, path);
     const numbers = await trees.numbersOf(users, groups);
     const syncedMs = clock.nowMs();
     const clockMs = syncedMs - clock.monotonicMs();
@@ -122,7 +122,7 @@ export class CopySource {
   }
 
   async *#archive(trees: Trees, path: string): AsyncGenerator<Uint8Array, Complaints> {
-    await this.#checkWhole(trees, path);
+    await this.#checkCopyable(trees, path);
     return yield* trees.archive(path);
   }
 
@@ -130,7 +130,7 @@ export class CopySource {
    * Throws if a copy would be incomplete, because the tools are missing or another file system is mounted below the
    * directory.
    */
-  async #checkWhole(trees: Trees, path: string): Promise<MountsAt> {
+  async #checkCopyable(trees: Trees, path: string): Promise<MountsAt> {
     await trees.check();
     const mounts = await this.#parts.mountsAt(path);
     const [mount] = mounts.below;
@@ -147,7 +147,9 @@ export class CopySource {
     path: string,
     names: readonly string[],
   ): AsyncGenerator<Uint8Array, null> {
-    for await (const each of trees.digests(path, names)) yield bytesOf(`${JSON.stringify(each)}\0`);
+    for await (const each of trees.digests(path, names)) {
+      yield encodeLatin1(`${JSON.stringify(each)}\0`);
+    }
     return null;
   }
 

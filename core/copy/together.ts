@@ -5,7 +5,7 @@ export type Stop = (why: unknown) => void;
  * Awaits two concurrent tasks. If one fails, stops the other and waits for it too, so that no writes happen after the
  * rejection.
  */
-export async function together<A, B>(
+export async function runTogether<A, B>(
   stop: Stop,
   one: Promise<A>,
   other: Promise<B>,

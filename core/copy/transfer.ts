@@ -1,8 +1,15 @@
-import { type Difference, isLinked, mapped } from "./differences.ts";
-import { bytesOf, type Entry, parentsOf, readableName, readLines, textOf } from "./entry.ts";
-import type { Flow } from "./progress.ts";
+import { type Difference, isHardLinked, mapId } from "./differences.ts";
+import {
+  decodeLatin1,
+  encodeLatin1,
+  type Entry,
+  parentsOf,
+  readableName,
+  readLines,
+} from "./entry.ts";
+import type { ProgressTracker } from "./progress.ts";
 import type { CopyRequest } from "./source.ts";
-import { type Stop, together } from "./together.ts";
+import { runTogether, type Stop } from "./together.ts";
 import type { Complaints, Digest, OwnerMap, Run, Trees } from "./trees.ts";
 import { WithEnd } from "./with_end.ts";
 
@@ -21,7 +28,7 @@ export interface TransferParts {
   readonly root: string;
   /** Sends a request to the source host. */
   readonly ask: (request: CopyRequest) => AsyncGenerator<Uint8Array, unknown>;
-  readonly flow: Flow;
+  readonly flow: ProgressTracker;
   readonly signal: AbortSignal;
   /** Aborts all running commands and requests. */
   readonly stop: Stop;
@@ -47,8 +54,8 @@ export class Transfer {
   #sent: string[] = [];
   #compared: Compared[] = [];
   /** The directories in the current batch that already exist in the target, and those that are new. */
-  #renewed: string[] = [];
-  #made: string[] = [];
+  #existingDirectories: string[] = [];
+  #newDirectories: string[] = [];
   #sentBytes = 0;
   #comparedBytes = 0;
 
@@ -56,17 +63,19 @@ export class Transfer {
     this.#parts = parts;
   }
 
-  async add({ fate, now, here }: Difference): Promise<void> {
-    const entry = now!;
-    if (isRenewable(entry, here)) return await this.#renew(entry);
+  async add({ action, source, dest }: Difference): Promise<void> {
+    const entry = source!;
+    if (canPatchInPlace(entry, dest)) return await this.#patchInPlace(entry);
     const bytes = contentBytes(entry);
     if (entry.kind === "d" && entry.name !== ".") {
-      (here?.kind === "d" ? this.#renewed : this.#made).push(ownText(entry.name));
+      (dest?.kind === "d" ? this.#existingDirectories : this.#newDirectories).push(
+        copyString(entry.name),
+      );
     }
-    if (fate !== "compared") return await this.send([entry.name], bytes);
+    if (action !== "compared") return await this.send([entry.name], bytes);
     // If the mtime matches only after rounding, send the file again to set the exact time.
-    const isExact = here!.modified === entry.modified;
-    this.#compared.push({ name: ownText(entry.name), bytes, isExact });
+    const isExact = dest!.modified === entry.modified;
+    this.#compared.push({ name: copyString(entry.name), bytes, isExact });
     this.#comparedBytes += bytes;
     if (isFull(this.#compared, this.#comparedBytes)) await this.#compare();
   }
@@ -75,7 +84,7 @@ export class Transfer {
    * Queues an entry, or all hard links of one file. The links must be in one archive, which stores the content once.
    */
   async send(names: readonly string[], bytes: number): Promise<void> {
-    this.#sent.push(...names.map(ownText));
+    this.#sent.push(...names.map(copyString));
     this.#sentBytes += bytes;
     if (isFull(this.#sent, this.#sentBytes)) await this.#flushSent();
   }
@@ -98,12 +107,12 @@ export class Transfer {
     // writes out of the copy.
     const names = new Set(sent.flatMap((name) => [...parentsOf(name), name]));
     // List new directories twice: tar clears an inherited setgid bit only on a directory that already exists.
-    const made = this.#made;
-    this.#made = [];
-    const request = { ask: "files", names: [...names, ...made], owners } as const;
+    const newDirectories = this.#newDirectories;
+    this.#newDirectories = [];
+    const request = { ask: "files", names: [...names, ...newDirectories], owners } as const;
     const answer = new WithEnd<Complaints>(ask(request));
     const complaints = await trees.unpack(root, flow.receive(answer, signal));
-    this.#complain([...answer.end ?? [], ...complaints]);
+    this.#addWarnings([...answer.end ?? [], ...complaints]);
     flow.finish(sent.length, bytes);
   }
 
@@ -113,8 +122,8 @@ export class Transfer {
    */
   async #renewDirectories(): Promise<void> {
     const { root, trees } = this.#parts;
-    const directories = this.#renewed;
-    this.#renewed = [];
+    const directories = this.#existingDirectories;
+    this.#existingDirectories = [];
     if (directories.length === 0) return;
     const suspects: string[] = [];
     for await (const { attributes, name } of trees.digests(root, directories)) {
@@ -142,11 +151,11 @@ export class Transfer {
   /** Returns the names whose digests differ between the source and the target, or are missing on either side. */
   async differing(names: readonly string[]): Promise<ReadonlySet<string>> {
     const { flow, root, stop, trees } = this.#parts;
-    const theirs = new Map<string, Digest>();
-    const [, mine] = await together(
+    const remote = new Map<string, Digest>();
+    const [, local] = await runTogether(
       stop,
       (async () => {
-        for await (const each of this.#digests(names)) theirs.set(each.name, each);
+        for await (const each of this.#digests(names)) remote.set(each.name, each);
       })(),
       (async () => {
         const found = new Map<string, Digest>();
@@ -155,32 +164,32 @@ export class Transfer {
         return found;
       })(),
     );
-    return new Set(names.filter((name) => !isSameDigest(theirs.get(name), mine.get(name))));
+    return new Set(names.filter((name) => !isSameDigest(remote.get(name), local.get(name))));
   }
 
   /** Updates a large file in place, by transferring only the pieces that differ. */
-  async #renew(entry: Entry): Promise<void> {
+  async #patchInPlace(entry: Entry): Promise<void> {
     const { ask, canGive, flow, owners, root, signal, stop, trees } = this.#parts;
-    const [theirs, mine] = await together(
+    const [remote, local] = await runTogether(
       stop,
       firstOf(this.#digests([entry.name])),
       firstOf(trees.digests(root, [entry.name], (bytes) => flow.advance(bytes))),
     );
-    if (theirs === undefined) return this.#complain([`${entry.name} is gone`]);
+    if (remote === undefined) return this.#addWarnings([`${entry.name} is gone`]);
     // Send the whole file if it has changed attributes, which only tar sets, or capabilities, which a write would
     // clear.
-    const isKept = theirs.attributes === mine?.attributes && !theirs.isCapable;
-    if (!isKept) return await this.send([entry.name], contentBytes(entry));
-    for (const run of differingRuns(theirs, mine)) {
+    const canPatch = remote.attributes === local?.attributes && !remote.isCapable;
+    if (!canPatch) return await this.send([entry.name], contentBytes(entry));
+    for (const run of differingRuns(remote, local)) {
       const answer = new WithEnd<Complaints>(ask({ ask: "pieces", name: entry.name, run }));
       await trees.writePieces(root, entry.name, run.first, flow.receive(answer, signal));
-      this.#complain(answer.end ?? []);
+      this.#addWarnings(answer.end ?? []);
     }
     await trees.settle(root, entry.name, {
-      sizeBytes: theirs.sizeBytes,
+      sizeBytes: remote.sizeBytes,
       mode: entry.mode,
       ...(canGive && {
-        owner: [mapped(entry.uid, owners.users), mapped(entry.gid, owners.groups)] as const,
+        owner: [mapId(entry.uid, owners.users), mapId(entry.gid, owners.groups)] as const,
       }),
       modified: entry.modified,
     });
@@ -194,7 +203,7 @@ export class Transfer {
     }
   }
 
-  #complain(complaints: Complaints): void {
+  #addWarnings(complaints: Complaints): void {
     this.complaints.push(...complaints);
     this.complaints.splice(complaintsMax);
   }
@@ -209,9 +218,9 @@ export function contentBytes({ kind, sizeBytes, diskBytes }: Entry): number {
 }
 
 /** Whether the entry is a large file that already exists in the target and can be updated in place. */
-function isRenewable(now: Entry, here: Entry | undefined): boolean {
-  return now.kind === "f" && now.sizeBytes > largeBytes && here?.kind === "f" &&
-    !isLinked(now) && !isLinked(here) && readableName(now.name) !== undefined;
+function canPatchInPlace(source: Entry, dest: Entry | undefined): boolean {
+  return source.kind === "f" && source.sizeBytes > largeBytes && dest?.kind === "f" &&
+    !isHardLinked(source) && !isHardLinked(dest) && readableName(source.name) !== undefined;
 }
 
 function isFull(entries: readonly unknown[], bytes: number): boolean {
@@ -224,8 +233,8 @@ function isSameDigest(a: Digest | undefined, b: Digest | undefined): boolean {
 }
 
 /** Returns the ranges of pieces that differ or are missing in the target file. */
-function differingRuns(theirs: Digest, mine: Digest): Run[] {
-  const [wanted, there] = [theirs, mine].map(({ pieces }) => Uint8Array.fromBase64(pieces));
+function differingRuns(remote: Digest, local: Digest): Run[] {
+  const [wanted, there] = [remote, local].map(({ pieces }) => Uint8Array.fromBase64(pieces));
   const runs: Run[] = [];
   for (let piece = 0; piece * digestBytes < wanted.length; piece++) {
     const at = piece * digestBytes;
@@ -241,8 +250,8 @@ function differingRuns(theirs: Digest, mine: Digest): Run[] {
 }
 
 /** Copies a string, because a slice of a listing would keep the whole chunk in memory. */
-function ownText(text: string): string {
-  return textOf(bytesOf(text));
+function copyString(text: string): string {
+  return decodeLatin1(encodeLatin1(text));
 }
 
 async function firstOf<T>(values: AsyncGenerator<T>): Promise<T | undefined> {

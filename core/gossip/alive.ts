@@ -1,12 +1,12 @@
 import { endpointOf, type MemberAddress, sameAddress } from "./address.ts";
 import { type Alive, bounds, sameBytes } from "./codec/mod.ts";
-import { spread } from "./dissemination.ts";
-import { noteNewcomer } from "./echo.ts";
-import { aliveOf, type Member, newMember } from "./member.ts";
+import { queueBroadcast } from "./dissemination.ts";
+import { countNewMember } from "./echo.ts";
+import { aliveMessage, type Member, newMember } from "./member.ts";
 import { refute } from "./refutation.ts";
 import { forgetLost } from "./rejoin.ts";
 import type { Swim } from "./swim.ts";
-import { badVersions } from "./versions.ts";
+import { versionError } from "./versions.ts";
 
 /** Handles an `alive` message (section 8 of the protocol page). */
 export function onAlive(swim: Swim, message: Alive, nowMs: number): void {
@@ -17,13 +17,13 @@ export function onAlive(swim: Swim, message: Alive, nowMs: number): void {
   // Fast path: nearly all `alive` entries in a push/pull are already known.
   const isOld = known !== undefined && !isSelf && message.incarnation <= known.incarnation;
   if (isOld && sameAddress(known.address, address)) return;
-  const refusal = refusalOf(swim, message, address, isSelf);
+  const refusal = rejectionReason(swim, message, address, isSelf);
   if (refusal) {
     return swim.reportPeer("GOSSIP_REFUSED", `Cannot let in member "${message.node}"`, refusal);
   }
-  const takesOver = known !== undefined && !sameAddress(known.address, address);
-  if (takesOver && !mayTakeOver(swim, known, nowMs)) return reportConflict(swim, known, address);
-  const member = known ?? newMember(message.node, ownAddress(address), nowMs);
+  const isReclaim = known !== undefined && !sameAddress(known.address, address);
+  if (isReclaim && !canReclaimName(swim, known, nowMs)) return reportConflict(swim, known, address);
+  const member = known ?? newMember(message.node, copyAddress(address), nowMs);
   if (!known) swim.members.add(member);
 
   if (isSelf) {
@@ -33,10 +33,10 @@ export function onAlive(swim: Swim, message: Alive, nowMs: number): void {
     if (!isSame) refute(swim, member, message.incarnation, nowMs);
     return;
   }
-  if (message.incarnation <= member.incarnation && !takesOver) return;
+  if (message.incarnation <= member.incarnation && !isReclaim) return;
   swim.suspicions.delete(message.node);
   store(swim, member, message, address, nowMs);
-  spread(swim, { ...message, port: address.port }, nowMs);
+  queueBroadcast(swim, { ...message, port: address.port }, nowMs);
 }
 
 /** Broadcasts an `alive` message for the local member, with its current metadata and the next incarnation. */
@@ -47,10 +47,10 @@ export function announce(swim: Swim, nowMs: number): void {
   member.meta = swim.meta;
   member.vsn = swim.versions;
   swim.members.setLiveness(member, "alive", nowMs);
-  spread(swim, aliveOf(member), nowMs);
+  queueBroadcast(swim, aliveMessage(member), nowMs);
 }
 
-function refusalOf(
+function rejectionReason(
   swim: Swim,
   message: Alive,
   address: MemberAddress,
@@ -61,7 +61,7 @@ function refusalOf(
     return `Its address has ${address.bytes.length} bytes, an IP address has 4 or 16`;
   }
   if (address.port > 65_535) return `Its port is ${address.port}`;
-  const versions = badVersions(message.vsn);
+  const versions = versionError(message.vsn);
   if (versions) return versions;
   if (isSelf) return undefined;
   if (!swim.members.get(message.node) && swim.members.size >= swim.settings.membersMax) {
@@ -71,7 +71,7 @@ function refusalOf(
 }
 
 /** A name can be reclaimed from another address if its member has left, or has been dead for `reclaimMs`. */
-function mayTakeOver(swim: Swim, { liveness, changedAtMs }: Member, nowMs: number): boolean {
+function canReclaimName(swim: Swim, { liveness, changedAtMs }: Member, nowMs: number): boolean {
   const { reclaimMs } = swim.settings;
   return liveness === "left" ||
     (liveness === "dead" && reclaimMs > 0 && nowMs - changedAtMs >= reclaimMs);
@@ -96,7 +96,7 @@ function store(
   const before = member.liveness;
   const isUpdate = !sameBytes(member.meta, message.meta);
   if (!sameAddress(member.address, address)) {
-    member.address = ownAddress(address);
+    member.address = copyAddress(address);
     member.endpoint = endpointOf(address);
   }
   member.incarnation = message.incarnation;
@@ -105,7 +105,7 @@ function store(
   swim.members.setLiveness(member, "alive", nowMs);
   forgetLost(swim, member);
   if (before === "dead" || before === "left") {
-    noteNewcomer(swim, nowMs);
+    countNewMember(swim, nowMs);
     swim.notify({ kind: "joined", member });
     return;
   }
@@ -114,6 +114,6 @@ function store(
 }
 
 /** Copies the address, because a decoded message is a view that would keep its whole packet in memory. */
-function ownAddress({ bytes, port }: MemberAddress): MemberAddress {
+function copyAddress({ bytes, port }: MemberAddress): MemberAddress {
   return { bytes: bytes.slice(0, bounds.packetBytesMax), port };
 }

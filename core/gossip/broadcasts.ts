@@ -15,7 +15,7 @@ interface Broadcast {
  * all n members send c copies to random members, a given member is missed with probability e⁻ᶜ, and any member with
  * n·e⁻ᶜ (SWIM, section 4.1).
  */
-export function copiesOf(missedOnceIn: number, members: number): number {
+export function retransmitLimit(missedOnceIn: number, members: number): number {
   return Math.max(1, Math.ceil(Math.log(missedOnceIn * members)));
 }
 
@@ -84,16 +84,16 @@ export class BroadcastQueue {
 
   #insert(broadcast: Broadcast): void {
     if (broadcast.key !== undefined) this.#byKey.set(broadcast.key, broadcast);
-    this.#waiting.splice(this.#placeOf(broadcast), 0, broadcast);
+    this.#waiting.splice(this.#indexOf(broadcast), 0, broadcast);
   }
 
   #remove(broadcast: Broadcast): void {
     if (broadcast.key !== undefined) this.#byKey.delete(broadcast.key);
-    this.#waiting.splice(this.#placeOf(broadcast), 1);
+    this.#waiting.splice(this.#indexOf(broadcast), 1);
   }
 
   /** Binary search for a message's position in the queue. */
-  #placeOf(broadcast: Broadcast): number {
+  #indexOf(broadcast: Broadcast): number {
     let [low, high] = [0, this.#waiting.length];
     while (low < high) {
       const middle = (low + high) >>> 1;

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { BroadcastQueue, copiesOf } from "./broadcasts.ts";
+import { BroadcastQueue, retransmitLimit } from "./broadcasts.ts";
 
 const message = (length: number, fill = 0) => new Uint8Array(length).fill(fill);
 
 Deno.test("retransmitLimit() grows logarithmically with the cluster size and the required reliability", () => {
   const sizes = [1, 3, 9, 64, 1_000];
-  assert.deepEqual(sizes.map((members) => copiesOf(500, members)), [7, 8, 9, 11, 14]);
-  assert.deepEqual(sizes.map((members) => copiesOf(5_000, members)), [9, 10, 11, 13, 16]);
-  assert.equal(copiesOf(0.1, 2), 1);
+  assert.deepEqual(sizes.map((members) => retransmitLimit(500, members)), [7, 8, 9, 11, 14]);
+  assert.deepEqual(sizes.map((members) => retransmitLimit(5_000, members)), [9, 10, 11, 13, 16]);
+  assert.equal(retransmitLimit(0.1, 2), 1);
 });
 
 Deno.test("BroadcastQueue orders messages by fewest transmissions, then longest that fits, then newest", () => {

@@ -1,5 +1,5 @@
 import type { Dead } from "./codec/mod.ts";
-import { spread } from "./dissemination.ts";
+import { queueBroadcast } from "./dissemination.ts";
 import { refute } from "./refutation.ts";
 import { forgetLost, rememberLost } from "./rejoin.ts";
 import type { Swim } from "./swim.ts";
@@ -24,7 +24,7 @@ export function onDead(swim: Swim, message: Dead, nowMs: number): void {
   const hasLeft = message.from === message.node;
   member.incarnation = message.incarnation;
   swim.members.setLiveness(member, hasLeft ? "left" : "dead", nowMs);
-  spread(swim, message, nowMs);
+  queueBroadcast(swim, message, nowMs);
   if (message.node === swim.name) return;
   if (hasLeft) forgetLost(swim, member);
   else rememberLost(swim, member, nowMs);
@@ -38,6 +38,6 @@ export function leave(swim: Swim, nowMs: number): void {
   swim.isLeaving = true;
   const { name, incarnation } = swim;
   onDead(swim, { type: "dead", incarnation, node: name, from: name }, nowMs);
-  if (swim.aliveOthers() > 0) swim.awaited = "departed";
+  if (swim.aliveOthers() > 0) swim.pendingNotification = "departed";
   else swim.notify({ kind: "departed" });
 }

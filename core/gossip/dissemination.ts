@@ -8,13 +8,13 @@ import { packetSpace, sendToMember, takeBroadcasts } from "./sending.ts";
 import type { Swim } from "./swim.ts";
 
 /** Queues a broadcast about a member, replacing any older broadcast about that member. */
-export function spread(swim: Swim, message: Alive | Suspect | Dead, nowMs: number): void {
+export function queueBroadcast(swim: Swim, message: Alive | Suspect | Dead, nowMs: number): void {
   swim.queue.queue(encodePacketMessage(message), message.node);
   scheduleGossip(swim, nowMs);
 }
 
 /** Queues a broadcast of an application payload. */
-export function spreadPayload(
+export function queueUserBroadcast(
   swim: Swim,
   payload: Uint8Array,
   key: string | undefined,
@@ -38,16 +38,16 @@ function scheduleGossip(swim: Swim, nowMs: number): void {
 export function onGossipTimer(swim: Swim, nowMs: number): void {
   const { queue, userQueue, settings } = swim;
   const space = packetSpace(swim) - compoundHeaderBytes;
-  const hearers = swim.members.choose(settings.gossipMembers, hears);
-  for (const member of hearers) {
+  const targets = swim.members.choose(settings.gossipMembers, isGossipTarget);
+  for (const member of targets) {
     const messages = takeBroadcasts(swim, space, bounds.compoundPartsMax);
     if (messages.length === 0) break;
     sendToMember(swim, member, messages);
   }
-  swim.isGossipScheduled = hearers.length > 0 && queue.size + userQueue.size > 0;
+  swim.isGossipScheduled = targets.length > 0 && queue.size + userQueue.size > 0;
   if (swim.isGossipScheduled) swim.schedule({ kind: "gossip" }, nowMs + settings.gossipIntervalMs);
 
-  function hears({ name, liveness, changedAtMs }: MemberView): boolean {
+  function isGossipTarget({ name, liveness, changedAtMs }: MemberView): boolean {
     if (name === swim.name || liveness === "left") return false;
     return liveness !== "dead" || nowMs - changedAtMs < settings.gossipToTheDeadMs;
   }

@@ -12,15 +12,15 @@ import type { Swim } from "./swim.ts";
 const triesMax = 4;
 
 /** Counts a newly joined member, and requests an echo if many have joined relative to the cluster's size. */
-export function noteNewcomer(swim: Swim, nowMs: number): void {
+export function countNewMember(swim: Swim, nowMs: number): void {
   const { echo, members } = swim;
   echo.newcomers++;
-  if (echo.newcomers >= Math.max(2, members.size / 8)) oweEcho(swim, nowMs);
+  if (echo.newcomers >= Math.max(2, members.size / 8)) requestEcho(swim, nowMs);
 }
 
 /** Schedules a push/pull with a random member soon. If that member does not respond, another member is tried. */
-export function oweEcho(swim: Swim, nowMs: number): void {
-  swim.echo.isOwed = true;
+export function requestEcho(swim: Swim, nowMs: number): void {
+  swim.echo.isPending = true;
   swim.echo.tries = 0;
   scheduleEcho(swim, nowMs);
 }
@@ -35,16 +35,16 @@ function scheduleEcho(swim: Swim, nowMs: number): void {
 export function onEchoTimer(swim: Swim, nowMs: number): void {
   const { echo } = swim;
   echo.isScheduled = false;
-  if (!echo.isOwed || swim.isLeaving) return;
+  if (!echo.isPending || swim.isLeaving) return;
   echo.newcomers = 0;
   pushPullWithAny(swim, { kind: "echo" });
   // Retry without waiting for the result, because a push/pull with an unresponsive member can take ten seconds to time
   // out.
-  echo.isOwed = ++echo.tries < triesMax;
-  if (echo.isOwed) scheduleEcho(swim, nowMs);
+  echo.isPending = ++echo.tries < triesMax;
+  if (echo.isPending) scheduleEcho(swim, nowMs);
 }
 
 /** Called before the reply to an echo is merged. If the merge adds many members, it requests another echo. */
 export function onEchoAnswered(swim: Swim): void {
-  swim.echo.isOwed = false;
+  swim.echo.isPending = false;
 }

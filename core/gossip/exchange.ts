@@ -23,29 +23,29 @@ export function onAnswer(swim: Swim, id: number, message: StreamMessage, nowMs: 
   }
   if (message.type !== "pushPull") {
     const why = message.type === "err" ? message.error : `Unexpected answer "${message.type}"`;
-    return fails(swim, exchange, refusedBy(to, why), nowMs);
+    return onFailure(swim, exchange, refusedBy(to, why), nowMs);
   }
   if (purpose.kind === "echo") onEchoAnswered(swim);
   const refusal = merge(swim, message, nowMs);
-  if (refusal) return fails(swim, exchange, refusal, nowMs);
+  if (refusal) return onFailure(swim, exchange, refusal, nowMs);
   if (purpose.kind === "rejoin") onReached(swim, purpose.key);
 }
 
 /**
  * Handles an exchange that ended without a reply. There is a problem if the connection failed or a reply was expected.
  */
-export function onEnded(swim: Swim, id: number, it: Problem | undefined, nowMs: number): void {
+export function onEnded(swim: Swim, id: number, failure: Problem | undefined, nowMs: number): void {
   const exchange = swim.exchanges.get(id);
   if (!exchange) return;
   swim.exchanges.delete(id);
-  if (it) fails(swim, exchange, it, nowMs);
+  if (failure) onFailure(swim, exchange, failure, nowMs);
 }
 
-function fails(swim: Swim, { purpose, to }: Exchange, it: Problem, nowMs: number): void {
+function onFailure(swim: Swim, { purpose, to }: Exchange, failure: Problem, nowMs: number): void {
   // Ignore a failed TCP ping: the probe's own deadline detects the failure.
   if (purpose.kind === "ping") return;
-  if (purpose.kind === "rejoin") onUnreached(swim, purpose.key, to, it, nowMs);
-  else swim.report({ ...it, severity: "warning" });
+  if (purpose.kind === "rejoin") onUnreached(swim, purpose.key, to, failure, nowMs);
+  else swim.report({ ...failure, severity: "warning" });
 }
 
 function refusedBy({ host, port }: Endpoint, why: string): Problem {

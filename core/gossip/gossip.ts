@@ -43,7 +43,7 @@ export interface GossipOptions {
  * The maximum number of concurrent incoming connections, as in memberlist. At the limit, the peer with the most
  * connections loses one.
  */
-const servedMax = 127;
+const incomingConnectionsMax = 127;
 const servedBytesMaxDefault = 128 * 1_048_576;
 /**
  * At most this many problems are logged per `reportWindowMs`. The rest are only counted, so that hostile packets cannot
@@ -57,7 +57,7 @@ const lateMsMin = 50;
 const lateMsMax = 500;
 
 /** The abort reason for a finished probe's timers. One shared error is enough, because no code inspects it. */
-const probeIsOver = new Error("the probe is over");
+const probeEnded = new Error("the probe is over");
 
 /**
  * Runs the SWIM state machine over a transport: passes packets, connections and timers to `step()`, and performs its
@@ -76,10 +76,10 @@ export class Gossip {
   #transport!: Transport;
   #isStepping = false;
   /** Bytes buffered for incomplete messages on incoming connections. */
-  #heldBytes = 0;
+  #bufferedBytes = 0;
   #streamCount = 0;
   readonly #refusals = new RefusalTally();
-  #isTellingRefusals = false;
+  #isFlushingRefusals = false;
   #reports = { sinceMs: -Infinity, logged: 0, dropped: 0 };
 
   private constructor(clock: Clock, logger: Logger, options: GossipOptions) {
@@ -95,14 +95,14 @@ export class Gossip {
   ): Promise<Gossip> {
     const gossip = new Gossip(ports.clock, ports.logger, options);
     gossip.#transport = await ports.transports.listen(options.listen, {
-      packet: (from, bytes) => gossip.#take({ kind: "packet", from, bytes }),
+      packet: (from, bytes) => gossip.#dispatch({ kind: "packet", from, bytes }),
       connection: (connection) => gossip.#serve(connection),
     });
     const { name, settings, keys, vetoes, advertise } = options;
     const { local } = gossip.#transport;
     const address = addressOf(advertise ?? local);
     gossip.#swim = new Swim({ name, address, settings, random: ports.random, keys, vetoes });
-    gossip.#take({ kind: "start", meta: options.meta });
+    gossip.#dispatch({ kind: "start", meta: options.meta });
     return gossip;
   }
 
@@ -130,36 +130,36 @@ export class Gossip {
 
   /** Joins the cluster through any of the seeds. The results arrive as `reached` and `unreached` notifications. */
   join(seeds: readonly Endpoint[]): void {
-    this.#take({ kind: "join", seeds });
+    this.#dispatch({ kind: "join", seeds });
   }
 
   /**
    * Leaves the cluster gracefully. A `departed` notification follows when the leave message has been fully broadcast.
    */
   leave(): void {
-    this.#take({ kind: "leave" });
+    this.#dispatch({ kind: "leave" });
   }
 
   update(meta: Uint8Array): void {
-    this.#take({ kind: "update", meta });
+    this.#dispatch({ kind: "update", meta });
   }
 
   /** Broadcasts a payload, replacing any queued payload with the same key. */
   broadcast(payload: Uint8Array, key?: string): void {
-    this.#take({ kind: "broadcast", payload, key });
+    this.#dispatch({ kind: "broadcast", payload, key });
   }
 
   /** Sends a payload to one member: over TCP if `isReliable` is set, or else in one datagram. */
   send(to: string, payload: Uint8Array, options: { isReliable: boolean }): void {
-    this.#take({ kind: "message", to, payload, ...options });
+    this.#dispatch({ kind: "message", to, payload, ...options });
   }
 
   setUserState(state: Uint8Array): void {
-    this.#take({ kind: "userState", state });
+    this.#dispatch({ kind: "userState", state });
   }
 
   changeKey(action: "add" | "use" | "remove", key: Uint8Array): void {
-    this.#take({ kind: "key", action, key });
+    this.#dispatch({ kind: "key", action, key });
   }
 
   /** Shuts down without announcing a leave. */
@@ -174,7 +174,7 @@ export class Gossip {
    * Processes inputs one at a time. An input from a notification callback is queued until the current outputs are
    * performed.
    */
-  #take(input: Input): void {
+  #dispatch(input: Input): void {
     if (this.#abort.signal.aborted) return;
     this.#pending.push(input);
     if (this.#isStepping) return;
@@ -182,7 +182,7 @@ export class Gossip {
     try {
       for (let next = this.#pending.shift(); next; next = this.#pending.shift()) {
         this.#perform(step(this.#swim, next, this.#clock.monotonicMs()));
-        if (this.#swim.probe === undefined) this.#endWaits();
+        if (this.#swim.probe === undefined) this.#cancelProbeTimers();
       }
     } finally {
       this.#isStepping = false;
@@ -193,13 +193,13 @@ export class Gossip {
     for (const { to, packet } of sends) this.#transport.sendPacket(to, packet);
     for (const dial of dials) void this.#exchange(dial);
     for (const { stream, bytes } of replies) void this.#reply(stream, bytes);
-    for (const { timer, atMs } of schedules) void this.#callBack(timer, atMs);
+    for (const { timer, atMs } of schedules) void this.#runTimer(timer, atMs);
     for (const notification of notifies) this.#options.onNotification(notification);
     for (const report of reports) {
       this.#report(report);
-      const refusal = this.#refusals.note(report, this.#clock.monotonicMs());
+      const refusal = this.#refusals.record(report, this.#clock.monotonicMs());
       if (refusal) this.#options.onRefusal?.(refusal);
-      else if (!this.#isTellingRefusals) void this.#tellRefusals();
+      else if (!this.#isFlushingRefusals) void this.#flushRefusals();
     }
   }
 
@@ -207,10 +207,10 @@ export class Gossip {
    * Returns the signal that cancels a timer. A probe's timers are cancelled when it is acked, so that they do not wake
    * the agent.
    */
-  #waitFor(timer: Timer): AbortSignal {
+  #timerSignal(timer: Timer): AbortSignal {
     if (timer.kind !== "probeTimeout" && timer.kind !== "probeDeadline") return this.#abort.signal;
     if (timer.seqNo !== this.#probe.seqNo) {
-      this.#endWaits();
+      this.#cancelProbeTimers();
       this.#probe = { seqNo: timer.seqNo, over: new AbortController() };
     }
     return this.#probe.over.signal;
@@ -220,13 +220,13 @@ export class Gossip {
    * Checks `aborted` first, because this runs for every packet, and `abort()` captures a stack trace even if it has no
    * effect.
    */
-  #endWaits(): void {
+  #cancelProbeTimers(): void {
     const { over } = this.#probe;
-    if (!over.signal.aborted) over.abort(probeIsOver);
+    if (!over.signal.aborted) over.abort(probeEnded);
   }
 
-  async #callBack(timer: Timer, atMs: number): Promise<void> {
-    const signal = this.#waitFor(timer);
+  async #runTimer(timer: Timer, atMs: number): Promise<void> {
+    const signal = this.#timerSignal(timer);
     try {
       // Sleep in a loop: a sleep can end a fraction of a millisecond early, and `step()` ignores a timer that is early.
       for (
@@ -242,7 +242,7 @@ export class Gossip {
     } catch {
       return; // gossip was stopped, or the probe has ended
     }
-    this.#take({ kind: "timer", timer });
+    this.#dispatch({ kind: "timer", timer });
   }
 
   /** Dials, writes the request and reads the reply if one is expected. Always reports the outcome to `step()`. */
@@ -264,8 +264,8 @@ export class Gossip {
     } catch (error) {
       failure = unreachableProblem(to, error);
     }
-    if (answer) this.#take({ kind: "answer", exchange, message: answer });
-    else this.#take({ kind: "ended", exchange, problem: failure });
+    if (answer) this.#dispatch({ kind: "answer", exchange, message: answer });
+    else this.#dispatch({ kind: "ended", exchange, problem: failure });
   }
 
   /** Reads the first message of an incoming connection. */
@@ -279,16 +279,16 @@ export class Gossip {
     let held = 0;
     const hold = (bytes: number) => {
       held += bytes;
-      this.#heldBytes += bytes;
-      checkBound(this.#heldBytes, servedBytesMax, "what all peers' connections hold together");
+      this.#bufferedBytes += bytes;
+      checkBound(this.#bufferedBytes, servedBytesMax, "what all peers' connections hold together");
     };
     try {
       const message = await this.#readMessage(connection, "acceptor", hold);
-      this.#take({ kind: "stream", stream, from, message });
+      this.#dispatch({ kind: "stream", stream, from, message });
     } catch (error) {
-      this.#take({ kind: "unreadable", stream, from, problem: brokenStream(error) });
+      this.#dispatch({ kind: "unreadable", stream, from, problem: brokenStream(error) });
     } finally {
-      this.#heldBytes -= held;
+      this.#bufferedBytes -= held;
       deadline.abort();
     }
   }
@@ -298,7 +298,7 @@ export class Gossip {
    * slot.
    */
   #makeRoom({ host }: Endpoint): boolean {
-    if (this.#streams.size < servedMax) return true;
+    if (this.#streams.size < incomingConnectionsMax) return true;
     const held = [...this.#streams].map(([stream, { peer }]) => [stream, peer.host] as const);
     const stream = whoGivesWay(held, host);
     if (stream === undefined) return false;
@@ -348,8 +348,8 @@ export class Gossip {
   /**
    * Reports the suppressed rejections when their rate-limit window ends, so that the end of a flood is reported too.
    */
-  async #tellRefusals(): Promise<void> {
-    this.#isTellingRefusals = true;
+  async #flushRefusals(): Promise<void> {
+    this.#isFlushingRefusals = true;
     try {
       for (let due = this.#refusals.dueMs; due !== undefined; due = this.#refusals.dueMs) {
         const waitMs = due - this.#clock.monotonicMs();
@@ -361,11 +361,11 @@ export class Gossip {
     } catch {
       // Gossip was stopped.
     } finally {
-      this.#isTellingRefusals = false;
+      this.#isFlushingRefusals = false;
     }
   }
 
-  #report(it: Problem): void {
+  #report(report: Problem): void {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#reports.sinceMs > reportWindowMs) {
       const { dropped } = this.#reports;
@@ -377,7 +377,7 @@ export class Gossip {
       return;
     }
     this.#reports.logged++;
-    const { code, what, why, where } = it;
+    const { code, what, why, where } = report;
     this.#logger.log("warning", what, { code, why, peer: where?.host });
   }
 }

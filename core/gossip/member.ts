@@ -53,7 +53,7 @@ export function isPresent(member: MemberView): boolean {
 }
 
 /** Builds the `alive` message for a member from its entry in the member table. */
-export function aliveOf(member: Member): Alive {
+export function aliveMessage(member: Member): Alive {
   const { name, incarnation, address, meta, vsn } = member;
   return {
     type: "alive",

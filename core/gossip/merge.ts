@@ -5,7 +5,7 @@ import { onDead } from "./dead.ts";
 import { livenessNumbers } from "./push_pull.ts";
 import { onSuspect } from "./suspect.ts";
 import type { Swim } from "./swim.ts";
-import { incompatible, type Versioned } from "./versions.ts";
+import { findIncompatibility, type Versioned } from "./versions.ts";
 
 /**
  * Merges a peer's push/pull into the member table. If the versions are incompatible, changes nothing and returns a
@@ -14,7 +14,7 @@ import { incompatible, type Versioned } from "./versions.ts";
  * Dead members are merged as suspects, so that a member that is still running can refute.
  */
 export function merge(swim: Swim, message: PushPull, nowMs: number): Problem | undefined {
-  const versions = incompatible(versioned(swim, message));
+  const versions = findIncompatibility(versioned(swim, message));
   if (versions) {
     return problem("GOSSIP_MERGE_REFUSED", {
       what: "Cannot merge another member's list of members",

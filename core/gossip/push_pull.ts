@@ -6,14 +6,14 @@ import type { NodeState, PushPull } from "./codec/mod.ts";
 import type { Liveness } from "./member.ts";
 import { pushPullIntervalMs, scheduleRound } from "./rounds.ts";
 import { dial } from "./sending.ts";
-import type { Purpose } from "./state.ts";
+import type { ExchangePurpose } from "./state.ts";
 import type { Swim } from "./swim.ts";
 
 /** Member states, indexed by their number on the wire. */
 export const livenessNumbers: readonly Liveness[] = ["alive", "suspect", "dead", "left"];
 
 /** Builds a push/pull message from the member table and the application state. */
-export function everything(swim: Swim, join: boolean): PushPull {
+export function localState(swim: Swim, join: boolean): PushPull {
   const nodes = swim.members.all().map((member): NodeState => ({
     name: member.name,
     addr: member.address.bytes,
@@ -27,18 +27,18 @@ export function everything(swim: Swim, join: boolean): PushPull {
 }
 
 /** Starts a push/pull with the member at `to`. */
-export function pushPullWith(swim: Swim, to: Endpoint, purpose: Purpose): void {
+export function pushPullWith(swim: Swim, to: Endpoint, purpose: ExchangePurpose): void {
   dial(swim, {
     purpose,
     to,
-    message: everything(swim, purpose.kind === "rejoin"),
+    message: localState(swim, purpose.kind === "rejoin"),
     wantsAnswer: true,
     timeoutMs: swim.settings.streamTimeoutMs,
   });
 }
 
 /** Starts a push/pull with a random alive member. */
-export function pushPullWithAny(swim: Swim, purpose: Purpose): void {
+export function pushPullWithAny(swim: Swim, purpose: ExchangePurpose): void {
   const [member] = swim.members.choose(
     1,
     ({ name, liveness }) => name !== swim.name && liveness === "alive",

@@ -28,7 +28,7 @@ const refusalCodes: readonly Problem["code"][] = [
   "GOSSIP_MERGE_REFUSED",
 ];
 
-interface Running {
+interface RefusalWindow {
   /** Until this time, rejections are counted but not reported. */
   untilMs: number;
   why: string;
@@ -41,7 +41,7 @@ interface Running {
  * traffic.
  */
 export class RefusalTally {
-  readonly #running = new Map<Problem["code"], Running>();
+  readonly #windows = new Map<Problem["code"], RefusalWindow>();
   readonly #totals = new Map<Problem["code"], number>();
 
   /** The number of rejections since the start, by problem code. */
@@ -50,12 +50,12 @@ export class RefusalTally {
   }
 
   /** Counts a problem. Returns a report if the problem's code has not been reported during the last window. */
-  note({ code, why = "", where }: Problem, nowMs: number): Refusal | undefined {
+  record({ code, why = "", where }: Problem, nowMs: number): Refusal | undefined {
     if (!refusalCodes.includes(code)) return undefined;
     this.#totals.set(code, (this.#totals.get(code) ?? 0) + 1);
-    const running = this.#running.get(code) ??
+    const running = this.#windows.get(code) ??
       { untilMs: -Infinity, why, count: 0, peers: new Set() };
-    this.#running.set(code, running);
+    this.#windows.set(code, running);
     if (running.count++ === 0) running.why = why;
     if (where?.host && running.peers.size < peersMax) running.peers.add(hostOf(where.host));
     return nowMs < running.untilMs ? undefined : this.#report(code, running, nowMs);
@@ -63,18 +63,18 @@ export class RefusalTally {
 
   /** When the next report of suppressed rejections is due, or `undefined` if no rejections are suppressed. */
   get dueMs(): number | undefined {
-    const due = [...this.#running.values()].filter(({ count }) => count > 0);
+    const due = [...this.#windows.values()].filter(({ count }) => count > 0);
     return due.length === 0 ? undefined : Math.min(...due.map(({ untilMs }) => untilMs));
   }
 
   /** Returns the reports that are due. */
   take(nowMs: number): Refusal[] {
-    return [...this.#running]
+    return [...this.#windows]
       .filter(([, { count, untilMs }]) => count > 0 && untilMs <= nowMs)
       .map(([code, running]) => this.#report(code, running, nowMs));
   }
 
-  #report(code: Problem["code"], running: Running, nowMs: number): Refusal {
+  #report(code: Problem["code"], running: RefusalWindow, nowMs: number): Refusal {
     const { why, count, peers } = running;
     const refusal = { code, why, count, peers: [...peers] };
     running.untilMs = nowMs + windowMs;

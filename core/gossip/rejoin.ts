@@ -4,11 +4,11 @@
  */
 import type { Problem } from "../base/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
-import { oweEcho } from "./echo.ts";
+import { requestEcho } from "./echo.ts";
 import { isPresent, type Member } from "./member.ts";
 import { pushPullWith } from "./push_pull.ts";
 import { scheduleRound } from "./rounds.ts";
-import type { Attempts, LostMember, Seed } from "./state.ts";
+import type { LostMember, RetryState, Seed } from "./state.ts";
 import type { Swim } from "./swim.ts";
 
 /** The maximum number of lost members that are tracked. The oldest entry is evicted first. */
@@ -19,7 +19,7 @@ const seedsMax = 256;
 const triesMax = 2;
 
 /** The delays between a joining member's fast retries of an unresponsive seed. Each delay gets up to 50% jitter. */
-const hurryPausesMs = [600, 900, 1_400, 2_000, 3_000];
+const fastRetryDelaysMs = [600, 900, 1_400, 2_000, 3_000];
 
 /** Starts a push/pull with each seed immediately, even if the seed is already being retried. */
 export function join(swim: Swim, seeds: readonly Endpoint[], nowMs: number): void {
@@ -29,12 +29,12 @@ export function join(swim: Swim, seeds: readonly Endpoint[], nowMs: number): voi
     const seed = swim.seeds.get(key) ?? newSeed(endpoint, nowMs);
     seed.isKnownUnreached = false;
     seed.isAnswered = false;
-    seed.hurries = 0;
+    seed.fastRetries = 0;
     swim.seeds.delete(key); // re-insert the seed as the newest entry
     swim.seeds.set(key, seed);
     if (swim.seeds.size > seedsMax) swim.seeds.delete(swim.seeds.keys().next().value!);
     attempt(swim, key, seed, nowMs);
-    if (isNewcomer) hurry(swim, key, seed, nowMs);
+    if (isNewcomer) scheduleFastRetry(swim, key, seed, nowMs);
   }
 }
 
@@ -43,18 +43,18 @@ function newSeed(endpoint: Endpoint, nowMs: number): Seed {
   return {
     endpoint,
     attempts,
-    hurries,
+    fastRetries: hurries,
     nextAtMs: nowMs,
     isKnownUnreached: false,
     isAnswered: false,
-    isHurried: false,
+    isFastRetryScheduled: false,
   };
 }
 
-function hurry(swim: Swim, key: string, seed: Seed, nowMs: number): void {
-  const pauseMs = hurryPausesMs[seed.hurries++];
-  if (pauseMs === undefined || seed.isHurried) return;
-  seed.isHurried = true;
+function scheduleFastRetry(swim: Swim, key: string, seed: Seed, nowMs: number): void {
+  const pauseMs = fastRetryDelaysMs[seed.fastRetries++];
+  if (pauseMs === undefined || seed.isFastRetryScheduled) return;
+  seed.isFastRetryScheduled = true;
   swim.schedule({ kind: "hurry", seed: key }, nowMs + pauseMs * (1 + swim.random.next() / 2));
 }
 
@@ -62,14 +62,14 @@ function hurry(swim: Swim, key: string, seed: Seed, nowMs: number): void {
  * Fast retry for a seed that was busy or whose reply was lost, without waiting for the stream timeout. If no other
  * member is known yet, tries the seed again in parallel. Otherwise requests a push/pull with another member.
  */
-export function onHurryTimer(swim: Swim, key: string, nowMs: number): void {
+export function onFastRetryTimer(swim: Swim, key: string, nowMs: number): void {
   const seed = swim.seeds.get(key);
   if (!seed) return;
-  seed.isHurried = false;
+  seed.isFastRetryScheduled = false;
   if (seed.isAnswered || swim.isLeaving) return;
-  if (swim.aliveOthers() > 0) return oweEcho(swim, nowMs);
+  if (swim.aliveOthers() > 0) return requestEcho(swim, nowMs);
   attempt(swim, key, seed, nowMs);
-  hurry(swim, key, seed, nowMs);
+  scheduleFastRetry(swim, key, seed, nowMs);
 }
 
 function keyOf({ host, port }: Endpoint): string {
@@ -81,7 +81,7 @@ export function rememberLost(swim: Swim, { endpoint }: Member, nowMs: number): v
   if (swim.settings.rejoinIntervalMs <= 0) return;
   const key = keyOf(endpoint);
   const lost: LostMember = { endpoint, attempts: 0, nextAtMs: 0, sinceMs: nowMs };
-  lost.nextAtMs = nowMs + pauseMs(swim, 0);
+  lost.nextAtMs = nowMs + backoffMs(swim, 0);
   swim.lost.delete(key);
   swim.lost.set(key, lost);
   if (swim.lost.size > lostMax) swim.lost.delete(swim.lost.keys().next().value!);
@@ -96,7 +96,7 @@ export function onRejoinTimer(swim: Swim, nowMs: number): void {
   const { rejoinIntervalMs, rejoinForMs } = swim.settings;
   scheduleRound(swim, "rejoin", nowMs + rejoinIntervalMs * (0.75 + swim.random.next() / 2));
   if (swim.isLeaving) return;
-  const due: [string, Attempts][] = dueSeeds(swim, nowMs);
+  const due: [string, RetryState][] = dueSeeds(swim, nowMs);
   for (const [key, lost] of swim.lost) {
     if (nowMs - lost.sinceMs > rejoinForMs) swim.lost.delete(key);
     else if (lost.nextAtMs <= nowMs && !swim.seeds.has(key)) due.push([key, lost]);
@@ -131,8 +131,8 @@ function presentEndpoints(swim: Swim): Set<string> {
   return present;
 }
 
-function attempt(swim: Swim, key: string, it: Attempts, nowMs: number): void {
-  it.nextAtMs = nowMs + swim.settings.streamTimeoutMs + pauseMs(swim, it.attempts++);
+function attempt(swim: Swim, key: string, it: RetryState, nowMs: number): void {
+  it.nextAtMs = nowMs + swim.settings.streamTimeoutMs + backoffMs(swim, it.attempts++);
   pushPullWith(swim, it.endpoint, { kind: "rejoin", key });
 }
 
@@ -140,7 +140,7 @@ function attempt(swim: Swim, key: string, it: Attempts, nowMs: number): void {
  * Returns the backoff delay. It grows with the number of attempts, and with the cluster's size, so that a thousand
  * members do not all dial one dead host.
  */
-function pauseMs(swim: Swim, attempts: number): number {
+function backoffMs(swim: Swim, attempts: number): number {
   const { rejoinIntervalMs, rejoinIntervalMaxMs } = swim.settings;
   const alone = Math.min(rejoinIntervalMs * 2 ** Math.min(attempts, 16), rejoinIntervalMaxMs);
   const sharing = Math.max(1, swim.aliveOthers() / 8);
@@ -173,7 +173,7 @@ export function onUnreached(
   nowMs: number,
 ): void {
   const entry = swim.seeds.get(key) ?? swim.lost.get(key);
-  if (entry) entry.nextAtMs = nowMs + pauseMs(swim, entry.attempts);
+  if (entry) entry.nextAtMs = nowMs + backoffMs(swim, entry.attempts);
   const seed = swim.seeds.get(key);
   if (!seed || seed.isKnownUnreached) return;
   seed.isKnownUnreached = true;

@@ -2,7 +2,7 @@
 import type { Endpoint } from "../ports/mod.ts";
 import { endpointOf } from "./address.ts";
 import type { IndirectPing, Ping } from "./codec/mod.ts";
-import { pingOf, sendWithPiggyback } from "./sending.ts";
+import { pingMessage, sendWithPiggyback } from "./sending.ts";
 import { relaysMax, type Swim } from "./swim.ts";
 
 /** Replies to a ping with an ack. */
@@ -47,7 +47,7 @@ export function onIndirectPing(
     bytes: message.target,
     port: message.port || swim.address.port,
   });
-  sendWithPiggyback(swim, target, pingOf(swim, seqNo, message.node));
+  sendWithPiggyback(swim, target, pingMessage(swim, seqNo, message.node));
   swim.schedule({ kind: "relayTimeout", seqNo }, nowMs + swim.settings.probeTimeoutMs);
 }
 

@@ -1,6 +1,6 @@
 /** Builds outgoing packets and streams: piggybacked broadcasts, size limit, checksum and encryption. */
 import type { Endpoint } from "../ports/mod.ts";
-import { copiesOf } from "./broadcasts.ts";
+import { retransmitLimit } from "./broadcasts.ts";
 import {
   bounds,
   compoundHeaderBytes,
@@ -17,9 +17,9 @@ import {
   type StreamMessage,
 } from "./codec/mod.ts";
 import type { MemberView } from "./member.ts";
-import type { Purpose } from "./state.ts";
+import type { ExchangePurpose } from "./state.ts";
 import type { Swim } from "./swim.ts";
-import { protocolWith } from "./versions.ts";
+import { featureVersions } from "./versions.ts";
 
 /** Returns the highest protocol version that a member supports, or 0 if it announced no versions. */
 export function protocolMax(member: MemberView): number {
@@ -39,7 +39,7 @@ export function sendToMember(
   member: MemberView,
   messages: readonly Uint8Array[],
 ): void {
-  sendPacket(swim, member.endpoint, messages, protocolMax(member) >= protocolWith.crc);
+  sendPacket(swim, member.endpoint, messages, protocolMax(member) >= featureVersions.crc);
 }
 
 export function sendPacket(
@@ -82,24 +82,24 @@ export function packetSpace(swim: Swim): number {
 export function takeBroadcasts(swim: Swim, space: number, countMax: number): Uint8Array[] {
   const { queue, userQueue, settings } = swim;
   if (queue.size + userQueue.size === 0) return [];
-  const limit = copiesOf(settings.missedOnceIn, swim.members.size);
-  const kept = userQueue.waitingBytes(Math.floor(space * settings.broadcastShare));
-  const taken = queue.take(space - kept, countMax, limit);
+  const limit = retransmitLimit(settings.missedOnceIn, swim.members.size);
+  const reserved = userQueue.waitingBytes(Math.floor(space * settings.broadcastShare));
+  const taken = queue.take(space - reserved, countMax, limit);
   const left = taken.reduce((rest, each) => rest - each.length - compoundPartOverheadBytes, space);
   if (userQueue.size > 0) taken.push(...userQueue.take(left, countMax - taken.length, limit));
-  tellWhenSent(swim);
+  notifyWhenSent(swim);
   return taken;
 }
 
 /** Notifies the application once the local member's update or leave broadcast has reached its retransmit limit. */
-function tellWhenSent(swim: Swim): void {
-  if (!swim.awaited || swim.queue.has(swim.name)) return;
-  swim.notify({ kind: swim.awaited });
-  swim.awaited = undefined;
+function notifyWhenSent(swim: Swim): void {
+  if (!swim.pendingNotification || swim.queue.has(swim.name)) return;
+  swim.notify({ kind: swim.pendingNotification });
+  swim.pendingNotification = undefined;
 }
 
 /** Builds a ping that requests the ack at the local member's advertised address. */
-export function pingOf(swim: Swim, seqNo: number, member: string): Ping {
+export function pingMessage(swim: Swim, seqNo: number, member: string): Ping {
   const { bytes, port } = swim.address;
   return {
     type: "ping",
@@ -112,7 +112,7 @@ export function pingOf(swim: Swim, seqNo: number, member: string): Ping {
 }
 
 interface DialOptions {
-  readonly purpose: Purpose;
+  readonly purpose: ExchangePurpose;
   readonly to: Endpoint;
   readonly message: StreamMessage;
   readonly wantsAnswer: boolean;

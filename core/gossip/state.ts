@@ -10,7 +10,7 @@ export interface Probe {
   readonly startMs: number;
   readonly deadlineMs: number;
   /** The number of members that were asked for an indirect ping and support nacks. */
-  nacksWanted: number;
+  nacksExpected: number;
   nacks: number;
 }
 
@@ -24,7 +24,7 @@ export interface Relay {
 }
 
 /** The reason for an outgoing TCP exchange. */
-export type Purpose =
+export type ExchangePurpose =
   | { readonly kind: "ping"; readonly seqNo: number }
   | { readonly kind: "pushPull" }
   /** An extra push/pull after a mass join. */
@@ -37,7 +37,7 @@ export type Purpose =
  * A running outgoing TCP exchange. The caller of `step()` ends each exchange by its timeout, which bounds their number.
  */
 export interface Exchange {
-  readonly purpose: Purpose;
+  readonly purpose: ExchangePurpose;
   readonly to: Endpoint;
 }
 
@@ -45,14 +45,14 @@ export interface Exchange {
 export interface Echo {
   isScheduled: boolean;
   /** Whether an echo push/pull is still to be started or answered. */
-  isOwed: boolean;
+  isPending: boolean;
   /** The number of push/pulls that were started for the pending echo. */
   tries: number;
   /** The number of members that joined since the last echo. */
   newcomers: number;
 }
 
-export interface Attempts {
+export interface RetryState {
   readonly endpoint: Endpoint;
   attempts: number;
   nextAtMs: number;
@@ -62,18 +62,18 @@ export interface Attempts {
  * An address that was passed to `join`. Seeds do not expire, so that a cluster can be found even after all its members
  * have changed.
  */
-export interface Seed extends Attempts {
+export interface Seed extends RetryState {
   /** Whether the application was already notified that the seed is unreachable. */
   isKnownUnreached: boolean;
   /** Whether the seed has replied since it was last passed to `join`. */
   isAnswered: boolean;
   /** The number of fast retries since the last `join`. */
-  hurries: number;
-  isHurried: boolean;
+  fastRetries: number;
+  isFastRetryScheduled: boolean;
 }
 
 /** A failed member that is retried periodically. */
-export interface LostMember extends Attempts {
+export interface LostMember extends RetryState {
   readonly sinceMs: number;
 }
 

@@ -11,15 +11,15 @@ import {
   type StreamMessage,
 } from "./codec/mod.ts";
 import { leave, onDead } from "./dead.ts";
-import { onGossipTimer, spreadPayload } from "./dissemination.ts";
+import { onGossipTimer, queueUserBroadcast } from "./dissemination.ts";
 import { onEchoTimer } from "./echo.ts";
 import { onAnswer, onEnded } from "./exchange.ts";
 import type { Input, Timer } from "./input.ts";
 import { merge } from "./merge.ts";
 import type { Outputs } from "./output.ts";
 import { onAck, onNack, onProbeDeadline, onProbeTimeout, onProbeTimer } from "./probe.ts";
-import { everything, onPushPullTimer } from "./push_pull.ts";
-import { join, onHurryTimer, onRejoinTimer } from "./rejoin.ts";
+import { localState, onPushPullTimer } from "./push_pull.ts";
+import { join, onFastRetryTimer, onRejoinTimer } from "./rejoin.ts";
 import { onIndirectPing, onPing, onRelayTimeout } from "./relay.ts";
 import { pushPullIntervalMs, resumeRounds, scheduleRound } from "./rounds.ts";
 import { dial, packetSpace, sendToMember, streamBytes } from "./sending.ts";
@@ -117,7 +117,7 @@ function onTimer(swim: Swim, timer: Timer, nowMs: number): void {
     case "echo":
       return onEchoTimer(swim, nowMs);
     case "hurry":
-      return onHurryTimer(swim, timer.seed, nowMs);
+      return onFastRetryTimer(swim, timer.seed, nowMs);
     case "rejoin":
       return onRejoinTimer(swim, nowMs);
   }
@@ -170,7 +170,7 @@ function onStream(
   nowMs: number,
 ): void {
   if (message.type === "pushPull") {
-    const bytes = streamBytes(swim, everything(swim, message.join), "acceptor");
+    const bytes = streamBytes(swim, localState(swim, message.join), "acceptor");
     swim.outputs.replies.push({ stream, bytes });
     const refusal = merge(swim, message, nowMs);
     if (refusal) swim.report(fromPeer(refusal, from));
@@ -185,16 +185,16 @@ function onStream(
 }
 
 /** Sends an error reply to a peer with the wrong key. Sends no reply to another cluster or to malformed input. */
-function onUnreadable(swim: Swim, stream: number, from: Endpoint, it: Problem): void {
-  swim.report(fromPeer(it, from));
-  const bytes = it.code === "GOSSIP_REFUSED"
-    ? streamBytes(swim, { type: "err", error: it.why ?? it.what }, "acceptor")
+function onUnreadable(swim: Swim, stream: number, from: Endpoint, failure: Problem): void {
+  swim.report(fromPeer(failure, from));
+  const bytes = failure.code === "GOSSIP_REFUSED"
+    ? streamBytes(swim, { type: "err", error: failure.why ?? failure.what }, "acceptor")
     : noBytes;
   swim.outputs.replies.push({ stream, bytes });
 }
 
-function fromPeer(it: Problem, { host, port }: Endpoint): Problem {
-  return { ...it, severity: "warning", where: { host: `${host}:${port}` } };
+function fromPeer(failure: Problem, { host, port }: Endpoint): Problem {
+  return { ...failure, severity: "warning", where: { host: `${host}:${port}` } };
 }
 
 function update(swim: Swim, meta: Uint8Array, nowMs: number): void {
@@ -202,7 +202,7 @@ function update(swim: Swim, meta: Uint8Array, nowMs: number): void {
   if (swim.isLeaving) return;
   swim.meta = meta.slice();
   announce(swim, nowMs);
-  if (swim.aliveOthers() > 0) swim.awaited = "announced";
+  if (swim.aliveOthers() > 0) swim.pendingNotification = "announced";
   else swim.notify({ kind: "announced" });
 }
 
@@ -214,7 +214,7 @@ function broadcast(
 ): void {
   // A broadcast must fit into a packet together with an ack or other gossip, or it might never be sent.
   checkSize(payload.length, Math.floor(packetSpace(swim) / 2), "the broadcast");
-  spreadPayload(swim, payload, key, nowMs);
+  queueUserBroadcast(swim, payload, key, nowMs);
 }
 
 function sendPayload(swim: Swim, to: string, payload: Uint8Array, isReliable: boolean): void {

@@ -1,6 +1,6 @@
 import type { Suspect } from "./codec/mod.ts";
 import { onDead } from "./dead.ts";
-import { spread } from "./dissemination.ts";
+import { queueBroadcast } from "./dissemination.ts";
 import type { Member } from "./member.ts";
 import { refute } from "./refutation.ts";
 import { Suspicion } from "./suspicion.ts";
@@ -15,12 +15,12 @@ export function onSuspect(swim: Swim, message: Suspect, nowMs: number): void {
   if (running && message.incarnation > member.incarnation) {
     // A newer incarnation starts a new suspicion with a full timeout. (memberlist counts it as a confirmation of the
     // older suspicion, which makes the final state depend on the order in which messages arrive.)
-    return begin(swim, member, message, nowMs);
+    return startSuspicion(swim, member, message, nowMs);
   }
   if (running) {
     if (!running.confirm(message.from)) return;
     scheduleSuspicion(swim, message.node, running, nowMs);
-    spread(swim, message, nowMs);
+    queueBroadcast(swim, message, nowMs);
     return;
   }
   if (member.liveness !== "alive") return;
@@ -28,19 +28,19 @@ export function onSuspect(swim: Swim, message: Suspect, nowMs: number): void {
 
   swim.members.setLiveness(member, "suspect", nowMs);
   swim.notify({ kind: "suspected", member });
-  begin(swim, member, message, nowMs);
+  startSuspicion(swim, member, message, nowMs);
 }
 
-function begin(swim: Swim, member: Member, message: Suspect, nowMs: number): void {
+function startSuspicion(swim: Swim, member: Member, message: Suspect, nowMs: number): void {
   const suspicion = new Suspicion(swim.settings, swim.members.size, message.from, nowMs);
   swim.suspicions.set(message.node, suspicion);
   member.incarnation = message.incarnation;
   scheduleSuspicion(swim, message.node, suspicion, nowMs);
-  spread(swim, message, nowMs);
+  queueBroadcast(swim, message, nowMs);
 }
 
-function scheduleSuspicion(swim: Swim, name: string, it: Suspicion, nowMs: number): void {
-  swim.schedule({ kind: "suspicion", member: name }, Math.max(nowMs, it.deadlineMs));
+function scheduleSuspicion(swim: Swim, name: string, suspicion: Suspicion, nowMs: number): void {
+  swim.schedule({ kind: "suspicion", member: name }, Math.max(nowMs, suspicion.deadlineMs));
 }
 
 /**
@@ -52,7 +52,7 @@ export function onSuspicionTimer(swim: Swim, name: string, nowMs: number): void 
   const member = swim.members.get(name);
   if (!suspicion || !member || member.liveness !== "suspect") return;
   if (nowMs < suspicion.deadlineMs) return;
-  if (suspicion.deservesHearing(nowMs, swim.settings.probeIntervalMs)) {
+  if (suspicion.extendIfLate(nowMs, swim.settings.probeIntervalMs)) {
     return swim.schedule(
       { kind: "suspicion", member: name },
       nowMs + swim.settings.probeIntervalMs,

@@ -8,9 +8,9 @@ export class Suspicion {
   readonly #startMs: number;
   readonly #minMs: number;
   readonly #maxMs: number;
-  readonly #wanted: number;
+  readonly #confirmationsExpected: number;
   readonly #accusers: Set<string>;
-  #wasHeard = false;
+  #wasExtended = false;
 
   /** `members` is the number of known members, whatever their state. */
   constructor(settings: GossipSettings, members: number, accuser: string, nowMs: number) {
@@ -19,15 +19,15 @@ export class Suspicion {
     this.#maxMs = this.#minMs * settings.suspicionMaxMultiplier;
     const wanted = settings.suspicionMultiplier - 2;
     // A small cluster has too few members to confirm a suspicion, so the minimum timeout applies from the start.
-    this.#wanted = members - 2 < wanted ? 0 : wanted;
+    this.#confirmationsExpected = members - 2 < wanted ? 0 : wanted;
     this.#accusers = new Set([accuser]);
   }
 
   /** When the member is to be declared dead. */
   get deadlineMs(): number {
-    if (this.#wanted < 1) return this.#startMs + this.#minMs;
+    if (this.#confirmationsExpected < 1) return this.#startMs + this.#minMs;
     const confirmations = this.#accusers.size - 1;
-    const share = Math.log(confirmations + 1) / Math.log(this.#wanted + 1);
+    const share = Math.log(confirmations + 1) / Math.log(this.#confirmationsExpected + 1);
     const lastsMs = Math.floor(this.#maxMs - (this.#maxMs - this.#minMs) * share);
     return this.#startMs + Math.max(this.#minMs, lastsMs);
   }
@@ -37,7 +37,9 @@ export class Suspicion {
    * confirmations.
    */
   confirm(accuser: string): boolean {
-    if (this.#accusers.size - 1 >= this.#wanted || this.#accusers.has(accuser)) return false;
+    if (this.#accusers.size - 1 >= this.#confirmationsExpected || this.#accusers.has(accuser)) {
+      return false;
+    }
     this.#accusers.add(accuser);
     return true;
   }
@@ -46,9 +48,9 @@ export class Suspicion {
    * Returns `true`, at most once, if the timer fired so late that the local process must have been paused. The suspect
    * then gets extra time, because its refutation may still be unread.
    */
-  deservesHearing(nowMs: number, lateMs: number): boolean {
-    if (this.#wasHeard || nowMs - this.deadlineMs <= lateMs) return false;
-    this.#wasHeard = true;
+  extendIfLate(nowMs: number, lateMs: number): boolean {
+    if (this.#wasExtended || nowMs - this.deadlineMs <= lateMs) return false;
+    this.#wasExtended = true;
     return true;
   }
 }

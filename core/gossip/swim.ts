@@ -66,11 +66,11 @@ export class Swim {
   incarnation = 0;
   isLeaving = false;
   /** The notification to send once the local member's own broadcast has left the queue. */
-  awaited: "announced" | "departed" | undefined;
+  pendingNotification: "announced" | "departed" | undefined;
   isGossipScheduled = false;
   /** When each paused round would have been due next. */
   readonly pausedRounds = new Map<Round, number>();
-  readonly echo: Echo = { isScheduled: false, isOwed: false, tries: 0, newcomers: 0 };
+  readonly echo: Echo = { isScheduled: false, isPending: false, tries: 0, newcomers: 0 };
 
   #seqNo = 0;
   #exchange = 0;
@@ -132,8 +132,8 @@ export class Swim {
   }
 
   /** Reports a problem. Reports are capped per step, because one push/pull can contain thousands of invalid entries. */
-  report(it: Problem): void {
-    if (this.#outputs.reports.length < reportsMax) this.#outputs.reports.push(it);
+  report(report: Problem): void {
+    if (this.#outputs.reports.length < reportsMax) this.#outputs.reports.push(report);
   }
 
   /** Reports a warning about a peer or its message. */

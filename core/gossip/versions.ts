@@ -5,7 +5,7 @@ import { sameBytes } from "./codec/mod.ts";
 const protocolVersions = [1, 5, 2] as const;
 
 /** The protocol version that a peer must support for each feature. */
-export const protocolWith = { streamPing: 3, nack: 4, crc: 5 } as const;
+export const featureVersions = { streamPing: 3, nack: 4, crc: 5 } as const;
 
 /** Returns the six version bytes of an `alive` message. */
 export function versionBytes(application: readonly [number, number, number]): Uint8Array {
@@ -13,7 +13,7 @@ export function versionBytes(application: readonly [number, number, number]): Ui
 }
 
 /** Returns the reason why the announced versions are invalid, or `undefined` if they are valid. */
-export function badVersions(vsn: Uint8Array): string | undefined {
+export function versionError(vsn: Uint8Array): string | undefined {
   if (vsn.length < 3) return undefined; // memberlist accepts this, and treats the protocol version as 0
   const [min, max] = vsn;
   if (min === 0 || max === 0 || min > max) {
@@ -34,7 +34,7 @@ export interface Versioned {
  *
  * Every member, in any state, must use a version in the intersection of the alive members' ranges.
  */
-export function incompatible(members: Iterable<Versioned>): string | undefined {
+export function findIncompatibility(members: Iterable<Versioned>): string | undefined {
   // Nearly all members announce the same versions, so check only one member for each distinct combination.
   const kinds = new Map<string, Versioned>();
   let last: Versioned | undefined;

@@ -1,6 +1,6 @@
 import { ProblemError } from "../base/mod.ts";
 import type { AttachCommand, AttachedProcess, TerminalWish } from "../ports/mod.ts";
-import { environmentThroughShell, wholeEnvironment } from "./_environment.ts";
+import { commandEnvironment, environmentThroughShell } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
 import { killGroup } from "./_run_command.ts";
 import { commandProblem } from "./_spawn_detached.ts";
@@ -10,11 +10,11 @@ import { PseudoTerminal } from "./pty/pseudo_terminal.ts";
  * Opens the terminal "$0" and execs the command. A session leader without a controlling terminal acquires the first
  * terminal that it opens (setsid(2)), which makes Ctrl-C work.
  */
-const atTerminal = `exec "$@" <>"$0" >&0 2>&0`;
+const terminalScript = `exec "$@" <>"$0" >&0 2>&0`;
 
 /** Starts a process in a new session, with its standard streams connected to this process; see `Processes.attach`. */
 export function attachProcess(command: AttachCommand): AttachedProcess {
-  const env = wholeEnvironment(command.env);
+  const env = commandEnvironment(command.env);
   const name = command.argv[0] ?? "";
   const found = findCommand(name, env.PATH, command.cwd);
   if ("failure" in found) throw new ProblemError(commandProblem(name, found.failure));
@@ -52,14 +52,14 @@ function attachAtTerminal(
   argv: readonly string[],
   env: Record<string, string>,
   cwd: string | undefined,
-  wish: TerminalWish,
+  options: TerminalWish,
 ): AttachedProcess {
-  const terminal = new PseudoTerminal(wish);
-  const { outer, argv: mended } = environmentThroughShell({ ...env, TERM: wish.type });
+  const terminal = new PseudoTerminal(options);
+  const { outer, argv: envCommand } = environmentThroughShell({ ...env, TERM: options.type });
   let child: Deno.ChildProcess;
   try {
     child = new Deno.Command("/bin/sh", {
-      args: ["-c", atTerminal, terminal.path, ...mended, ...argv],
+      args: ["-c", terminalScript, terminal.path, ...envCommand, ...argv],
       env: outer,
       clearEnv: true,
       cwd,

@@ -2,7 +2,7 @@
 const pathDefault = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** Returns a command's complete environment: the defaults for `PATH` and `LANG`, overridden by the given variables. */
-export function wholeEnvironment(
+export function commandEnvironment(
   given: Readonly<Record<string, string>> | undefined,
 ): Record<string, string> {
   return { PATH: pathOfHost() || pathDefault, LANG: "C.UTF-8", ...given };

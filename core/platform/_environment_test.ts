@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { environmentThroughShell, wholeEnvironment } from "./_environment.ts";
+import { commandEnvironment, environmentThroughShell } from "./_environment.ts";
 
 Deno.test("commandEnvironment() lets the given variables override the defaults", () => {
-  const environment = wholeEnvironment({ LANG: "de_DE.UTF-8", A: "1" });
+  const environment = commandEnvironment({ LANG: "de_DE.UTF-8", A: "1" });
   assert.equal(environment.LANG, "de_DE.UTF-8");
   assert.equal(environment.A, "1");
   assert.ok(environment.PATH.length > 0);

@@ -9,7 +9,7 @@ const pollIn = 0x1;
  * Waits for non-child processes to exit, without periodic checks. A separate thread blocks in poll(2) on their pidfds
  * until all have exited or `close()` is called.
  */
-export class ProcessEnds {
+export class ProcessExitWatcher {
   readonly #libc: Libc = libc();
   /** The exit callback of each process, by pidfd. */
   readonly #waiting = new Map<number, () => void>();

@@ -1,5 +1,5 @@
 import type { Command, CommandResult } from "../ports/mod.ts";
-import { wholeEnvironment } from "./_environment.ts";
+import { commandEnvironment } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
 
 const outputBytesMaxDefault = 1024 * 1024;
@@ -8,14 +8,14 @@ const graceMs = 2_000;
 /** How long to keep reading after a command exits, if its background children hold its output pipes open. */
 const lingerMs = 500;
 
-interface Kept {
+interface CapturedOutput {
   readonly bytes: Uint8Array;
   readonly truncated: boolean;
 }
 
 /** Runs a command until it exits or times out; see `Processes.run`. */
 export async function runCommand(command: Command, signal?: AbortSignal): Promise<CommandResult> {
-  const env = wholeEnvironment(command.env);
+  const env = commandEnvironment(command.env);
   const found = findCommand(command.argv[0] ?? "", env.PATH, command.cwd);
   if ("failure" in found) return notStarted(found.failure);
   if (signal?.aborted) return notStarted("aborted");
@@ -25,7 +25,7 @@ export async function runCommand(command: Command, signal?: AbortSignal): Promis
   } catch (error) {
     return notStarted(...whyNotStarted(error, command));
   }
-  return await follow(child, command, signal);
+  return await waitForExit(child, command, signal);
 }
 
 function spawnGroup(
@@ -46,17 +46,17 @@ function spawnGroup(
   }).spawn();
 }
 
-async function follow(
+async function waitForExit(
   child: Deno.ChildProcess,
   command: Command,
   signal?: AbortSignal,
 ): Promise<CommandResult> {
   const max = command.outputBytesMax ?? outputBytesMaxDefault;
   const stop = new AbortController();
-  const stdout = keep(child.stdout, max, stop.signal);
-  const stderr = keep(child.stderr, max, stop.signal);
+  const stdout = capture(child.stdout, max, stop.signal);
+  const stderr = capture(child.stderr, max, stop.signal);
   const fed = feed(child, command.stdin);
-  const ending = endWhen(child, command, signal);
+  const ending = stopOnTimeoutOrAbort(child, command, signal);
   const status = await child.status;
   ending.cancel();
   await settleWithin(Promise.all([stdout, stderr, fed]), lingerMs);
@@ -72,7 +72,7 @@ async function follow(
 }
 
 /** Stops the command's process group on timeout or abort: SIGTERM first, then SIGKILL. */
-function endWhen(
+function stopOnTimeoutOrAbort(
   child: Deno.ChildProcess,
   { timeoutMs }: Command,
   signal?: AbortSignal,
@@ -124,11 +124,11 @@ async function feed(
 /**
  * Keeps the first `bytesMax` bytes of a stream, and drains the rest so that the command does not block on a full pipe.
  */
-async function keep(
+async function capture(
   stream: ReadableStream<Uint8Array>,
   bytesMax: number,
   stop: AbortSignal,
-): Promise<Kept> {
+): Promise<CapturedOutput> {
   const reader = stream.getReader();
   stop.addEventListener("abort", () => void reader.cancel().catch(() => {}), { once: true });
   const chunks: Uint8Array[] = [];

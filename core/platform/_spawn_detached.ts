@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { assert, fail, problem, ProblemError } from "../base/mod.ts";
 import type { DetachedCommand, ProcessIdentity } from "../ports/mod.ts";
-import { environmentThroughShell, wholeEnvironment } from "./_environment.ts";
+import { commandEnvironment, environmentThroughShell } from "./_environment.ts";
 import { toFileError } from "./_file_errors.ts";
 import { findCommand } from "./_find_command.ts";
 import { bootId, isAlive, readProcessStat } from "./_proc.ts";
@@ -51,18 +51,18 @@ export async function spawnDetached(
   onEnd: (recordPath: string) => void = () => {},
 ): Promise<ProcessIdentity> {
   assert(command.logPath.startsWith("/"), "the log of a detached process has an absolute path");
-  const environment = wholeEnvironment({ ...command.env, [bootVariable]: bootId() });
+  const environment = commandEnvironment({ ...command.env, [bootVariable]: bootId() });
   const path = checkCommand(command, environment.PATH);
-  makeLog(command.logPath);
+  createLog(command.logPath);
   const { argv, env } = throughShell(path, command, environment);
-  const { pid, end } = await spawned(argv, env, command.cwd);
+  const { pid, end } = await spawnProcess(argv, env, command.cwd);
   // If the process has already exited, use a start time of 0, which never matches a running process.
   const identity = { pid, startTicks: readProcessStat(pid)?.startTicks ?? 0 };
   if (command.record) {
     const { path } = command.record;
-    await recorded(path, identity);
-    end.then((how) => {
-      recordEnd(path, pid, how);
+    await waitForPidFile(path, identity);
+    end.then((status) => {
+      recordExit(path, pid, status);
       onEnd(path);
     });
   }
@@ -75,12 +75,12 @@ export async function spawnDetached(
  *
  * Reads and writes through one descriptor, so that a pid file that was replaced in the meantime is not modified.
  */
-function recordEnd(path: string, pid: number, how: string): void {
+function recordExit(path: string, pid: number, status: string): void {
   try {
     const file = fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_APPEND);
     try {
       const text = fs.readFileSync(file, "utf8");
-      if (text.startsWith(`${pid} `)) fs.writeSync(file, `${how}\n`);
+      if (text.startsWith(`${pid} `)) fs.writeSync(file, `${status}\n`);
     } finally {
       fs.closeSync(file);
     }
@@ -98,8 +98,8 @@ function throughShell(
   // env(1) would parse a path that contains "=" as an assignment, so run such a command through nice(1).
   const guard = path.includes("=") ? ["nice", "-n", "0"] : [];
   const target = [...env, ...guard, path, ...argv.slice(1)];
-  const own = ["khutulun", logPath, record?.path ?? "", record?.note ?? ""];
-  return { argv: ["/bin/sh", "-c", script, ...own, ...target], env: outer };
+  const scriptArguments = ["khutulun", logPath, record?.path ?? "", record?.note ?? ""];
+  return { argv: ["/bin/sh", "-c", script, ...scriptArguments, ...target], env: outer };
 }
 
 function checkCommand(command: DetachedCommand, searchPath: string): string {
@@ -129,7 +129,7 @@ export function commandProblem(name: string, failure: "not-found" | "not-executa
 }
 
 /** Creates the log file in advance, because the wrapper script could not report a failure to open it. */
-function makeLog(path: string): void {
+function createLog(path: string): void {
   try {
     fs.mkdirSync(path.slice(0, path.lastIndexOf("/")) || "/", { recursive: true });
     fs.closeSync(fs.openSync(path, "a", 0o640));
@@ -138,7 +138,7 @@ function makeLog(path: string): void {
   }
 }
 
-function spawned(
+function spawnProcess(
   [file, ...args]: readonly string[],
   env: Record<string, string>,
   cwd: string | undefined,
@@ -163,7 +163,7 @@ function spawned(
 }
 
 /** Waits until the process has written its pid file. Throws if the process exits or times out first. */
-async function recorded(path: string, identity: ProcessIdentity): Promise<void> {
+async function waitForPidFile(path: string, identity: ProcessIdentity): Promise<void> {
   const deadline = performance.now() + recordWaitMs;
   while (performance.now() < deadline) {
     if (readRecordedPid(path) === identity.pid) return;

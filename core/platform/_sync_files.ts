@@ -6,7 +6,7 @@ import { isNfsDevice, isOnNfs, nfsFiles } from "./_nfs_files.ts";
  * The time budget for one batch of operations. It keeps a slow network file system from delaying other calls or hitting
  * the deadline.
  */
-export const looksMs = 100;
+export const batchBudgetMs = 100;
 
 /**
  * Synchronous implementations of the `Files` operations, for the worker thread of `IsolatedFiles`.
@@ -128,12 +128,12 @@ export const syncFiles = {
   },
 
   statMany(paths: readonly string[]): Float64Array {
-    const look = isOnNfs(`${paths[0]}/`) || isOnNfs(paths[0]) ? lookOpened : Deno.lstatSync;
+    const stat = isOnNfs(`${paths[0]}/`) || isOnNfs(paths[0]) ? statOpened : Deno.lstatSync;
     const marks = new Float64Array(paths.length * 2).fill(NaN);
-    const endMs = performance.now() + looksMs;
+    const endMs = performance.now() + batchBudgetMs;
     let index = 0;
     do {
-      const info = quickInfo(paths[index], look);
+      const info = statIfExists(paths[index], stat);
       if (info) marks.set([info.ino ?? 0, info.mtime?.getTime() ?? 0], index * 2);
     } while (++index < paths.length && performance.now() < endMs);
     return marks.slice(0, index * 2);
@@ -186,12 +186,12 @@ export function toFileInfo(info: Deno.FileInfo): FileInfo {
 }
 
 /** Calls the given stat function, and returns `undefined` if the path does not exist. */
-function quickInfo(
+function statIfExists(
   path: string,
-  look: (path: string) => Deno.FileInfo,
+  stat: (path: string) => Deno.FileInfo,
 ): Deno.FileInfo | undefined {
   try {
-    return look(path);
+    return stat(path);
   } catch (error) {
     if (isAbsence(error)) return undefined;
     throw error;
@@ -202,7 +202,7 @@ function quickInfo(
  * Stats a directory through an open descriptor, which makes an NFS client revalidate its cached attributes with the
  * server.
  */
-export function lookOpened(path: string): Deno.FileInfo {
+export function statOpened(path: string): Deno.FileInfo {
   const directory = Deno.openSync(path);
   try {
     return directory.statSync();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { listsAsNfs } from "./_nfs_files.ts";
-import { lookOpened } from "./_sync_files.ts";
+import { statOpened } from "./_sync_files.ts";
 
 Deno.test("statOpened() opens the directory, so that an NFS client revalidates its attributes", async () => {
   const directory = await Deno.makeTempDir();
@@ -9,10 +9,10 @@ Deno.test("statOpened() opens the directory, so that an NFS client revalidates i
     await Deno.symlink("a", `${directory}/link`);
     const { ino, mtime } = await Deno.lstat(`${directory}/a`);
     for (const name of ["a", "link"]) {
-      const found = lookOpened(`${directory}/${name}`);
+      const found = statOpened(`${directory}/${name}`);
       assert.deepEqual([found.ino, found.mtime], [ino, mtime], name);
     }
-    assert.throws(() => lookOpened(`${directory}/none`), { code: "ENOENT" });
+    assert.throws(() => statOpened(`${directory}/none`), { code: "ENOENT" });
   } finally {
     await Deno.remove(directory, { recursive: true });
   }

@@ -15,7 +15,7 @@ export function tryLockSync(path: string): (() => void) | undefined {
       const file = Deno.openSync(path, { read: true, write: true, create: true, mode: 0o600 });
       let keep = false;
       try {
-        closeToOthers(file, path);
+        restrictToOwner(file, path);
         if (!file.tryLockSync(true)) return undefined;
         keep = isSameFile(file.statSync(), path);
         if (keep) return releaseOnce(file);
@@ -30,7 +30,7 @@ export function tryLockSync(path: string): (() => void) | undefined {
 }
 
 /** Removes the group and other permissions from an existing lock file. */
-function closeToOthers(file: Deno.FsFile, path: string): void {
+function restrictToOwner(file: Deno.FsFile, path: string): void {
   if (((file.statSync().mode ?? 0) & 0o077) === 0) return;
   try {
     Deno.chmodSync(path, 0o600);

@@ -9,7 +9,7 @@ import type {
   Processes,
   ProcessIdentity,
 } from "../ports/mod.ts";
-import { wholeEnvironment } from "./_environment.ts";
+import { commandEnvironment } from "./_environment.ts";
 import { toFileError } from "./_file_errors.ts";
 import { findCommand } from "./_find_command.ts";
 import { bootId } from "./_proc.ts";
@@ -58,7 +58,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
 
   async start(spec: BackgroundCommandSpec): Promise<BackgroundCommand> {
     const { note, timeoutMs } = spec;
-    const environment = wholeEnvironment({ ...this.#options.environment, ...spec.env });
+    const environment = commandEnvironment({ ...this.#options.environment, ...spec.env });
     const found = findCommand(spec.argv[0] ?? "", environment.PATH, spec.cwd);
     if ("failure" in found) return notStarted(note, { failure: found.failure, stderr: "" });
     const name = prefix + crypto.randomUUID().slice(0, 13);
@@ -67,7 +67,7 @@ export class SystemBackgroundCommands implements BackgroundCommands {
     let stderr: string;
     try {
       directory.create({
-        supervisor: supervisorScript(wholeEnvironment(undefined).PATH, spec.graceMs),
+        supervisor: supervisorScript(commandEnvironment(undefined).PATH, spec.graceMs),
         command: commandScript(found.path, spec, environment),
         stdin: spec.stdin ?? "",
         record: JSON.stringify(record),

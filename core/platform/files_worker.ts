@@ -3,7 +3,7 @@
  * one reply per batch.
  */
 import { FileError } from "../ports/mod.ts";
-import { type FileOperation, looksMs, runFileOperation } from "./_sync_files.ts";
+import { batchBudgetMs, type FileOperation, runFileOperation } from "./_sync_files.ts";
 import { tryLockSync } from "./_sync_locks.ts";
 
 /** One operation for the worker. */
@@ -44,7 +44,7 @@ const heldLocks = new Map<number, () => void>();
 
 function answerBatch({ requests, progress }: FilesMessage): readonly FilesAnswer[] {
   const answers: FilesAnswer[] = [];
-  const endMs = performance.now() + looksMs;
+  const endMs = performance.now() + batchBudgetMs;
   let characters = 0;
   for (const request of requests) {
     Atomics.store(progress, 0, answers.length);

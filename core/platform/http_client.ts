@@ -4,18 +4,26 @@ import { describeNetworkError } from "./network_error.ts";
 
 /** Implements the `HttpClient` port with `fetch`. */
 export const networkHttp: HttpClient = {
-  async request(asked: HttpRequest): Promise<HttpAnswer> {
-    const signal = AbortSignal.timeout(asked.timeoutMs);
+  async request(request: HttpRequest): Promise<HttpAnswer> {
+    const signal = AbortSignal.timeout(request.timeoutMs);
     try {
-      const { method, headers, body } = asked;
-      const answer = await fetch(asked.url, { method, headers, body, redirect: "manual", signal });
-      const read = await readBounded(answer, asked.bodyBytesMax);
-      if ("failure" in read || asked.answerHeaders === undefined) return read;
-      const told = asked.answerHeaders.map((name) => [name, answer.headers.get(name) ?? undefined]);
-      return { ...read, headers: Object.fromEntries(told) };
+      const { method, headers, body } = request;
+      const answer = await fetch(request.url, {
+        method,
+        headers,
+        body,
+        redirect: "manual",
+        signal,
+      });
+      const read = await readBounded(answer, request.bodyBytesMax);
+      if ("failure" in read || request.answerHeaders === undefined) return read;
+      const selected = request.answerHeaders.map((
+        name,
+      ) => [name, answer.headers.get(name) ?? undefined]);
+      return { ...read, headers: Object.fromEntries(selected) };
     } catch (error) {
       if (signal.aborted) {
-        return { failure: `no answer within ${formatDurationMs(asked.timeoutMs)}` };
+        return { failure: `no answer within ${formatDurationMs(request.timeoutMs)}` };
       }
       return { failure: describeNetworkError(error) };
     }

@@ -1,5 +1,5 @@
 import type { Clock, ProcessIdentity, UnitWatch } from "../ports/mod.ts";
-import { ProcessEnds } from "./_process_ends.ts";
+import { ProcessExitWatcher } from "./_process_ends.ts";
 import type { SystemProcesses } from "./processes.ts";
 
 export interface PidFileWatchOptions {
@@ -8,7 +8,7 @@ export interface PidFileWatchOptions {
   /** The polling interval for processes that have no pidfd; 1 s by default. */
   readonly intervalMs?: number;
   /** Creates the watcher for exits of non-child processes. */
-  readonly ends?: () => Pick<ProcessEnds, "add" | "run" | "close">;
+  readonly ends?: () => Pick<ProcessExitWatcher, "add" | "run" | "close">;
 }
 
 /**
@@ -39,7 +39,7 @@ export class PidFileWatch implements UnitWatch {
       if (unit !== undefined && directory === this.#options.directory) onChange(unit);
     });
     const stop = new AbortController();
-    const following = this.#followEarlier(await this.#running(), onChange, stop.signal);
+    const following = this.#watchInherited(await this.#running(), onChange, stop.signal);
     return async () => {
       stopListening();
       stop.abort();
@@ -48,24 +48,24 @@ export class PidFileWatch implements UnitWatch {
   }
 
   /** Reports the ends of processes that an earlier run of the agent started. */
-  async #followEarlier(
+  async #watchInherited(
     running: Running,
     onChange: (unit: string) => void,
     signal: AbortSignal,
   ): Promise<void> {
     if (running.size === 0) return;
-    const ends = this.#options.ends?.() ?? new ProcessEnds();
+    const ends = this.#options.ends?.() ?? new ProcessExitWatcher();
     signal.addEventListener("abort", () => ends.close(), { once: true });
-    const untold = new Map<string, ProcessIdentity>();
+    const polled = new Map<string, ProcessIdentity>();
     for (const [unit, identity] of running) {
-      const isTold = ends.add(identity.pid, () => onChange(unit));
+      const hasPidfd = ends.add(identity.pid, () => onChange(unit));
       // Check again after opening the pidfd: the process may have exited, and its pid may have been reused.
-      if (!isTold || !await this.#processes.isRunning(identity)) untold.set(unit, identity);
+      if (!hasPidfd || !await this.#processes.isRunning(identity)) polled.set(unit, identity);
     }
-    await Promise.all([ends.run(), this.#look(untold, onChange, signal)]);
+    await Promise.all([ends.run(), this.#poll(polled, onChange, signal)]);
   }
 
-  async #look(
+  async #poll(
     running: Map<string, ProcessIdentity>,
     onChange: (unit: string) => void,
     signal: AbortSignal,

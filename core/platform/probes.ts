@@ -32,26 +32,26 @@ export class NetworkProbes implements Probes {
 
   http(url: string, timeoutMs: number, signal?: AbortSignal): Promise<ProbeResult> {
     return new Promise((resolve) => {
-      const asked = new AbortController();
+      const aborter = new AbortController();
       const settle = (result: ProbeResult) => {
         clearTimeout(timer);
         signal?.removeEventListener("abort", onAbort);
-        asked.abort();
+        aborter.abort();
         resolve(result);
       };
       const onAbort = () => settle({ ok: false, detail: "the check was interrupted" });
       const timer = setTimeout(() => settle(noAnswer(timeoutMs)), timeoutMs);
       signal?.addEventListener("abort", onAbort, { once: true });
-      const refuse = (error: Error) => settle({ ok: false, detail: describeNetworkError(error) });
+      const onError = (error: Error) => settle({ ok: false, detail: describeNetworkError(error) });
       try {
-        const request = getDirectly(url, asked.signal);
+        const request = getDirectly(url, aborter.signal);
         request.once("response", ({ statusCode = 0 }) => {
           const ok = statusCode >= 200 && statusCode < 400;
           settle({ ok, detail: `answered ${statusCode}` });
         });
-        request.on("error", refuse); // stays registered, because aborting the finished request also emits an error
+        request.on("error", onError); // stays registered, because aborting the finished request also emits an error
       } catch (error) {
-        refuse(error as Error);
+        onError(error as Error);
       }
       if (signal?.aborted) onAbort();
     });

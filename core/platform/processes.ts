@@ -9,7 +9,7 @@ import type {
   Processes,
   ProcessIdentity,
 } from "../ports/mod.ts";
-import { wholeEnvironment } from "./_environment.ts";
+import { commandEnvironment } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
 import {
   bootId,
@@ -25,7 +25,7 @@ import { runCommand } from "./_run_command.ts";
 import { bootVariable, processVariable, spawnDetached } from "./_spawn_detached.ts";
 
 /** If a process survives SIGKILL for this long, it is considered stuck in the kernel. */
-const goneAfterKillMs = 5_000;
+const killTimeoutMs = 5_000;
 
 /** Implements the `Processes` port with Deno and `/proc`. */
 export class SystemProcesses implements Processes {
@@ -64,14 +64,14 @@ export class SystemProcesses implements Processes {
 
   // deno-lint-ignore require-await -- the port's shape
   async isRunning(identity: ProcessIdentity): Promise<boolean> {
-    return isVery(identity, readProcessStat(identity.pid));
+    return isSameLiveProcess(identity, readProcessStat(identity.pid));
   }
 
   async end(identity: ProcessIdentity, graceMs: number): Promise<void> {
     assert(identity.pid > 1, "the pid of a process to end is greater than 1");
     const left = await this.#signalUntilGone(identity, "SIGTERM", graceMs);
     if (left.length === 0) return;
-    if ((await this.#signalUntilGone(identity, "SIGKILL", goneAfterKillMs, left)).length === 0) {
+    if ((await this.#signalUntilGone(identity, "SIGKILL", killTimeoutMs, left)).length === 0) {
       return;
     }
     fail("PLATFORM_PROCESS_STAYS", {
@@ -83,7 +83,7 @@ export class SystemProcesses implements Processes {
 
   // deno-lint-ignore require-await -- the port's shape
   async which(name: string): Promise<string | undefined> {
-    const found = findCommand(name, wholeEnvironment(undefined).PATH);
+    const found = findCommand(name, commandEnvironment(undefined).PATH);
     return "path" in found ? found.path : undefined;
   }
 
@@ -100,17 +100,19 @@ export class SystemProcesses implements Processes {
   ): Promise<readonly ProcessIdentity[]> {
     const deadlineMs = this.#clock.monotonicMs() + durationMs;
     for (const { pid } of known) send(pid, signal);
-    let told = [...known];
+    let signalled = [...known];
     for (;;) {
-      const fresh = remainsOf(identity).filter((each) => !told.some((one) => isSame(one, each)));
-      if (fresh.length === 0 && told.length === 0) return [];
+      const fresh = relatedProcesses(identity).filter((each) =>
+        !signalled.some((one) => isSame(one, each))
+      );
+      if (fresh.length === 0 && signalled.length === 0) return [];
       for (const { pid } of fresh) send(pid, signal);
-      told.push(...fresh);
-      for (let pauseMs = 2; told.length > 0; pauseMs = Math.min(pauseMs * 2, 100)) {
+      signalled.push(...fresh);
+      for (let pauseMs = 2; signalled.length > 0; pauseMs = Math.min(pauseMs * 2, 100)) {
         const leftMs = deadlineMs - this.#clock.monotonicMs();
-        if (leftMs <= 0) return told;
+        if (leftMs <= 0) return signalled;
         await this.#clock.sleep(Math.min(pauseMs, leftMs));
-        told = told.filter((each) => isVery(each, readProcessStat(each.pid)));
+        signalled = signalled.filter((each) => isSameLiveProcess(each, readProcessStat(each.pid)));
       }
     }
   }
@@ -128,7 +130,7 @@ function isSame(a: ProcessIdentity, b: ProcessIdentity): boolean {
  * reuse its pid as long as the session has members, but a pid from an earlier boot can belong to any process. So a
  * process then counts only if Khutulun started it in this boot, and not before the leader.
  */
-function remainsOf(identity: ProcessIdentity): ProcessStat[] {
+function relatedProcesses(identity: ProcessIdentity): ProcessStat[] {
   const leader = readProcessStat(identity.pid);
   if (leader && leader.startTicks !== identity.startTicks) return [];
   const all = livingProcesses();
@@ -147,7 +149,7 @@ function remainsOf(identity: ProcessIdentity): ProcessStat[] {
   );
 }
 
-function isVery(identity: ProcessIdentity, stat: ProcessStat | undefined): boolean {
+function isSameLiveProcess(identity: ProcessIdentity, stat: ProcessStat | undefined): boolean {
   return isAlive(stat) && stat.startTicks === identity.startTicks;
 }
 

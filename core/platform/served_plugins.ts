@@ -27,13 +27,15 @@ export class ServedPlugins implements PluginRuntime {
     if (module.socket === undefined) return await this.#others.call(module, input, host, limits);
     const path = await module.socket();
     const connection = await Deno.connect({ transport: "unix", path })
-      .catch((error) => away(`Nothing answers at "${path}" (${error.code ?? error.message})`));
+      .catch((error) =>
+        failUnavailable(`Nothing answers at "${path}" (${error.code ?? error.message})`)
+      );
     const late = Promise.withResolvers<void>();
     const timer = setTimeout(late.resolve, limits.deadlineMs);
     try {
       return await Promise.race([
-        converse(connection, input, host, limits.outputBytesMax),
-        late.promise.then(() => tooLate(limits.deadlineMs)),
+        exchangeMessages(connection, input, host, limits.outputBytesMax),
+        late.promise.then(() => failDeadline(limits.deadlineMs)),
       ]);
     } finally {
       clearTimeout(timer);
@@ -50,7 +52,7 @@ export class ServedPlugins implements PluginRuntime {
   }
 }
 
-async function converse(
+async function exchangeMessages(
   connection: Deno.Conn,
   request: Uint8Array,
   host: HostFunction,
@@ -63,7 +65,7 @@ async function converse(
     if (response !== undefined) return encode(response);
     await sendLine(connection, await host(String(call), encode(input)));
   }
-  return away("It has closed the connection before its response");
+  return failUnavailable("It has closed the connection before its response");
 }
 
 async function sendLine(connection: Deno.Conn, bytes: Uint8Array): Promise<void> {
@@ -108,14 +110,14 @@ function messageOf(line: string): { call?: unknown; input?: unknown; response?: 
 }
 
 function broken(): never {
-  return away("It has closed the connection before its response");
+  return failUnavailable("It has closed the connection before its response");
 }
 
-function away(why: string): never {
+function failUnavailable(why: string): never {
   fail("PLUGIN_AWAY", { what: "", why, fix: "See the log of the service that serves the plugin" });
 }
 
-function tooLate(deadlineMs: number): never {
+function failDeadline(deadlineMs: number): never {
   fail("PLUGIN_DEADLINE", {
     what: `It did not answer within ${formatDurationMs(deadlineMs)}`,
     fix: 'See the log of the service that serves it, or raise "limits.deadline" in its manifest',

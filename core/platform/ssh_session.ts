@@ -11,7 +11,7 @@ export interface SshSession {
   onEnd(callback: () => void): () => void;
 }
 
-const lookEveryMs = 1_000;
+const pollIntervalMs = 1_000;
 /** A bound on the walk up the process tree, far above any real depth. */
 const ancestorsMax = 64;
 
@@ -26,17 +26,17 @@ export function sshSession(): SshSession | undefined {
   const [, , address] = (Deno.env.get("SSH_CONNECTION") ??
     above.map(connectionOf).find((each) => each !== undefined) ?? "").split(" ");
   if (!address) return undefined;
-  const isToStay = isHangupIgnored(); // check this early: Deno handles SIGHUP itself once any signal listener exists
+  const isNohup = isHangupIgnored(); // check this early: Deno handles SIGHUP itself once any signal listener exists
   return {
     address,
     onEnd(callback) {
-      if (isToStay) return () => {};
+      if (isNohup) return () => {};
       const known = above.join();
       const timer = setInterval(() => {
         if (ancestors().join() === known) return;
         clearInterval(timer);
         callback();
-      }, lookEveryMs);
+      }, pollIntervalMs);
       return () => clearInterval(timer);
     },
   };

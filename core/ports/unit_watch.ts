@@ -13,6 +13,6 @@ export interface UnitWatch {
    */
   watch(
     onChange: (unit: string | undefined) => void,
-    isMeant?: (unit: string) => boolean,
+    isWatched?: (unit: string) => boolean,
   ): Promise<() => Promise<void>>;
 }

@@ -8,7 +8,7 @@ import { x509 } from "./_x509.ts";
 const dayMs = 24 * 60 * 60 * 1_000;
 
 /** The validity period of a CA. Rotation is manual, so `doctor` warns a year before the CA expires. */
-export const authorityLifeMs = 10 * 365 * dayMs;
+export const authorityValidityMs = 10 * 365 * dayMs;
 /** The validity period of host and administrator certificates. They are renewed after two thirds of it. */
 export const certificateLifeMs = 90 * dayMs;
 /** New certificates are backdated by this much, because other hosts' clocks may be behind. */
@@ -44,7 +44,7 @@ export interface IssueOptions {
 
 /** Creates the self-signed CA of a new cluster. */
 export async function createAuthority(
-  { cluster, nowMs, lifeMs = authorityLifeMs }: {
+  { cluster, nowMs, lifeMs = authorityValidityMs }: {
     readonly cluster: string;
     readonly nowMs: number;
     readonly lifeMs?: number;

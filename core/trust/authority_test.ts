@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { ProblemError } from "../base/mod.ts";
 import {
   type Authority,
-  authorityLifeMs,
+  authorityValidityMs,
   certificateLifeMs,
   createAuthority,
   createKeyPair,
@@ -26,7 +26,7 @@ Deno.test("a CA issues certificates with the requested subject and names, and ve
   assert.deepEqual(facts.names, ["alpha.example", "10.0.0.7", "fd00::7"]);
   assert.equal(facts.notAfterMs, nowMs + certificateLifeMs);
   assert.equal(facts.fingerprint, await fingerprintOf(certificate));
-  assert.equal(authority.facts.notAfterMs, nowMs + authorityLifeMs);
+  assert.equal(authority.facts.notAfterMs, nowMs + authorityValidityMs);
 });
 
 Deno.test("openAuthority() restores the same CA from its certificate and key", async () => {

@@ -51,19 +51,19 @@ export function openCertificate(certificate: string | Uint8Array): X509Certifica
 }
 
 /** Extracts the fields of a parsed certificate. */
-export function factsOf(it: X509Certificate): CertificateFacts {
+export function factsOf(certificate: X509Certificate): CertificateFacts {
   // An ACME server can leave the subject empty, and the runtime then reports it as `undefined`.
-  const { subject = "", issuer = "" } = it;
+  const { subject = "", issuer = "" } = certificate;
   const organisation = partOf(subject, "O");
   return {
     role: roles.includes(organisation) ? organisation as Role : undefined,
     name: partOf(subject, "CN"),
     issuer: issuer.split("\n").join(", "),
-    serial: it.serialNumber.toLowerCase(),
-    notBeforeMs: Date.parse(it.validFrom),
-    notAfterMs: Date.parse(it.validTo),
-    fingerprint: it.fingerprint256.replaceAll(":", "").toLowerCase(),
-    names: (it.subjectAltName ?? "").split(", ").filter(Boolean).map((each) =>
+    serial: certificate.serialNumber.toLowerCase(),
+    notBeforeMs: Date.parse(certificate.validFrom),
+    notAfterMs: Date.parse(certificate.validTo),
+    fingerprint: certificate.fingerprint256.replaceAll(":", "").toLowerCase(),
+    names: (certificate.subjectAltName ?? "").split(", ").filter(Boolean).map((each) =>
       canonicalName(each.slice(each.indexOf(":") + 1))
     ),
   };

@@ -49,19 +49,21 @@ function isPeerRole(organisation: string): organisation is PeerRole {
   return organisation === "host" || organisation === "admin" || organisation === "reader";
 }
 
-function problemOf(it: PeerCertificate, nowMs: number): Problem | undefined {
+function problemOf(certificate: PeerCertificate, nowMs: number): Problem | undefined {
   try {
-    checkTime(it, nowMs);
+    checkTime(certificate, nowMs);
   } catch (error) {
     if (error instanceof ProblemError) return error.problem;
     throw error;
   }
-  if (it.isAuthorized && isPeerRole(it.organisation)) return;
+  if (certificate.isAuthorized && isPeerRole(certificate.organisation)) return;
   return problem("TRUST_CERTIFICATE_FOREIGN", {
-    what: `Cannot trust the certificate of "${it.name}"`,
-    why: it.isAuthorized
-      ? `It is for another purpose ("${it.organisation}")`
-      : `It is not signed by the authority of this cluster${it.why ? ` (${it.why})` : ""}`,
+    what: `Cannot trust the certificate of "${certificate.name}"`,
+    why: certificate.isAuthorized
+      ? `It is for another purpose ("${certificate.organisation}")`
+      : `It is not signed by the authority of this cluster${
+        certificate.why ? ` (${certificate.why})` : ""
+      }`,
     fix: "Use a certificate of this cluster: khutulun context create, on one of its hosts",
   });
 }

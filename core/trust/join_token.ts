@@ -29,8 +29,8 @@ export function formatToken(token: JoinToken): string {
 }
 
 /** Decodes a token. Throws `TRUST_TOKEN_INVALID` if it is malformed, or `TRUST_TOKEN_EXPIRED` if it has expired. */
-export function parseToken(word: string, nowMs: number): JoinToken {
-  const token = read(word.trim());
+export function parseToken(text: string, nowMs: number): JoinToken {
+  const token = read(text.trim());
   checkExpiry(token.expiresMs, nowMs);
   return token;
 }
@@ -47,13 +47,13 @@ export function checkExpiry(expiresMs: number, nowMs: number): void {
   });
 }
 
-function read(word: string): JoinToken {
-  if (word.length > tokenCharactersMax) refuse("It is too long");
-  if (/^kht\d+_/.test(word) && !word.startsWith(prefix)) {
+function read(text: string): JoinToken {
+  if (text.length > tokenCharactersMax) refuse("It is too long");
+  if (/^kht\d+_/.test(text) && !text.startsWith(prefix)) {
     refuse("It was created by a version of Khutulun with another token format");
   }
-  if (!word.startsWith(prefix)) refuse(`A token starts with "${prefix}"`);
-  const bytes = decodeBase64Url(word.slice(prefix.length));
+  if (!text.startsWith(prefix)) refuse(`A token starts with "${prefix}"`);
+  const bytes = decodeBase64Url(text.slice(prefix.length));
   if (!bytes) refuse("The token is incomplete or was changed");
   let parts: unknown;
   try {
@@ -63,12 +63,12 @@ function read(word: string): JoinToken {
   }
   if (!Array.isArray(parts) || parts.length !== 7) refuse("The token is incomplete");
   const [id, secret, cluster, authority, endpoints, expiresMs, state] = parts;
-  const isWhole =
+  const isValid =
     [id, secret, cluster, authority, state].every((each) => typeof each === "string") &&
     typeof expiresMs === "number" && Array.isArray(endpoints) && endpoints.length > 0 &&
     endpoints.length <= 32 && endpoints.every((each) => typeof each === "string") &&
     /^[0-9a-f]{64}$/.test(authority) && /^[0-9a-z]{4,32}$/.test(id);
-  if (!isWhole) refuse("The token is incomplete");
+  if (!isValid) refuse("The token is incomplete");
   return { id, secret, cluster, authority, endpoints, expiresMs, state };
 }
 

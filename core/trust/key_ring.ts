@@ -113,12 +113,12 @@ export function parseRing(text: string): KeyRing {
     // reported below
   }
   const { generation, keys, primary, revoked = [] } = json ?? {};
-  const isWhole = Number.isSafeInteger(generation) && generation! > 0 && Array.isArray(keys) &&
+  const isValid = Number.isSafeInteger(generation) && generation! > 0 && Array.isArray(keys) &&
     keys.length > 0 && keys.length <= keysMax && Number.isSafeInteger(primary) &&
     keys[primary!] !== undefined &&
     keys.every((key) => typeof key === "string" && decodeBase64(key)?.length === keyBytes) &&
     Array.isArray(revoked) && revoked.every(isRevocation);
-  if (!isWhole) {
+  if (!isValid) {
     fail("TRUST_KEYS_INVALID", {
       what: "Cannot read the gossip keys",
       why: "The file is damaged or incomplete",
@@ -130,7 +130,7 @@ export function parseRing(text: string): KeyRing {
   return all.length > 0 ? { ...ring, revoked: all } : ring;
 }
 
-function isRevocation(it: Partial<Revocation> | null): boolean {
-  return (it?.role === "host" || it?.role === "admin") && typeof it.name === "string" &&
-    it.name.length <= 255 && Number.isSafeInteger(it.beforeMs);
+function isRevocation(value: Partial<Revocation> | null): boolean {
+  return (value?.role === "host" || value?.role === "admin") && typeof value.name === "string" &&
+    value.name.length <= 255 && Number.isSafeInteger(value.beforeMs);
 }

@@ -22,7 +22,7 @@ export {
 } from "./acme_keys.ts";
 export {
   type Authority,
-  authorityLifeMs,
+  authorityValidityMs,
   certificateLifeMs,
   createAuthority,
   openAuthority,

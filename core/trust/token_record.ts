@@ -19,13 +19,13 @@ export interface TokenRecord {
 }
 
 /** How long the record of an unusable token is retained. Afterwards, the token appears only in the audit log. */
-const keptMs = 30 * 24 * 60 * 60 * 1_000;
+const retentionMs = 30 * 24 * 60 * 60 * 1_000;
 
 /** Whether a token has been expired, revoked or used up for longer than the retention period. */
 export function isLongUseless(record: TokenRecord, nowMs: number): boolean {
   const { expiresMs, revokedMs = Infinity, isSingleUse, uses } = record;
   const usedMs = isSingleUse ? uses.at(0)?.atMs ?? Infinity : Infinity;
-  return nowMs - Math.min(expiresMs, revokedMs, usedMs) > keptMs;
+  return nowMs - Math.min(expiresMs, revokedMs, usedMs) > retentionMs;
 }
 
 /** The maximum number of uses that a record lists. */

@@ -51,7 +51,7 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   }
 }
 
-check("reads what was written, text and bytes", async ({ files }, directory) => {
+check("reads back written text and bytes", async ({ files }, directory) => {
   const path = `${directory}/a`;
   await files.writeNew(path, "grüße\n", { mode: 0o600 });
   assert.equal(await files.readText(path), "grüße\n");
@@ -65,7 +65,7 @@ check("reads what was written, text and bytes", async ({ files }, directory) => 
   assert.deepEqual(await files.list(directory), ["a", "link"]);
 });
 
-check("tells failures apart by their POSIX names", async ({ files }, directory) => {
+check("reports failures with their POSIX error codes", async ({ files }, directory) => {
   const path = `${directory}/a`;
   await files.writeNew(path, "");
   assert.equal(await codeOf(files.writeNew(path, "")), "EEXIST");
@@ -92,7 +92,7 @@ check("tells failures apart by their POSIX names", async ({ files }, directory) 
 });
 
 check(
-  "replaces a file while another is as it was, and else changes nothing",
+  "replaces a file only if the witness file is unchanged",
   async ({ files }, directory) => {
     const [path, other] = [`${directory}/a`, `${directory}/other`];
     const temporary = `${directory}/.a.tmp`;
@@ -114,7 +114,7 @@ check(
 );
 
 check(
-  "renames over a file and onto an empty directory, never onto a full one",
+  "renames over a file and onto an empty directory, but not onto a non-empty directory",
   async ({ files }, directory) => {
     await files.writeNew(`${directory}/a`, "a");
     await files.writeNew(`${directory}/b`, "b");
@@ -130,17 +130,20 @@ check(
   },
 );
 
-check("overwrites the start of a file, and creates none", async ({ files }, directory) => {
-  const path = `${directory}/a`;
-  assert.equal(await codeOf(files.overwrite(path, "new")), "ENOENT");
-  assert.equal(await codeOf(files.recall(path)), "ENOENT");
-  await files.writeNew(path, "old text");
-  await files.recall(path);
-  await files.overwrite(path, "new");
-  assert.equal(await files.readText(path), "new text");
-});
+check(
+  "overwrites the start of a file, and does not create a missing file",
+  async ({ files }, directory) => {
+    const path = `${directory}/a`;
+    assert.equal(await codeOf(files.overwrite(path, "new")), "ENOENT");
+    assert.equal(await codeOf(files.recall(path)), "ENOENT");
+    await files.writeNew(path, "old text");
+    await files.recall(path);
+    await files.overwrite(path, "new");
+    assert.equal(await files.readText(path), "new text");
+  },
+);
 
-check("counts the names of a linked file and knows it again", async ({ files }, directory) => {
+check("reports the link count and the shared inode of hard links", async ({ files }, directory) => {
   await files.writeNew(`${directory}/a`, "x");
   await files.link(`${directory}/a`, `${directory}/b`);
   const [a, b] = [await files.stat(`${directory}/a`), await files.stat(`${directory}/b`)];
@@ -152,7 +155,7 @@ check("counts the names of a linked file and knows it again", async ({ files }, 
   await files.syncDirectory(directory);
 });
 
-check("looks at many paths at once, some of which are not there", async ({ files }, directory) => {
+check("stats many paths in one call, including missing paths", async ({ files }, directory) => {
   await files.writeNew(`${directory}/a`, "x");
   const found = await files.statMany([
     `${directory}/none`,
@@ -176,7 +179,7 @@ check("does not follow a symbolic link in stat(), and resolves it in realPath()"
   );
 });
 
-check("holds a lock against others until it is released", async ({ locks }, directory) => {
+check("keeps a lock exclusive until it is released", async ({ locks }, directory) => {
   const path = `${directory}/lock`;
   const held = await locks.tryLock(path);
   assert.ok(held);
@@ -188,7 +191,7 @@ check("holds a lock against others until it is released", async ({ locks }, dire
   await again.release();
 });
 
-check("keeps errors' paths and the order of operations", async ({ files }, directory) => {
+check("includes the path in errors, and runs operations in order", async ({ files }, directory) => {
   const names = Array.from({ length: 50 }, (_, index) => `${directory}/${index}`);
   await Promise.all(names.map((name, index) => files.writeNew(name, String(index))));
   const texts = await Promise.all(names.map((name) => files.readText(name)));

@@ -5,7 +5,7 @@ import { eventually } from "../support/eventually.ts";
 const noEnds = () => ({ add: () => false, run: () => Promise.resolve(), close: () => {} });
 
 for (
-  const [how, ends] of [["", undefined], [", where the kernel does not tell", noEnds]] as const
+  const [how, ends] of [["", undefined], [", by polling if there are no pidfds", noEnds]] as const
 ) {
   Deno.test(`PidFileWatch reports only the exited processes among those that an earlier agent started${how}`, async () => {
     const directory = await Deno.makeTempDir();

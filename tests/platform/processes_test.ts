@@ -131,7 +131,7 @@ Deno.test("run() does not wait for a command's background children", () =>
   }));
 
 for (const isRecorded of [false, true]) {
-  const how = isRecorded ? "with a record" : "without a record";
+  const how = isRecorded ? "with a pid file" : "without a pid file";
 
   Deno.test(`spawnDetached() ${how} passes arguments unchanged`, () =>
     withDirectory(async (directory) => {

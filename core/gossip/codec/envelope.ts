@@ -79,7 +79,7 @@ export function encodeCompound(messages: readonly Uint8Array[]): Uint8Array {
 }
 
 /** Compresses a message, or returns it unchanged if compression would not make it shorter. */
-export function compressWherePays(message: Uint8Array): Uint8Array {
+export function compressIfShorter(message: Uint8Array): Uint8Array {
   if (message.length < compressBytesMin) return message;
   const buf = compressLzw(message);
   if (buf.length + compressHeaderBytesMax >= message.length) return message;

@@ -3,7 +3,7 @@ import { bounds } from "./bounds.ts";
 import { concatBytes, uint32At, uint32Bytes } from "./bytes.ts";
 import { crc32 } from "./crc.ts";
 import { decrypt, encrypt, type EncryptionVersion } from "./encryption.ts";
-import { compressWherePays } from "./envelope.ts";
+import { compressIfShorter } from "./envelope.ts";
 import type { Keyring } from "./keyring.ts";
 import { type LabelCheck, labelHeader, takeLabel } from "./label.ts";
 import { checkBound, malformed, refused } from "./malformed.ts";
@@ -26,7 +26,7 @@ export function sealPacket(
   message: Uint8Array,
   options: SealOptions & { readonly crc?: boolean },
 ): Uint8Array {
-  let body = options.compress ? compressWherePays(message) : message;
+  let body = options.compress ? compressIfShorter(message) : message;
   if (options.crc) {
     body = concatBytes(Uint8Array.of(messageType.hasCrc), uint32Bytes(crc32(body)), body);
   }

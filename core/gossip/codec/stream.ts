@@ -6,7 +6,7 @@ import { type Problem, problem, ProblemError } from "../../base/mod.ts";
 import { bounds } from "./bounds.ts";
 import { concatBytes, uint32Bytes } from "./bytes.ts";
 import { decrypt, encrypt, encryptedLength } from "./encryption.ts";
-import { compressWherePays, decodeError, decodeRecord, encodeRecord, inflate } from "./envelope.ts";
+import { compressIfShorter, decodeError, decodeRecord, encodeRecord, inflate } from "./envelope.ts";
 import { labelHeader, takeLabel } from "./label.ts";
 import { checkBound, malformed, refused } from "./malformed.ts";
 import {
@@ -49,7 +49,7 @@ export function sealStream(
   options: SealOptions & { readonly role: "dialler" | "acceptor" },
 ): Uint8Array {
   let body = encodeStreamMessage(message);
-  if (options.compress) body = compressWherePays(body);
+  if (options.compress) body = compressIfShorter(body);
   if (options.keyring) {
     const { keyring, nonce, encryptionVersion = 1, label } = options;
     if (!nonce) throw new TypeError("Encryption needs a nonce");

@@ -7,7 +7,7 @@ import type {
 } from "../../ports/mod.ts";
 import { libc } from "../pty/libc.ts";
 import { type GuardedModule, guardModule } from "./guard_module.ts";
-import { lost, PluginThread } from "./plugin_thread.ts";
+import { PluginThread, workerFailure } from "./plugin_thread.ts";
 
 /** Options for the worker thread pool. */
 export interface ExtismRuntimeOptions {
@@ -30,7 +30,7 @@ const modulesPerThreadMax = 64;
  * Free memory is returned to the operating system after this many `idleMs` periods without a thread. By then the
  * garbage collector has freed a deploy's allocations, which the C library would otherwise retain.
  */
-const idleTimesMax = 12;
+const idlePeriodsBeforeTrim = 12;
 
 /** The size of the cache of validated modules. */
 const modulesMax = 128;
@@ -49,7 +49,7 @@ export class ExtismRuntime implements PluginRuntime {
   readonly #threads = new Set<PluginThread>();
   readonly #modules = new Map<string, Promise<GuardedModule>>();
   readonly #reapers = new Map<PluginThread, ReturnType<typeof setTimeout>>();
-  #returning: ReturnType<typeof setTimeout> | undefined;
+  #trimTimer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
 
   constructor(options: ExtismRuntimeOptions = {}) {
@@ -95,9 +95,9 @@ export class ExtismRuntime implements PluginRuntime {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    clearTimeout(this.#returning);
+    clearTimeout(this.#trimTimer);
     await Promise.all(
-      [...this.#threads].map((thread) => thread.end(lost("Khutulun is shutting down"))),
+      [...this.#threads].map((thread) => thread.end(workerFailure("Khutulun is shutting down"))),
     );
   }
 
@@ -128,7 +128,7 @@ export class ExtismRuntime implements PluginRuntime {
       clearTimeout(this.#reapers.get(ended));
       this.#reapers.delete(ended);
     });
-    clearTimeout(this.#returning);
+    clearTimeout(this.#trimTimer);
     this.#threads.add(thread);
     return thread;
   }
@@ -138,9 +138,9 @@ export class ExtismRuntime implements PluginRuntime {
     clearTimeout(this.#reapers.get(thread));
     const reaper = setTimeout(() => {
       if (thread.calls > 0) return;
-      void thread.end(lost("The thread was idle"));
+      void thread.end(workerFailure("The thread was idle"));
       if (this.#threads.size > 0) return;
-      this.#returning = setTimeout(this.#returnMemory, this.#idleMs * idleTimesMax);
+      this.#trimTimer = setTimeout(this.#returnMemory, this.#idleMs * idlePeriodsBeforeTrim);
     }, this.#idleMs);
     this.#reapers.set(thread, reaper);
   }

@@ -15,13 +15,13 @@ export interface ThreadCall {
 }
 
 /** The delay before the watchdog first checks whether a guest is running. Short calls finish earlier. */
-const firstLookMs = 20;
+const firstCheckMs = 20;
 
 /** The watchdog's interval while another guest is running or the thread is still starting. */
-const idleLookMs = 50;
+const idleCheckMs = 50;
 
 /** After this many checks (one minute) in which the guest has not run, the thread is considered hung. */
-const idleLooksMax = 1_200;
+const idleChecksMax = 1_200;
 
 interface PendingCall extends ThreadCall {
   readonly id: number;
@@ -30,10 +30,10 @@ interface PendingCall extends ThreadCall {
   /** The guest's remaining execution time. Time spent waiting for the host or for the thread is not counted. */
   remainingMs: number;
   /** When the guest was started or resumed, on the monotonic clock. Absent while the host serves one of its calls. */
-  givenMs?: number;
+  resumedAtMs?: number;
   /** The time slice in which the watchdog saw the guest running, and when it first saw that slice. */
   seen?: { readonly turn: number; readonly sinceMs: number };
-  idleLooks: number;
+  idleChecks: number;
   timer?: ReturnType<typeof setTimeout>;
   /** Set if the caller's promise is already settled, and only the guest's exit is still awaited. */
   isSettled: boolean;
@@ -62,8 +62,8 @@ export class PluginThread {
     this.#onEnd = onEnd;
     this.#worker = new Worker(script, { workerData: { running } satisfies WorkerStart });
     this.#worker.on("message", (message: FromWorker) => this.#receive(message));
-    this.#worker.on("error", (error: unknown) => this.end(lost(String(error))));
-    this.#worker.on("exit", () => this.end(lost("The worker ended unexpectedly")));
+    this.#worker.on("error", (error: unknown) => this.end(workerFailure(String(error))));
+    this.#worker.on("exit", () => this.end(workerFailure("The worker ended unexpectedly")));
   }
 
   get calls(): number {
@@ -79,12 +79,20 @@ export class PluginThread {
     return new Promise((resolve, reject) => {
       const id = ++this.#lastId;
       const remainingMs = call.limits.deadlineMs;
-      const pending = { ...call, id, resolve, reject, remainingMs, idleLooks: 0, isSettled: false };
+      const pending = {
+        ...call,
+        id,
+        resolve,
+        reject,
+        remainingMs,
+        idleChecks: 0,
+        isSettled: false,
+      };
       this.#calls.set(id, pending);
       this.#startTime(pending);
       const isKnown = this.#digests.has(call.digest);
       this.#digests.add(call.digest);
-      this.#tell({
+      this.#send({
         type: "call",
         id,
         plugin: call.plugin,
@@ -153,7 +161,7 @@ export class PluginThread {
     }
     if (this.#isEnded || !this.#calls.has(call.id)) return;
     this.#startTime(call);
-    this.#tell({ type: "answer", hostCall, output: output && bufferOf(output), ahead });
+    this.#send({ type: "answer", hostCall, output: output && bufferOf(output), ahead });
   }
 
   /** Rejects the caller's promise. The watchdog keeps monitoring the guest until it exits. */
@@ -163,42 +171,42 @@ export class PluginThread {
   }
 
   #startTime(call: PendingCall): void {
-    call.givenMs = performance.now();
+    call.resumedAtMs = performance.now();
     call.seen = undefined;
-    call.idleLooks = 0;
-    this.#lookIn(call, Math.min(firstLookMs, call.remainingMs));
+    call.idleChecks = 0;
+    this.#scheduleCheck(call, Math.min(firstCheckMs, call.remainingMs));
   }
 
   #stopTime(call: PendingCall): void {
     clearTimeout(call.timer);
-    if (call.givenMs === undefined) return;
+    if (call.resumedAtMs === undefined) return;
     const nowMs = performance.now();
     // If the watchdog never saw the guest running, the guest ran for at most `firstCheckMs`.
     call.remainingMs -= call.seen
       ? nowMs - call.seen.sinceMs
-      : Math.min(nowMs - call.givenMs, firstLookMs);
-    call.givenMs = undefined;
+      : Math.min(nowMs - call.resumedAtMs, firstCheckMs);
+    call.resumedAtMs = undefined;
   }
 
-  #lookIn(call: PendingCall, afterMs: number): void {
+  #scheduleCheck(call: PendingCall, afterMs: number): void {
     clearTimeout(call.timer);
-    call.timer = setTimeout(() => this.#look(call), afterMs);
+    call.timer = setTimeout(() => this.#checkDeadline(call), afterMs);
   }
 
   /** The watchdog: checks whether the guest is running, and stops the guest if it has used up its time. */
-  #look(call: PendingCall): void {
+  #checkDeadline(call: PendingCall): void {
     const [id, turn] = [Atomics.load(this.#running, 0), Atomics.load(this.#running, 1)];
     if (id !== call.id) {
       call.seen = undefined;
-      if (call.idleLooks++ < idleLooksMax) return this.#lookIn(call, idleLookMs);
-      void this.end(lost("Its thread was busy for a minute"));
+      if (call.idleChecks++ < idleChecksMax) return this.#scheduleCheck(call, idleCheckMs);
+      void this.end(workerFailure("Its thread was busy for a minute"));
       return;
     }
     const nowMs = performance.now();
     if (call.seen?.turn !== turn) call.seen = { turn, sinceMs: nowMs };
     const leftMs = call.remainingMs - (nowMs - call.seen.sinceMs);
     if (leftMs <= 0) this.#stop(call);
-    else this.#lookIn(call, leftMs);
+    else this.#scheduleCheck(call, leftMs);
   }
 
   /** Terminates the thread because this guest timed out. The errors of the thread's other calls name this guest. */
@@ -206,7 +214,7 @@ export class PluginThread {
     void this.end((each) => each === call ? deadlineProblem(each) : victimProblem(each, call));
   }
 
-  #tell(message: ToWorker): void {
+  #send(message: ToWorker): void {
     this.#worker.postMessage(message);
   }
 }
@@ -226,7 +234,7 @@ function guestProblem(
   const what = `Plugin "${call.plugin}" stopped without an answer`;
   const where = { subject: `plugin ${call.plugin}` };
   const { memoryBytesMax } = call.limits;
-  const said = failure.said.trim() && `. It wrote: ${failure.said.trim()}`;
+  const stderrNote = failure.stderr.trim() && `. It wrote: ${failure.stderr.trim()}`;
   const memory = `${failure.memoryBytes} of at most ${memoryBytesMax} bytes of memory`;
   switch (failure.kind) {
     case "module":
@@ -241,7 +249,7 @@ function guestProblem(
       return problem(failure.memoryBytes * 2 > memoryBytesMax ? "PLUGIN_LIMIT" : "PLUGIN_FAILED", {
         what,
         where,
-        why: `It trapped (${failure.message}) while it had ${memory}${said}`,
+        why: `It trapped (${failure.message}) while it had ${memory}${stderrNote}`,
         fix: failure.memoryBytes * 2 > memoryBytesMax
           ? "Raise limits.memory in its manifest, or change it to use less memory"
           : "Report it to the author of the plugin",
@@ -264,7 +272,7 @@ function guestProblem(
       return problem("PLUGIN_FAILED", {
         what,
         where,
-        why: `${failure.message}${said}`,
+        why: `${failure.message}${stderrNote}`,
         fix: "Report it to the author of the plugin",
       });
   }
@@ -289,7 +297,7 @@ function victimProblem(call: ThreadCall, culprit: ThreadCall): Problem {
 }
 
 /** Builds the problem for calls whose thread ended for a reason that no guest caused. */
-export function lost(why: string): (call: ThreadCall) => Problem {
+export function workerFailure(why: string): (call: ThreadCall) => Problem {
   return (call) =>
     problem("PLUGIN_WORKER", {
       what: `Plugin "${call.plugin}" was stopped before it could answer`,

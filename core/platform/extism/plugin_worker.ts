@@ -29,7 +29,7 @@ const appendedBytesMax = 256 * 1_024;
 const appended = new TextEncoder().encode("{}");
 
 /** The maximum length of a guest's stderr that is kept. */
-const saidLengthMax = 4_096;
+const stderrLengthMax = 4_096;
 
 const port = parentPort!;
 const running = new Int32Array((workerData as WorkerStart).running);
@@ -41,7 +41,7 @@ let lastHostCall = 0;
  * A mutex that lets one guest run at a time, from its start or resumption until it waits or exits. It publishes the
  * running call's id in shared memory, so that the watchdog attributes a busy loop to the right guest.
  */
-class Turns {
+class GuestMutex {
   readonly #queue: (() => void)[] = [];
   #holder = 0;
 
@@ -63,7 +63,7 @@ class Turns {
   }
 }
 
-const turns = new Turns();
+const mutex = new GuestMutex();
 
 makeStoppable();
 
@@ -72,25 +72,25 @@ port.on("message", (message: ToWorker) => {
   waiting.get(message.hostCall)?.(message);
   waiting.delete(message.hostCall);
 });
-tell({ type: "ready" });
+send({ type: "ready" });
 
 async function run(call: Call): Promise<void> {
   const guest = new Guest(call);
   try {
     const output = await guest.answer();
-    await guest.handOver();
+    await guest.flushSteps();
     if (output.length > call.outputBytesMax) {
       const message = `its answer has ${output.length} bytes, the limit is ${call.outputBytesMax}`;
-      tell({ type: "failed", id: call.id, kind: "output", message, memoryBytes: 0, said: "" });
-    } else tell({ type: "done", id: call.id, output });
+      send({ type: "failed", id: call.id, kind: "output", message, memoryBytes: 0, stderr: "" });
+    } else send({ type: "done", id: call.id, output });
   } catch (error) {
     const memoryBytes = guest.memoryBytes();
     // Flush the buffered steps first: if the host rejects one, that error is earlier and more informative.
-    await guest.handOver().catch(() => {});
-    const { said } = guest;
-    tell({ type: "failed", id: call.id, ...describeFailure(error, guest), memoryBytes, said });
+    await guest.flushSteps().catch(() => {});
+    const { stderr } = guest;
+    send({ type: "failed", id: call.id, ...describeFailure(error, guest), memoryBytes, stderr });
   } finally {
-    turns.end(call.id);
+    mutex.end(call.id);
   }
 }
 
@@ -106,14 +106,14 @@ class Guest {
   isCompiled = false;
   isOutOfKernelMemory = false;
   /** The tail of the guest's stderr. */
-  said = "";
+  stderr = "";
 
   constructor(readonly call: Call) {
     this.#ahead = new ReadAhead(call.input);
   }
 
   async answer(): Promise<Uint8Array> {
-    await turns.begin(this.call.id);
+    await mutex.begin(this.call.id);
     const module = compile(this.call);
     this.isCompiled = true;
     this.#plugin = await createPlugin({ wasm: [{ module }] }, {
@@ -144,8 +144,8 @@ class Guest {
     const wasi = denyingWasi({
       memory: () => this.#memory(),
       log: (message, isError) => {
-        if (isError) this.said = (this.said + message).slice(-saidLengthMax);
-        tell({ type: "log", id: this.call.id, message });
+        if (isError) this.stderr = (this.stderr + message).slice(-stderrLengthMax);
+        send({ type: "log", id: this.call.id, message });
       },
     });
     return {
@@ -174,7 +174,7 @@ class Guest {
   }
 
   /** Sends the remaining buffered steps to the host. */
-  async handOver(): Promise<void> {
+  async flushSteps(): Promise<void> {
     if (this.#steps.length > 0) await this.#ask(this.#takeSteps());
   }
 
@@ -202,10 +202,10 @@ class Guest {
   ): Promise<Uint8Array> {
     const hostCall = ++lastHostCall;
     const answer = new Promise<Answer>((resolve) => waiting.set(hostCall, resolve));
-    tell({ type: "host", id: this.call.id, hostCall, functions, ahead });
-    turns.end(this.call.id);
+    send({ type: "host", id: this.call.id, hostCall, functions, ahead });
+    mutex.end(this.call.id);
     const { output, ahead: found } = await answer;
-    await turns.begin(this.call.id);
+    await mutex.begin(this.call.id);
     if (!output) throw new Error("the host ended the call");
     this.#ahead.keep(ahead, found);
     return new Uint8Array(output);
@@ -249,6 +249,6 @@ function describeFailure(error: unknown, guest: Guest): { kind: GuestFailure; me
   return { kind, message };
 }
 
-function tell(message: FromWorker): void {
+function send(message: FromWorker): void {
   port.postMessage(message);
 }

@@ -47,7 +47,7 @@ export type FromWorker =
     /** How much linear memory the guest had when it failed. */
     readonly memoryBytes: number;
     /** The tail of the guest's stderr, where language runtimes print their panic messages. */
-    readonly said: string;
+    readonly stderr: string;
   };
 
 /** A guest's call of a host function. */

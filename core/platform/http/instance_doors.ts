@@ -13,7 +13,7 @@ interface Owner {
  * the directory and find the new socket after the agent restarts.
  */
 export class SocketDoors {
-  readonly #open = new Map<string, Door>();
+  readonly #open = new Map<string, OpenSocket>();
 
   /**
    * Listens on a socket that only `owner` can open, by default this process's user. With `all`, any process that can
@@ -21,9 +21,9 @@ export class SocketDoors {
    * unless its key and owner are unchanged.
    */
   async open(path: string, key: string, handle: Handle, owner?: Owner | "all"): Promise<void> {
-    const whole = `${key} ${owner === "all" ? owner : owner?.uid}`;
-    const there = this.#open.get(path);
-    if (there?.key === whole && isThere(path)) return;
+    const fullKey = `${key} ${owner === "all" ? owner : owner?.uid}`;
+    const existing = this.#open.get(path);
+    if (existing?.key === fullKey && socketExists(path)) return;
     await this.#end(path);
     const directory = directoryOf(path);
     try {
@@ -32,12 +32,12 @@ export class SocketDoors {
       if (owner === "all") makeDirectory(directory, 0o755);
       const end = new AbortController();
       const server = Deno.serve({ path, signal: end.signal, onListen() {} }, handle);
-      this.#open.set(path, { key: whole, server, end });
+      this.#open.set(path, { key: fullKey, server, end });
       Deno.chmodSync(path, owner === "all" ? 0o666 : 0o600);
       if (!owner || owner === "all") return;
       Deno.chownSync(path, owner.uid, owner.gid);
       for (const each of [directory, directoryOf(directory), directoryOf(directoryOf(directory))]) {
-        letPass(each);
+        allowTraversal(each);
       }
     } catch (error) {
       await this.#end(path);
@@ -62,11 +62,11 @@ export class SocketDoors {
    * Removes the path and closes its connections. The parent directory is kept, because a container may have mounted it.
    */
   async #end(path: string): Promise<void> {
-    const there = this.#open.get(path);
+    const existing = this.#open.get(path);
     this.#open.delete(path);
-    removeIfThere(path);
-    there?.end.abort();
-    await there?.server.finished;
+    removeIfExists(path);
+    existing?.end.abort();
+    await existing?.server.finished;
   }
 
   /** Closes all sockets at shutdown. Their directories are kept, because containers may have mounted them. */
@@ -74,14 +74,14 @@ export class SocketDoors {
     const all = [...this.#open];
     this.#open.clear();
     await Promise.all(all.map(async ([path, { server, end }]) => {
-      removeIfThere(path);
+      removeIfExists(path);
       end.abort();
       await server.finished;
     }));
   }
 }
 
-interface Door {
+interface OpenSocket {
   /** Identifies the instance and the owner that the socket serves. */
   readonly key: string;
   readonly server: Deno.HttpServer;
@@ -97,7 +97,7 @@ function makeDirectory(path: string, mode: number): void {
   Deno.chmodSync(path, mode);
 }
 
-function isThere(path: string): boolean {
+function socketExists(path: string): boolean {
   try {
     return Deno.lstatSync(path).isSocket === true;
   } catch (error) {
@@ -107,12 +107,12 @@ function isThere(path: string): boolean {
 }
 
 /** Lets all users traverse a directory, without letting them list it. */
-function letPass(directory: string): void {
+function allowTraversal(directory: string): void {
   const mode = Deno.statSync(directory).mode ?? 0;
   if ((mode & 0o111) !== 0o111) Deno.chmodSync(directory, (mode & 0o777) | 0o111);
 }
 
-function removeIfThere(path: string): void {
+function removeIfExists(path: string): void {
   try {
     Deno.removeSync(path, { recursive: true });
   } catch (error) {

@@ -2,7 +2,7 @@ import { userInfo } from "node:os";
 import type { SystemdFacts } from "./manager.ts";
 
 /** The inputs for detecting systemd. Tests override them. */
-export interface SystemdPlaces {
+export interface SystemdDetectionOptions {
   /** A prefix for every absolute path. */
   readonly root: string;
   readonly uid: number;
@@ -14,7 +14,7 @@ export interface SystemdPlaces {
 }
 
 /** Returns the detection inputs for this process. */
-export function systemdPlaces(env: Readonly<Record<string, string>>): SystemdPlaces {
+export function systemdPlaces(env: Readonly<Record<string, string>>): SystemdDetectionOptions {
   const uid = Deno.uid() ?? 0;
   return {
     root: "",
@@ -39,16 +39,16 @@ function userNameOf(uid: number): string {
  *
  * `XDG_RUNTIME_DIR` is used only if this user owns the directory, because `su` keeps the previous user's value.
  */
-export async function readSystemdFacts(places: SystemdPlaces): Promise<SystemdFacts> {
-  const { root, uid, userName } = places;
+export async function readSystemdFacts(options: SystemdDetectionOptions): Promise<SystemdFacts> {
+  const { root, uid, userName } = options;
   const runtimeDirectory = await firstOwned(root, uid, [
-    places.runtimeDirectory,
+    options.runtimeDirectory,
     `/run/user/${uid}`,
   ]);
   const inRuntime = async (name: string) =>
     runtimeDirectory !== undefined && await exists(`${root}${runtimeDirectory}/${name}`);
   const onPath = await Promise.all(
-    places.path.split(":").map((folder) => exists(`${root}${folder}/systemctl`)),
+    options.path.split(":").map((folder) => exists(`${root}${folder}/systemctl`)),
   );
   const systemBus = "/run/dbus/system_bus_socket";
   return {

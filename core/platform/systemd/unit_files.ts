@@ -2,13 +2,13 @@
  * Returns a fingerprint for each unit that has a file in one of the directories. The fingerprint changes with the unit
  * file, its drop-ins (`UNIT.d/`, systemctl edit) and the targets that want it (`TARGET.wants/`, systemctl enable).
  */
-export function markUnitFiles(
+export function fingerprintUnitFiles(
   directories: readonly string[],
   prefix: string,
 ): ReadonlyMap<string, string> {
-  const marks = new Map<string, string>();
+  const fingerprints = new Map<string, string>();
   const add = (unit: string, mark: string) => {
-    if (unit.startsWith(prefix)) marks.set(unit, `${marks.get(unit) ?? ""},${mark}`);
+    if (unit.startsWith(prefix)) fingerprints.set(unit, `${fingerprints.get(unit) ?? ""},${mark}`);
   };
   for (const directory of directories) {
     for (const name of namesIn(directory)) {
@@ -17,10 +17,10 @@ export function markUnitFiles(
       if (!name.startsWith(prefix)) continue;
       const unit = name.replace(/\.d$/, "");
       const added = unit === name ? [] : namesIn(path).map((each) => `${path}/${each}`);
-      for (const each of [path, ...added]) add(unit, markOf(each));
+      for (const each of [path, ...added]) add(unit, fingerprintFile(each));
     }
   }
-  return marks;
+  return fingerprints;
 }
 
 /** Sorts the names, so that the same files produce the same fingerprint. */
@@ -33,7 +33,7 @@ function namesIn(directory: string): string[] {
 }
 
 /** Follows symbolic links, because an agent with a custom root directory links its unit files from there. */
-function markOf(path: string): string {
+function fingerprintFile(path: string): string {
   try {
     const { ino, size, mtime } = Deno.statSync(path);
     return `${ino}/${size}/${mtime?.getTime()}`;

@@ -3,13 +3,13 @@ import type { BusSignal } from "./bus.ts";
 export const managerPath = "/org/freedesktop/systemd1";
 const unitPathPrefix = `${managerPath}/unit/`;
 
-export interface UnitNewsOptions {
+export interface UnitChangeFilterOptions {
   /** Only units with this name prefix are reported, plus those that `isWatched` selects. */
   readonly prefix: string;
   /** Selects additional units to report, by full name. */
-  readonly isMeant?: (unit: string) => boolean;
+  readonly isWatched?: (unit: string) => boolean;
   /** Returns a fingerprint of each unit's files, which changes if the files change. */
-  readonly markFiles: () => ReadonlyMap<string, string>;
+  readonly fingerprintFiles: () => ReadonlyMap<string, string>;
 }
 
 /**
@@ -18,18 +18,18 @@ export interface UnitNewsOptions {
  * On every `daemon-reload`, systemd unloads and reloads all units, and sends signals for each. Only the units whose
  * files were edited or removed are reported.
  */
-export class UnitNews {
-  readonly #options: UnitNewsOptions;
+export class UnitChangeFilter {
+  readonly #options: UnitChangeFilterOptions;
   /** Units that systemd has loaded, and for which no other signal has arrived since. */
   readonly #untouched = new Set<string>();
   /** Units that were unloaded during the current reload. */
   readonly #dropped = new Set<string>();
   #isReloading = false;
-  #marks: ReadonlyMap<string, string>;
+  #fingerprints: ReadonlyMap<string, string>;
 
-  constructor(options: UnitNewsOptions) {
+  constructor(options: UnitChangeFilterOptions) {
     this.#options = options;
-    this.#marks = options.markFiles();
+    this.#fingerprints = options.fingerprintFiles();
   }
 
   /** Processes a signal, and returns the full names of the units that have changed. */
@@ -37,8 +37,8 @@ export class UnitNews {
     if (signal.member === "Reloading") return this.#reloading(signal.body[0] === true);
     const unit = unitOf(signal);
     if (unit === undefined) return [];
-    const { isMeant, prefix } = this.#options;
-    if (!unit.startsWith(prefix) && !isMeant?.(unit)) return [];
+    const { isWatched, prefix } = this.#options;
+    if (!unit.startsWith(prefix) && !isWatched?.(unit)) return [];
     const wasUntouched = this.#untouched.delete(unit);
     if (signal.member === "UnitNew") {
       this.#untouched.add(unit);
@@ -60,8 +60,8 @@ export class UnitNews {
   #reloading(isBeginning: boolean): readonly string[] {
     this.#isReloading = isBeginning;
     if (isBeginning) return [];
-    const before = this.#marks;
-    const now = this.#marks = this.#options.markFiles();
+    const before = this.#fingerprints;
+    const now = this.#fingerprints = this.#options.fingerprintFiles();
     const changed = new Set(this.#dropped);
     for (const unit of new Set([...before.keys(), ...now.keys()])) {
       if (before.get(unit) !== now.get(unit)) changed.add(unit);

@@ -1,7 +1,7 @@
 import type { Clock, Logger, UnitWatch } from "../../ports/mod.ts";
 import type { BusConnection, ConnectBus } from "./bus.ts";
-import { markUnitFiles } from "./unit_files.ts";
-import { managerPath, UnitNews } from "./unit_news.ts";
+import { fingerprintUnitFiles } from "./unit_files.ts";
+import { managerPath, UnitChangeFilter } from "./unit_news.ts";
 
 const manager = "org.freedesktop.systemd1";
 
@@ -30,7 +30,7 @@ export interface SystemdUnitWatchOptions {
 /** A change callback, and a filter for the units without the prefix that it also receives. */
 interface Watcher {
   readonly onChange: (unit: string | undefined) => void;
-  readonly isMeant: (unit: string) => boolean;
+  readonly isWatched: (unit: string) => boolean;
 }
 
 /**
@@ -62,11 +62,11 @@ export class SystemdUnitWatch implements UnitWatch {
   /** Resolves after the first subscription attempt, even if that fails. Retries continue until the watch is stopped. */
   async watch(
     onChange: (unit: string | undefined) => void,
-    isMeant: (unit: string) => boolean = () => false,
+    isWatched: (unit: string) => boolean = () => false,
   ): Promise<() => Promise<void>> {
     const stop = new AbortController();
     const { promise: tried, resolve: onTried } = Promise.withResolvers<void>();
-    const loop = this.#follow({ onChange, isMeant }, onTried, stop.signal);
+    const loop = this.#follow({ onChange, isWatched }, onTried, stop.signal);
     await tried;
     return async () => {
       stop.abort();
@@ -81,7 +81,7 @@ export class SystemdUnitWatch implements UnitWatch {
   ): Promise<void> {
     let retryMs = retryMsMin;
     for (let isFirst = true; !stop.aborted; isFirst = false) {
-      const connection = await this.#subscribe(watcher).catch((error) => this.#sayLost(error));
+      const connection = await this.#subscribe(watcher).catch((error) => this.#logFailure(error));
       if (connection) {
         retryMs = retryMsMin;
         if (!isFirst) watcher.onChange(undefined);
@@ -96,11 +96,11 @@ export class SystemdUnitWatch implements UnitWatch {
     }
   }
 
-  async #subscribe({ isMeant, onChange }: Watcher): Promise<BusConnection> {
+  async #subscribe({ isWatched, onChange }: Watcher): Promise<BusConnection> {
     const prefix = this.#prefix;
-    let news: UnitNews | undefined;
+    let filter: UnitChangeFilter | undefined;
     const connection = await this.#connect(this.#bus, (signal) => {
-      for (const unit of news?.take(signal) ?? []) {
+      for (const unit of filter?.take(signal) ?? []) {
         // A job's timer unit and its service unit are both reported under the instance's name.
         onChange(unit.startsWith(prefix) ? nameOf(unit).replace(/\.timer$/, "") : nameOf(unit));
       }
@@ -108,10 +108,10 @@ export class SystemdUnitWatch implements UnitWatch {
     try {
       const directories = await unitDirectories(connection);
       // Fingerprint the unit files before subscribing, so that no file change is missed.
-      news = new UnitNews({
+      filter = new UnitChangeFilter({
         prefix,
-        isMeant: (unit) => isMeant(nameOf(unit)),
-        markFiles: () => markUnitFiles(directories, prefix),
+        isWatched: (unit) => isWatched(nameOf(unit)),
+        fingerprintFiles: () => fingerprintUnitFiles(directories, prefix),
       });
       for (const match of matches) await connection.addMatch(match);
       // The manager sends unit signals only while it has a subscriber. The subscription ends with the connection.
@@ -128,7 +128,7 @@ export class SystemdUnitWatch implements UnitWatch {
     return connection;
   }
 
-  #sayLost(error: unknown): undefined {
+  #logFailure(error: unknown): undefined {
     const reason = error instanceof Error ? error.message : String(error);
     this.#logger.log("warning", "Cannot watch units: trying again", { bus: this.#bus, reason });
   }

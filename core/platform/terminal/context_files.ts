@@ -28,14 +28,14 @@ export class UserContexts {
   }
 
   readSync(name: string): string | undefined {
-    return readIfThere(this.#path(name));
+    return readIfExists(this.#path(name));
   }
 
   async write(name: string, text: string): Promise<void> {
     await Deno.mkdir(this.#directory, { recursive: true, mode: 0o700 });
-    const aside = `${this.#directory}/.${name}.${Deno.pid}.tmp`;
-    await Deno.writeTextFile(aside, text, { mode: 0o600, createNew: true });
-    await Deno.rename(aside, this.#path(name));
+    const temporary = `${this.#directory}/.${name}.${Deno.pid}.tmp`;
+    await Deno.writeTextFile(temporary, text, { mode: 0o600, createNew: true });
+    await Deno.rename(temporary, this.#path(name));
   }
 
   async writeTo(path: string, text: string): Promise<void> {
@@ -46,10 +46,10 @@ export class UserContexts {
     await Deno.mkdir(path, { recursive: true, mode: 0o700 });
     const { uid, gid } = await Deno.stat(path);
     for (const [name, text] of Object.entries(files)) {
-      const aside = `${path}/.${name}.${Deno.pid}.tmp`;
-      await Deno.writeTextFile(aside, text, { mode: 0o600, createNew: true });
-      if (Deno.uid() === 0) await Deno.chown(aside, uid, gid);
-      await Deno.rename(aside, `${path}/${name}`);
+      const temporary = `${path}/.${name}.${Deno.pid}.tmp`;
+      await Deno.writeTextFile(temporary, text, { mode: 0o600, createNew: true });
+      if (Deno.uid() === 0) await Deno.chown(temporary, uid, gid);
+      await Deno.rename(temporary, `${path}/${name}`);
     }
   }
 
@@ -63,7 +63,7 @@ export class UserContexts {
   }
 
   currentSync(): string | undefined {
-    return readIfThere(this.#current)?.trim() || undefined;
+    return readIfExists(this.#current)?.trim() || undefined;
   }
 
   async use(name: string | undefined): Promise<void> {
@@ -77,7 +77,7 @@ export class UserContexts {
   }
 }
 
-function readIfThere(path: string): string | undefined {
+function readIfExists(path: string): string | undefined {
   try {
     return Deno.readTextFileSync(path);
   } catch (error) {

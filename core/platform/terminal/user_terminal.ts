@@ -11,11 +11,11 @@ const lineFlags = 12;
 const postProcess = 0x1; // OPOST
 const echo = 0x8; // ECHO
 const echoLineEnds = 0x40; // ECHONL
-const whenDrained = 1; // TCSADRAIN
-const forgetTyped = 2; // TCSAFLUSH
+const afterDrain = 1; // TCSADRAIN
+const afterFlush = 2; // TCSAFLUSH
 
 /** The exit code that a shell reports for each terminating signal: 128 plus the signal's number. */
-const endings = { SIGTERM: 143, SIGHUP: 129, SIGQUIT: 131 } as const;
+const signalExitCodes = { SIGTERM: 143, SIGHUP: 129, SIGQUIT: 131 } as const;
 
 /** Returns the terminal on stdin, or `undefined` if stdin is not a terminal; see `UserTerminal` in `cli/`. */
 export function userTerminal(type: string | undefined) {
@@ -38,19 +38,19 @@ function sizeNow(): { rows: number; columns: number } {
 function lend(
   { keys, screen = false }: { readonly keys: boolean; readonly screen?: boolean },
 ): () => void {
-  if (screen) show(otherScreen);
-  return changed(whenDrained, (lent) => {
+  if (screen) show(enterAlternateScreen);
+  return changeTermios(afterDrain, (lent) => {
     if (keys) libc().cfmakeraw(lent);
     lent[outputFlags] &= ~postProcess;
-  }, () => screen && show(firstScreen));
+  }, () => screen && show(leaveAlternateScreen));
 }
 
 /**
  * xterm sequences that switch to the alternate screen, hide the cursor and disable line wrapping, and that undo this.
  * Without wrapping, a line that overflows because of wide characters is cut off at the edge.
  */
-const otherScreen = "\x1b[?1049h\x1b[?25l\x1b[?7l";
-const firstScreen = "\x1b[?7h\x1b[?25h\x1b[?1049l";
+const enterAlternateScreen = "\x1b[?1049h\x1b[?25l\x1b[?7l";
+const leaveAlternateScreen = "\x1b[?7h\x1b[?25h\x1b[?1049l";
 
 function show(sequence: string): void {
   Deno.stdout.writeSync(new TextEncoder().encode(sequence));
@@ -61,13 +61,13 @@ function show(sequence: string): void {
  * new line.
  */
 function hideTyping(): () => void {
-  return changed(forgetTyped, (hidden) => {
+  return changeTermios(afterFlush, (hidden) => {
     hidden[lineFlags] = hidden[lineFlags] & ~echo | echoLineEnds;
   });
 }
 
 /** Changes the termios settings until the returned function is called or the process exits. */
-function changed(
+function changeTermios(
   when: number,
   edit: (settings: Uint8Array<ArrayBuffer>) => void,
   undo: () => void = () => {},
@@ -75,27 +75,27 @@ function changed(
   const before = new Uint8Array(termiosBytes);
   if (libc().tcgetattr(standardInput, before) !== 0) return () => {};
   let isChanged = true;
-  const giveBack = () => {
+  const restore = () => {
     if (!isChanged) return;
     isChanged = false;
     undo();
     libc().tcsetattr(standardInput, when, before);
   };
-  const listeners = Object.entries(endings).map(([signal, code]) => {
+  const listeners = Object.entries(signalExitCodes).map(([signal, code]) => {
     const listener = () => {
-      giveBack();
+      restore();
       Deno.exit(code);
     };
     Deno.addSignalListener(signal as Deno.Signal, listener);
     return () => Deno.removeSignalListener(signal as Deno.Signal, listener);
   });
-  globalThis.addEventListener("unload", giveBack);
+  globalThis.addEventListener("unload", restore);
   const after = before.slice();
   edit(after);
-  libc().tcsetattr(standardInput, whenDrained, after);
+  libc().tcsetattr(standardInput, afterDrain, after);
   return () => {
-    giveBack();
-    globalThis.removeEventListener("unload", giveBack);
+    restore();
+    globalThis.removeEventListener("unload", restore);
     for (const stop of listeners) stop();
   };
 }

@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { WebSocket as NodeWebSocket } from "ws";
 import { fail, type Problem, problem, ProblemError } from "../../base/mod.ts";
 import type { Endpoint } from "../../ports/mod.ts";
-import { endWhenSilent, keepAlive, type PingedSocket } from "./lost_peers.ts";
+import { closeWhenUnresponsive, keepAlive, type PingedSocket } from "./lost_peers.ts";
 import type { TlsCredentials } from "./serve.ts";
 
 /** A TLS client connection to an agent; see `Connection` in `api/`. */
@@ -154,7 +154,7 @@ function request(
     }));
   const { answerTimeoutMs } = options;
   const late = answerTimeoutMs === undefined ? undefined : setTimeout(() => {
-    reject(lost(at, `No answer within ${answerTimeoutMs} ms`));
+    reject(connectionLost(at, `No answer within ${answerTimeoutMs} ms`));
     sent.destroy();
   }, answerTimeoutMs);
   const settled = () => {
@@ -177,7 +177,7 @@ function request(
     settled();
     forgetSignal();
     reject(
-      isConnected ? lost(at, error.message) : new NotSent(
+      isConnected ? connectionLost(at, error.message) : new NotSent(
         error.code ?? "",
         error.message || `No agent answers at ${at.host}:${at.port}`,
       ),
@@ -189,7 +189,7 @@ function request(
 }
 
 /** The connection broke after the request was sent, so the server may or may not have executed it. */
-function lost({ host, port }: Endpoint, why: string): ProblemError {
+function connectionLost({ host, port }: Endpoint, why: string): ProblemError {
   return new ProblemError(problem("API_CONNECTION_LOST", {
     what: `The request was interrupted: lost the connection to the agent at ${host}:${port}`,
     why,
@@ -229,19 +229,19 @@ function openSocket(
   socket.onmessage = ({ data }) => handlers.message(data);
   socket.onclose = () => handlers.close();
   socket.onopen = () => {
-    endWhenSilent(socket, options.pingEveryMs);
+    closeWhenUnresponsive(socket, options.pingEveryMs);
     resolve(socket);
   };
   socket.on("error", (error) => reject(new NotSent(error.code ?? "", error.message)));
   socket.on("unexpected-response", async (_, message) => {
     const text = await responseOf(message).text();
-    reject(refusalOf(text, message.statusCode ?? 500));
+    reject(errorFromResponse(text, message.statusCode ?? 500));
   });
   return promise;
 }
 
 /** Returns the first problem in an error response. */
-function refusalOf(text: string, status: number): Error {
+function errorFromResponse(text: string, status: number): Error {
   try {
     const { problems } = JSON.parse(text) as { problems: readonly Problem[] };
     return new ProblemError(problems[0]);

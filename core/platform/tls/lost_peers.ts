@@ -27,7 +27,10 @@ export interface PingedSocket {
  *
  * Only clients do this. On the server, it would kill the command of a user who has suspended `service exec`.
  */
-export function endWhenSilent(socket: PingedSocket, pingEveryMs = pingEveryMsDefault): void {
+export function closeWhenUnresponsive(
+  socket: PingedSocket,
+  pingEveryMs = pingEveryMsDefault,
+): void {
   // Count pings instead of elapsed time, so that a client that was suspended pings again before it gives up.
   let silentPings = 0;
   const timer = setInterval(() => {

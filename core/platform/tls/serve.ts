@@ -7,7 +7,7 @@ import { fail, problem, whoGivesWay } from "../../base/mod.ts";
 import type { Endpoint, Logger } from "../../ports/mod.ts";
 import { keepAlive } from "./lost_peers.ts";
 import { peerOf, type TlsPeer } from "./peer.ts";
-import { isUpgraded, noteUpgrade } from "./upgrade.ts";
+import { isUpgraded, registerUpgradable } from "./upgrade.ts";
 
 export type { TlsPeer } from "./peer.ts";
 
@@ -47,9 +47,9 @@ const connectionsMax = 512;
  * The maximum number of unauthenticated connections, including those still in the handshake. At the limit, the peer
  * with the most connections loses one. A joining host needs one or two.
  */
-const strangersMax = 64;
+const unauthenticatedMax = 64;
 /** The timeout for a handshake, and the maximum lifetime of an unauthenticated connection. */
-const strangerMsMax = 20_000;
+const unauthenticatedMsMax = 20_000;
 /** At most this many failed handshakes are reported per `reportWindowMs`. The rest are only counted. */
 const reportsMax = 20;
 const reportWindowMs = 10_000;
@@ -67,7 +67,7 @@ export async function serveByTls(options: TlsServerOptions): Promise<TlsServer> 
     requestCert: true,
     rejectUnauthorized: false,
     maxHeaderSize: 16 * 1024,
-    headersTimeout: strangerMsMax,
+    headersTimeout: unauthenticatedMsMax,
   }, (message, response) => answer(message, response, handle));
   const guard = new ConnectionGuard(options);
   server.on("connection", (socket: Socket) => guard.opened(socket));
@@ -122,9 +122,9 @@ function listen(server: https.Server, { host, port }: Endpoint): Promise<void> {
 class ConnectionGuard {
   readonly #options: TlsServerOptions;
   readonly #open = new Set<Socket | TLSSocket>();
-  readonly #strangers = new Map<Socket | TLSSocket, number>();
+  readonly #unauthenticated = new Map<Socket | TLSSocket, number>();
   /** The open connections that presented a trusted certificate. */
-  readonly #known = new Set<TLSSocket>();
+  readonly #authenticated = new Set<TLSSocket>();
   #reports = { sinceMs: 0, told: 0, dropped: 0 };
 
   constructor(options: TlsServerOptions) {
@@ -147,29 +147,31 @@ class ConnectionGuard {
    * slot.
    */
   #makeRoom({ remoteAddress = "" }: Socket): boolean {
-    if (this.#strangers.size < strangersMax) return true;
-    const held = [...this.#strangers.keys()].map((it) => [it, it.remoteAddress ?? ""] as const);
-    const stranger = whoGivesWay(held, remoteAddress);
-    if (!stranger) return false;
-    clearTimeout(this.#strangers.get(stranger));
-    this.#strangers.delete(stranger);
-    this.#open.delete(stranger);
-    stranger.destroy();
+    if (this.#unauthenticated.size < unauthenticatedMax) return true;
+    const held = [...this.#unauthenticated.keys()].map((it) =>
+      [it, it.remoteAddress ?? ""] as const
+    );
+    const evicted = whoGivesWay(held, remoteAddress);
+    if (!evicted) return false;
+    clearTimeout(this.#unauthenticated.get(evicted));
+    this.#unauthenticated.delete(evicted);
+    this.#open.delete(evicted);
+    evicted.destroy();
     return true;
   }
 
   secured(socket: TLSSocket): void {
     // Node passes a different socket object after the handshake, so find the original by its remote address.
-    for (const [other, timer] of this.#strangers) {
+    for (const [other, timer] of this.#unauthenticated) {
       if (other.remotePort === socket.remotePort && other.remoteAddress === socket.remoteAddress) {
         clearTimeout(timer);
-        this.#strangers.delete(other);
+        this.#unauthenticated.delete(other);
       }
     }
     this.#add(socket);
     if (!socket.authorized) return this.#limit(socket);
-    this.#known.add(socket);
-    socket.once("close", () => this.#known.delete(socket));
+    this.#authenticated.add(socket);
+    socket.once("close", () => this.#authenticated.delete(socket));
   }
 
   refused(error: Error, socket: TLSSocket): void {
@@ -190,12 +192,12 @@ class ConnectionGuard {
   }
 
   recheck(isGood: (peer: TlsPeer) => boolean): void {
-    for (const socket of [...this.#known]) if (!isGood(peerOf(socket))) socket.destroy();
+    for (const socket of [...this.#authenticated]) if (!isGood(peerOf(socket))) socket.destroy();
   }
 
   close(): void {
     for (const socket of this.#open) socket.destroy();
-    for (const timer of this.#strangers.values()) clearTimeout(timer);
+    for (const timer of this.#unauthenticated.values()) clearTimeout(timer);
   }
 
   #add(socket: Socket | TLSSocket): void {
@@ -203,14 +205,14 @@ class ConnectionGuard {
     socket.on("error", () => {}); // a disconnecting peer is not an error
     socket.once("close", () => {
       this.#open.delete(socket);
-      clearTimeout(this.#strangers.get(socket));
-      this.#strangers.delete(socket);
+      clearTimeout(this.#unauthenticated.get(socket));
+      this.#unauthenticated.delete(socket);
     });
   }
 
   #limit(socket: Socket | TLSSocket): void {
-    const timer = setTimeout(() => socket.destroy(), strangerMsMax);
-    this.#strangers.set(socket, timer as unknown as number);
+    const timer = setTimeout(() => socket.destroy(), unauthenticatedMsMax);
+    this.#unauthenticated.set(socket, timer as unknown as number);
   }
 }
 
@@ -261,7 +263,7 @@ async function upgrade(
   handle: Handle,
 ): Promise<void> {
   const request = requestOf(message, { withBody: false });
-  if (request) noteUpgrade(request, { message, socket, head });
+  if (request) registerUpgradable(request, { message, socket, head });
   const answered = request
     ? await handle(request, peerOf(socket as TLSSocket))
     : unreadable(message);

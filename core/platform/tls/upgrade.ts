@@ -25,7 +25,7 @@ interface Upgradable {
 const upgradable = new WeakMap<Request, Upgradable>();
 
 /** Stores the Node request and socket behind a `Request`, so that it can be upgraded to a WebSocket. */
-export function noteUpgrade(request: Request, parts: Upgradable): void {
+export function registerUpgradable(request: Request, parts: Upgradable): void {
   upgradable.set(request, parts);
 }
 
@@ -42,8 +42,8 @@ export function upgradeTlsRequest(
   if (!parts) return undefined;
   upgradable.delete(request);
   let socket: NodeWebSocket | undefined;
-  server.handleUpgrade(parts.message, parts.socket, parts.head, (made: NodeWebSocket) => {
-    socket = made;
+  server.handleUpgrade(parts.message, parts.socket, parts.head, (created: NodeWebSocket) => {
+    socket = created;
   });
   // If the WebSocket handshake is invalid, the library rejects it and creates no socket.
   if (!socket) throw new Error("The request is no handshake of a WebSocket");

@@ -27,8 +27,8 @@ export function localAddresses(): string[] {
  */
 export function defaultInterface(routes: string): string | undefined {
   const rows = routes.split("\n").slice(1).map((line) => line.trim().split(/\s+/));
-  const ways = rows.filter((row) => row[1] === "00000000" && row[7] === "00000000");
-  return ways.sort((a, b) => Number(a[6]) - Number(b[6]))[0]?.[0];
+  const defaults = rows.filter((row) => row[1] === "00000000" && row[7] === "00000000");
+  return defaults.sort((a, b) => Number(a[6]) - Number(b[6]))[0]?.[0];
 }
 
 /** Returns an interface's first IPv4 address. */
@@ -40,7 +40,7 @@ export function chooseAddress(
 }
 
 /** `RTF_REJECT`, the flag of an "unreachable" route. */
-const rejects = 0x0200;
+const rejectFlag = 0x0200;
 
 /**
  * Returns the interface of the default route of the lowest metric in `/proc/net/ipv6_route`, where all numbers are hexadecimal:
@@ -50,19 +50,19 @@ const rejects = 0x0200;
  */
 export function defaultIpv6Interface(routes: string): string | undefined {
   const rows = routes.split("\n").map((line) => line.trim().split(/\s+/));
-  const ways = rows.filter(([to, length, , , , , , , flags]) =>
-    /^0{32}$/.test(to) && length === "00" && (parseInt(flags, 16) & rejects) === 0
+  const defaults = rows.filter(([to, length, , , , , , , flags]) =>
+    /^0{32}$/.test(to) && length === "00" && (parseInt(flags, 16) & rejectFlag) === 0
   );
-  return ways.sort((a, b) => parseInt(a[5], 16) - parseInt(b[5], 16))[0]?.[9];
+  return defaults.sort((a, b) => parseInt(a[5], 16) - parseInt(b[5], 16))[0]?.[9];
 }
 
 /**
  * Flags of addresses to avoid: `IFA_F_TEMPORARY` (privacy), `IFA_F_DADFAILED` (duplicate) and `IFA_F_DEPRECATED`
  * (expiring).
  */
-const passing = 0x01 | 0x08 | 0x20;
+const unusableFlags = 0x01 | 0x08 | 0x20;
 /** `IFA_F_PERMANENT`, the flag of a statically assigned address. */
-const permanent = 0x80;
+const permanentFlag = 0x80;
 
 /**
  * Returns a global IPv6 address of an interface, preferring a permanent address. Parses `/proc/net/if_inet6`:
@@ -74,9 +74,9 @@ export function chooseIpv6Address(name: string | undefined, addresses: string): 
   const rows = addresses.split("\n").map((line) => line.trim().split(/\s+/));
   const isGlobal = "00";
   const usable = rows.filter(([, , , scope, flags, iface]) =>
-    iface === name && scope === isGlobal && (parseInt(flags, 16) & passing) === 0
+    iface === name && scope === isGlobal && (parseInt(flags, 16) & unusableFlags) === 0
   );
-  const lasting = usable.find(([, , , , flags]) => (parseInt(flags, 16) & permanent) !== 0);
+  const lasting = usable.find(([, , , , flags]) => (parseInt(flags, 16) & permanentFlag) !== 0);
   const groups = (lasting ?? usable[0])?.[0].match(/.{4}/g);
   // Normalize the address to its canonical, shortest form.
   return groups ? new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1) : undefined;

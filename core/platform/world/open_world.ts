@@ -41,7 +41,7 @@ import {
   SystemdUnitWatch,
 } from "../systemd/mod.ts";
 
-export interface WorldOptions {
+export interface HostPlatformOptions {
   readonly mode: "system" | "user";
   /** The directory for the pid files of processes that the agent supervises without systemd. */
   readonly runtime: string;
@@ -84,7 +84,7 @@ export interface HostWorld {
 }
 
 /** Creates the ports for this machine, and detects its facts. */
-export async function openWorld(options: WorldOptions): Promise<HostWorld> {
+export async function openWorld(options: HostPlatformOptions): Promise<HostWorld> {
   const { mode, logger } = options;
   const manager = chooseManager(mode, await readSystemdFacts(systemdPlaces(Deno.env.toObject())));
   const environment = manager.kind === "none" ? {} : manager.environment;
@@ -144,7 +144,7 @@ export async function openWorld(options: WorldOptions): Promise<HostWorld> {
 function unitWatch(
   manager: SystemdManager,
   processes: SystemProcesses,
-  { runtime, logger }: WorldOptions,
+  { runtime, logger }: HostPlatformOptions,
 ): UnitWatch {
   return manager.kind === "none"
     ? new PidFileWatch(systemClock, processes, { directory: runtime })
