@@ -179,14 +179,14 @@ class FrameReader {
       const problem = error instanceof ProblemError ? error.problem : undefined;
       if (problem !== undefined && problem.code !== "API_CONNECTION_LOST") throw error;
       return interrupted(
-        problem ? "The agent of the other host does not answer" : String(error?.message),
+        problem ? "The agent on the other host is not responding" : String(error?.message),
       );
     });
     this.#waitingSinceMs = undefined;
     if (this.#isSilent) {
       interrupted(`The other host sent nothing for ${silenceMsMax / 1_000} seconds`);
     }
-    if (next.done) interrupted("The answer of the other host is incomplete");
+    if (next.done) interrupted("The response from the other host is incomplete");
     this.#chunk = next.value as Uint8Array<ArrayBuffer>;
   }
 

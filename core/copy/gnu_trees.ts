@@ -187,9 +187,9 @@ export class GnuTrees implements Trees {
     );
     if (lost !== undefined) {
       fail("COPY_INCOMPLETE", {
-        what: `Cannot keep all attributes of files in "${path}"`,
+        what: `Cannot preserve the extended attributes of files in "${path}"`,
         why: lost,
-        fix: "Use a file system that has extended attributes and access control lists",
+        fix: "Use a file system that supports extended attributes and access control lists",
       });
     }
     if (ended.exit === 0) return [];

@@ -254,8 +254,8 @@ export class IncomingCopy {
     const missing = user === undefined ? `group "${group}"` : `user "${user}"`;
     return fail("COPY_OWNER_MISSING", {
       what: `Cannot copy to "${this.#target.path}": this host has no ${missing}`,
-      why: "Some of the files belong to it",
-      fix: `Create it as on the other host, for example: ${
+      why: "Some of the files to copy have this owner",
+      fix: `Create the missing owner on this host, for example: ${
         user === undefined ? "groupadd --system" : "useradd --system"
       } ${user ?? group}`,
     });

@@ -77,7 +77,9 @@ export class CopySource {
     const names = "names" in request ? request.names : "name" in request ? [request.name] : [];
     const outside = names.find((each) => !isInside(each));
     if (outside !== undefined) {
-      fail("COPY_UNKNOWN", { what: `Cannot copy "${outside}": it is not in the directory` });
+      fail("COPY_UNKNOWN", {
+        what: `Cannot copy "${outside}": the path is outside the copied directory`,
+      });
     }
     return sendResponse<unknown>(
       this.#parts.clock,

@@ -175,7 +175,7 @@ export class Transfer {
       firstOf(this.#digests([entry.name])),
       firstOf(trees.digests(root, [entry.name], (bytes) => flow.advance(bytes))),
     );
-    if (remote === undefined) return this.#addWarnings([`${entry.name} is gone`]);
+    if (remote === undefined) return this.#addWarnings([`${entry.name} was deleted at the source`]);
     // Send the whole file if it has changed attributes, which only tar sets, or capabilities, which a write would
     // clear.
     const canPatch = remote.attributes === local?.attributes && !remote.isCapable;

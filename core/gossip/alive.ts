@@ -19,7 +19,11 @@ export function onAlive(swim: Swim, message: Alive, nowMs: number): void {
   if (isOld && sameAddress(known.address, address)) return;
   const refusal = rejectionReason(swim, message, address, isSelf);
   if (refusal) {
-    return swim.reportPeer("GOSSIP_REFUSED", `Cannot let in member "${message.node}"`, refusal);
+    return swim.reportPeer(
+      "GOSSIP_REFUSED",
+      `Cannot admit gossip member "${message.node}"`,
+      refusal,
+    );
   }
   const isReclaim = known !== undefined && !sameAddress(known.address, address);
   if (isReclaim && !canReclaimName(swim, known, nowMs)) return reportConflict(swim, known, address);
@@ -65,7 +69,7 @@ function rejectionReason(
   if (versions) return versions;
   if (isSelf) return undefined;
   if (!swim.members.get(message.node) && swim.members.size >= swim.settings.membersMax) {
-    return `${swim.settings.membersMax} members are known already: this is the limit`;
+    return `${swim.settings.membersMax} members are already known, which is the limit`;
   }
   return swim.vetoes({ name: message.node, address, meta: message.meta });
 }
@@ -81,8 +85,8 @@ function reportConflict(swim: Swim, known: Member, address: MemberAddress): void
   const { host, port } = endpointOf(address);
   swim.reportPeer(
     "GOSSIP_NAME_TAKEN",
-    `Cannot let in member "${known.name}" at ${host}:${port}`,
-    `A member of that name is at ${known.endpoint.host}:${known.endpoint.port}`,
+    `Cannot admit gossip member "${known.name}" at ${host}:${port}`,
+    `A member with this name already exists at ${known.endpoint.host}:${known.endpoint.port}`,
   );
 }
 

@@ -50,9 +50,9 @@ function onFailure(swim: Swim, { purpose, to }: Exchange, failure: Problem, nowM
 
 function refusedBy({ host, port }: Endpoint, why: string): Problem {
   return problem("GOSSIP_MERGE_REFUSED", {
-    what: `Cannot exchange members with ${host}:${port}`,
+    what: `Cannot sync the member list with ${host}:${port}`,
     where: { host: `${host}:${port}` },
-    why: `It refused: ${why}`,
+    why: `The peer rejected the request: ${why}`,
     fix: "Compare the label, the gossip keys and the version on both hosts",
   });
 }

@@ -280,7 +280,11 @@ export class Gossip {
     const hold = (bytes: number) => {
       held += bytes;
       this.#bufferedBytes += bytes;
-      checkBound(this.#bufferedBytes, servedBytesMax, "what all peers' connections hold together");
+      checkBound(
+        this.#bufferedBytes,
+        servedBytesMax,
+        "the total size buffered for incoming connections",
+      );
     };
     try {
       const message = await this.#readMessage(connection, "acceptor", hold);
@@ -315,7 +319,11 @@ export class Gossip {
     const reader = new StreamReader({ label, keyring, skipLabelCheck, acceptPlain, role });
     for (;;) {
       const chunk = await connection.read();
-      if (!chunk) throw new ConnectionClosed("It closed the connection before its message ended");
+      if (!chunk) {
+        throw new ConnectionClosed(
+          "The peer closed the connection before its message was complete",
+        );
+      }
       hold(chunk.length);
       const message = reader.push(chunk);
       if (message) return message;
@@ -369,7 +377,11 @@ export class Gossip {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#reports.sinceMs > reportWindowMs) {
       const { dropped } = this.#reports;
-      if (dropped > 0) this.#logger.log("warning", "More gossip was refused", { count: dropped });
+      if (dropped > 0) {
+        this.#logger.log("warning", "More gossip messages were rejected than could be logged", {
+          count: dropped,
+        });
+      }
       this.#reports = { sinceMs: nowMs, logged: 0, dropped: 0 };
     }
     if (this.#reports.logged >= reportsMax) {

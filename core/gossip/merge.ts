@@ -17,9 +17,10 @@ export function merge(swim: Swim, message: PushPull, nowMs: number): Problem | u
   const versions = findIncompatibility(versioned(swim, message));
   if (versions) {
     return problem("GOSSIP_MERGE_REFUSED", {
-      what: "Cannot merge another member's list of members",
+      what: "Cannot merge the member list from another host",
       why: versions,
-      fix: "Update the members one by one: each must speak a version that all understand",
+      fix:
+        "Upgrade the hosts one at a time: each must use a protocol version that all the others support",
     });
   }
   for (const node of message.nodes) mergeOne(swim, node, nowMs);
@@ -53,7 +54,7 @@ function mergeOne(swim: Swim, node: NodeState, nowMs: number): void {
       swim.reportPeer(
         "GOSSIP_MALFORMED",
         `Cannot merge member "${name}"`,
-        `Its state is ${node.state}, known are 0 to 3`,
+        `Its state is ${node.state}, but valid states are 0 to 3`,
       );
   }
 }

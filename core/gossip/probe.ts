@@ -111,7 +111,7 @@ export function onStreamAck(swim: Swim, seqNo: number, nowMs: number): void {
   swim.reportPeer(
     "GOSSIP_UNREACHABLE",
     `Cannot reach member "${running.member.name}" by UDP, only by TCP`,
-    "Its answers to pings do not arrive; a firewall may drop UDP between the hosts",
+    "Its replies to UDP pings do not arrive; a firewall may be dropping UDP between the hosts",
     running.member.endpoint,
   );
   succeed(swim, nowMs);

@@ -13,8 +13,8 @@ export function refute(swim: Swim, self: Member, accusedIncarnation: number, now
     // The incarnation cannot be raised. Wrapping to 0 would make peers ignore all later messages about this member.
     return swim.reportPeer(
       "GOSSIP_REFUSED",
-      "Cannot correct a wrong report about this member",
-      `The report has incarnation ${accusedIncarnation}, the highest possible value`,
+      "Cannot refute a false gossip message about this host",
+      `The message has incarnation ${accusedIncarnation}, the highest possible value`,
     );
   }
   swim.incarnation = Math.max(swim.incarnation, accusedIncarnation) + 1;

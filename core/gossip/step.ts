@@ -248,7 +248,8 @@ function changeKey(swim: Swim, action: "add" | "use" | "remove", key: Uint8Array
     fail("GOSSIP_KEY_INVALID", {
       what: `Cannot ${action} a gossip key`,
       why: "This member was started without gossip keys",
-      fix: "Start it with a key, accepting and sending plain messages until all members have one",
+      fix:
+        "Start the member with a key, and allow unencrypted messages until all members have the key",
     });
   }
   swim.keyring[action](key);
@@ -259,6 +260,6 @@ function checkSize(bytes: number, max: number, what: string): void {
   fail("GOSSIP_TOO_LARGE", {
     what: `Cannot gossip ${what}`,
     why: `It has ${bytes} bytes, the limit is ${max}`,
-    fix: "Send less, or put it where all members read it and gossip its name",
+    fix: "Send less data, or store the data in shared storage and gossip only its name",
   });
 }

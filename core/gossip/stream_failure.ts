@@ -28,10 +28,10 @@ export function brokenStream(error: unknown): Problem {
 export function unreachableProblem({ host, port }: Endpoint, error: unknown): Problem {
   const cause = brokenStream(error);
   return problem("GOSSIP_UNREACHABLE", {
-    what: `Cannot exchange members with ${host}:${port}`,
+    what: `Cannot sync the member list with ${host}:${port}`,
     where: { host: `${host}:${port}` },
     why: cause.why,
-    fix: "Check that a member listens there and that TCP to it is open",
+    fix: "Check that an agent is listening at this address, and that no firewall blocks TCP to it",
     cause,
   });
 }

@@ -63,7 +63,7 @@ function incompatibleKinds(kinds: readonly Versioned[]): string | undefined {
     for (const { name, vsn } of kinds) {
       const current = vsn[at + 2] ?? 0;
       if (current < lowest || current > highest) {
-        return `"${name}" speaks ${what} version ${current}, all alive members understand ${lowest} to ${highest}`;
+        return `"${name}" uses ${what} version ${current}, but the alive members all support only ${lowest} to ${highest}`;
       }
     }
   }

@@ -173,7 +173,7 @@ async function waitForPidFile(path: string, identity: ProcessIdentity): Promise<
   if (readRecordedPid(path) === identity.pid) return;
   fail("PLATFORM_PROCESS_NOT_STARTED", {
     what: `Cannot start the process with the pid file "${path}"`,
-    why: "The process could not write this file; its log says why",
+    why: "The process could not write this file; see its log for the reason",
     fix: "Check that its directory exists, is writable, and has free space",
   });
 }

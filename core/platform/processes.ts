@@ -76,7 +76,7 @@ export class SystemProcesses implements Processes {
     }
     fail("PLATFORM_PROCESS_STAYS", {
       what: `Cannot end process ${identity.pid}: it still runs after SIGKILL`,
-      why: "It hangs in the kernel, probably on a mount or disk that does not answer",
+      why: "The process is stuck in the kernel, probably on an unresponsive mount or disk",
       fix: "Fix the mount or the disk; the process then ends automatically",
     });
   }

@@ -28,7 +28,7 @@ export class ServedPlugins implements PluginRuntime {
     const path = await module.socket();
     const connection = await Deno.connect({ transport: "unix", path })
       .catch((error) =>
-        failUnavailable(`Nothing answers at "${path}" (${error.code ?? error.message})`)
+        failUnavailable(`No server is listening at "${path}" (${error.code ?? error.message})`)
       );
     const late = Promise.withResolvers<void>();
     const timer = setTimeout(late.resolve, limits.deadlineMs);
@@ -65,7 +65,7 @@ async function exchangeMessages(
     if (response !== undefined) return encode(response);
     await sendLine(connection, await host(String(call), encode(input)));
   }
-  return failUnavailable("It has closed the connection before its response");
+  return failUnavailable("The plugin's server closed the connection before responding");
 }
 
 async function sendLine(connection: Deno.Conn, bytes: Uint8Array): Promise<void> {
@@ -110,7 +110,7 @@ function messageOf(line: string): { call?: unknown; input?: unknown; response?: 
 }
 
 function broken(): never {
-  return failUnavailable("It has closed the connection before its response");
+  return failUnavailable("The plugin's server closed the connection before responding");
 }
 
 function failUnavailable(why: string): never {

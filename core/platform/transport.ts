@@ -87,7 +87,7 @@ class NetworkTransport implements Transport {
     const deadline = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {
         isLate = true;
-        reject(new Error("It did not answer in time"));
+        reject(new Error("The connection attempt timed out"));
       }, timeoutMs);
     });
     const opening = Deno.connect({ hostname: host, port }).then((conn) => {

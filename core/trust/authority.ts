@@ -140,7 +140,7 @@ class X509Authority implements Authority {
     if (!isOurs) {
       fail("TRUST_CERTIFICATE_FOREIGN", {
         what: `Cannot trust the certificate of "${facts.name}"`,
-        why: `It is not signed by the authority of this cluster (${this.facts.name})`,
+        why: `It is not signed by this cluster's certificate authority (${this.facts.name})`,
         fix: "Use a certificate of this cluster: khutulun context create, or khutulun join",
       });
     }
@@ -176,7 +176,7 @@ export function checkTime(
     fail("TRUST_CERTIFICATE_EARLY", {
       what: `Cannot trust the certificate of "${name}"`,
       why: `It is valid from ${text(notBeforeMs)}; this host's clock says ${text(nowMs)}`,
-      fix: "Correct the clocks, best by NTP (timedatectl set-ntp true)",
+      fix: "Correct the clocks, preferably with NTP (timedatectl set-ntp true)",
     });
   }
 }

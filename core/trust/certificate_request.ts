@@ -46,7 +46,7 @@ export async function openRequest(
     if (!isSubjectName(name)) throw new Error(`It is for the name "${name}"`);
     const { algorithm } = request.publicKey;
     if ((algorithm as EcKeyAlgorithm).namedCurve !== "P-256") {
-      throw new Error(`Its key is of ${algorithm.name}`);
+      throw new Error(`Its key uses ${algorithm.name}, but must use ECDSA with P-256`);
     }
     return { subject: { role, name }, publicKey: await request.publicKey.export() };
   } catch (error) {
@@ -67,7 +67,7 @@ export function nameOf({ role, name }: Subject): string {
 
 function refuse(why: string): never {
   fail("TRUST_REQUEST_INVALID", {
-    what: "Invalid request for a certificate",
+    what: "Invalid certificate signing request",
     why,
     fix:
       "Use the same version of Khutulun on both sides; names are letters, digits, dots and dashes",

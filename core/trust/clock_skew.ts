@@ -14,12 +14,12 @@ export function checkClock(
   if (Math.abs(differenceMs) <= clockSkewMsMax) return;
   const amount = formatDurationMs(Math.round(Math.abs(differenceMs) / 1_000) * 1_000);
   fail("TRUST_CLOCK_OFF", {
-    what: `Cannot trust the clocks: that of "${here.host}" is ${amount} ${
+    what: `Clock skew is too large: the clock of "${here.host}" is ${amount} ${
       differenceMs > 0 ? "ahead of" : "behind"
-    } that of "${there.host}"`,
+    } the clock of "${there.host}"`,
     why: `Certificates and tokens depend on the clock; ${
       formatDurationMs(clockSkewMsMax)
     } is the largest difference allowed`,
-    fix: "Correct the clock, best by NTP (timedatectl set-ntp true), and try again",
+    fix: "Correct the clock, preferably with NTP (timedatectl set-ntp true), and try again",
   });
 }

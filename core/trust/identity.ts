@@ -61,7 +61,7 @@ function problemOf(certificate: PeerCertificate, nowMs: number): Problem | undef
     what: `Cannot trust the certificate of "${certificate.name}"`,
     why: certificate.isAuthorized
       ? `It is for another purpose ("${certificate.organisation}")`
-      : `It is not signed by the authority of this cluster${
+      : `It is not signed by this cluster's certificate authority${
         certificate.why ? ` (${certificate.why})` : ""
       }`,
     fix: "Use a certificate of this cluster: khutulun context create, on one of its hosts",

@@ -122,7 +122,7 @@ export function parseRing(text: string): KeyRing {
     fail("TRUST_KEYS_INVALID", {
       what: "Cannot read the gossip keys",
       why: "The file is damaged or incomplete",
-      fix: "Nothing: this host gets them from the other hosts automatically",
+      fix: "No action is needed: this host fetches the keys from the other hosts automatically",
     });
   }
   const all = mergeRevocations(revoked, []);

@@ -142,7 +142,7 @@ function problemOf(error: unknown): Problem {
     code: "GOSSIP_MALFORMED",
     severity: "error",
     what: "Cannot read a gossip message",
-    why: "its bytes run short",
+    why: "it is truncated",
   };
 }
 

@@ -14,7 +14,7 @@ export class Keyring {
 
   /** The first key becomes the primary key. */
   constructor(keys: readonly Uint8Array[]) {
-    if (keys.length === 0) invalid("there is none", "Set at least one key");
+    if (keys.length === 0) invalid("the keyring is empty", "Set at least one key");
     this.#keys = [];
     for (const key of keys) this.add(key);
   }
@@ -35,14 +35,14 @@ export class Keyring {
     }
     if (this.#has(key)) return;
     if (this.#keys.length >= keysMax) {
-      invalid(`the ring holds ${keysMax} keys already`, "Remove keys that are no longer in use");
+      invalid(`the keyring already has ${keysMax} keys`, "Remove keys that are no longer in use");
     }
     this.#keys = [...this.#keys, key.slice()];
   }
 
   /** Makes an installed key the primary key. */
   use(key: Uint8Array): void {
-    if (!this.#has(key)) invalid("it is not in the ring", "Add it on every member first");
+    if (!this.#has(key)) invalid("it is not in the keyring", "Add it on every member first");
     this.#keys = [key.slice(), ...this.#without(key)];
   }
 

@@ -121,7 +121,7 @@ class BitReader {
 
   code(width: number): number {
     for (; this.#count < width; this.#count += 8) {
-      if (this.#at >= this.bytes.length) malformed("a compressed message has no end");
+      if (this.#at >= this.bytes.length) malformed("a compressed message is truncated");
       this.#bits |= this.bytes[this.#at++] << this.#count;
     }
     const code = this.#bits & ((1 << width) - 1);

@@ -197,7 +197,7 @@ function readValue(reader: ByteReader, field: Field): FieldValue {
     case "signed":
       return readInteger(reader, head, field);
     case "boolean":
-      if (head !== 0xc2 && head !== 0xc3) malformed(`field "${field.wire}" is no boolean`);
+      if (head !== 0xc2 && head !== 0xc3) malformed(`field "${field.wire}" is not a boolean`);
       return head === 0xc3;
     case "text":
       return decodeText(readRaw(reader, head, field), field);
@@ -209,7 +209,7 @@ function readValue(reader: ByteReader, field: Field): FieldValue {
 /** Accepts any msgpack integer encoding, if the value is not negative and fits in 32 bits. */
 function readInteger(reader: ByteReader, head: number, field: Field): number {
   const value = integerOf(reader, head);
-  if (value === undefined) malformed(`field "${field.wire}" is no integer`);
+  if (value === undefined) malformed(`field "${field.wire}" is not an integer`);
   const max = field.kind === "signed" ? 0x7fff_ffff : 0xffff_ffff;
   if (value < 0 || value > max) malformed(`field "${field.wire}" is out of range`);
   return value;
@@ -252,12 +252,16 @@ function readRaw(reader: ByteReader, head: number, field?: Field): Uint8Array {
     return reader.take(length);
   }
   const count = arrayLength(head, reader);
-  if (count === undefined) malformed(`${field ? `field "${field.wire}"` : "a key"} is no string`);
+  if (count === undefined) {
+    malformed(`${field ? `field "${field.wire}"` : "a key"} is not a string`);
+  }
   checkBound(count, Math.min(max, 65_536), "length of an array in place of bytes");
   const bytes = new Uint8Array(Math.min(count, reader.left));
   for (let i = 0; i < count; i++) {
     const value = integerOf(reader, reader.byte());
-    if (value === undefined || value < 0 || value > 255) malformed("an array holds no bytes");
+    if (value === undefined || value < 0 || value > 255) {
+      malformed("an array contains a value that is not a byte");
+    }
     bytes[i] = value;
   }
   return bytes;
@@ -271,7 +275,7 @@ function decodeText(bytes: Uint8Array, field: Field): string {
   try {
     return textDecoder.decode(bytes);
   } catch {
-    malformed(`field "${field.wire}" is no UTF-8`);
+    malformed(`field "${field.wire}" is not valid UTF-8`);
   }
 }
 

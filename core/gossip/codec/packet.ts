@@ -52,7 +52,7 @@ export function openPacket(packet: Uint8Array, options: OpenOptions): Uint8Array
   try {
     takeLabel(reader, options);
   } catch (error) {
-    if (error instanceof ShortInput) malformed("its label runs short");
+    if (error instanceof ShortInput) malformed("its label is truncated");
     throw error;
   }
   const body = decryptPacket(packet.subarray(reader.position), options);

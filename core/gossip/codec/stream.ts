@@ -147,7 +147,7 @@ export function streamProblem(error: unknown): Problem {
   if (!(error instanceof ShortInput)) throw error;
   return problem("GOSSIP_MALFORMED", {
     what: "Cannot read a gossip stream",
-    why: "it ended before its message did",
+    why: "the stream ended before the message was complete",
   });
 }
 
@@ -156,7 +156,7 @@ function wholeMessage(bytes: Uint8Array): StreamMessage {
   try {
     return readMessage(new ByteReader(bytes), { nodes: [], position: 0 });
   } catch (error) {
-    if (error instanceof ShortInput) malformed("its bytes run short");
+    if (error instanceof ShortInput) malformed("it is truncated");
     throw error;
   }
 }
@@ -194,7 +194,7 @@ function readInflated(inflated: Uint8Array): StreamMessage {
   try {
     return readMessage(new ByteReader(inflated), { nodes: [], position: 0 }, true);
   } catch (error) {
-    if (error instanceof ShortInput) malformed("its bytes run short");
+    if (error instanceof ShortInput) malformed("it is truncated");
     throw error;
   }
 }

@@ -159,7 +159,7 @@ async function loadChecked(module: PluginModule): Promise<Uint8Array> {
   fail("PLUGIN_DIGEST", {
     what: `Cannot load plugin "${module.name}"`,
     where: { subject: `plugin ${module.name}` },
-    why: `Its code has the digest ${digest}, wanted ${module.digest}`,
+    why: `Its code has the digest ${digest}, expected ${module.digest}`,
     fix: "Register the plugin again",
   });
 }

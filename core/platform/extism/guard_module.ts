@@ -99,10 +99,10 @@ function rewrite(plugin: string, bytes: Uint8Array, pagesMax: number): GuardedMo
   if (header.join() === "0,97,115,109,13,0,1,0") {
     const fix =
       "Build a core module: for wasm32-wasip1 or wasm32-unknown-unknown, not wasm32-wasip2";
-    refuse(plugin, "it is a component of WebAssembly", fix);
+    refuse(plugin, "it is a WebAssembly component, not a core module", fix);
   }
   if (header.join() !== "0,97,115,109,1,0,0,0") {
-    throw new MalformedWasm("it does not begin as one of version 1 does");
+    throw new MalformedWasm("it has no WebAssembly version 1 header");
   }
   const parts: (Uint8Array | number[])[] = [header];
   let exports: string[] = [];
@@ -160,7 +160,7 @@ function findStart(bytes: Uint8Array): number | undefined {
 function checkTypes(plugin: string, reader: WasmReader): void {
   for (let count = reader.u32(); count > 0; count--) {
     if (reader.byte() !== 0x60) {
-      const why = "it has types of the garbage-collected heap, whose size cannot be limited";
+      const why = "it uses types of the garbage-collected heap, whose size cannot be limited";
       refuse(plugin, why, "Build it for linear memory: WebAssembly without garbage collection");
     }
     for (const _side of ["parameters", "results"]) {
@@ -211,7 +211,9 @@ function rewriteMemory(plugin: string, reader: WasmReader, pagesMax: number): Ui
   if (min > pagesMax) {
     refuse(
       plugin,
-      `it wants ${min * pageBytes} bytes of memory at once, the limit is ${pagesMax * pageBytes}`,
+      `it requires ${min * pageBytes} bytes of initial memory, the limit is ${
+        pagesMax * pageBytes
+      }`,
       "Raise limits.memory in its manifest, or build it with a smaller stack",
     );
   }
@@ -229,7 +231,7 @@ function rewriteTables(plugin: string, reader: WasmReader): Uint8Array {
     }
     const { min, max } = readLimits(plugin, reader, "table");
     if (min > tableEntriesMax) {
-      const why = `it wants a table of ${min} entries, the limit is ${tableEntriesMax}`;
+      const why = `it requires a table of ${min} entries, the limit is ${tableEntriesMax}`;
       refuse(plugin, why, "Build it with fewer functions that are called by pointer");
     }
     parts.push(

@@ -199,7 +199,7 @@ export class PluginThread {
     if (id !== call.id) {
       call.seen = undefined;
       if (call.idleChecks++ < idleChecksMax) return this.#scheduleCheck(call, idleCheckMs);
-      void this.end(workerFailure("Its thread was busy for a minute"));
+      void this.end(workerFailure("The plugin's worker thread was unavailable for a minute"));
       return;
     }
     const nowMs = performance.now();
@@ -263,10 +263,10 @@ function guestProblem(
       });
     case "output":
       return problem("PLUGIN_LIMIT", {
-        what: `Plugin "${call.plugin}" returned a too large answer`,
+        what: `Plugin "${call.plugin}" returned a response that is too large`,
         where,
         why: `I${failure.message.slice(1)}`,
-        fix: "Ask it about fewer items at once, or change it to return less",
+        fix: "Pass fewer items to the plugin at once, or change the plugin to return less data",
       });
     default:
       return problem("PLUGIN_FAILED", {

@@ -19,7 +19,7 @@ export class WasmReader {
   }
 
   byte(): number {
-    if (this.#at >= this.end) throw new MalformedWasm("it ends in the middle of something");
+    if (this.#at >= this.end) throw new MalformedWasm("it is truncated");
     return this.bytes[this.#at++];
   }
 
@@ -55,7 +55,9 @@ export class WasmReader {
   }
 
   take(length: number): Uint8Array {
-    if (length > this.end - this.#at) throw new MalformedWasm("a length runs over the end");
+    if (length > this.end - this.#at) {
+      throw new MalformedWasm("a length exceeds the end of its section");
+    }
     const taken = this.bytes.subarray(this.#at, this.#at + length);
     this.#at += length;
     return taken;

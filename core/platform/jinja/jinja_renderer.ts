@@ -111,5 +111,5 @@ function refuse(file: string, { why, line, column = 1 }: TemplateFault): never {
 }
 
 function lost(file: string, why: string): never {
-  fail("PLATFORM_RENDERER", { what: `Did not render "${file}"`, why, fix: "Try again" });
+  fail("PLATFORM_RENDERER", { what: `Rendering "${file}" was interrupted`, why, fix: "Try again" });
 }

@@ -67,7 +67,7 @@ function renderIn(
     const rendered = environment.renderStr(text, values);
     const { length } = new TextEncoder().encode(rendered);
     if (length <= textBytesMax) return { text: rendered };
-    return { fault: { why: `It gives ${length} bytes, the limit is ${textBytesMax}` } };
+    return { fault: { why: `Its output has ${length} bytes, the limit is ${textBytesMax}` } };
   } catch (error) {
     if (error instanceof WebAssembly.RuntimeError || error instanceof RangeError) throw error;
     return { fault: readFault((error as Error).message, text) };

@@ -43,7 +43,7 @@ Deno.test("render() enforces the limits on steps, memory and output size", () =>
   checkFault(`${loop}${loop}{% endfor %}{% endfor %}`, /^It takes too many steps/, 1);
   const twice = "{% set x.a = x.a ~ x.a %}";
   const doubled = (times: number) => `{% set x = namespace(a='aaaaaaaa') %}${twice.repeat(times)}`;
-  checkFault(`${doubled(20)}{{ x.a }}`, "It gives 8388608 bytes, the limit is 1048576");
+  checkFault(`${doubled(20)}{{ x.a }}`, "Its output has 8388608 bytes, the limit is 1048576");
   const rendered = render(`${doubled(40)}{{ x.a }}`, values);
   assert.deepEqual(rendered, {
     fault: { why: "It needs more than 32 MiB of memory" },

@@ -88,7 +88,7 @@ async function withDeadline<T>(work: Promise<T>, socket: string): Promise<T> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(
-      () => reject(new Error(`the bus behind "${socket}" does not answer`)),
+      () => reject(new Error(`the D-Bus socket "${socket}" is not responding`)),
       answerMsMax,
     );
   });

@@ -130,7 +130,10 @@ export class SystemdUnitWatch implements UnitWatch {
 
   #logFailure(error: unknown): undefined {
     const reason = error instanceof Error ? error.message : String(error);
-    this.#logger.log("warning", "Cannot watch units: trying again", { bus: this.#bus, reason });
+    this.#logger.log("warning", "Cannot subscribe to systemd unit changes: retrying", {
+      bus: this.#bus,
+      reason,
+    });
   }
 }
 

@@ -246,6 +246,6 @@ function errorFromResponse(text: string, status: number): Error {
     const { problems } = JSON.parse(text) as { problems: readonly Problem[] };
     return new ProblemError(problems[0]);
   } catch {
-    return new NotSent("", `It answered with status ${status}`);
+    return new NotSent("", `The server responded with status ${status}`);
   }
 }

@@ -37,7 +37,7 @@ export function readServerAuthority(
       shown = issuer;
     }
     if (shown?.raw) resolve(new Uint8Array(shown.raw));
-    else reject(new Error("It shows no certificate"));
+    else reject(new Error("The server presented no certificate"));
   });
   return promise.finally(() => {
     clearTimeout(timer);

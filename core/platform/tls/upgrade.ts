@@ -46,7 +46,7 @@ export function upgradeTlsRequest(
     socket = created;
   });
   // If the WebSocket handshake is invalid, the library rejects it and creates no socket.
-  if (!socket) throw new Error("The request is no handshake of a WebSocket");
+  if (!socket) throw new Error("The request is not a WebSocket handshake");
   const opened = socket;
   queueMicrotask(() => opened.emit("open")); // the library emits no open event for a server-side socket
   return { socket, response: new Response(null) };
