@@ -1,6 +1,6 @@
 import { fail } from "../base/mod.ts";
 import { isHardLinked } from "./differences.ts";
-import { groupHardLinks } from "./names_of_one_file.ts";
+import { groupHardLinks } from "./hard_links.ts";
 import { type CurrentListings, formatNames, type RoundParts, takeListings } from "./round.ts";
 import { Transfer } from "./transfer.ts";
 

@@ -1,9 +1,9 @@
 import { fail, ProblemError } from "../base/mod.ts";
 import { FileError } from "../ports/mod.ts";
-import { receiveAnswer } from "./answer.ts";
+import { receiveAnswer } from "./framing.ts";
 import { compareCopy } from "./compare.ts";
 import { parseEntry, readLines } from "./entry.ts";
-import { type CopyState, CopyStateStore } from "./notes.ts";
+import { type CopyState, CopyStateStore } from "./copy_state.ts";
 import {
   checkMounted,
   chooseRoot,
@@ -13,13 +13,13 @@ import {
   nearestExisting,
   parentOf,
   stagingPath,
-} from "./places.ts";
+} from "./staging.ts";
 import { type ProgressOptions, ProgressTracker } from "./progress.ts";
 import { checkFreeSpace, type RoundParts, runRound } from "./round.ts";
 import type { CopyParts, CopyRequest } from "./source.ts";
 import { diskFull } from "./run_command.ts";
 import type { Chunks, Complaints, Numbers, Trees } from "./trees.ts";
-import { WithEnd } from "./with_end.ts";
+import { WithEnd } from "./stream_with_result.ts";
 
 export interface IncomingParts extends CopyParts {
   /** Sends a request to the source host; see `CopySource.answer`. */

@@ -14,7 +14,7 @@
  *     await copy.compare(signal);
  *     await copy.place();
  */
-export { receiveAnswer } from "./answer.ts";
+export { receiveAnswer } from "./framing.ts";
 export {
   type CompareOptions,
   IncomingCopy,
@@ -22,7 +22,7 @@ export {
   type RoundOptions,
   type RoundReport,
 } from "./incoming.ts";
-export type { CopyTarget } from "./places.ts";
+export type { CopyTarget } from "./staging.ts";
 export type { CopyProgress } from "./progress.ts";
 export {
   type CopiedDirectory,
@@ -33,7 +33,7 @@ export {
 } from "./source.ts";
 export { GnuTrees, type GnuTreesParts, preserveOptions as tarKeepsAll } from "./gnu_trees.ts";
 export { diskFull } from "./run_command.ts";
-export { WithEnd } from "./with_end.ts";
+export { WithEnd } from "./stream_with_result.ts";
 export { formatEntry } from "./entry.ts";
 export {
   type Chunks,

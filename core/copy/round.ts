@@ -1,13 +1,13 @@
 import { fail, formatBytes } from "../base/mod.ts";
 import { type Difference, differences, type DiffRules, isHardLinked } from "./differences.ts";
 import { type Entry, parseEntry, readableName, readLines } from "./entry.ts";
-import { groupHardLinks } from "./names_of_one_file.ts";
-import type { BaselineListing } from "./notes.ts";
+import { groupHardLinks } from "./hard_links.ts";
+import type { BaselineListing } from "./copy_state.ts";
 import type { ListEnd } from "./source.ts";
-import { runTogether } from "./together.ts";
+import { runTogether } from "./run_together.ts";
 import { contentBytes, Transfer, type TransferParts } from "./transfer.ts";
 import type { Complaints, Numbers, OwnerMap } from "./trees.ts";
-import { WithEnd } from "./with_end.ts";
+import { WithEnd } from "./stream_with_result.ts";
 
 /** Safety margin on the required disk space, so that a copy does not fill the disk completely. */
 const spaceMargin = 1.1;

@@ -1,6 +1,6 @@
 import { fail } from "../base/mod.ts";
 import type { Clock, Files } from "../ports/mod.ts";
-import { sendResponse } from "./answer.ts";
+import { sendResponse } from "./framing.ts";
 import { encodeLatin1 } from "./entry.ts";
 import type { Complaints, Numbers, OpenTrees, OwnerMap, Run, Trees } from "./trees.ts";
 

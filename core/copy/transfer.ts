@@ -9,9 +9,9 @@ import {
 } from "./entry.ts";
 import type { ProgressTracker } from "./progress.ts";
 import type { CopyRequest } from "./source.ts";
-import { runTogether, type Stop } from "./together.ts";
+import { runTogether, type Stop } from "./run_together.ts";
 import type { Complaints, Digest, OwnerMap, Run, Trees } from "./trees.ts";
-import { WithEnd } from "./with_end.ts";
+import { WithEnd } from "./stream_with_result.ts";
 
 /** The maximum size of one request. A broken connection loses at most one batch. */
 const batchBytes = 256 * 1024 * 1024;

@@ -3,7 +3,7 @@ import * as fs from "node:fs";
 import { assert, fail, problem, ProblemError } from "../base/mod.ts";
 import type { DetachedCommand, ProcessIdentity } from "../ports/mod.ts";
 import { commandEnvironment, environmentThroughShell } from "./_environment.ts";
-import { toFileError } from "./_file_errors.ts";
+import { toFileError } from "./file_errors.ts";
 import { findCommand } from "./_find_command.ts";
 import { bootId, isAlive, readProcessStat } from "./_proc.ts";
 

@@ -1,5 +1,5 @@
 import { FileError, type FileInfo, isSameFile, type ReplaceOptions } from "../ports/mod.ts";
-import { pathOf, toFileError } from "./_file_errors.ts";
+import { pathOf, toFileError } from "./file_errors.ts";
 import { isNfsDevice, isOnNfs, nfsFiles } from "./_nfs_files.ts";
 
 /**

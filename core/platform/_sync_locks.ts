@@ -1,4 +1,4 @@
-import { toFileError } from "./_file_errors.ts";
+import { toFileError } from "./file_errors.ts";
 
 /**
  * Takes a non-blocking flock(2) on `path`, creating the file if necessary. Returns a function that releases the lock,

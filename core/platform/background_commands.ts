@@ -10,7 +10,7 @@ import type {
   ProcessIdentity,
 } from "../ports/mod.ts";
 import { commandEnvironment } from "./_environment.ts";
-import { toFileError } from "./_file_errors.ts";
+import { toFileError } from "./file_errors.ts";
 import { findCommand } from "./_find_command.ts";
 import { bootId } from "./_proc.ts";
 import { CommandDirectory } from "./_command_directory.ts";

@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import * as fs from "node:fs/promises";
 import type { FileInfo, Files, ReplaceOptions } from "../ports/mod.ts";
-import { toFileError } from "./_file_errors.ts";
+import { toFileError } from "./file_errors.ts";
 import { isAbsence, refuseDirectory, runFileOperation, toFileInfo } from "./_sync_files.ts";
 
 /**

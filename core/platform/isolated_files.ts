@@ -16,7 +16,7 @@ import {
   type HeldLock,
   type Locks,
 } from "../ports/mod.ts";
-import { pathOf } from "./_file_errors.ts";
+import { pathOf } from "./file_errors.ts";
 import { FilesThread } from "./_files_thread.ts";
 import { mountIdOf } from "./_mount_id.ts";
 import type { FilesAnswer, FilesRequest } from "./files_worker.ts";

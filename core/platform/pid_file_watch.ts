@@ -1,5 +1,5 @@
 import type { Clock, ProcessIdentity, UnitWatch } from "../ports/mod.ts";
-import { ProcessExitWatcher } from "./_process_ends.ts";
+import { ProcessExitWatcher } from "./_process_exit_watcher.ts";
 import type { SystemProcesses } from "./processes.ts";
 
 export interface PidFileWatchOptions {

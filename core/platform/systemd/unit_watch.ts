@@ -1,7 +1,7 @@
 import type { Clock, Logger, UnitWatch } from "../../ports/mod.ts";
 import type { BusConnection, ConnectBus } from "./bus.ts";
 import { fingerprintUnitFiles } from "./unit_files.ts";
-import { managerPath, UnitChangeFilter } from "./unit_news.ts";
+import { managerPath, UnitChangeFilter } from "./unit_change_filter.ts";
 
 const manager = "org.freedesktop.systemd1";
 

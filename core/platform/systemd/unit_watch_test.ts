@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Clock } from "../../ports/mod.ts";
 import type { BusCall, BusConnection, BusSignal, ConnectBus } from "./bus.ts";
-import { unescapeUnitPath } from "./unit_news.ts";
+import { unescapeUnitPath } from "./unit_change_filter.ts";
 import { SystemdUnitWatch } from "./unit_watch.ts";
 
 /**

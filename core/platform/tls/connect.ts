@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { WebSocket as NodeWebSocket } from "ws";
 import { fail, type Problem, problem, ProblemError } from "../../base/mod.ts";
 import type { Endpoint } from "../../ports/mod.ts";
-import { closeWhenUnresponsive, keepAlive, type PingedSocket } from "./lost_peers.ts";
+import { closeWhenUnresponsive, keepAlive, type PingedSocket } from "./keepalive.ts";
 import type { TlsCredentials } from "./serve.ts";
 
 /** A TLS client connection to an agent; see `Connection` in `api/`. */

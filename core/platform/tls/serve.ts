@@ -5,7 +5,7 @@ import { type Duplex, Readable } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import { fail, problem, whoGivesWay } from "../../base/mod.ts";
 import type { Endpoint, Logger } from "../../ports/mod.ts";
-import { keepAlive } from "./lost_peers.ts";
+import { keepAlive } from "./keepalive.ts";
 import { peerOf, type TlsPeer } from "./peer.ts";
 import { isUpgraded, registerUpgradable } from "./upgrade.ts";
 

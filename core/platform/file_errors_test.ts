@@ -1,5 +1,5 @@
 import { equal } from "node:assert/strict";
-import { toFileError } from "./_file_errors.ts";
+import { toFileError } from "./file_errors.ts";
 
 Deno.test("toFileError() maps errors without a code by their errno", () => {
   const codeOf = (error: unknown) => toFileError(error, "list", "/state").code;

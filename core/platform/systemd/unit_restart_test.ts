@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { BusCall, ConnectBus } from "./bus.ts";
-import { isUnitRestarting } from "./own_restart.ts";
+import { isUnitRestarting } from "./unit_restart.ts";
 
 /** Returns a fake manager in which the unit of process 7 has a job of this type, or no job. */
 function managerWith(jobType?: string) {

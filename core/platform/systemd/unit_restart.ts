@@ -1,5 +1,5 @@
 import type { BusCall, ConnectBus } from "./bus.ts";
-import { managerPath } from "./unit_news.ts";
+import { managerPath } from "./unit_change_filter.ts";
 
 const manager = "org.freedesktop.systemd1";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fail, ProblemError } from "../base/mod.ts";
 import { VirtualClock } from "../sim/mod.ts";
-import { receiveAnswer, sendResponse } from "./answer.ts";
+import { receiveAnswer, sendResponse } from "./framing.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);
 

@@ -1,6 +1,6 @@
 import { fail } from "../base/mod.ts";
 import { FileError, type Files } from "../ports/mod.ts";
-import type { CopyState } from "./notes.ts";
+import type { CopyState } from "./copy_state.ts";
 import type { CopyParts } from "./source.ts";
 
 /** The destination of a copy. */
