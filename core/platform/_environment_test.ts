@@ -11,7 +11,7 @@ Deno.test("commandEnvironment() lets the given variables override the defaults",
 Deno.test("commandEnvironment() removes Deno's node shim from PATH", async () => {
   const folder = await Deno.makeTempDir();
   const module = new URL("./_environment.ts", import.meta.url);
-  const program = `console.log((await import("${module}")).wholeEnvironment().PATH)`;
+  const program = `console.log((await import("${module}")).commandEnvironment().PATH)`;
   const { stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["eval", "--no-config", program],
     clearEnv: true,
