@@ -12,26 +12,29 @@ service_template:
 `;
 
 /**
- * Returns the templates of a service in which programs allocate from machines, at most 50 nodes together, drawn by `seed`:
- * with room to spare, with exactly as much as is needed, or with a little too little; of one kind or two; some programs
- * want several machines, some want one of a zone.
+ * Generates a random allocation problem from `seed`: a service of at most 50 nodes in which programs allocate capacity
+ * from machines.
+ *
+ * Capacity is ample, exact or slightly short, and has one or two dimensions. Some programs need several machines, and
+ * some need a machine in a given zone.
  */
 export function allocationProblem(seed: number): SourceFiles {
-  const draw = drawer(seed);
-  const machines = 2 + draw(23);
-  const programs = 2 + draw(48 - machines);
+  const random = seededRandom(seed);
+  const machines = 2 + random(23);
+  const programs = 2 + random(48 - machines);
   const room = Array.from({ length: machines }, () => ({ slots: 0, memory: 0 }));
   const lines: string[] = [];
-  const [hasMemory, hasZones, hasCounts] = [draw(2) === 0, draw(3) === 0, draw(4) === 0];
-  const largest = 1 + draw(30);
+  const [hasMemory, hasZones, hasCounts] = [random(2) === 0, random(3) === 0, random(4) === 0];
+  const largest = 1 + random(30);
   for (let program = 0; program < programs; program++) {
-    const need = { slots: 1 + draw(largest), memory: 1 + draw(largest) };
-    const count = hasCounts && draw(4) === 0 ? Math.min(2, machines) : 1;
-    const zone = draw(3);
-    const first = draw(machines);
+    const need = { slots: 1 + random(largest), memory: 1 + random(largest) };
+    const count = hasCounts && random(4) === 0 ? Math.min(2, machines) : 1;
+    const zone = random(3);
+    const first = random(machines);
     for (let at = 0; at < count; at++) {
-      // A machine that has the zone is given the room, so that there is a solution before anything is taken away.
-      const machine = room[zoned((first + at) % machines, hasZones ? zone : undefined, machines)];
+      // Add the capacity to a machine in the required zone, so that the problem is solvable until capacity is reduced
+      // below.
+      const machine = room[machineInZone((first + at) % machines, hasZones ? zone : undefined, machines)];
       machine.slots += need.slots;
       machine.memory += need.memory;
     }
@@ -45,9 +48,9 @@ export function allocationProblem(seed: number): SourceFiles {
       `p${program}: { type: Program, requirements: [ host: { node: Machine, count: ${count}, allocation: ${allocation}${filter} } ] }`,
     );
   }
-  const slack = draw(3);
+  const slack = random(3);
   for (const [machine, { slots, memory }] of room.entries()) {
-    const spare = slack === 0 ? draw(5) : slack === 1 ? 0 : -draw(2);
+    const spare = slack === 0 ? random(5) : slack === 1 ? 0 : -random(2);
     lines.push(
       `m${machine}: { type: Machine, properties: { zone: ${
         machine % 3
@@ -60,8 +63,8 @@ export function allocationProblem(seed: number): SourceFiles {
   return memoryFiles(new Map([["main.yaml", types + text]]));
 }
 
-/** Returns the next machine of a zone; machines are in zones 0, 1 and 2 by turns. */
-function zoned(machine: number, zone: number | undefined, machines: number): number {
+/** Returns the next machine in `zone`. Machines are assigned to zones 0, 1 and 2 round-robin. */
+function machineInZone(machine: number, zone: number | undefined, machines: number): number {
   if (zone === undefined) return machine;
   const wanted = zone % machines;
   for (let at = 0; at < machines; at++) {
@@ -70,8 +73,8 @@ function zoned(machine: number, zone: number | undefined, machines: number): num
   return machine;
 }
 
-/** Returns whole numbers from 0 up to, not including, a bound: the same for the same seed (mulberry32). */
-function drawer(seed: number): (bound: number) => number {
+/** Returns a seeded generator (Mulberry32) of integers from 0 up to, but excluding, `bound`. */
+function seededRandom(seed: number): (bound: number) => number {
   let state = seed >>> 0;
   return (bound) => {
     state = (state + 0x6d2b79f5) >>> 0;

@@ -1,21 +1,23 @@
 /**
- * Measures the rows of `scripts/bench/*.ts` and prints a table: medians, the floor beside them, and where each target stands.
+ * Runs the benchmarks in `scripts/bench/`, and prints each median with its baseline (the "floor") and its target.
  *
  *     deno task bench [--json] [--short] [FILTER…]
  *
- * Each FILTER is a part of a row's name, and has to name one; rows that take minutes each are measured only where a filter asks for them, and
- * say how. `--short` is for a quick look: few samples, and smaller cases where a row has any. A missed target is printed,
- * not punished: the exit code is 1 only where a row could not be measured, which does not keep the others from it. SIGINT
- * and SIGTERM end it with 130, once what was started is ended, and what was measured until then is printed.
+ * - Each FILTER must be a substring of a benchmark's name. Benchmarks that take minutes run only if a filter selects
+ *   them.
+ * - `--short` takes fewer samples and uses smaller cases.
+ * - The exit code is 1 if a benchmark could not be measured; the other benchmarks still run. A missed target is only
+ *   reported.
+ * - On SIGINT or SIGTERM the run cleans up, prints the results so far, and exits with code 130.
  */
 import { BenchRun, readWishes } from "./bench_run.ts";
 
 const about =
-  `Measures, and prints a table: medians, the floor beside them, and where each target stands. It takes
-minutes without a FILTER, and rows that take minutes each are measured only where one asks for them.`;
+  `Runs the benchmarks, and prints each median with its baseline (floor) and target. A run without a FILTER
+takes minutes. The slowest benchmarks run only if a FILTER selects them.`;
 
 if (import.meta.main) {
-  // What cannot be loaded shows before errors are rows' own: that one is nobody's.
+  // Load the benchmarks before installing the error handlers, so that a load error is not attributed to a benchmark.
   const { wishes, modules } = await readWishes({ task: "deno task bench", about });
   const run = new BenchRun(wishes);
   run.watch();

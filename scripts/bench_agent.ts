@@ -6,7 +6,10 @@ const root = new URL("..", import.meta.url).pathname;
 const waitMsMax = 120_000;
 const listsMax = 5;
 
-/** How many bare processes a service runs, each of which leaves a file `$$` where the input `mark` says, and then sleeps. */
+/**
+ * Returns a template of `count` processes. Each process creates a marker file in the directory of the input `mark`, and
+ * then sleeps.
+ */
 export function sleepersTemplate(count: number): string {
   return `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
@@ -27,7 +30,7 @@ service_template:
 `;
 }
 
-/** The same for a service whose processes are all replaced at once when it changes. */
+/** Like `sleepersTemplate()`, but an update replaces all processes at once. */
 export function replaceableTemplate(count: number): string {
   return sleepersTemplate(count).replace(`{ min: ${count} }`, `{ min: 0, max: ${count} }`) +
     `  - turns:
@@ -37,23 +40,26 @@ export function replaceableTemplate(count: number): string {
 `;
 }
 
-/** What a process of a benchmark does, with `MARK` in its environment. */
+/** The script of a benchmark process: creates a marker file named after its pid in `$MARK`, and then sleeps. */
 export const markAndSleep = ': > "$MARK/$$"; exec sleep 100000';
 
 export interface BenchAgentOptions {
-  /** All that its services make are files in its directory: they go with it, and need not be removed one by one. */
+  /**
+   * Set if the services only create files in the agent's directory. Cleanup then removes the directory without deleting
+   * each service.
+   */
   readonly madeFilesOnly?: boolean;
-  /** The command that is Khutulun; that of this checkout unless told. */
+  /** The command that starts Khutulun. Defaults to this checkout's `main.ts`. */
   readonly program?: readonly [string, ...string[]];
   readonly env?: Readonly<Record<string, string>>;
 }
 
 const checkout = [Deno.execPath(), "run", "-A", `${root}main.ts`] as const;
 
-/** An agent with a directory of its own, spoken to as the CLI does. `close` ends it and all that it has started. */
+/** A real agent in a temporary directory, controlled through its API. `close` stops the agent and its services. */
 export class BenchAgent extends BenchClient {
   readonly directory: string;
-  /** Removes all services that are more than files, ends the agent and removes its directory; once, however often it is called. */
+  /** Deletes the services, stops the agent and removes its directory. Idempotent. */
   readonly close: () => Promise<void> = undoable(() => this.#end());
   #process: Deno.ChildProcess;
   readonly #options: BenchAgentOptions;
@@ -71,13 +77,13 @@ export class BenchAgent extends BenchClient {
     this.#process = process;
   }
 
-  /** Starts an agent and returns when it answers. */
+  /** Starts an agent and waits until it responds. */
   static async start(options: BenchAgentOptions = {}): Promise<BenchAgent> {
     await buildPlugins();
     const directory = await Deno.makeTempDir({ prefix: "khutulun-bench-" });
     const agent = new BenchAgent(directory, spawnAgent(directory, options), options);
     try {
-      await agent.#answers();
+      await agent.#waitUntilReady();
       return agent;
     } catch (error) {
       await agent.close();
@@ -94,23 +100,26 @@ export class BenchAgent extends BenchClient {
     return await super.deploy(service, template, inputs);
   }
 
-  /** Ends the agent, does something without it, and returns when it answers again. */
+  /** Stops the agent, calls `meanwhile`, restarts the agent and waits until it responds. */
   async restart(meanwhile: () => void = () => {}): Promise<void> {
     this.#process.kill("SIGTERM");
     await this.#process.status;
     meanwhile();
     this.#process = spawnAgent(this.directory, this.#options);
-    await this.#answers();
+    await this.#waitUntilReady();
   }
 
-  /** A request is sent only once the socket is there: after one that was refused, the runtime lets the next wait for 5 s. */
-  async #answers(): Promise<void> {
+  /**
+   * Waits for the socket before sending a request, because Deno delays the next request by 5 s after a refused
+   * connection.
+   */
+  async #waitUntilReady(): Promise<void> {
     const socket = { transport: "unix", path: socketOf(this.directory) } as const;
-    await until("the agent answers", () => Deno.connect(socket).then(closed, no), 5);
+    await until("the agent responds", () => Deno.connect(socket).then(closed, no), 5);
     await this.client.call("status", {});
   }
 
-  /** Makes a folder for the marks of processes. */
+  /** Creates a directory for the processes' marker files. */
   async newMarks(): Promise<string> {
     const path = `${this.directory}/marks-${this.#marks++}`;
     await Deno.mkdir(path);
@@ -126,14 +135,16 @@ export class BenchAgent extends BenchClient {
       try {
         this.#process.kill("SIGTERM");
       } catch {
-        // it has ended by itself
+        // The agent has already exited.
       }
       await this.#process.status;
       await Deno.remove(this.directory, { recursive: true });
     }
   }
 
-  /** A deploy that was under way may add one after the first list. */
+  /**
+   * Deletes all services. Repeats the listing, because a deploy in flight can add a service after the first listing.
+   */
   async #removeAll(): Promise<void> {
     for (let lists = 0; lists < listsMax; lists++) {
       const services = await this.client.call("services", { query: {} }).catch(() => []);
@@ -151,31 +162,31 @@ function spawnAgent(directory: string, options: BenchAgentOptions): Deno.ChildPr
     stdin: "null",
     stdout: "null",
     stderr: "null",
-    detached: true, // Ctrl+C is for us alone: without its agent we could not end what it runs
+    detached: true, // Shields the agent from Ctrl-C: cleanup needs the agent to stop its services.
   }).spawn();
 }
 
-/** Returns when so many processes have left their marks. */
+/** Waits until `count` processes have created their marker files. */
 export function untilMarked(marks: string, count: number): Promise<void> {
   return until(`${count} processes run`, () => [...Deno.readDirSync(marks)].length >= count, 1);
 }
 
-/** Returns when something is so; fails after two minutes. */
+/** Polls until the condition holds. Throws after two minutes. */
 export async function until(
   what: string,
-  isSo: () => boolean | Promise<boolean>,
+  condition: () => boolean | Promise<boolean>,
   pauseMs = 50,
 ): Promise<void> {
   const deadline = performance.now() + waitMsMax;
-  while (!await isSo()) {
-    if (performance.now() > deadline) throw new Error(`Not within two minutes: ${what}`);
+  while (!await condition()) {
+    if (performance.now() > deadline) throw new Error(`Timed out after two minutes waiting until ${what}`);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }
 
-/** Does the work for each of the values, so many at a time. */
+/** Calls `work` for each value, with at most `concurrency` calls in flight. */
 export async function inParallel<T>(
-  lanes: number,
+  concurrency: number,
   values: readonly T[],
   work: (value: T) => Promise<void>,
 ): Promise<void> {
@@ -183,7 +194,7 @@ export async function inParallel<T>(
   const lane = async () => {
     for (const value of queue) await work(value);
   };
-  await Promise.all(Array.from({ length: lanes }, lane));
+  await Promise.all(Array.from({ length: concurrency }, lane));
 }
 
 function socketOf(directory: string): string {

@@ -1,21 +1,21 @@
 import { markAndSleep, untilMarked } from "./bench_agent.ts";
-import type { Change, Life } from "./bench_life.ts";
+import type { LifecycleStep, Workload } from "./bench_life.ts";
 
-/** Who runs units on a host, as `host list` says it. */
+/** The systemd manager that runs a host's units, as reported by `host list`. */
 export type Systemd = "system" | "user" | "none";
 
-/** Processes that are run without Khutulun, by the commands of a sysadmin: the floor of deploys. */
-export interface ByHand extends Life {
-  /** What it does for each change. */
-  readonly does: Readonly<Record<Change, string>>;
+/** The baseline of the deploy benchmarks: the same processes, managed with plain commands instead of Khutulun. */
+export interface ManualWorkload extends Workload {
+  /** Describes the commands of each lifecycle step, for the results table. */
+  readonly descriptions: Readonly<Record<LifecycleStep, string>>;
 }
 
-export function byHand(systemd: Systemd, count: number): ByHand {
+export function manualWorkload(systemd: Systemd, count: number): ManualWorkload {
   return systemd === "none" ? new PlainProcesses(count) : new PlainUnits(systemd, count);
 }
 
-class PlainProcesses implements ByHand {
-  readonly does = {
+class PlainProcesses implements ManualWorkload {
+  readonly descriptions = {
     run: "plain detached spawn; no systemd here",
     ready: "plain detached spawn; no systemd here",
     update: "kill + plain spawn; no systemd here",
@@ -53,9 +53,9 @@ class PlainProcesses implements ByHand {
   }
 }
 
-/** What a person with root or a user's manager would do, all units in one command each. */
-class PlainUnits implements ByHand {
-  readonly does = {
+/** Manages systemd units as an administrator would, passing all units to each `systemctl` command. */
+class PlainUnits implements ManualWorkload {
+  readonly descriptions = {
     run: "write units + start",
     ready: "write units + start + enable",
     update: "write units + daemon-reload + restart",
@@ -76,7 +76,7 @@ class PlainUnits implements ByHand {
   }
 
   async create(marks: string): Promise<void> {
-    await this.#write(marks); // systemd reads a unit that it does not know when it starts it
+    await this.#write(marks); // No daemon-reload is needed: systemd loads a new unit when it is started.
     await this.#systemctl("start", ...this.#units);
     await untilMarked(marks, this.#count);
   }

@@ -3,7 +3,7 @@ import { connectToSocket } from "../core/platform/http/mod.ts";
 
 const namespace = "default";
 
-/** What benchmarks ask of an agent, as the CLI does: at its socket. */
+/** The API calls that benchmarks make, through the agent's Unix socket like the CLI. */
 export class BenchClient {
   readonly client: Client;
 
@@ -17,7 +17,7 @@ export class BenchClient {
     await this.client.call("register", { path: { kind: "template", namespace }, body });
   }
 
-  /** Returns the generation that was asked for; `settled` waits for it. */
+  /** Requests a deploy and returns the new generation. Use `settled` to wait for the rollout. */
   async deploy(
     service: string,
     template: string,
@@ -31,7 +31,7 @@ export class BenchClient {
     return generation;
   }
 
-  /** Returns when the generation is as it should be. */
+  /** Waits until the generation is fully rolled out. */
   async settled(service: string, generation: number): Promise<void> {
     const input = { path: { namespace, name: service }, query: { generation } };
     for await (const { kind, message } of this.client.stream("follow", input)) {

@@ -1,5 +1,6 @@
 /**
- * The host that `bench/copy.ts` copies from: bench_copy_source.ts DIRECTORY. It prints where it answers, and what to show there.
+ * The server that the copy benchmark copies from. Serves the directory in its first argument, and prints its address
+ * and the client's credentials as JSON.
  */
 import type { PeerUseCases } from "../core/agent/mod.ts";
 import { ApiServer } from "../core/api/server/mod.ts";

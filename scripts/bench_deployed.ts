@@ -1,8 +1,8 @@
 import { type BenchAgent, untilMarked } from "./bench_agent.ts";
-import type { Life } from "./bench_life.ts";
+import type { Workload } from "./bench_life.ts";
 
-/** The processes of a service, made of the template `sleepers` that its agent knows. */
-export class Deployed implements Life {
+/** A workload that an agent deploys from its registered template `sleepers`. */
+export class AgentWorkload implements Workload {
   readonly #agent: BenchAgent;
   readonly #service: string;
   readonly #count: number;

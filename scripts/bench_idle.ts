@@ -5,24 +5,24 @@ import { cpuMsOf, readsOf, residentMBOf, sleep } from "./bench_process.ts";
 import { temporaryDirectory, undoable } from "./bench_undos.ts";
 
 const services = 100;
-/** For a minute after the last deploy, the runtime tidies up its memory. */
+/** The wait before measuring, because the runtime keeps releasing memory for a minute after the last deploy. */
 const settleMs = 90_000;
 const windowMsShort = 10_000;
 
-/** What an idle agent takes. */
-export interface IdleFacts {
+/** The resource usage of an idle agent. */
+export interface IdleUsage {
   readonly cpuPercent: number;
   readonly residentMB: number;
   readonly readsPerSecond: number;
-  /** Of the runtime, with a script that does nothing. */
+  /** The resident memory of Deno running an empty script. */
   readonly emptyMB: number;
 }
 
-/** Watches an agent that has 100 services with a process each, and nothing to do. */
-export async function watchIdle(
+/** Measures an idle agent that has 100 single-process services. */
+export async function measureIdle(
   windowMs: number,
   options: BenchAgentOptions = {},
-): Promise<IdleFacts> {
+): Promise<IdleUsage> {
   const agent = await BenchAgent.start(options);
   try {
     await agent.register("sleeper", sleepersTemplate(1));
@@ -47,13 +47,16 @@ export async function watchIdle(
   }
 }
 
-/** The same for the agent of the executable, unpacked for this: `before` are the arguments of a command that ran earlier. */
-export async function watchExecutable(before?: readonly string[]): Promise<IdleFacts> {
+/**
+ * Like `measureIdle()`, for the executable with an empty cache. `before` holds the arguments of a command to run before
+ * the agent starts.
+ */
+export async function measureIdleExecutable(before?: readonly string[]): Promise<IdleUsage> {
   const { path, remove } = await temporaryDirectory();
   const env = { KHUTULUN_CACHE: path };
   try {
     if (before) await must([executable, ...before], { env });
-    return await watchIdle(windowMsShort, { program: [executable], env });
+    return await measureIdle(windowMsShort, { program: [executable], env });
   } finally {
     await remove();
   }

@@ -12,25 +12,24 @@ const state = "/mnt/lab/state";
 const unit = "khutulun.service";
 const { socket } = agentPaths({ mode: "system", uid: 0, home: "/root", env: () => undefined });
 
-/** Asking an agent costs it a few milliseconds: not more often than this. */
-const askEveryMs = 100;
+/** The polling interval. Each request costs the agent a few milliseconds. */
+const apiPollMs = 100;
 
-/** What the processes of a unit take. */
-export interface UnitUse {
-  /** Of the processor, since the unit was started, by all processes that it ever had. */
+/** The resource usage of a systemd unit's processes. */
+export interface UnitUsage {
+  /** The CPU time since the unit started, including exited processes. */
   readonly cpuMs: number;
-  /** Resident memory. */
   readonly residentMB: number;
-  /** The same with each page divided by the number of processes that share it. */
+  /** The proportional set size (PSS): each shared page is divided among the processes that share it. */
   readonly proportionalMB: number;
 }
 
 /**
- * Three real systemd hosts of the lab that are one cluster by `seed --install` and `join --install`, each spoken to at its
- * agent's socket. Nothing of the lab stands between them and their network or their state.
+ * A cluster of three lab hosts with real systemd, formed with `seed --install` and `join --install`. The hosts use
+ * their network and shared storage directly, without the lab's fault injection.
  */
 export class LabCluster {
-  /** Takes the hosts away, with all that they are on; once, however often it is called. */
+  /** Removes the hosts and their lab resources. Idempotent. */
   readonly close: () => Promise<void>;
   readonly #hosts = new Map<string, Host>();
   readonly #clients = new Map<string, BenchClient>();
@@ -40,18 +39,18 @@ export class LabCluster {
     this.close = close;
   }
 
-  /** Boots the hosts and joins them. `say` is told what is being done. */
-  static async form(say: (line: string) => void): Promise<LabCluster> {
-    const root = await ensureRoot(labCache, say);
+  /** Boots the hosts and joins them into a cluster. Reports progress to `log`. */
+  static async form(log: (line: string) => void): Promise<LabCluster> {
+    const root = await ensureRoot(labCache, log);
     const laboratory = await openLaboratory(labCache);
     const cluster = new LabCluster(undoable(async () => {
-      for (const line of await closeLaboratory(laboratory)) say(`left behind: ${line}`);
+      for (const line of await closeLaboratory(laboratory)) log(`left behind: ${line}`);
     }));
     try {
-      say(`  three hosts in "${laboratory.folder}"`);
+      log(`  three hosts in "${laboratory.folder}"`);
       await stage(laboratory.shared, new Set(["khutulun"]));
       await bootHosts({ ...laboratory, root }, hostCount, cluster.#hosts);
-      await cluster.#join(say);
+      await cluster.#join(log);
       return cluster;
     } catch (error) {
       await cluster.close();
@@ -59,7 +58,7 @@ export class LabCluster {
     }
   }
 
-  /** How long each `join` took from its start until all hosts that were there knew of each other. */
+  /** The duration of each `join`, until all members knew each other. */
   get joinsMs(): readonly number[] {
     return this.#joinsMs;
   }
@@ -72,15 +71,15 @@ export class LabCluster {
     return this.#clients.get(name)!;
   }
 
-  /** Stops every agent, starts all of them at once, and returns how long it took until each believed all to be alive. */
+  /** Stops all agents, starts them simultaneously, and returns the time until every agent saw all hosts as alive. */
   async startAgents(): Promise<number> {
-    await this.#everywhere(`systemctl stop ${unit}`);
+    await this.#runOnAll(`systemctl stop ${unit}`);
     const startMs = performance.now();
-    await Promise.all([this.#everywhere(`systemctl start ${unit}`), this.untilAgreed(this.names)]);
+    await Promise.all([this.#runOnAll(`systemctl start ${unit}`), this.untilAgreed(this.names)]);
     return performance.now() - startMs;
   }
 
-  /** Cuts the power of a host without a word on the network. */
+  /** Simulates a power loss: disconnects the host before killing it, so that no connection is closed gracefully. */
   async powerOff(name: string): Promise<void> {
     await this.#hosts.get(name)!.cut();
     await this.#hosts.get(name)!.kill();
@@ -92,19 +91,22 @@ export class LabCluster {
     await this.#connect(name);
   }
 
-  /** Returns when each of the hosts shows all of them as alive. */
+  /** Waits until each of the named hosts lists all the named hosts as alive. */
   async untilAgreed(names: readonly string[]): Promise<void> {
     await Promise.all(
       names.map((name) =>
         until(`${name} lists ${names.join(", ")} as alive`, async () => {
           const alive = await this.listed(name, "alive");
           return names.every((each) => alive.includes(each));
-        }, askEveryMs)
+        }, apiPollMs)
       ),
     );
   }
 
-  /** Returns the hosts that the host's `host list` shows so; none while its agent does not answer. */
+  /**
+   * Returns the hosts that `host list` on `name` shows with the given liveness, or an empty list if the agent is
+   * unreachable.
+   */
   async listed(name: string, liveness: "alive" | "dead"): Promise<string[]> {
     try {
       const hosts = await this.client(name).client.call("hosts", {});
@@ -114,7 +116,7 @@ export class LabCluster {
     }
   }
 
-  /** Counts the processes of a service that run on each host, by the control groups of their units. */
+  /** Counts a service's running processes per host, from the cgroups of their units. */
   async running(service: string): Promise<ReadonlyMap<string, number>> {
     const counts = new Map<string, number>();
     for (const [name, host] of this.#hosts) {
@@ -123,26 +125,26 @@ export class LabCluster {
     return counts;
   }
 
-  /** Returns what each host's agent takes, with everything that it started as its own. */
-  async agentUses(): Promise<UnitUse[]> {
-    return await Promise.all([...this.#hosts.values()].map((host) => useOf(host.unitGroup(unit))));
+  /** Returns the resource usage of each host's agent, including the agent's child processes. */
+  async agentUsage(): Promise<UnitUsage[]> {
+    return await Promise.all([...this.#hosts.values()].map((host) => usageOf(host.unitGroup(unit))));
   }
 
-  async #join(say: (line: string) => void): Promise<void> {
+  async #join(log: (line: string) => void): Promise<void> {
     await Deno.mkdir(await this.#hosts.get("h1")!.seen(state));
-    // The first start unpacks, which is not what is measured here.
-    await this.#everywhere("install /mnt/lab/khutulun /usr/local/bin/ && khutulun version");
-    await this.#typed("h1", `khutulun seed --install --name lab --state ${state}`);
+    // Unpack the executable first, so that unpacking is not part of the measurement.
+    await this.#runOnAll("install /mnt/lab/khutulun /usr/local/bin/ && khutulun version");
+    await this.#run("h1", `khutulun seed --install --name lab --state ${state}`);
     await this.#connect("h1");
-    await this.#typed("h1", "khutulun cluster token create > /mnt/lab/token");
+    await this.#run("h1", "khutulun cluster token create > /mnt/lab/token");
     for (const name of this.names.slice(1)) {
       const startMs = performance.now();
-      await this.#typed(name, `khutulun join @/mnt/lab/token --install --state ${state}`);
+      await this.#run(name, `khutulun join @/mnt/lab/token --install --state ${state}`);
       await this.#connect(name);
       await this.untilAgreed(this.names.slice(0, this.names.indexOf(name) + 1));
       this.#joinsMs.push(performance.now() - startMs);
     }
-    say(`  joined in ${this.#joinsMs.map((each) => `${(each / 1_000).toFixed(1)} s`).join(", ")}`);
+    log(`  joined in ${this.#joinsMs.map((each) => `${(each / 1_000).toFixed(1)} s`).join(", ")}`);
   }
 
   async #connect(name: string): Promise<void> {
@@ -150,18 +152,18 @@ export class LabCluster {
     this.#clients.set(name, new BenchClient(await this.#hosts.get(name)!.seen(socket)));
   }
 
-  async #everywhere(line: string): Promise<void> {
-    await Promise.all(this.names.map((name) => this.#typed(name, line)));
+  async #runOnAll(line: string): Promise<void> {
+    await Promise.all(this.names.map((name) => this.#run(name, line)));
   }
 
-  async #typed(name: string, line: string): Promise<void> {
+  async #run(name: string, line: string): Promise<void> {
     const { exit, stderr } = await this.#hosts.get(name)!.exec(["sh", "-c", line]);
     if (exit === 0) return;
-    throw new Error(`${name}: "${line}" ended with ${exit ?? "its deadline"}: ${stderr.trim()}`);
+    throw new Error(`${name}: "${line}" failed (${exit === undefined ? "timed out" : `exit code ${exit}`}): ${stderr.trim()}`);
   }
 }
 
-async function useOf(group: string): Promise<UnitUse> {
+async function usageOf(group: string): Promise<UnitUsage> {
   const cpuUs = numberAfter("usage_usec", await Deno.readTextFile(`${group}/cpu.stat`));
   const pids = (await Deno.readTextFile(`${group}/cgroup.procs`)).split("\n").filter(Boolean);
   const maps = await Promise.all(pids.map((pid) => Deno.readTextFile(`/proc/${pid}/smaps_rollup`)));

@@ -1,44 +1,44 @@
 import { timeMs } from "./bench_row.ts";
 import { undoable } from "./bench_undos.ts";
 
-/** What can be timed of the life of some processes. */
-export type Change = "run" | "ready" | "update" | "delete";
+/** The lifecycle steps of a workload that are timed. */
+export type LifecycleStep = "run" | "ready" | "update" | "delete";
 
-/** Some processes, run by any means. Each leaves a file in the folder `marks` when it starts. */
-export interface Life {
-  /** Starts the processes, and returns when they run. */
+/** A set of processes under any manager. Each process creates a marker file in the directory `marks` when it starts. */
+export interface Workload {
+  /** Starts the processes and waits until they run. */
   create(marks: string): Promise<void>;
-  /** Returns when they count as ready, and may be changed. */
+  /** Waits until the processes are ready and can be updated. */
   settle?(): Promise<void>;
-  /** Changes what all of them are told, and returns when the new ones run. */
+  /** Changes the environment of all processes, and waits until their replacements run. */
   update(marks: string): Promise<void>;
-  /** Returns when none of them is left, nor what they were run by. */
+  /** Removes the processes and their units or containers, and waits until all are gone. */
   delete(): Promise<void>;
 }
 
-export interface LifeOptions {
-  /** Nothing is updated unless this is said. */
+export interface LifecycleOptions {
+  /** Whether to include the update step. Defaults to false. */
   readonly hasUpdate?: boolean;
-  /** What to do when all are ready, before they are deleted. */
+  /** Called while all processes are ready, before they are deleted. */
   readonly whileReady?: () => Promise<void>;
 }
 
-/** Lives through it once, and returns how long each change took, in milliseconds. */
-export async function liveThrough(
-  life: Life,
+/** Runs a workload through its lifecycle once, and returns the duration of each step in milliseconds. */
+export async function timeLifecycle(
+  workload: Workload,
   newMarks: () => Promise<string>,
-  { hasUpdate = false, whileReady }: LifeOptions = {},
-): Promise<Readonly<Record<Change, number>>> {
-  const end = undoable(() => life.delete());
+  { hasUpdate = false, whileReady }: LifecycleOptions = {},
+): Promise<Readonly<Record<LifecycleStep, number>>> {
+  const end = undoable(() => workload.delete());
   try {
     const marks = await newMarks();
-    const run = await timeMs(() => life.create(marks));
-    const ready = run + await timeMs(() => life.settle?.());
+    const run = await timeMs(() => workload.create(marks));
+    const ready = run + await timeMs(() => workload.settle?.());
     let update = NaN;
     if (hasUpdate) {
       const others = await newMarks();
-      update = await timeMs(() => life.update(others));
-      await life.settle?.();
+      update = await timeMs(() => workload.update(others));
+      await workload.settle?.();
     }
     await whileReady?.();
     return { run, ready, update, delete: await timeMs(end) };

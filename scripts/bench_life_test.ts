@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
-import { type Life, liveThrough } from "./bench_life.ts";
+import { type Workload, timeLifecycle } from "./bench_life.ts";
 
-function lifeWith(log: string[], fault?: string): Life {
-  const note = (what: string) => {
+function recordingWorkload(log: string[], fault?: string): Workload {
+  const record = (what: string) => {
     log.push(what);
     return what === fault ? Promise.reject(new Error(what)) : Promise.resolve();
   };
   return {
-    create: (marks) => note(`create ${marks}`),
-    settle: () => note("settle"),
-    update: (marks) => note(`update ${marks}`),
-    delete: () => note("delete"),
+    create: (marks) => record(`create ${marks}`),
+    settle: () => record("settle"),
+    update: (marks) => record(`update ${marks}`),
+    delete: () => record("delete"),
   };
 }
 
@@ -19,16 +19,16 @@ function countingMarks(): () => Promise<string> {
   return () => Promise.resolve(`m${count++}`);
 }
 
-Deno.test("liveThrough() changes what is settled, and deletes once", async () => {
+Deno.test("timeLifecycle() waits for readiness before updating, and deletes the workload once", async () => {
   const log: string[] = [];
-  const times = await liveThrough(lifeWith(log), countingMarks(), { hasUpdate: true });
+  const times = await timeLifecycle(recordingWorkload(log), countingMarks(), { hasUpdate: true });
   assert.deepEqual(log, ["create m0", "settle", "update m1", "settle", "delete"]);
   assert.ok(times.ready >= times.run && times.update >= 0 && times.delete >= 0);
 });
 
-Deno.test("liveThrough() deletes what could not be started", async () => {
+Deno.test("timeLifecycle() deletes a workload that failed to start", async () => {
   const log: string[] = [];
-  const life = lifeWith(log, "create m0");
-  await assert.rejects(() => liveThrough(life, countingMarks()), /create m0/);
+  const workload = recordingWorkload(log, "create m0");
+  await assert.rejects(() => timeLifecycle(workload, countingMarks()), /create m0/);
   assert.deepEqual(log, ["create m0", "delete"]);
 });

@@ -1,4 +1,4 @@
-/** What the rows of plugins and of their kits measure with. */
+/** Shared code of the plugin and kit benchmarks. */
 import { Worker } from "node:worker_threads";
 import { ExtismRuntime } from "../core/platform/extism/mod.ts";
 import type { HostFunction, PluginModule } from "../core/ports/mod.ts";
@@ -7,7 +7,7 @@ import { timeMs } from "./bench_row.ts";
 export const callsPerSample = 100;
 const limits = { deadlineMs: 10_000, memoryBytesMax: 64 * 1024 * 1024, outputBytesMax: 1 << 20 };
 
-/** A runtime with one module, and a bare thread that only answers messages. */
+/** A plugin runtime with one module, and a worker thread that echoes messages as the baseline. */
 export class PluginBench {
   readonly #runtime = new ExtismRuntime({ threadsMax: 1 });
   readonly #echo = new Worker(
@@ -24,15 +24,15 @@ export class PluginBench {
     return bench;
   }
 
-  /** Returns how long one call takes, of many in a row. */
+  /** Returns the mean duration of a plugin call, over `calls` sequential calls. */
   callMs(input: Uint8Array, { answer = "{}", calls = callsPerSample } = {}): Promise<number> {
     const host: HostFunction = () => Promise.resolve(new TextEncoder().encode(answer));
-    return eachMs(() => this.#runtime.call(this.module, input, host, limits), calls);
+    return meanMs(() => this.#runtime.call(this.module, input, host, limits), calls);
   }
 
-  /** The floor is so many messages to the thread and back. */
-  besidesFloor(messages = 1) {
-    const floor = async () => messages * await eachMs(() => this.#roundTrip(), callsPerSample);
+  /** Returns the baseline: the duration of `messages` round trips to the echo thread. */
+  baseline(messages = 1) {
+    const floor = async () => messages * await meanMs(() => this.#roundTrip(), callsPerSample);
     return { floor, close: () => this.close() };
   }
 
@@ -49,7 +49,7 @@ export class PluginBench {
   }
 }
 
-async function eachMs(work: () => Promise<unknown>, times: number): Promise<number> {
+async function meanMs(work: () => Promise<unknown>, times: number): Promise<number> {
   const totalMs = await timeMs(async () => {
     for (let index = 0; index < times; index++) await work();
   });

@@ -1,15 +1,18 @@
-const ticksPerSecond = 100; // sysconf(_SC_CLK_TCK) of every Linux that Deno runs on
+const ticksPerSecond = 100; // sysconf(_SC_CLK_TCK) on every Linux that Deno supports.
 const quietMs = 1_000;
 const quietCpuMsMax = 30;
 const quietWaitsMax = 180;
 
-/** Returns the processor time that a process has taken; with `withEnded`, also that of its children that have ended. */
+/** Returns a process's CPU time. With `withEnded`, includes the CPU time of its exited children. */
 export function cpuMsOf(pid: number, withEnded = false): number {
   const ticks = cpuTicks(Deno.readTextFileSync(`/proc/${pid}/stat`), withEnded);
   return ticks / ticksPerSecond * 1_000;
 }
 
-/** Reads a line of `/proc/PID/stat`, whose second field is a name with anything in it. */
+/**
+ * Parses the CPU ticks from `/proc/PID/stat`. The second field is the process name, which may contain spaces and
+ * parentheses.
+ */
 export function cpuTicks(stat: string, withEnded: boolean): number {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ").map(Number);
   const [user, system, endedUser, endedSystem] = fields.slice(11, 15);
@@ -20,12 +23,15 @@ export function residentMBOf(pid: number): number {
   return procField(`/proc/${pid}/status`, "VmRSS") * 1_024 / 1e6;
 }
 
-/** Returns how many times a process has called `read(2)` and its kind. */
+/** Returns the number of read system calls that a process has made. */
 export function readsOf(pid: number): number {
   return procField(`/proc/${pid}/io`, "syscr");
 }
 
-/** Returns when a process has hardly worked for a second; fails after three minutes, as what is measured then is something else. */
+/**
+ * Waits until a process has been nearly idle for a second. Throws after three minutes, because a busy process would
+ * distort the measurement.
+ */
 export async function untilQuiet(
   pid: number,
   { cpuMs = cpuMsOf, pause = sleep }: {
@@ -39,7 +45,7 @@ export async function untilQuiet(
     if (cpuMs(pid) - before <= quietCpuMsMax) return;
   }
   const waitedMs = quietWaitsMax * quietMs;
-  throw new Error(`Cannot measure: process ${pid} has not come to rest in ${waitedMs / 1_000} s`);
+  throw new Error(`Cannot measure: process ${pid} did not become idle within ${waitedMs / 1_000} s`);
 }
 
 export function sleep(durationMs: number): Promise<void> {

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { cpuTicks, untilQuiet } from "./bench_process.ts";
 
-Deno.test("cpuTicks() reads past a name with blanks and parentheses", () => {
+Deno.test("cpuTicks() parses a stat line whose process name contains spaces and parentheses", () => {
   const stat = "7 (a b) c) S 1 7 7 0 -1 4194560 1 2 3 4 30 12 500 60 20 0 1";
   assert.equal(cpuTicks(stat, false), 42);
   assert.equal(cpuTicks(stat, true), 602);
 });
 
-Deno.test("untilQuiet() fails where a process never comes to rest", async () => {
+Deno.test("untilQuiet() throws if the process never becomes idle", async () => {
   const works = (perSecondMs: number) => {
     let nowMs = 0;
     return {
@@ -16,5 +16,5 @@ Deno.test("untilQuiet() fails where a process never comes to rest", async () => 
     };
   };
   await untilQuiet(7, works(10));
-  await assert.rejects(untilQuiet(7, works(500)), /process 7 has not come to rest in 180 s/);
+  await assert.rejects(untilQuiet(7, works(500)), /process 7 did not become idle within 180 s/);
 });

@@ -1,5 +1,5 @@
 import type { BenchRow, BenchTarget, PreparedBench } from "./bench_row.ts";
-import { undoable, within } from "./bench_undos.ts";
+import { undoable, withTimeout } from "./bench_undos.ts";
 import { formatTable } from "./table.ts";
 
 const roundsDefault = 15;
@@ -7,7 +7,7 @@ const roundsShort = 3;
 
 const rowMsMax = 15 * 60_000;
 
-/** What became of one row. */
+/** The result of one benchmark. */
 export interface BenchResult {
   readonly name: string;
   readonly unit: BenchRow["unit"];
@@ -21,19 +21,19 @@ export interface BenchResult {
   readonly reason?: string;
 }
 
-/** Measures one row. Never throws, and ends: a row that breaks or takes too long is a result. */
-export async function measureRow(
+/** Runs one benchmark. Never throws or hangs: an error or a timeout becomes a failed result. */
+export async function runBenchmark(
   row: BenchRow,
   isShort = false,
   limitMs = rowMsMax,
 ): Promise<BenchResult> {
   const { name, unit } = row;
   try {
-    const lacking = await row.lacking?.();
-    if (lacking) return { name, unit, verdict: "skipped", reason: lacking };
-    const { samples, floors, floorName, target } = await within(
+    const skipReason = await row.skipReason?.();
+    if (skipReason) return { name, unit, verdict: "skipped", reason: skipReason };
+    const { samples, floors, floorName, target } = await withTimeout(
       limitMs,
-      "given up",
+      "benchmark",
       takeSamples(row, isShort),
     );
     const median = quantile(samples, 0.5);
@@ -76,7 +76,7 @@ async function sampleAll(row: BenchRow, bench: PreparedBench, isShort: boolean):
   const rounds = Math.min(row.rounds ?? roundsDefault, isShort ? roundsShort : Infinity);
   const samples: number[] = [];
   const floors: number[] = [];
-  if (rounds > 1) { // the first of each pays for caches
+  if (rounds > 1) { // Discards one sample of each to warm up caches.
     await bench.sample();
     await bench.floor?.();
   }
@@ -88,12 +88,12 @@ async function sampleAll(row: BenchRow, bench: PreparedBench, isShort: boolean):
   return { samples, floors, floorName, target };
 }
 
-/** Returns what an error says, in one line. */
+/** Returns the first line of an error's message. */
 export function lineOf(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).split("\n", 1)[0];
 }
 
-/** Returns the value below which the share `q` of the values lies; of an even count's middle, the mean. */
+/** Returns the `q` quantile of the values, with linear interpolation. */
 export function quantile(values: readonly number[], q: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   const position = (sorted.length - 1) * q;
@@ -128,15 +128,15 @@ function formatValue(value: number | undefined, unit: string): string {
   return unit === "/s" ? `${value.toFixed(digits)}/s` : `${value.toFixed(digits)} ${unit}`;
 }
 
-/** Returns what was measured in a few words, for a run that may be interrupted before its table. */
-export function figureOf({ median, floor, unit }: BenchResult): string {
-  const beside = floor === undefined ? "" : ` beside ${formatValue(floor, unit)}`;
+/** Formats a result's median and baseline for the progress output, which is printed before the final table. */
+export function formatFigure({ median, floor, unit }: BenchResult): string {
+  const beside = floor === undefined ? "" : ` vs. floor ${formatValue(floor, unit)}`;
   return formatValue(median, unit) + beside;
 }
 
-/** Returns the results as a table for people. */
+/** Formats the results as a text table. */
 export function formatResults(results: readonly BenchResult[]): string {
-  const header = ["what", "median", "p90", "floor", "ratio", "target", "stands"];
+  const header = ["benchmark", "median", "p90", "floor", "ratio", "target", "result"];
   const lines = results.map((each) => [
     each.name,
     formatValue(each.median, each.unit),

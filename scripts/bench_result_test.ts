@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { figureOf, formatResults, measureRow, quantile } from "./bench_result.ts";
+import { formatFigure, formatResults, runBenchmark, quantile } from "./bench_result.ts";
 import type { BenchRow, BenchTarget } from "./bench_row.ts";
-import { undoable, undoAll } from "./bench_undos.ts";
+import { undoable, runAllCleanups } from "./bench_undos.ts";
 
 function rowOf(target: BenchTarget | undefined, sample: number, floor?: number): BenchRow {
   return {
-    name: "room: thing",
+    name: "topic: thing",
     unit: "ms",
     floor: "nothing",
     rounds: 3,
@@ -18,7 +18,7 @@ function rowOf(target: BenchTarget | undefined, sample: number, floor?: number):
   };
 }
 
-Deno.test("measureRow() holds the median against each kind of target", async () => {
+Deno.test("runBenchmark() compares the median with each kind of target", async () => {
   const cases: [BenchTarget, number, number | undefined, string][] = [
     [{ atMost: 10 }, 10, undefined, "met"],
     [{ atMost: 10 }, 11, undefined, "missed"],
@@ -30,21 +30,21 @@ Deno.test("measureRow() holds the median against each kind of target", async () 
     [{ ratioAtMost: 1.5 }, 16, undefined, "missed"],
   ];
   for (const [target, sample, floor, verdict] of cases) {
-    assert.equal((await measureRow(rowOf(target, sample, floor))).verdict, verdict);
+    assert.equal((await runBenchmark(rowOf(target, sample, floor))).verdict, verdict);
   }
 });
 
-Deno.test("measureRow() takes the target that the machine decides on", async () => {
+Deno.test("runBenchmark() prefers the target from prepare() to the benchmark's default target", async () => {
   const row = rowOf({ atMost: 10 }, 11);
   const prepare = async () => ({ ...await row.prepare(false), target: { atMost: 12 } });
-  const { verdict, target } = await measureRow({ ...row, prepare });
+  const { verdict, target } = await runBenchmark({ ...row, prepare });
   assert.deepEqual([verdict, target], ["met", "≤ 12.0 ms"]);
 });
 
-Deno.test("measureRow() takes turns between row and floor, and closes what was prepared", async () => {
+Deno.test("runBenchmark() alternates between benchmark and baseline samples, and then closes the benchmark", async () => {
   const log: string[] = [];
-  await measureRow({
-    name: "room: thing",
+  await runBenchmark({
+    name: "topic: thing",
     unit: "ms",
     rounds: 2,
     prepare: () =>
@@ -57,56 +57,56 @@ Deno.test("measureRow() takes turns between row and floor, and closes what was p
   assert.deepEqual(log, ["sample", "floor", "floor", "sample", "floor", "sample", "close"]);
 });
 
-Deno.test("measureRow() says why a row was skipped or failed", async () => {
-  const skipped = await measureRow({ ...rowOf(undefined, 1), lacking: () => "no systemd" });
+Deno.test("runBenchmark() reports why a benchmark was skipped or failed", async () => {
+  const skipped = await runBenchmark({ ...rowOf(undefined, 1), skipReason: () => "no systemd" });
   assert.deepEqual([skipped.verdict, skipped.reason], ["skipped", "no systemd"]);
-  const failed = await measureRow({
+  const failed = await runBenchmark({
     ...rowOf(undefined, 1),
     prepare: () => Promise.reject(new Error("disk full")),
   });
   assert.match(formatResults([skipped, failed]), /skipped: no systemd[^]*failed: disk full/);
-  const bound = await measureRow({ ...rowOf(undefined, 1), remark: "an upper bound" });
+  const bound = await runBenchmark({ ...rowOf(undefined, 1), remark: "an upper bound" });
   assert.match(formatResults([bound]), /1\.00 ms +1\.00 ms +an upper bound/);
 });
 
-Deno.test("figureOf() tells the median, and the floor where there is one", async () => {
-  assert.equal(figureOf(await measureRow(rowOf(undefined, 20, 4))), "20.0 ms beside 4.00 ms");
-  assert.equal(figureOf(await measureRow(rowOf(undefined, 200))), "200 ms");
-  assert.equal(figureOf({ name: "x", unit: "ms", verdict: "failed" }), "");
+Deno.test("formatFigure() prints the median, and the baseline if there is one", async () => {
+  assert.equal(formatFigure(await runBenchmark(rowOf(undefined, 20, 4))), "20.0 ms vs. floor 4.00 ms");
+  assert.equal(formatFigure(await runBenchmark(rowOf(undefined, 200))), "200 ms");
+  assert.equal(formatFigure({ name: "x", unit: "ms", verdict: "failed" }), "");
 });
 
-Deno.test("measureRow() gives up a row that never ends, and undoAll() undoes what it had begun", async () => {
+Deno.test("runBenchmark() times out a hanging benchmark, and runAllCleanups() releases its resources", async () => {
   let undone = 0;
   const undo = undoable(() => Promise.resolve(void undone++));
   const never = { ...rowOf(undefined, 1), prepare: () => new Promise<never>(() => {}) };
-  const { verdict, reason } = await measureRow(never, false, 6);
-  assert.deepEqual([verdict, reason], ["failed", "given up: not within 0.0001 minutes"]);
-  assert.deepEqual(await undoAll(), []);
+  const { verdict, reason } = await runBenchmark(never, false, 6);
+  assert.deepEqual([verdict, reason], ["failed", "benchmark timed out after 0.0001 minutes"]);
+  assert.deepEqual(await runAllCleanups(), []);
   await undo();
   assert.equal(undone, 1);
 });
 
-Deno.test("measureRow() says in one line why there is nothing to say of a row", async () => {
-  const failed = await measureRow({
+Deno.test("runBenchmark() reports only the first line of an error", async () => {
+  const failed = await runBenchmark({
     ...rowOf(undefined, 1),
-    lacking: () => Promise.reject(new Error("no such folder\nat a place")),
+    skipReason: () => Promise.reject(new Error("no such folder\nat a place")),
   });
   assert.deepEqual([failed.verdict, failed.reason], ["failed", "no such folder"]);
 });
 
-Deno.test("undoAll() goes on where one fails, and undoes what was started meanwhile", async () => {
+Deno.test("runAllCleanups() continues after a failure, and also runs cleanups that are registered meanwhile", async () => {
   const log: string[] = [];
   undoable(() => Promise.reject(new Error("stuck")));
   undoable(() => {
     undoable(() => Promise.resolve(void log.push("second")));
     return Promise.resolve(void log.push("first"));
   });
-  assert.deepEqual((await undoAll()).map(String), ["Error: stuck"]);
+  assert.deepEqual((await runAllCleanups()).map(String), ["Error: stuck"]);
   assert.deepEqual(log, ["first", "second"]);
-  assert.deepEqual(await undoAll(), []);
+  assert.deepEqual(await runAllCleanups(), []);
 });
 
-Deno.test("quantile() takes the mean of the middle two of an even count", () => {
+Deno.test("quantile() returns the mean of the two middle values as the median of an even count", () => {
   assert.equal(quantile([4, 1, 3, 2], 0.5), 2.5);
   assert.equal(quantile([7], 0.9), 7);
 });

@@ -1,7 +1,8 @@
 /**
- * What a benchmark is: each file of `scripts/bench/` exports `rows`, and `scripts/bench.ts` measures and prints them.
+ * The interface of a benchmark. Each file directly in `scripts/bench/` exports `rows`, one benchmark per row of the
+ * results table. A benchmark's "floor" is its baseline: the cost of the same work without Khutulun.
  *
- *     export const rows: readonly BenchRow[] = [{
+ *     export const rows: readonly Benchmark[] = [{
  *       name: "store: write a document",
  *       unit: "ms",
  *       floor: "write + fsync + link",
@@ -17,55 +18,60 @@
  *     }];
  */
 
-/** What a row measures, and what it is held against. */
 export interface BenchRow {
-  /** `room: what is measured`, unique; filters match on it. */
+  /** A unique name in the form `topic: measurement`. Command-line filters match against the name. */
   readonly name: string;
-  /** Of one sample. With `/s` more is better, with the others less is. */
+  /** The unit of a sample. Higher is better for `/s`, and lower is better for all other units. */
   readonly unit: "ms" | "MB" | "%" | "/s" | "packets/s" | "B/s" | "times";
-  /** How many samples are taken, after one that is thrown away; 15 unless told. A long run that averages by itself says 1. */
+  /**
+   * The number of samples, 15 by default, taken after one warm-up sample. Use 1, which skips the warm-up, for a long
+   * measurement.
+   */
   readonly rounds?: number;
-  /** Names what the floor does, where `prepare` gives one. */
+  /** Describes the baseline, if `prepare` returns a baseline. */
   readonly floor?: string;
   readonly target?: BenchTarget;
-  /** What a reader has to know of the figure; printed in place of a verdict. */
+  /** A note for the reader, printed in the result column. */
   readonly remark?: string;
-  /** What a filter has to have in it for the row to be measured, where that takes minutes. */
-  readonly askedBy?: string;
-  /** Returns why this cannot be measured here. */
-  readonly lacking?: () => string | undefined | Promise<string | undefined>;
-  /** Makes what the samples need, or less of it for a quick look. Called once, just before them. */
+  /** Marks a benchmark that takes minutes. The benchmark runs only if a filter contains this text. */
+  readonly optInFilter?: string;
+  /** Returns why the benchmark cannot run on this machine, or `undefined` if it can run. */
+  readonly skipReason?: () => string | undefined | Promise<string | undefined>;
+  /** Sets up the benchmark, with a smaller case if `isShort` is set. Called once, right before sampling. */
   prepare(isShort: boolean): Promise<PreparedBench>;
 }
 
-/** A row that is ready to be sampled. Samples of the row and of its floor take turns, so that both meet the same machine. */
+/**
+ * A benchmark that is ready for sampling. Benchmark and baseline samples alternate, so that both see the same machine
+ * load.
+ */
 export interface PreparedBench {
   sample(): Promise<number>;
-  /** The least that any solution must pay, measured in the same run. */
+  /** Measures the baseline: the minimum cost of any implementation. */
   floor?(): Promise<number>;
-  /** What the floor does, where that depends on the machine. */
+  /** Describes the baseline, if the baseline depends on the machine. */
   readonly floorName?: string;
-  /** In place of the row's, where that depends on the machine. */
+  /** Overrides the benchmark's target, if the target depends on the machine. */
   readonly target?: BenchTarget;
   close?(): Promise<void>;
 }
 
-/** A bound on the median, on how far it is over the floor's, or on the ratio of the two. */
+/** A limit on the median: absolute, as a difference from the baseline, or as a ratio to the baseline. */
 export type BenchTarget =
   | { readonly atMost: number }
   | { readonly atLeast: number }
   | { readonly overFloorAtMost: number }
   | { readonly ratioAtMost: number };
 
-/** Returns how long `work` took, in milliseconds. */
+/** Returns the duration of `work` in milliseconds. */
 export async function timeMs(work: () => unknown): Promise<number> {
   const start = performance.now();
   await work();
   return performance.now() - start;
 }
 
-/** Gives samples that were taken beforehand one after the other, from the first again after the last. */
-export function inTurn(samples: readonly number[]): () => Promise<number> {
+/** Returns a sampler that cycles through samples that were recorded earlier. */
+export function replaySamples(samples: readonly number[]): () => Promise<number> {
   let at = 0;
   return () => Promise.resolve(samples[at++ % samples.length]);
 }

@@ -1,20 +1,20 @@
-import { type BenchResult, figureOf, formatResults, lineOf, measureRow } from "./bench_result.ts";
+import { type BenchResult, formatFigure, formatResults, lineOf, runBenchmark } from "./bench_result.ts";
 import type { BenchRow } from "./bench_row.ts";
-import { undoAll, within } from "./bench_undos.ts";
+import { runAllCleanups, withTimeout } from "./bench_undos.ts";
 import { readArguments, refuse, type Usage } from "./read_arguments.ts";
 
-const undoMsMax = 3 * 60_000;
+const cleanupMsMax = 3 * 60_000;
 const exitInterrupted = 130;
-const againMsMin = 1_000;
+const secondSignalMsMin = 1_000;
 
-/** A file of `scripts/bench/`. */
+/** The exports of a benchmark file in `scripts/bench/`. */
 export interface BenchModule {
   readonly rows: readonly BenchRow[];
-  /** Ends what the rows share. */
+  /** Releases the resources that the file's benchmarks share. */
   readonly close?: () => Promise<void>;
 }
 
-/** Loads every file of `scripts/bench/`. */
+/** Imports every benchmark file directly in `scripts/bench/`. */
 export async function loadModules(): Promise<BenchModule[]> {
   const folder = new URL("./bench/", import.meta.url);
   const names = [...Deno.readDirSync(folder)].map((entry) => entry.name)
@@ -24,16 +24,16 @@ export async function loadModules(): Promise<BenchModule[]> {
   return modules;
 }
 
-/** What to measure, as the arguments of a benchmark say. */
+/** The parsed command line of a benchmark run. */
 export interface BenchWishes {
-  /** Parts of names of rows; all but those that are to be asked for where there is none. */
+  /** Substrings of benchmark names. If the list is empty, all benchmarks run except those that take minutes. */
   readonly filters: readonly string[];
-  /** A quick look will do. */
+  /** Whether to take fewer samples and use smaller cases. */
   readonly isShort: boolean;
   readonly isJson: boolean;
 }
 
-/** Reads the arguments of a task that measures, and loads what it can measure; refuses a filter that names no row. */
+/** Parses the command line and loads the benchmarks. Exits with a usage error if a filter matches no benchmark. */
 export async function readWishes(
   about: Pick<Usage, "task" | "about">,
   args?: readonly string[],
@@ -41,19 +41,19 @@ export async function readWishes(
   const { values, words } = readArguments({
     ...about,
     options: {
-      json: { about: "prints what was measured as JSON" },
-      short: { about: "has a quick look: few samples, and smaller cases where a row has any" },
+      json: { about: "prints the results as JSON" },
+      short: { about: "takes fewer samples and uses smaller cases" },
     },
-    words: { name: "FILTER", about: "a part of a row's name" },
+    words: { name: "FILTER", about: "runs only the benchmarks whose name contains this text" },
   }, args);
   const modules = await loadModules();
   const rows = modules.flatMap((each) => each.rows);
   const unknown = unknownFilter(words, rows);
-  if (unknown !== undefined) refuse(about, whyNoRow(unknown, rows));
+  if (unknown !== undefined) refuse(about, formatUnknownFilter(unknown, rows));
   return { wishes: { filters: words, isShort: values.short, isJson: values.json }, modules };
 }
 
-/** Returns the first filter that is in no row's name, or nothing. */
+/** Returns the first filter that matches no benchmark, or `undefined`. */
 export function unknownFilter(
   filters: readonly string[],
   rows: readonly Pick<BenchRow, "name">[],
@@ -61,49 +61,51 @@ export function unknownFilter(
   return filters.find((filter) => !rows.some((row) => isNamed(row, [filter])));
 }
 
-/** Rows are named by what they are of, then by what is measured: `store: write`. */
-function whyNoRow(filter: string, rows: readonly Pick<BenchRow, "name">[]): string {
-  const begins = new Set(rows.map(({ name }) => name.split(":")[0]));
-  return `no row has "${filter}" in its name (there is ${[...begins].sort().join(", ")})`;
+/** Formats the error for an unknown filter, and lists the topics (`store` for the benchmark `store: write`). */
+function formatUnknownFilter(filter: string, rows: readonly Pick<BenchRow, "name">[]): string {
+  const topics = new Set(rows.map(({ name }) => name.split(":")[0]));
+  return `no benchmark has "${filter}" in its name (topics: ${[...topics].sort().join(", ")})`;
 }
 
-/** Returns whether a row has one of the filters in its name, or there is none. */
+/** Whether a benchmark's name contains one of the filters. An empty filter list matches every benchmark. */
 export function isNamed({ name }: Pick<BenchRow, "name">, filters: readonly string[]): boolean {
   return filters.length === 0 || filters.some((filter) => name.includes(filter));
 }
 
-/** Returns why a row that takes minutes is not measured: nobody asked for it by that part of its name. */
-export function whyNotAsked(
-  { askedBy }: Pick<BenchRow, "askedBy">,
+/** Returns the skip reason for a slow benchmark that no filter explicitly selects, and `undefined` otherwise. */
+export function slowSkipReason(
+  { optInFilter }: Pick<BenchRow, "optInFilter">,
   filters: readonly string[],
 ): string | undefined {
-  if (askedBy === undefined || filters.some((filter) => filter.includes(askedBy))) return undefined;
-  return `it takes minutes: ask for it with deno task bench "${askedBy}"`;
+  if (optInFilter === undefined || filters.some((filter) => filter.includes(optInFilter))) return undefined;
+  return `it takes minutes; to run it: deno task bench "${optInFilter}"`;
 }
 
-/** Measures rows one after the other, and says on standard error which. */
+/** Runs benchmarks sequentially, and reports progress on stderr. */
 export class BenchRun {
   readonly #results: BenchResult[] = [];
-  readonly #wishes: BenchWishes;
+  readonly #options: BenchWishes;
   readonly #startMs = performance.now();
-  readonly #strays: unknown[] = [];
+  readonly #uncaught: unknown[] = [];
   #isEnding = false;
   #endingSinceMs = 0;
 
   constructor(wishes: BenchWishes) {
-    this.#wishes = wishes;
+    this.#options = wishes;
   }
 
-  /** Takes over what was measured elsewhere. */
+  /** Adds results that another process measured. */
   add(results: readonly BenchResult[]): void {
     this.#results.push(...results);
   }
 
-  /** Prints what was measured, and ends the process; after a signal that ends it otherwise, it never comes to that. */
+  /**
+   * Prints the results and exits. If a signal handler is already shutting down, waits for that handler to exit instead.
+   */
   async end(): Promise<never> {
     if (this.#isEnding) await new Promise(() => {});
     this.#print();
-    // A row that was given up may still be at work.
+    // Exit explicitly, because a benchmark that timed out may still be running.
     Deno.exit(this.#results.some(({ verdict }) => verdict === "failed") ? 1 : 0);
   }
 
@@ -111,48 +113,49 @@ export class BenchRun {
     const results = this.#results;
     const minutes = ((performance.now() - this.#startMs) / 60_000).toFixed(1);
     const load = Deno.loadavg()[0].toFixed(1);
-    console.error(`${results.length} rows in ${minutes} minutes, load ${load}`);
-    const { isJson } = this.#wishes;
+    console.error(`${results.length} benchmarks in ${minutes} minutes, load ${load}`);
+    const { isJson } = this.#options;
     console.log(isJson ? JSON.stringify(results, undefined, 2) : formatResults(results));
   }
 
-  /** Measures those of a module that are wanted, and ends what they share. */
+  /** Runs the module's benchmarks that match the filters, and then releases the module's shared resources. */
   async measure({ rows, close }: BenchModule): Promise<void> {
-    const { filters, isShort } = this.#wishes;
+    const { filters, isShort } = this.#options;
     for (const row of rows.filter((each) => isNamed(each, filters))) {
       if (this.#isEnding) return;
-      const reason = whyNotAsked(row, filters);
+      const reason = slowSkipReason(row, filters);
       if (reason) {
         this.#results.push({ name: row.name, unit: row.unit, verdict: "skipped", reason });
         continue;
       }
       console.error(`measuring ${row.name} …`);
       const startMs = performance.now();
-      const result = this.#withStrays(await measureRow(row, isShort));
+      const result = this.#withUncaughtErrors(await runBenchmark(row, isShort));
       if (this.#isEnding) return;
       const seconds = ((performance.now() - startMs) / 1_000).toFixed(1);
       console.error(
         `  ${
-          [`after ${seconds} s`, figureOf(result), result.verdict, result.reason]
+          [`after ${seconds} s`, formatFigure(result), result.verdict, result.reason]
             .filter(Boolean).join(", ")
         }`,
       );
       this.#results.push(result);
-      // What it left behind may disturb the next; those that share it start it anew.
-      if (result.verdict === "failed") await tidy(undoAll().then(() => close?.()));
+      // Leftovers of a failed benchmark could distort the next benchmark, which recreates any shared resources that it
+      // needs.
+      if (result.verdict === "failed") await cleanUp(runAllCleanups().then(() => close?.()));
     }
-    await tidy(close?.());
+    await cleanUp(close?.());
   }
 
-  /** Has errors that nobody caught fail the row that they come from, and signals end the run in good order. */
+  /** Installs handlers that attribute uncaught errors to the running benchmark, and clean up on SIGINT and SIGTERM. */
   watch(): void {
     globalThis.addEventListener("unhandledrejection", (event) => {
       event.preventDefault();
-      this.#strays.push(event.reason);
+      this.#uncaught.push(event.reason);
     });
     globalThis.addEventListener("error", (event) => {
       event.preventDefault();
-      this.#strays.push(event.error);
+      this.#uncaught.push(event.error);
     });
     for (const signal of ["SIGINT", "SIGTERM"] as const) {
       Deno.addSignalListener(signal, () => this.#end());
@@ -161,29 +164,30 @@ export class BenchRun {
 
   async #end(): Promise<void> {
     if (this.#isEnding) {
-      // Asked for twice: not waited for. One Ctrl+C may come as two, by the terminal and by the task runner.
-      if (performance.now() - this.#endingSinceMs > againMsMin) Deno.exit(exitInterrupted);
+      // A second signal exits without waiting for cleanup. One Ctrl-C can arrive twice, from the terminal and from the
+      // task runner.
+      if (performance.now() - this.#endingSinceMs > secondSignalMsMin) Deno.exit(exitInterrupted);
       return;
     }
     this.#isEnding = true;
     this.#endingSinceMs = performance.now();
-    console.error("ending what was started …");
-    await tidy(undoAll());
-    if (this.#results.length > 0) this.#print(); // minutes of work
+    console.error("cleaning up …");
+    await cleanUp(runAllCleanups());
+    if (this.#results.length > 0) this.#print(); // Partial results may have taken minutes.
     Deno.exit(exitInterrupted);
   }
 
-  #withStrays(result: BenchResult): BenchResult {
-    const strays = this.#strays.splice(0);
-    if (strays.length === 0 || result.verdict === "failed") return result;
+  #withUncaughtErrors(result: BenchResult): BenchResult {
+    const errors = this.#uncaught.splice(0);
+    if (errors.length === 0 || result.verdict === "failed") return result;
     const { name, unit } = result;
-    return { name, unit, verdict: "failed", reason: `not caught: ${lineOf(strays[0])}` };
+    return { name, unit, verdict: "failed", reason: `uncaught error: ${lineOf(errors[0])}` };
   }
 }
 
-async function tidy(work: Promise<unknown> | undefined): Promise<void> {
+async function cleanUp(work: Promise<unknown> | undefined): Promise<void> {
   try {
-    await within(undoMsMax, "ending what was started", Promise.resolve(work));
+    await withTimeout(cleanupMsMax, "cleanup", Promise.resolve(work));
   } catch (error) {
     console.error(lineOf(error));
   }

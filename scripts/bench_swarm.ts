@@ -1,7 +1,7 @@
 import { removeGroup } from "../tests/lab/reap.ts";
 import { must, run } from "../tests/lab/command.ts";
 import { until, untilMarked } from "./bench_agent.ts";
-import type { Life } from "./bench_life.ts";
+import type { Workload } from "./bench_life.ts";
 import { cpuMsOf, residentMBOf, sleep } from "./bench_process.ts";
 import { temporaryDirectory, undoable } from "./bench_undos.ts";
 
@@ -9,17 +9,19 @@ const address = "10.199.0.1";
 const startMsMax = 30_000;
 const replaceAtOnce = ["--update-parallelism", "0", "--update-monitor", "0s"];
 
-/** What a container has of its own; the rest is the machine's `/usr`, so that it runs the same programs as a bare process. */
+/**
+ * Builds a minimal image. Containers mount the host's `/usr`, so they run the same binaries as the agent's processes.
+ */
 const makeImage = `set -e
 mkdir -p "$1/image/usr" "$1/image/marks"
 ln -s usr/bin usr/lib usr/lib64 "$1/image/"
 tar -C "$1/image" -cf "$1/image.tar" .`;
 
 /**
- * Starts a Docker apart from any other: with its own network, processes and `/run`, all of which end with it. What it keeps is in
- * the folder `$1`, and its control groups are named `$2`.
+ * Starts an isolated Docker daemon in its own network, pid and mount namespaces, which disappear with the daemon. `$1`
+ * is the data directory and `$2` is the parent cgroup.
  */
-const startApart = `exec 2> "$1/log"
+const startIsolatedDocker = `exec 2> "$1/log"
 set -e
 ip link set lo up
 ip link add swarm0 type bridge
@@ -29,16 +31,19 @@ for folder in /run /etc/docker; do mount -t tmpfs tmpfs "$folder"; done
 exec dockerd --data-root "$1/data" --exec-root /run/docker --pidfile /run/docker.pid -H "unix://$1/docker.sock" \\
   --exec-opt native.cgroupdriver=cgroupfs --cgroup-parent "/$2" --log-level error`;
 
-/** Returns why Docker Swarm cannot be measured beside Khutulun. A Docker that is there is not touched. */
+/**
+ * Returns why Docker Swarm cannot be benchmarked on this machine, or `undefined`. Skips the benchmark if another Docker
+ * daemon is in use.
+ */
 export async function whyNoSwarm(): Promise<string | undefined> {
   if (Deno.build.os !== "linux" || Deno.uid() !== 0) return "Docker Swarm needs Linux, and root";
   const { exit } = await run(["sh", "-c", "command -v dockerd && command -v docker"]);
-  if (exit !== 0) return "Docker Swarm is not here: apt-get install docker.io";
+  if (exit !== 0) return "Docker is not installed: apt-get install docker.io";
   const isThere = await Deno.lstat("/run/docker.sock").then(() => true, () => false);
-  return isThere ? "a Docker is in use here, and left alone (/run/docker.sock)" : undefined;
+  return isThere ? "another Docker daemon is in use on this machine (/run/docker.sock)" : undefined;
 }
 
-/** A Docker Swarm of this machine alone, with a Docker of its own. `close` takes away all that it is. */
+/** A single-node Docker Swarm with its own Docker daemon. `close` removes its processes, cgroups and files. */
 export class Swarm {
   readonly close: () => Promise<void>;
   readonly #folder: string;
@@ -54,9 +59,9 @@ export class Swarm {
   static async start(): Promise<Swarm> {
     const { path, remove } = await temporaryDirectory();
     const group = path.slice(path.lastIndexOf("/") + 1);
-    const apart = ["--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child=KILL"];
+    const namespaces = ["--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child=KILL"];
     const process = new Deno.Command("setpriv", {
-      args: ["--pdeathsig", "KILL", "unshare", ...apart, "sh", "-c", startApart, "sh", path, group],
+      args: ["--pdeathsig", "KILL", "unshare", ...namespaces, "sh", "-c", startIsolatedDocker, "sh", path, group],
       stdin: "null",
       stdout: "null",
       stderr: "null",
@@ -66,7 +71,7 @@ export class Swarm {
       try {
         process.kill("SIGKILL");
       } catch {
-        // it has ended by itself
+        // The daemon has already exited.
       }
       await process.status;
       await removeGroups(group);
@@ -83,15 +88,15 @@ export class Swarm {
     }
   }
 
-  /** Makes a folder that containers see as well. */
+  /** Creates a directory for marker files that is also mounted in the containers. */
   async newMarks(): Promise<string> {
     const path = `${this.#folder}/marks/${this.#marks++}`;
     await Deno.mkdir(path, { recursive: true });
     return path;
   }
 
-  /** Returns what `dockerd` and `containerd` take; what holds each container comes on top. */
-  use(): { readonly cpuMs: number; readonly residentMB: number } {
+  /** Returns the resource usage of `dockerd` and `containerd`, excluding the per-container shims. */
+  usage(): { readonly cpuMs: number; readonly residentMB: number } {
     const [dockerd] = childrenOf(this.#process.pid);
     const containerd = childrenOf(dockerd).find((pid) => nameOf(pid) === "containerd")!;
     const pids = [dockerd, containerd];
@@ -102,11 +107,11 @@ export class Swarm {
     };
   }
 
-  /** Returns the life of a service with so many replicas, which do what the processes of `sleepersTemplate()` do. */
-  life(name: string, count: number): Life {
+  /** Returns a Swarm service with `count` replicas that behave like the processes of `sleepersTemplate()`. */
+  workload(name: string, count: number): Workload {
     const markAndSleep = ': > "$MARK/$HOSTNAME"; exec sleep 100000';
     const marksHere = `${this.#folder}/marks`;
-    const told = (marks: string) => `MARK=${marks.replace(marksHere, "/marks")}`;
+    const markVariable = (marks: string) => `MARK=${marks.replace(marksHere, "/marks")}`;
     const mounts = [
       "type=bind,src=/usr,dst=/usr,readonly",
       `type=bind,src=${marksHere},dst=/marks`,
@@ -115,14 +120,14 @@ export class Swarm {
       create: async (marks) => {
         await this.#docker([
           ...["service", "create", "--detach", "--no-resolve-image", "--name", name],
-          ...["--replicas", `${count}`, "--env", told(marks), "--stop-signal", "SIGKILL"],
+          ...["--replicas", `${count}`, "--env", markVariable(marks), "--stop-signal", "SIGKILL"],
           ...mounts.flatMap((each) => ["--mount", each]),
           ...[...replaceAtOnce, "bench", "/bin/sh", "-c", markAndSleep],
         ]);
         await untilMarked(marks, count);
       },
       update: async (marks) => {
-        await this.#docker(["service", "update", "--detach", "--env-add", told(marks), name]);
+        await this.#docker(["service", "update", "--detach", "--env-add", markVariable(marks), name]);
         await untilMarked(marks, count);
       },
       delete: async () => {
@@ -141,8 +146,8 @@ export class Swarm {
     const deadline = performance.now() + startMsMax;
     while ((await run(this.#command(["ps"]))).exit !== 0) {
       const hasEnded = this.#process.status.then(() => true);
-      if (await Promise.race([hasEnded, sleep(100)])) throw new Error("Docker has ended");
-      if (performance.now() > deadline) throw new Error("Docker does not answer");
+      if (await Promise.race([hasEnded, sleep(100)])) throw new Error("The Docker daemon exited");
+      if (performance.now() > deadline) throw new Error("The Docker daemon does not respond");
     }
     await must(["sh", "-c", makeImage, "sh", this.#folder]);
     await this.#docker(["import", `${this.#folder}/image.tar`, "bench"]);
@@ -159,7 +164,7 @@ export class Swarm {
   }
 }
 
-/** Its processes end a moment after it. */
+/** Removes the daemon's cgroups. Retries, because their processes exit shortly after the daemon. */
 async function removeGroups(name: string): Promise<void> {
   const root = "/sys/fs/cgroup";
   const trees = [...Deno.readDirSync(root)].filter((entry) => entry.isDirectory)

@@ -1,41 +1,46 @@
-/** What a benchmark started and has to take back however it ends: agents, processes, directories. */
-const undos = new Set<() => Promise<void>>();
+/**
+ * Pending cleanups for the agents, processes and directories of a benchmark. They must run however the benchmark ends.
+ */
+const cleanups = new Set<() => Promise<void>>();
 
-/** Further things may be started while the first are taken back; those are taken back as well, so many times. */
-const turnsMax = 5;
+/** The maximum number of cleanup passes. A benchmark may register new cleanups while a pass is running. */
+const passesMax = 5;
 
-/** Returns a function that undoes something, once however often it is called. Until it is, `undoAll` would do it. */
-export function undoable(undo: () => Promise<void>): () => Promise<void> {
-  let undoing: Promise<void> | undefined;
-  const once = () => undoing ??= undo().finally(() => undos.delete(once));
-  undos.add(once);
+/**
+ * Registers a cleanup, and returns an idempotent function that runs the cleanup. `runAllCleanups()` runs the cleanups
+ * that are still pending.
+ */
+export function undoable(cleanup: () => Promise<void>): () => Promise<void> {
+  let running: Promise<void> | undefined;
+  const once = () => running ??= cleanup().finally(() => cleanups.delete(once));
+  cleanups.add(once);
   return once;
 }
 
-/** Undoes all that was not undone yet, and returns what went wrong with that. */
-export async function undoAll(): Promise<unknown[]> {
+/** Runs all pending cleanups and returns their errors. */
+export async function runAllCleanups(): Promise<unknown[]> {
   const reasons: unknown[] = [];
-  for (let turn = 0; turn < turnsMax && undos.size > 0; turn++) {
-    const ends = await Promise.allSettled([...undos].map((undo) => undo()));
+  for (let pass = 0; pass < passesMax && cleanups.size > 0; pass++) {
+    const ends = await Promise.allSettled([...cleanups].map((cleanup) => cleanup()));
     for (const end of ends) if (end.status === "rejected") reasons.push(end.reason);
   }
   return reasons;
 }
 
-/** Makes a directory, and returns it with what removes it. */
+/** Creates a temporary directory and registers its removal. */
 export async function temporaryDirectory(): Promise<{ path: string; remove(): Promise<void> }> {
   const path = await Deno.makeTempDir({ prefix: "khutulun-bench-" });
   return { path, remove: undoable(() => Deno.remove(path, { recursive: true })) };
 }
 
 /**
- * Waits for something, but not longer than that. The timer also keeps Deno alive: where nothing is left but a promise that
- * nobody will keep, Deno would end at once and say nothing of what was measured until then.
+ * Awaits `work` with a timeout. The timer also keeps the event loop alive: with only an unresolved promise left, Deno
+ * would exit without printing the results.
  */
-export async function within<T>(limitMs: number, what: string, work: Promise<T>): Promise<T> {
+export async function withTimeout<T>(limitMs: number, what: string, work: Promise<T>): Promise<T> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<never>((_, reject) => {
-    const error = new Error(`${what}: not within ${limitMs / 60_000} minutes`);
+    const error = new Error(`${what} timed out after ${limitMs / 60_000} minutes`);
     timer = setTimeout(() => reject(error), limitMs);
   });
   try {

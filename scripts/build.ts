@@ -1,13 +1,13 @@
 /**
- * Builds what a checkout lacks: the plugins (`build/plugins/`), the kits for others (`build/kits/`), the dashboard (`build/dashboard/`) and the bundle
- * (`build/bundle/`).
+ * Builds the plugins (`build/plugins/`), the plugin kits (`build/kits/`), the dashboard (`build/dashboard/`) and the
+ * bundle (`build/bundle/`).
  *
  *     deno task build
  *
- * The bundle is a folder that runs by `deno run -A build/bundle/main.js`: `main.js`, its chunks and workers, and what is
- * embedded (see `core/platform/embedded/`). Made from the same sources, two bundles are equal byte for byte.
+ * The bundle runs with `deno run -A build/bundle/main.js`. It contains `main.js`, its chunks and workers, and the
+ * embedded files (see `core/platform/embedded/`). The build is reproducible byte for byte.
  *
- * `build/bundle.digest` records the inputs of the last build. If the inputs are unchanged, nothing is built.
+ * `build/bundle.digest` records the inputs of the last build. If the inputs are unchanged, the build is skipped.
  */
 import { existsSync } from "node:fs";
 import { buildDashboard } from "./build_dashboard.ts";
@@ -23,10 +23,10 @@ const root = new URL("..", import.meta.url).pathname;
 const target = `${root}build/bundle`;
 const digestPath = `${target}.digest`;
 
-/** What `khutulun version --licences` prints. */
+/** The licence text that `khutulun version --licences` prints. */
 const licences = "build/licences.txt";
 
-/** What a bundle carries as it is, at the places where a checkout has it. */
+/** The paths that are copied into the bundle unchanged, at the same relative paths as in the checkout. */
 const embedded = [
   "profiles",
   "examples",
@@ -36,21 +36,21 @@ const embedded = [
   licences,
 ];
 
-/** What a bundle is made from besides packages. */
+/** The bundle's source paths, excluding third-party packages. */
 const sources = [
   ...["main.ts", "deno.json", "deno.lock"],
   ...["core", "dashboard", "scripts"],
 ];
 
-/** All parts of a checkout that an executable is made from. */
+/** All paths of a checkout that are needed to build an executable. */
 export const checkoutParts: readonly string[] = [
   ...sources,
   ...["profiles", "examples", "plugins-wasm", "plugin-pdk", "LICENSE"],
 ];
 
 /**
- * Waits until no other build of this checkout runs, and keeps others waiting until what is returned is closed: whoever
- * reads the bundle holds it meanwhile.
+ * Takes the checkout's exclusive build lock, and holds the lock until the result is disposed. Hold the lock while
+ * reading the bundle.
  */
 export function lockBuild(): Promise<Disposable> {
   return takeLock("lock", "exclusive");
@@ -65,15 +65,15 @@ export function pinBundle(): Promise<Disposable> {
 }
 
 async function takeLock(name: string, mode: "exclusive" | "shared"): Promise<Disposable> {
-  const path = `${await ensure(`${root}build`)}/${name}`;
+  const path = `${await ensureFolder(`${root}build`)}/${name}`;
   const lock = await Deno.open(path, { create: true, read: true, write: true });
   await lock.lock(mode === "exclusive");
   return lock;
 }
 
-/** Returns the files of the bundle that was built last, relative to its folder, sorted. */
+/** Returns the sorted paths of the files in the current bundle, relative to the bundle's folder. */
 export function builtFiles(): string[] {
-  return [...walkFiles(target, topOf(target), "")];
+  return [...walkFiles(target, entriesOf(target), "")];
 }
 
 /** Builds the plugins, kits, dashboard and bundle if their inputs have changed. Takes the build lock. */
@@ -88,14 +88,14 @@ export async function build(): Promise<string> {
   const known = await Deno.readTextFile(digestPath).catch(() => undefined);
   const outputs = ["build/bundle/main.js", ...embedded];
   if (known === digest && outputs.every((path) => existsSync(`${root}${path}`))) return digest;
-  await ensure(`${root}build`);
+  await ensureFolder(`${root}build`);
   await Deno.writeTextFile(digestPath, ""); // An interrupted build must not count as complete.
   await rebuild();
   await Deno.writeTextFile(digestPath, digest);
   return digest;
 }
 
-/** Returns the files that a build reads. Tests, and files that compilers leave beside the examples, are not among them. */
+/** Returns the build's input files, excluding tests and compiler output in the example folders. */
 function inputs(): string[] {
   return [
     ...walkFiles(root, [...sources, "plugins-wasm", "LICENSE", "build/engine"], ""),
@@ -110,7 +110,7 @@ async function rebuild(): Promise<void> {
   await buildKits();
   await buildDashboard();
   const temporary = await Deno.makeTempDir({
-    dir: await ensure(`${root}build`),
+    dir: await ensureFolder(`${root}build`),
     prefix: "bundle-",
   });
   try {
@@ -127,8 +127,8 @@ async function rebuild(): Promise<void> {
 }
 
 /**
- * Splits code, for `version` shall not read all that `deploy` needs; minifies, for the names of modules that a bundler
- * else writes into its output tell where this machine keeps its packages.
+ * Bundles the program. Code splitting lets each command load only the code that it needs. Minification removes module
+ * paths, which would reveal the location of this machine's package cache.
  */
 async function bundle(folder: string): Promise<void> {
   const workers = [...walkFiles(root, ["core"], "_worker.ts")];
@@ -145,45 +145,48 @@ async function bundle(folder: string): Promise<void> {
   } finally {
     await Deno.remove(staged, { recursive: true });
   }
-  const scripts = [...walkFiles(folder, topOf(folder), ".js")];
-  for (const worker of workers) pointAt(worker, folder, scripts);
+  const scripts = [...walkFiles(folder, entriesOf(folder), ".js")];
+  for (const worker of workers) rewriteWorkerUrl(worker, folder, scripts);
   for (const script of scripts) {
-    giveRequire(`${folder}/${script}`);
-    checkOneByte(folder, script);
+    addRequireShim(`${folder}/${script}`);
+    rejectNonAscii(folder, script);
   }
-  for (const script of loadedBy("main.js", folder)) readLate(`${folder}/${script}`);
+  for (const script of staticImportsOf("main.js", folder)) hideDynamicImports(`${folder}/${script}`);
 }
 
 /**
- * Copies the sources beside Deno's store of packages and returns where to. A bundler names chunks after the ways from the
- * sources to the packages, among others, and from there these are the same wherever the checkout is.
+ * Copies the sources to a temporary folder in Deno's cache directory, and returns that folder. Chunk names depend on
+ * the relative paths from sources to packages, which are then the same for every checkout.
  */
 async function stage(): Promise<string> {
   const { stdout } = await new Deno.Command(Deno.execPath(), { args: ["info", "--json"] }).output();
   const { denoDir } = JSON.parse(new TextDecoder().decode(stdout)) as { denoDir: string };
-  const folder = await Deno.makeTempDir({ dir: await ensure(denoDir), prefix: "khutulun-build-" });
+  const folder = await Deno.makeTempDir({ dir: await ensureFolder(denoDir), prefix: "khutulun-build-" });
   for (const path of walkFiles(root, sources, "")) {
     if (path.endsWith("_test.ts")) continue;
-    await ensure(`${folder}/${path}`.replace(/\/[^/]*$/, ""));
+    await ensureFolder(`${folder}/${path}`.replace(/\/[^/]*$/, ""));
     await Deno.copyFile(`${root}${path}`, `${folder}/${path}`);
-    if (!path.startsWith("scripts/")) checkGivenBack(path);
+    if (!path.startsWith("scripts/")) rejectUsingDeclarations(path);
   }
   return folder;
 }
 
 /**
- * Refuses `using file = …` in what is bundled: where the name is used once the minifier puts the value in its place, and the
- * resource is never given back. That cost an agent a file descriptor for every look at a process.
+ * Rejects `using` declarations in bundled code. The minifier inlines a variable that is used once, so the resource is
+ * never disposed and file descriptors leak.
  */
-function checkGivenBack(path: string): void {
+function rejectUsingDeclarations(path: string): void {
   if (!/^\s*(?:await )?using \w+ =/m.test(Deno.readTextFileSync(`${root}${path}`))) return;
   throw new Error(
-    `"${path}" has a "using" declaration, which a bundle loses: close it in "finally"`,
+    `"${path}" has a "using" declaration, which the minifier drops. Close the resource in "finally" instead`,
   );
 }
 
-/** Makes the code that starts a worker name the bundled one: a bundler leaves `new URL("./x_worker.ts", …)` alone. */
-function pointAt(worker: string, folder: string, scripts: readonly string[]): void {
+/**
+ * Rewrites `new URL("./x_worker.ts", …)` to point at the bundled worker, because the bundler leaves such URLs
+ * unchanged.
+ */
+function rewriteWorkerUrl(worker: string, folder: string, scripts: readonly string[]): void {
   const name = worker.slice(worker.lastIndexOf("/") + 1);
   const bundled = worker.replace(/\.ts$/, ".js");
   const pattern = new RegExp(`new URL\\((["'\`])[^"'\`]*\\b${name}\\1,`, "g");
@@ -192,17 +195,17 @@ function pointAt(worker: string, folder: string, scripts: readonly string[]): vo
     const up = "../".repeat(script.split("/").length - 1) || "./";
     const changed = text.replace(pattern, () => `new URL("${up}${bundled}",`);
     if (changed.includes(name)) {
-      throw new Error(`"${script}" names "${name}" in a way unknown here`);
+      throw new Error(`"${script}" refers to the worker "${name}" in a form that the build cannot rewrite`);
     }
     if (changed !== text) Deno.writeTextFileSync(`${folder}/${script}`, changed);
   }
 }
 
 /**
- * Packages written for CommonJS ask for Node's own modules by `require`, which a module of a bundle has to make itself. That of
- * `node:module` would take each command 20 ms.
+ * Prepends a `require` shim, because CommonJS packages use `require` to load Node's built-in modules. The
+ * implementation in `node:module` would add 20 ms to every command.
  */
-function giveRequire(path: string): void {
+function addRequireShim(path: string): void {
   const text = Deno.readTextFileSync(path);
   if (!text.includes("Dynamic require of")) return;
   const missing = 'Object.assign(new Error(`No module "${name}"`),{code:"MODULE_NOT_FOUND"})';
@@ -211,28 +214,32 @@ function giveRequire(path: string): void {
   Deno.writeTextFileSync(path, make + text);
 }
 
-/** Refuses text that is not ASCII: one such character, and an agent keeps two bytes for each character of the script. */
-function checkOneByte(folder: string, script: string): void {
+/**
+ * Rejects scripts that are not ASCII: a single such character makes V8 store the whole script with two bytes per
+ * character.
+ */
+function rejectNonAscii(folder: string, script: string): void {
   const bytes = Deno.readFileSync(`${folder}/${script}`);
-  if (bytes.some((byte) => byte > 0x7f)) throw new Error(`"${script}" has more than ASCII`);
+  if (bytes.some((byte) => byte > 0x7f)) throw new Error(`"${script}" contains non-ASCII characters`);
 }
 
-/** Returns a script and all that it imports before it runs. They are at the top of the folder, where chunks are. */
-function loadedBy(script: string, folder: string, known = new Set<string>()): Set<string> {
+/** Returns a script and its transitive static imports. All chunks are at the top level of the folder. */
+function staticImportsOf(script: string, folder: string, known = new Set<string>()): Set<string> {
   if (known.has(script)) return known;
   known.add(script);
   const text = Deno.readTextFileSync(`${folder}/${script}`);
   for (const [, name] of text.matchAll(/\b(?:from|import)"\.\/([\w.-]+\.js)"/g)) {
-    loadedBy(name, folder, known);
+    staticImportsOf(name, folder, known);
   }
   return known;
 }
 
 /**
- * Hides from the runtime what a script imports late, until it does. At each start the runtime reads all that it can see from
- * `main.js`, and a command needs a tenth of it. What an agent imports stays in sight: its first deploy shall not wait.
+ * Hides a script's dynamic imports from Deno's static analysis. Deno reads every module that it can reach from
+ * `main.js` at startup, although a command needs a tenth of them. The agent's imports stay visible, so that its first
+ * deploy is not delayed.
  */
-function readLate(path: string): void {
+function hideDynamicImports(path: string): void {
   const text = Deno.readTextFileSync(path);
   const changed = text.replaceAll('import("./', 'import$("./');
   if (changed !== text) Deno.writeTextFileSync(path, `const import$=path=>import(path);${changed}`);
@@ -240,17 +247,17 @@ function readLate(path: string): void {
 
 async function copyFolder(folder: string, to: string): Promise<void> {
   for (const path of embeddedFiles(root, [folder])) {
-    await ensure(`${to}/${path.slice(0, path.lastIndexOf("/"))}`);
+    await ensureFolder(`${to}/${path.slice(0, path.lastIndexOf("/"))}`);
     await Deno.copyFile(`${root}${path}`, `${to}/${path}`);
   }
 }
 
-async function ensure(folder: string): Promise<string> {
+async function ensureFolder(folder: string): Promise<string> {
   await Deno.mkdir(folder, { recursive: true });
   return folder;
 }
 
-function topOf(folder: string): string[] {
+function entriesOf(folder: string): string[] {
   return [...Deno.readDirSync(folder)].map((entry) => entry.name).sort();
 }
 

@@ -1,17 +1,17 @@
 /**
- * Bundles the pages of the dashboard (`dashboard/`) into `build/dashboard/`, from which an agent serves them.
+ * Bundles `dashboard/` into `build/dashboard/`, from which the agent serves the dashboard.
  *
  *     deno run -A scripts/build_dashboard.ts
  *
- * The page names its script and style sheet with their digests: a browser keeps them until there are others.
+ * Asset URLs in `index.html` include a content digest, so browsers can cache the assets until they change.
  */
 const root = new URL("..", import.meta.url).pathname;
 
-/** What the page loads, in the order in which it is there. */
-const named = ["app.js", "app.css", "mark.svg"] as const;
+/** The assets that `index.html` references. */
+const assets = ["app.js", "app.css", "mark.svg"] as const;
 const digestDigits = 16;
 
-/** Builds the pages of the checkout `from`; throws with the bundler's own messages where they cannot be. */
+/** Builds the dashboard of the checkout `from`. Throws with the bundler's output if bundling fails. */
 export async function buildDashboard(
   target = `${root}build/dashboard`,
   from = root,
@@ -22,7 +22,7 @@ export async function buildDashboard(
     ["mark.svg", await Deno.readFile(`${from}dashboard/mark.svg`)],
   ]);
   let page = await Deno.readTextFile(`${from}dashboard/index.html`);
-  for (const name of named) {
+  for (const name of assets) {
     if (!page.includes(`"/${name}"`)) throw new Error(`dashboard/index.html has no "/${name}"`);
     page = page.replaceAll(`"/${name}"`, `"/${name}?v=${await digestOf(files.get(name)!)}"`);
   }

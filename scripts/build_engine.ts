@@ -1,10 +1,10 @@
 /**
- * Builds QuickJS-ng as a plugin, `build/engine/quickjs.wasm`, so that authors of plugins in JavaScript need no compiler.
+ * Compiles QuickJS-ng to `build/engine/quickjs.wasm`, so that authors of JavaScript plugins need no compiler.
  *
  *     deno task engine
  *
- * It needs python3 with pip, which fetches Zig (a C compiler that brings WASI's C library) and the sources of QuickJS-ng. `deno task
- * build` puts the engine into the executable where it was built; without it there is no kit for JavaScript.
+ * Needs python3 with pip, to download Zig (a C compiler that includes WASI's C library) and the QuickJS-ng sources. If
+ * the engine exists, `deno task build` embeds the engine; otherwise the executable has no JavaScript kit.
  */
 import { readArguments } from "./read_arguments.ts";
 
@@ -12,7 +12,7 @@ const root = new URL("..", import.meta.url).pathname;
 const source = `${root}plugin-pdk/javascript/engine.c`;
 const target = `${root}build/engine`;
 
-/** What it is made of. The sources of QuickJS-ng come unchanged with its binding for Python. */
+/** Pinned pip packages. The Python binding of QuickJS-ng includes the unmodified QuickJS-ng sources. */
 const compiler = "ziglang==0.15.2";
 const engine = "quickjs-ng==0.17.0.2";
 const engineHash = "sha256:43d2e48272208721a7aaea8e3f02d4b9318f12ef20cc4f5421b59d9a470706ef";
@@ -25,7 +25,7 @@ const flags = [
   ...["-Wl,--strip-all", "-Wl,--export=program", "-Wl,-z,stack-size=524288"],
 ];
 
-/** Builds the engine if its source or its parts have changed; returns whether that was so. */
+/** Builds the engine if its source, dependencies or flags have changed. Returns whether the engine was rebuilt. */
 export async function buildEngine(): Promise<boolean> {
   const digest = await digestOf([await Deno.readTextFile(source), compiler, engineHash, ...flags]);
   const known = await Deno.readTextFile(`${target}/.digest`).catch(() => undefined);
@@ -43,13 +43,13 @@ export async function buildEngine(): Promise<boolean> {
   return true;
 }
 
-/** Builds the engine for what users get; where that is impossible, says that it lacks the kit for JavaScript, and why. */
+/** Builds the engine for a release. On failure, warns that the JavaScript kit will be missing, and continues. */
 export async function tryEngine(): Promise<void> {
   try {
     await buildEngine();
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    console.error(`"khutulun plugin new" will have no kit for JavaScript: ${why}`);
+    console.error(`"khutulun plugin new" will not offer the JavaScript kit: ${why}`);
   }
 }
 
@@ -71,7 +71,7 @@ async function compile(folder: string): Promise<void> {
   );
 }
 
-/** Returns the notices of what is compiled in: the engine's is the comment that its source begins with. */
+/** Returns the licence notices of the compiled-in code. QuickJS-ng's notice is the first comment of its source. */
 async function licencesIn(folder: string): Promise<string> {
   const text = await Deno.readTextFile(`${folder}/sources/upstream-quickjs/quickjs.c`);
   const notice = text.slice(0, text.indexOf("*/")).replaceAll(/^\/?\s?\*+ ?/gm, "").trim();
@@ -81,7 +81,7 @@ async function licencesIn(folder: string): Promise<string> {
   return [notice, ...texts].join("\n\n");
 }
 
-/** Returns the folder of Zig's C libraries, which is below that of a version of Python. */
+/** Returns the folder of Zig's C libraries. The path includes the Python version, so it must be looked up. */
 async function findLibrary(lib: string): Promise<string> {
   for await (const { name } of Deno.readDir(lib)) {
     if (name.startsWith("python")) return `${lib}/${name}/site-packages/ziglang/lib/libc`;
@@ -107,7 +107,7 @@ async function digestOf(parts: readonly string[]): Promise<string> {
 if (import.meta.main) {
   readArguments({
     task: "deno task engine",
-    about: "Builds the engine for plugins in JavaScript (build/engine/). It takes some minutes.",
+    about: "Builds the engine for JavaScript plugins (build/engine/). This takes a few minutes.",
   });
   console.log(`build/engine: ${await buildEngine() ? "built" : "unchanged"}`);
 }

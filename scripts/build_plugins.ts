@@ -1,10 +1,10 @@
 /**
- * Compiles the plugins of `plugins-wasm/` to `build/plugins/NAME/{plugin.wasm,plugin.yaml}`.
+ * Compiles the plugins in `plugins-wasm/` to `build/plugins/NAME/{plugin.wasm,plugin.yaml}`.
  *
  *     deno run -A scripts/build_plugins.ts
  *
- * A plugin is compiled only when its sources, the kit's, or the compiler and how it is called, differ from those that made what is
- * there (`.digest` beside it says which). Several builds at a time do no harm: files are renamed into place.
+ * A plugin is recompiled only if its sources, the kit, the compiler or the compiler's flags differ from the digest in
+ * its `.digest` file. Concurrent builds are safe, because files are replaced atomically.
  */
 import type { CompileRequest } from "./build_plugins_worker.ts";
 import { walkFiles } from "./walk.ts";
@@ -12,10 +12,10 @@ import { walkFiles } from "./walk.ts";
 const root = new URL("..", import.meta.url).pathname;
 const ownPath = new URL(import.meta.url).pathname;
 const kit = "plugin-pdk/assemblyscript";
-/** What several included plugins have in common. */
+/** The code that several built-in plugins share. */
 const shared = "plugins-wasm/_shared";
 
-/** What one build did. */
+/** The build result of one plugin. */
 export interface BuiltPlugin {
   readonly name: string;
   readonly isCompiled: boolean;
@@ -31,7 +31,7 @@ interface OutdatedPlugin {
   readonly digest: string;
 }
 
-/** Builds every plugin of `plugins-wasm/`; throws with the compiler's own messages where one does not compile. */
+/** Builds every plugin in `plugins-wasm/`. Throws with the compiler's output if a plugin does not compile. */
 export async function buildPlugins(target = `${root}build/plugins`): Promise<BuiltPlugin[]> {
   const outdated: OutdatedPlugin[] = [];
   for (const name of includedNames()) {
@@ -83,10 +83,10 @@ async function compileQueued(queue: OutdatedPlugin[], target: string): Promise<v
 }
 
 /**
- * Returns the WebAssembly of an AssemblyScript program whose `abort` is the kit's `panic`.
+ * Compiles an AssemblyScript program to WebAssembly, with the kit's panic handler as `abort`.
  *
- * `sources` are all its files by path relative to the project. Nothing is ever freed (`stub`): each call gets a fresh
- * instance, and the host caps its memory.
+ * `sources` maps repository-relative paths to file contents. The `stub` runtime never frees memory, which is safe
+ * because each call gets a new instance and the host limits its memory.
  */
 export async function compilePlugin(
   entry: string,
@@ -112,7 +112,7 @@ export async function compilePlugin(
   return wasm;
 }
 
-/** Returns the kit's sources, for programs that are compiled with it. */
+/** Returns the sources of the AssemblyScript kit, which every plugin is compiled with. */
 export function kitSources(): Map<string, string> {
   return readSources([kit]);
 }

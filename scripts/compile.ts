@@ -1,10 +1,11 @@
 /**
- * Makes the executables: `dist/khutulun-x86_64-linux` and `dist/khutulun-aarch64-linux`.
+ * Builds the executables `dist/khutulun-x86_64-linux` and `dist/khutulun-aarch64-linux`, and prints the method, size
+ * and digest of each.
  *
  *     deno task compile [--lean] [MACHINE…]
  *
- * With `deno compile` where Deno's base runtime can be had (downloaded, or named by `DENORT_BIN`) and what it makes works
- * here; else around the runtime that npm has, as a file that unpacks itself (see `scripts/executable/`). It prints how each was made, its size and digest.
+ * Uses `deno compile` if Deno's base runtime is available (downloaded, or named by `DENORT_BIN`) and the result passes
+ * a smoke test. Otherwise builds a self-extracting file around the Deno runtime from npm (see `scripts/executable/`).
  */
 import { build, builtFiles, lockBuild } from "./build.ts";
 import { tryEngine } from "./build_engine.ts";
@@ -21,20 +22,22 @@ import { readArguments, refuse } from "./read_arguments.ts";
 const root = new URL("..", import.meta.url).pathname;
 const bundleFolder = `${root}build/bundle`;
 
-/** A file that was made. */
-export interface Measured {
+/** A built file with its size and digest. */
+export interface BuiltFile {
   readonly path: string;
   readonly bytes: number;
   readonly sha256: string;
 }
 
-/** One executable, as it was made. */
-export interface Compiled extends Measured {
+/** A built executable. */
+export interface Compiled extends BuiltFile {
   readonly machine: string;
   readonly how: "deno compile" | "self-extracting";
 }
 
-/** Builds the bundle and wraps it for each machine named. An executable whose inputs are unchanged is reused. */
+/**
+ * Builds the bundle and an executable for each given architecture. An executable whose inputs are unchanged is reused.
+ */
 export async function compile(machines: readonly string[]): Promise<Compiled[]> {
   using _lock = await lockBuild();
   const inputs = [await build(), Deno.env.get("DENORT_BIN") ?? ""].join(" ");
@@ -46,7 +49,7 @@ export async function compile(machines: readonly string[]): Promise<Compiled[]> 
   return compiled;
 }
 
-/** How the executable in `dist/` was made. Its own digest shows whether the file has been replaced since. */
+/** Records how the executable in `dist/` was built. `sha256` detects whether the file has been replaced since. */
 interface CompileRecord extends Pick<Compiled, "how" | "sha256"> {
   readonly inputs: string;
 }
@@ -62,7 +65,7 @@ async function compileFor(runtime: RuntimePackage, inputs: string): Promise<Comp
     if (existing?.sha256 === last.sha256) return { machine, how: last.how, ...existing };
   }
   const temporary = `${path}.${crypto.randomUUID()}`;
-  const how = await denoCompile(runtime, temporary) && await isWorking(runtime, temporary)
+  const how = await denoCompile(runtime, temporary) && await passesSmokeTest(runtime, temporary)
     ? "deno compile"
     : await makeSelfExtracting(runtime, builtFiles(), temporary);
   await Deno.chmod(temporary, 0o755);
@@ -73,7 +76,10 @@ async function compileFor(runtime: RuntimePackage, inputs: string): Promise<Comp
   return { machine, how, ...measured };
 }
 
-/** Returns whether Deno could make it; why not is one line, for then there is another way. */
+/**
+ * Runs `deno compile` and returns whether it succeeded. A failure prints only one line, because the caller has a
+ * fallback.
+ */
 async function denoCompile({ target }: RuntimePackage, path: string): Promise<boolean> {
   const { success, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
@@ -88,16 +94,16 @@ async function denoCompile({ target }: RuntimePackage, path: string): Promise<bo
   if (success) return true;
   const causes = new TextDecoder().decode(stderr).match(/^ +\d+: .+$/gm) ?? [];
   const cause = causes.at(-2) ?? causes.at(-1) ?? "no reason given";
-  console.error(`deno compile cannot make it for ${target}: ${cause.replace(/^ *\d+: /, "")}`);
+  console.error(`deno compile failed for ${target}: ${cause.replace(/^ *\d+: /, "")}`);
   return false;
 }
 
-/** Deno puts our modules into a form of its own, which has to be seen at work; why it is not is one line. */
-async function isWorking({ target }: RuntimePackage, path: string): Promise<boolean> {
+/** Smoke-tests the output of `deno compile`, which repackages the modules. Prints the reason if the test fails. */
+async function passesSmokeTest({ target }: RuntimePackage, path: string): Promise<boolean> {
   await Deno.chmod(path, 0o755);
   const why = await whyNotWorking([path]);
   if (why === undefined) return true;
-  console.error(`deno compile made one for ${target} that does not work here: ${why}`);
+  console.error(`the output of deno compile for ${target} failed its smoke test: ${why}`);
   return false;
 }
 
@@ -111,8 +117,8 @@ async function makeSelfExtracting(
 }
 
 /**
- * Makes another executable of the program that `compile()` has built, with a file that the first lacks: for tests of an
- * upgrade.
+ * Builds a variant of the last compiled program that contains one extra file and so has a different digest, for upgrade
+ * tests.
  */
 export async function compileAnother(machine: string, extra: TarEntry): Promise<Uint8Array> {
   using _lock = await lockBuild();
@@ -138,39 +144,39 @@ async function wrapBundle(
   });
 }
 
-/** Compressing 90 MB takes seconds, and the runtime seldom changes: kept in `build/`. */
+/** Returns the compressed runtime. The result is cached in `build/`, because compressing 90 MB takes seconds. */
 async function compressedRuntime(runtime: RuntimePackage): Promise<CompressedRuntime> {
-  const kept = `${root}build/runtime-${runtime.sha256.slice(0, 16)}`;
-  const known = await readKept(kept);
+  const cacheFolder = `${root}build/runtime-${runtime.sha256.slice(0, 16)}`;
+  const known = await readCachedRuntime(cacheFolder);
   if (known) return known;
   const made = await compressRuntime(await fetchRuntime(runtime));
   const { parts, ...about } = made;
-  await Deno.mkdir(kept, { recursive: true });
-  await Promise.all(parts.map((bytes, at) => Deno.writeFile(`${kept}/${at}.gz`, bytes)));
-  await Deno.writeTextFile(`${kept}/about.json`, JSON.stringify({ ...about, parts: parts.length }));
+  await Deno.mkdir(cacheFolder, { recursive: true });
+  await Promise.all(parts.map((bytes, at) => Deno.writeFile(`${cacheFolder}/${at}.gz`, bytes)));
+  await Deno.writeTextFile(`${cacheFolder}/about.json`, JSON.stringify({ ...about, parts: parts.length }));
   return made;
 }
 
-/** What tells of the parts is written after them: without it they are not complete. */
-async function readKept(kept: string): Promise<CompressedRuntime | undefined> {
-  const text = await Deno.readTextFile(`${kept}/about.json`).catch(() => undefined);
+/** Reads the cached runtime. `about.json` is written last, so a cache without that file is incomplete. */
+async function readCachedRuntime(cacheFolder: string): Promise<CompressedRuntime | undefined> {
+  const text = await Deno.readTextFile(`${cacheFolder}/about.json`).catch(() => undefined);
   if (text === undefined) return undefined;
   const { parts, ...about } = JSON.parse(text) as Omit<CompressedRuntime, "parts"> & {
     readonly parts: number;
   };
-  const names = Array.from({ length: parts }, (_, at) => `${kept}/${at}.gz`);
+  const names = Array.from({ length: parts }, (_, at) => `${cacheFolder}/${at}.gz`);
   return { ...about, parts: await Promise.all(names.map((name) => Deno.readFile(name))) };
 }
 
-/** Returns how large a file is, and its digest. */
-export async function measure(path: string): Promise<Measured> {
+/** Returns a file's size and SHA-256 digest. */
+export async function measure(path: string): Promise<BuiltFile> {
   const bytes = await Deno.readFile(path);
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes));
   return { path, bytes: bytes.length, sha256: digest.toHex() };
 }
 
-/** Returns what is printed of a file that was made. */
-export function lineOf({ path, bytes, sha256 }: Measured, how?: string): string {
+/** Formats a built file's path, size and digest as one line of output. */
+export function formatBuiltFile({ path, bytes, sha256 }: BuiltFile, how?: string): string {
   const size = `${(bytes / 1e6).toFixed(1)} MB`;
   return [path.slice(root.length), ...how ? [how] : [], size, `sha256:${sha256}`].join("  ");
 }
@@ -180,20 +186,20 @@ if (import.meta.main) {
   const task = "deno task compile";
   const { values: { lean }, words: machines } = readArguments({
     task,
-    about: "Makes the executables in dist/, and prints how each was made, its size and its digest.",
+    about: "Builds the executables in dist/, and prints the build method, size and digest of each.",
     options: {
       lean: {
-        about: "leaves out the kit for plugins in JavaScript, which takes a minute to build",
+        about: "omits the JavaScript plugin kit, which takes a minute to build",
       },
     },
-    words: { name: "MACHINE", about: `${known.join(" or ")}; both where none is named` },
+    words: { name: "MACHINE", about: `${known.join(" or ")} (default: both)` },
   });
   const unknown = machines.find((each) => !known.includes(each));
   if (unknown !== undefined) {
-    refuse({ task }, `there is no machine "${unknown}", but ${known.join(" and ")}`);
+    refuse({ task }, `unknown architecture "${unknown}" (supported: ${known.join(", ")})`);
   }
   if (!lean) await tryEngine();
   for (const each of await compile(machines.length > 0 ? machines : known)) {
-    console.log(lineOf(each, each.how));
+    console.log(formatBuiltFile(each, each.how));
   }
 }

@@ -1,8 +1,6 @@
-/**
- * The types of `plugin-pdk/contract/schema.json` in a form that printers for other languages can go through.
- */
+/** Converts `plugin-pdk/contract/schema.json` to a language-neutral type model for the kits' code generators. */
 
-/** What a field can hold. */
+/** The type of a field. */
 export type Shape =
   | "text"
   | "integer"
@@ -14,7 +12,7 @@ export type Shape =
   | { readonly type: string };
 
 export interface Field {
-  /** As messages have it: `hostPath`. */
+  /** The field's name in JSON messages, such as `hostPath`. */
   readonly key: string;
   readonly shape: Shape;
   readonly isOptional: boolean;
@@ -24,7 +22,7 @@ export interface Field {
 export interface ContractType {
   readonly name: string;
   readonly about: string;
-  /** Absent where the type is another name for `shape`. */
+  /** Absent if the type is an alias for `shape`. */
   readonly fields?: readonly Field[];
   readonly shape?: Shape;
 }
@@ -40,18 +38,18 @@ interface Schema {
   readonly description?: string;
 }
 
-/** What is used of the schema's file. */
+/** The part of the schema file that the generators read. */
 export interface ContractSchema {
   readonly definitions: Readonly<Record<string, Schema>>;
 }
 
-/** Types whose parts are the inputs and outputs of the host functions, by name. */
+/** The schema types whose properties hold the input or output type of each host function. */
 const functions: Readonly<Record<string, readonly [suffix: string, does: string]>> = {
   HostFunctionInputs: ["Input", "takes"],
   HostFunctionOutputs: ["Output", "returns"],
 };
 
-/** Returns all types of the contract, each once, those that are made of nothing else as other names. */
+/** Returns all types of the contract, sorted by name. A type without fields is returned as an alias. */
 export function contractTypes(
   { definitions }: ContractSchema,
 ): readonly ContractType[] {
@@ -64,14 +62,13 @@ export function contractTypes(
     }
     const [suffix, does] = functions[name];
     for (const [key, each] of Object.entries(schema.properties ?? {})) {
-      const description = aboutOf(each) || `What the host function \`${key}\` ${does}.`;
+      const description = descriptionOf(each) || `What the host function \`${key}\` ${does}.`;
       add(`${pascal(key)}${suffix}`, { ...each, description }, found);
     }
   }
   return found.sort((a, b) => a.name < b.name ? -1 : 1);
 }
 
-/** Returns the names of the host functions. */
 export function hostFunctions(
   { definitions }: ContractSchema,
 ): readonly string[] {
@@ -79,7 +76,7 @@ export function hostFunctions(
 }
 
 function add(name: string, schema: Schema, found: ContractType[]): void {
-  const about = aboutOf(schema);
+  const about = descriptionOf(schema);
   if (schema.properties === undefined) {
     found.push({ name, about, shape: shapeOf(name, schema, found) });
     return;
@@ -88,12 +85,12 @@ function add(name: string, schema: Schema, found: ContractType[]): void {
     key,
     shape: shapeOf(`${name}${pascal(key)}`, each, found),
     isOptional: !schema.required?.includes(key),
-    about: aboutOf(each),
+    about: descriptionOf(each),
   }));
   found.push({ name, about, fields });
 }
 
-/** Returns what a schema allows; an object without a name gets the one that is given. */
+/** Converts a schema to a `Shape`. An anonymous object type is added to `found` under `name`. */
 function shapeOf(name: string, schema: Schema, found: ContractType[]): Shape {
   const { $ref, additionalProperties, items, properties, type } = schema;
   if ($ref !== undefined) {
@@ -101,7 +98,7 @@ function shapeOf(name: string, schema: Schema, found: ContractType[]): Shape {
     return to === "Json" ? "json" : to === "JsonObject" ? "object" : { type: to };
   }
   if (items !== undefined) return { list: shapeOf(name, items, found) };
-  // Parts of an item, as one plugin tells them to another.
+  // A partial item that one plugin passes to another is typed as a plain object.
   if (properties?.epoch !== undefined && !schema.required?.includes("epoch")) return "object";
   if (properties !== undefined) {
     add(name, schema, found);
@@ -113,12 +110,12 @@ function shapeOf(name: string, schema: Schema, found: ContractType[]): Shape {
   return type === "string" ? "text" : type === "integer" || type === "boolean" ? type : "json";
 }
 
-/** Returns what is said of a type, with the words that it may be. */
-function aboutOf({ description = "", enum: words }: Schema): string {
-  // What TypeScript says of its own `Readonly`.
-  const said = description.startsWith("Make all properties") ? "" : description;
+/** Returns a schema's description, followed by its enum values. */
+function descriptionOf({ description = "", enum: words }: Schema): string {
+  // Drop the description that the schema generator copies from TypeScript's `Readonly`.
+  const text = description.startsWith("Make all properties") ? "" : description;
   const choice = words && `One of ${words.map((each) => `\`${each}\``).join(", ")}.`;
-  return [said.replace(/\n+/g, " "), choice].filter(Boolean).join(" ");
+  return [text.replace(/\n+/g, " "), choice].filter(Boolean).join(" ");
 }
 
 export function pascal(key: string): string {

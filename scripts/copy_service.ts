@@ -1,8 +1,8 @@
 /**
- * Makes many services of one that has settled, as if each had been deployed: copies of all that the state and the host keep of it, under
- * other names. No agent may run meanwhile. A deploy of each would take minutes.
+ * Clones a settled service under new names by copying its files in shared storage and on the host. Deploying each copy
+ * would take minutes. The agent must be stopped.
  *
- * @param directory The root of the agent: see `--root`.
+ * @param directory The agent's `--root` directory.
  */
 export function copyService(directory: string, service: string, copies: readonly string[]): void {
   const word = new RegExp(`(?<![a-z0-9-])${service}(?![a-z0-9-])`, "g");
@@ -13,7 +13,7 @@ export function copyService(directory: string, service: string, copies: readonly
     for (const { path, text } of files) {
       const to = directory + path.slice(directory.length).replace(word, copy);
       Deno.mkdirSync(to.slice(0, to.lastIndexOf("/")), { recursive: true });
-      // Without the digest: that of the original would report the copy as edited by hand.
+      // Remove the digest, because the original's digest would mark the copy as manually edited.
       Deno.writeTextFileSync(to, text.replace(word, copy).replace(/^digest: .*\n/m, ""));
     }
   }

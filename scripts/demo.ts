@@ -1,9 +1,9 @@
 /**
- * Builds the plugins, and plays the demo from this checkout.
+ * Builds the plugins and runs the demo from this checkout.
  *
  *     deno task demo [--keep]
  *
- * `--keep` leaves the cluster running, and says where it is and what to try next.
+ * `--keep` leaves the cluster running, and prints its location and commands to try.
  */
 import { buildDashboard } from "./build_dashboard.ts";
 import { buildPlugins } from "./build_plugins.ts";
@@ -15,19 +15,19 @@ import { readArguments } from "./read_arguments.ts";
 if (import.meta.main) {
   const { values: { keep } } = readArguments({
     task: "deno task demo",
-    about: "Builds the plugins, and plays a session with a cluster of one from this checkout.",
-    options: { keep: { about: "leaves the cluster running, and says what to try next" } },
+    about: "Builds the plugins, and runs the demo on a single-host cluster from this checkout.",
+    options: { keep: { about: "leaves the cluster running, and prints commands to try" } },
   });
   const prepare = () => build(keep === true);
   Deno.exit(await playDemo({ program: checkoutProgram, keep, prepare }));
 }
 
-/** What is left running can be tried in a browser too. */
-async function build(isLeft: boolean): Promise<void> {
+/** Builds the plugins, and also the dashboard if the cluster is kept running. */
+async function build(isKept: boolean): Promise<void> {
   say("Building the plugins");
   for (const { name, isCompiled, wasmBytes } of await buildPlugins()) {
-    const how = isCompiled ? "compiled" : "there already";
+    const how = isCompiled ? "compiled" : "up to date";
     console.log(`  ${name.padEnd(10)} ${how}, ${Math.ceil(wasmBytes / 1024)} KiB`);
   }
-  if (isLeft) await buildDashboard();
+  if (isKept) await buildDashboard();
 }

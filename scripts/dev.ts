@@ -1,12 +1,11 @@
 /**
- * Runs one agent, or a few of one cluster, with a state of their own, and starts them anew when a source changes. What they
- * have started runs on meanwhile, as with any agent. Ctrl-C takes everything away.
+ * Runs a development cluster in temporary directories, and restarts its agents when a source file changes. Services
+ * keep running during a restart. Ctrl-C removes the cluster.
  *
  *     deno task dev
  *     deno task dev --hosts 3
  *
- * Several agents are hosts of one cluster on one machine: each has a directory, an address on the loopback interface and a
- * name of its own; the state is in the first one's directory.
+ * Each agent has its own directory, loopback address and host name. Shared storage is in the first agent's directory.
  */
 import { buildDashboard } from "./build_dashboard.ts";
 import { buildPlugins } from "./build_plugins.ts";
@@ -24,8 +23,8 @@ const settleMs = 200;
 const { values: { hosts = 1 } } = readArguments({
   task: "deno task dev",
   about:
-    "Runs agents of one cluster on this machine until Ctrl-C, and starts them anew when a source changes.",
-  options: { hosts: { value: "N", about: "runs so many agents (1)", whole: [1, names.length] } },
+    "Runs a development cluster on this machine until Ctrl-C, and restarts its agents when a source file changes.",
+  options: { hosts: { value: "N", about: "the number of agents (1)", range: [1, names.length] } },
 });
 const sessions: Session[] = [];
 for (const name of names.slice(0, hosts)) {
@@ -43,7 +42,7 @@ try {
     if (kind === "access" || paths.every((path) => !/\.(css|html|svg|tsx?|ya?ml)$/.test(path))) {
       continue;
     }
-    clearTimeout(timer); // editors write a file in several strokes
+    clearTimeout(timer); // Debounce, because editors save a file in several writes.
     timer = setTimeout(() => {
       console.log(`\n# Changed: ${paths.map((path) => path.slice(root.length)).join(", ")}`);
       starting = starting.then(start);
@@ -52,11 +51,11 @@ try {
   clearTimeout(timer);
   await starting;
 } finally {
-  console.log("\n# Taking everything away");
+  console.log("\n# Removing the cluster");
   for (const session of [...sessions].reverse()) await session.close();
 }
 
-/** Sources that do not compile leave no agents, until the next change. */
+/** Rebuilds and restarts the agents. If the build fails, the agents stay stopped until the next change. */
 async function start(): Promise<void> {
   for (const session of sessions) await session.stopAgent();
   try {
@@ -77,7 +76,7 @@ async function start(): Promise<void> {
   }
 }
 
-/** Starts an agent; without a token, or where it has joined already, the one that is there. */
+/** Starts an agent. A new agent joins the cluster with `token`, if a token is given. */
 async function startOne(session: Session, index: number, token?: string): Promise<void> {
   console.log(`\n$ export KHUTULUN_ROOT=${session.directory}`);
   const at = ["--address", `127.0.0.${index + 1}`, "--state", state];

@@ -1,14 +1,14 @@
 import { walkFiles } from "./walk.ts";
 
 /**
- * What people write for profiles and examples. Whatever else is beside it was made there, such as an image that an example's script
- * has built, and is no part of the project; a folder without git cannot tell otherwise.
+ * Matches the source files of profiles and examples. Other files in those folders are generated, such as an example's
+ * container image. The filter uses extensions because a checkout may not have Git metadata.
  */
-const written = /\.(?:j2|py|sh|yaml)$/;
+const sourceFile = /\.(?:j2|py|sh|yaml)$/;
 
-/** Yields the files below folders of a checkout that an executable carries as they are, relative to its root. */
+/** Yields the root-relative paths of the files in `folders` that are embedded in the executable. */
 export function* embeddedFiles(root: string, folders: readonly string[]): Generator<string> {
   for (const path of walkFiles(root, folders, "")) {
-    if (path.startsWith("build/") ? !path.endsWith(".digest") : written.test(path)) yield path;
+    if (path.startsWith("build/") ? !path.endsWith(".digest") : sourceFile.test(path)) yield path;
   }
 }

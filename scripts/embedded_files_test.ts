@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import { embeddedFiles } from "./embedded_files.ts";
 
-Deno.test("embeddedFiles() leaves out what was made beside an example, and a plugin's digest", async () => {
+Deno.test("embeddedFiles() excludes generated files in example folders and plugin digest files", async () => {
   const folder = await Deno.makeTempDir();
   try {
     for (const path of ["examples/shop", "build/plugins/tcp"]) {

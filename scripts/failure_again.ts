@@ -1,11 +1,11 @@
-/** So many lines of a failure are said again. */
+/** The number of output lines that are repeated for each failure. */
 const linesMax = 20;
 
 /**
- * Returns what the end of a run says about something that failed: its first line, then its words. Of a long output often
- * the end alone is kept, and `.ci/run` repeats these lines at its own end.
+ * Formats a failure for the summary at the end of a run: its first line and the last lines of its output. Logs are
+ * often truncated to their end, so `.ci/run` also repeats these lines last.
  */
 export function failureAgain(failure: string): string {
-  const [what, ...words] = failure.trimEnd().split("\n");
-  return [`failed: ${what}`, ...words.slice(-linesMax).map((line) => `    ${line}`)].join("\n");
+  const [title, ...details] = failure.trimEnd().split("\n");
+  return [`failed: ${title}`, ...details.slice(-linesMax).map((line) => `    ${line}`)].join("\n");
 }

@@ -1,9 +1,9 @@
 /**
- * Changes templates and archives at random and looks that the processor neither crashes nor hangs.
+ * Fuzzes the TOSCA processor with randomly mutated templates and archives, to find crashes and hangs.
  *
- *     deno task fuzz [--runs N] [--seed S] [--run REPLAYED]
+ *     deno task fuzz [--runs N] [--seed S] [--run R]
  *
- * A failure prints the seed and the run that replay it.
+ * A failure prints the seed and run number that reproduce the failure.
  */
 import { fuzz } from "../tests/tosca/fuzz.ts";
 import { readArguments } from "./read_arguments.ts";
@@ -11,16 +11,16 @@ import { readArguments } from "./read_arguments.ts";
 const { values } = readArguments({
   task: "deno task fuzz",
   about:
-    "Changes templates and archives at random and looks that the processor neither crashes nor hangs.",
+    "Fuzzes the TOSCA processor with randomly mutated templates and archives, to find crashes and hangs.",
   options: {
     runs: {
       value: "N",
-      about: "makes so many runs (10000)",
-      whole: [1, 1_000_000_000],
-      notBeside: ["run"],
+      about: "the number of runs (10000)",
+      range: [1, 1_000_000_000],
+      conflictsWith: ["run"],
     },
-    seed: { value: "S", about: "what chance is drawn from (1)", whole: [0, 1_000_000_000] },
-    run: { value: "R", about: "replays this run alone", whole: [0, 1_000_000_000] },
+    seed: { value: "S", about: "the random seed (1)", range: [0, 1_000_000_000] },
+    run: { value: "R", about: "replays only this run", range: [0, 1_000_000_000] },
   },
 });
 try {

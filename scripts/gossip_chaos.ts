@@ -1,5 +1,6 @@
 /**
- * Runs gossip through random trouble, seed after seed, and prints what was found with the line that repeats it.
+ * Runs the gossip simulator with random faults for a range of seeds, and prints each failure with the command that
+ * replays it.
  *
  *     deno run -A scripts/gossip_chaos.ts [--seed 0] [--seeds 1000] [--members 5] [--minutes 10]
  */
@@ -7,15 +8,15 @@ import { runChaos } from "../core/sim/gossip/mod.ts";
 import { quantile } from "./bench_result.ts";
 import { readArguments } from "./read_arguments.ts";
 
-/** What many seeds found. */
+/** The combined results of a range of seeds. */
 export interface ChaosSummary {
-  /** One for each seed that found something: what, and how to repeat it. */
+  /** One entry per failed seed, with its findings and replay command. */
   readonly failures: readonly string[];
-  /** How long members took to agree once the trouble was over, for each seed that did. */
+  /** For each seed that converged, the time from the last fault until all members agreed. */
   readonly agreedMs: readonly number[];
 }
 
-/** Runs `seeds` seeds from `first` on. */
+/** Runs `seeds` consecutive seeds, starting at `first`. */
 export function runSeeds(
   { first, seeds, members, minutes }: {
     readonly first: number;
@@ -32,7 +33,7 @@ export function runSeeds(
     if (result.findings.length === 0) continue;
     const again = `deno run -A scripts/gossip_chaos.ts --seed ${seed} --seeds 1`;
     failures.push(
-      [...result.findings, `again: ${again} --members ${members} --minutes ${minutes}`].join(
+      [...result.findings, `replay: ${again} --members ${members} --minutes ${minutes}`].join(
         "\n  ",
       ),
     );
@@ -43,12 +44,12 @@ export function runSeeds(
 if (import.meta.main) {
   const { values } = readArguments({
     task: "deno run -A scripts/gossip_chaos.ts",
-    about: "Runs gossip through random trouble, seed after seed, and prints what was found.",
+    about: "Runs the gossip simulator with random faults for a range of seeds, and prints the failures.",
     options: {
-      seed: { value: "S", about: "the first seed (0)", whole: [0, 1_000_000_000] },
-      seeds: { value: "N", about: "tries so many (1000)", whole: [1, 1_000_000_000] },
-      members: { value: "N", about: "how many members (5)", whole: [1, 10_000] },
-      minutes: { value: "M", about: "how long, in virtual time (10)", whole: [1, 100_000] },
+      seed: { value: "S", about: "the first seed (0)", range: [0, 1_000_000_000] },
+      seeds: { value: "N", about: "the number of seeds (1000)", range: [1, 1_000_000_000] },
+      members: { value: "N", about: "the number of members (5)", range: [1, 10_000] },
+      minutes: { value: "M", about: "the duration in virtual minutes (10)", range: [1, 100_000] },
     },
   });
   const { seed: first = 0, seeds = 1_000, members = 5, minutes = 10 } = values;
@@ -59,7 +60,7 @@ if (import.meta.main) {
     agreedMs.length > 0 ? `${Math.round(quantile(agreedMs, share))} ms` : "never"
   );
   console.log(
-    `${options.seeds} seeds, ${failures.length} failed; agreed after ${median} (median), ${worst} (worst)`,
+    `${options.seeds} seeds, ${failures.length} failed; converged after ${median} (median), ${worst} (worst)`,
   );
   if (failures.length > 0) Deno.exit(1);
 }

@@ -1,4 +1,7 @@
-/** Clusters of our members and of real memberlist nodes behind one interface, on loopback, for `scripts/bench/gossip.ts`. */
+/**
+ * A common interface for loopback clusters of Khutulun's gossip and of real memberlist nodes, for
+ * `scripts/bench/gossip.ts`.
+ */
 import { Gossip, gossipProfiles, isPresent, type Notification } from "../core/gossip/mod.ts";
 import { networkTransports, systemClock, systemRandom } from "../core/platform/mod.ts";
 import type { Endpoint, Transport, TransportListener, Transports } from "../core/ports/mod.ts";
@@ -7,54 +10,57 @@ import {
   MemberlistProcess,
 } from "../tests/release/interop/memberlist_peer.ts";
 
-/** What all members sent so far in datagrams. */
+/** The total datagram traffic that all members have sent. */
 export interface ClusterTraffic {
   readonly packets: number;
   readonly bytes: number;
 }
 
-/** What a member may be told of another, in memberlist's words; it makes no difference between failed and left. */
-export type Told = "joined" | "updated" | "gone";
+/** The kinds of membership event. Like memberlist, `gone` does not distinguish a failure from a graceful leave. */
+export type EventKind = "joined" | "updated" | "gone";
 
-/** One thing that one member was told. */
-export interface TellingEvent {
+/** A membership event about the member `name`, as observed by the member `observer`. */
+export interface MembershipEvent {
   readonly atMs: number;
   readonly observer: string;
-  readonly kind: Told;
+  readonly kind: EventKind;
   readonly name: string;
 }
 
-/** Members of one kind under default settings for a local network. */
+/** A cluster of one gossip implementation, with default LAN settings. */
 export interface GossipCluster {
-  /** Starts a member; it joins by the seed where one is given, without being waited for. */
+  /** Starts a member. If `seed` is given, the member joins through that member in the background. */
   add(name: string, seed?: string): Promise<void>;
-  /** The names of the members that run. */
+  /** The names of the running members. */
   readonly names: readonly string[];
-  /** How many members each running member knows, suspects among them (memberlist tells no difference): the least. */
+  /**
+   * Returns the smallest member count that any running member sees. Suspects are included, because memberlist does not
+   * report them separately.
+   */
   knownMin(): Promise<number>;
-  /** Lets each member exchange everything with a random one, where it does not do so by itself. */
-  nudge(): Promise<void>;
+  /** Forces each member to do a full state sync with a random peer. Only memberlist needs this. */
+  forceSync(): Promise<void>;
   update(name: string, meta: Uint8Array): void;
-  /** Says goodbye; the member is stopped later by `stopMember`. */
+  /** Announces a graceful leave. Call `stopMember` afterwards to stop the member. */
   leave(name: string): void;
-  /** Ends a member without a goodbye. */
+  /** Stops a member without announcing a leave, like a crash. */
   stopMember(name: string): Promise<void>;
   setLoss(loss: number): Promise<void>;
   traffic(): Promise<ClusterTraffic>;
-  /** Time on the clock of `events`. */
+  /** Returns the current time on the clock that timestamps `events`. */
   nowMs(): Promise<number>;
-  readonly events: readonly TellingEvent[];
+  readonly events: readonly MembershipEvent[];
   stop(): Promise<void>;
 }
 
 /**
- * Starts a cluster whose members join by the first at once, and returns how long it took until each knew all; `limitMs`
- * where that was longer. With `nudges`, those that are stuck in memberlist's long tail are helped on.
+ * Starts a cluster whose members all join through the first member at once. Returns the time until every member knew
+ * all members, capped at `limitMs`. With `forceSync`, forces state syncs to shorten memberlist's long convergence tail.
  */
 export async function startCluster(
   cluster: GossipCluster,
   members: number,
-  { limitMs = 120_000, nudges = false } = {},
+  { limitMs = 120_000, forceSync = false } = {},
 ): Promise<number> {
   const names = Array.from({ length: members }, (_, i) => `member-${i}`);
   await cluster.add(names[0]);
@@ -63,19 +69,21 @@ export async function startCluster(
   while (await cluster.knownMin() < members) {
     const lastedMs = performance.now() - start;
     if (lastedMs > limitMs) return limitMs;
-    if (nudges && lastedMs > 3_000) await cluster.nudge();
-    await pause(nudges && lastedMs > 3_000 ? 1_000 : 20);
+    if (forceSync && lastedMs > 3_000) await cluster.forceSync();
+    await pause(forceSync && lastedMs > 3_000 ? 1_000 : 20);
   }
   return performance.now() - start;
 }
 
-/** Acts, and returns when after that the first and the last observer were told of a member. Throws after `limitMs`. */
-export async function timeTold(
+/**
+ * Calls `act`, and returns the time until the first and the last observer saw the given event. Throws after `limitMs`.
+ */
+export async function timePropagation(
   cluster: GossipCluster,
   { kind, name, observers, limitMs = 120_000 }: {
-    readonly kind: Told;
+    readonly kind: EventKind;
     readonly name: string;
-    /** Who is to be told; all others that run unless given. */
+    /** The members that must see the event. Defaults to all other running members. */
     readonly observers?: readonly string[];
     readonly limitMs?: number;
   },
@@ -94,7 +102,7 @@ export async function timeTold(
       if (isIt && waiting.delete(event.observer)) times.push(event.atMs - startMs);
     }
     if (waiting.size === 0) return { firstMs: Math.min(...times), lastMs: Math.max(...times) };
-    if (performance.now() > guard) throw new Error(`${waiting.size} were not told of "${name}"`);
+    if (performance.now() > guard) throw new Error(`${waiting.size} members did not see the event about "${name}"`);
     await pause(10);
   }
 }
@@ -103,9 +111,9 @@ export function pause(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
-/** Members of ours, all in this process. */
+/** A cluster of Khutulun's gossip members, all in this process. */
 export class OurCluster implements GossipCluster {
-  readonly events: TellingEvent[] = [];
+  readonly events: MembershipEvent[] = [];
   readonly #members = new Map<string, Gossip>();
   readonly #transports = new CountingTransports();
 
@@ -125,7 +133,7 @@ export class OurCluster implements GossipCluster {
       listen: { host: "127.0.0.1", port: 0 },
       settings: gossipProfiles.lan,
       meta: new Uint8Array(0),
-      onNotification: (it) => this.#note(name, it),
+      onNotification: (notification) => this.#record(name, notification),
     });
     if (seed !== undefined) gossip.join([this.#get(seed).local]);
     this.#members.set(name, gossip);
@@ -138,7 +146,7 @@ export class OurCluster implements GossipCluster {
     return Promise.resolve(Math.min(...counts));
   }
 
-  nudge(): Promise<void> {
+  forceSync(): Promise<void> {
     return Promise.resolve();
   }
 
@@ -180,15 +188,15 @@ export class OurCluster implements GossipCluster {
     return gossip;
   }
 
-  #note(observer: string, it: Notification): void {
-    if (!("member" in it)) return;
-    const kind = it.kind === "failed" || it.kind === "left" ? "gone" : it.kind;
+  #record(observer: string, notification: Notification): void {
+    if (!("member" in notification)) return;
+    const kind = notification.kind === "failed" || notification.kind === "left" ? "gone" : notification.kind;
     if (kind !== "gone" && kind !== "joined" && kind !== "updated") return;
-    this.events.push({ atMs: performance.now(), observer, kind, name: it.member.name });
+    this.events.push({ atMs: performance.now(), observer, kind, name: notification.member.name });
   }
 }
 
-/** Counts datagrams, and loses some. */
+/** A transport wrapper that counts datagrams and drops the fraction `loss` of them. */
 class CountingTransports implements Transports {
   packets = 0;
   bytes = 0;
@@ -209,17 +217,17 @@ class CountingTransports implements Transports {
   }
 }
 
-const memberlistWords: Readonly<Record<string, Told>> = {
+const memberlistKinds: Readonly<Record<string, EventKind>> = {
   joined: "joined",
   updated: "updated",
   left: "gone",
 };
 
-/** Real memberlist nodes, all in one process of Go. */
+/** A cluster of real memberlist nodes, all in one Go process. */
 export class MemberlistCluster implements GossipCluster {
   readonly #process: MemberlistProcess;
   readonly #members = new Map<string, MemberlistPeer>();
-  readonly #events: TellingEvent[] = [];
+  readonly #events: MembershipEvent[] = [];
   #translated = 0;
   #loss = 0;
 
@@ -235,12 +243,14 @@ export class MemberlistCluster implements GossipCluster {
     return [...this.#members.keys()];
   }
 
-  /** What the process told since the last look is translated; all of it each time would burden those measured beside. */
-  get events(): readonly TellingEvent[] {
+  /**
+   * Converts only new events. Converting all events on each call would slow down the other cluster under measurement.
+   */
+  get events(): readonly MembershipEvent[] {
     const { events } = this.#process;
     for (; this.#translated < events.length; this.#translated++) {
       const { atMs, id = "", event, name = "" } = events[this.#translated];
-      const kind = memberlistWords[event];
+      const kind = memberlistKinds[event];
       if (kind) this.#events.push({ atMs, observer: id, kind, name });
     }
     return this.#events;
@@ -257,7 +267,7 @@ export class MemberlistCluster implements GossipCluster {
     return Math.min(...counts);
   }
 
-  async nudge(): Promise<void> {
+  async forceSync(): Promise<void> {
     const peers = [...this.#members.values()];
     await Promise.all(peers.map((peer) => {
       const other = peers[Math.floor(Math.random() * peers.length)];

@@ -1,4 +1,4 @@
-/** Our members and memberlist's nodes on one machine in one run, for `scripts/bench/gossip.ts`. */
+/** Compares Khutulun's gossip with memberlist on the same machine in the same run, for `scripts/bench/gossip.ts`. */
 import { undoable } from "./bench_undos.ts";
 import {
   type GossipCluster,
@@ -6,10 +6,10 @@ import {
   OurCluster,
   pause,
   startCluster,
-  timeTold,
+  timePropagation,
 } from "./gossip_clusters.ts";
 
-/** Samples of one thing, of both. */
+/** Samples of one metric for Khutulun (`ours`) and for memberlist (`theirs`). */
 export interface Samples {
   readonly ours: readonly number[];
   readonly theirs: readonly number[];
@@ -17,24 +17,24 @@ export interface Samples {
 
 const idleMs = 20_000;
 const lossShare = 0.2;
-/** For how long at least packets are lost while false deaths are counted. */
+/** The minimum duration of packet loss during which false failure detections are counted. */
 const lossMs = 60_000;
-/** Members that crash at the same time, in each round. */
+/** The number of members that crash simultaneously in each round. */
 export const victimsAtOnce = 4;
 export const crashRounds = 3;
-/** What any news needs to be told its full number of times. */
+/** The time that a broadcast needs to complete all its retransmissions. */
 const quietMs = 1_200;
 
 /**
- * Two clusters of one size, started once for all that is measured of them. What is quick and delicate is measured in
- * turns; what takes long, and little of the machine, of both at the same time.
+ * Two clusters of the same size that all measurements share. Short, timing-sensitive measurements alternate between the
+ * clusters. Long measurements with little CPU use run on both clusters concurrently.
  */
 export class SideBySide {
   readonly #ours: GossipCluster;
   readonly #theirs: GossipCluster;
   readonly #members: number;
   readonly #rounds: number;
-  /** Members that were started for a measure, numbered. */
+  /** A counter for naming the temporary members that measurements start. */
   #guests = 0;
 
   private constructor(ours: GossipCluster, theirs: GossipCluster, members: number, rounds: number) {
@@ -47,8 +47,8 @@ export class SideBySide {
   static async start(members: number, rounds: number): Promise<SideBySide> {
     const pair = new SideBySide(new OurCluster(), await MemberlistCluster.start(), members, rounds);
     pair.stop = undoable(() => pair.#stop());
-    await pair.#both((cluster) => startCluster(cluster, members, { nudges: true }));
-    await pause(3_000); // what the joining left to be told
+    await pair.#both((cluster) => startCluster(cluster, members, { forceSync: true }));
+    await pause(3_000); // Lets the broadcasts about the joins finish.
     return pair;
   }
 
@@ -62,26 +62,29 @@ export class SideBySide {
     };
   });
 
-  /** When new metadata of 512 bytes was known to all. */
+  /** Measures the time until all members have received 512 bytes of new metadata. */
   readonly updates = once(() => {
     let version = 0;
-    return this.#inTurns(async (cluster) => {
+    return this.#alternately(async (cluster) => {
       const meta = new Uint8Array(512).fill(++version);
       const name = cluster.names[1];
       const act = () => cluster.update(name, meta);
-      const { lastMs } = await timeTold(cluster, { kind: "updated", name }, act);
+      const { lastMs } = await timePropagation(cluster, { kind: "updated", name }, act);
       await pause(quietMs);
       return lastMs;
     });
   });
 
-  /** When a late joiner, and when its goodbye, was known to all. */
+  /** Measures the time until all members know about a new member, and about its graceful leave. */
   readonly guests = once(async () => {
-    const visits = await this.#inTurns((cluster) => this.#visit(cluster));
+    const visits = await this.#alternately((cluster) => this.#visit(cluster));
     return { joins: pick(visits, "joinMs"), goodbyes: pick(visits, "goodbyeMs") };
   });
 
-  /** When crashes were first told, and by all, while packets are lost; and who was declared dead meanwhile that was not. */
+  /**
+   * Under packet loss, measures the time until the first and the last member detect a crash, and counts false
+   * detections.
+   */
   readonly losses = once(async () => {
     const { ours: [ours], theirs: [theirs] } = await this.#both((each) => this.#lossy(each));
     const of = <T>(take: (each: typeof ours) => T) => ({ ours: take(ours), theirs: take(theirs) });
@@ -106,9 +109,9 @@ export class SideBySide {
   async #visit(cluster: GossipCluster): Promise<{ joinMs: number; goodbyeMs: number }> {
     const name = `guest-${++this.#guests}`;
     const enter = () => cluster.add(name, cluster.names[0]);
-    const join = await timeTold(cluster, { kind: "joined", name }, enter);
+    const join = await timePropagation(cluster, { kind: "joined", name }, enter);
     await pause(quietMs);
-    const goodbye = await timeTold(cluster, { kind: "gone", name }, () => cluster.leave(name));
+    const goodbye = await timePropagation(cluster, { kind: "gone", name }, () => cluster.leave(name));
     await pause(quietMs);
     await cluster.stopMember(name);
     return { joinMs: join.lastMs, goodbyeMs: goodbye.lastMs };
@@ -125,7 +128,7 @@ export class SideBySide {
       for (const name of names) {
         victims.add(name);
         const enter = () => cluster.add(name, cluster.names[0]);
-        await timeTold(cluster, { kind: "joined", name }, enter);
+        await timePropagation(cluster, { kind: "joined", name }, enter);
       }
       await cluster.setLoss(lossShare);
       await pause(quietMs);
@@ -133,7 +136,7 @@ export class SideBySide {
       crashes.push(
         ...await Promise.all(names.map((name) => {
           const end = () => cluster.stopMember(name);
-          return timeTold(cluster, { kind: "gone", name, observers }, end);
+          return timePropagation(cluster, { kind: "gone", name, observers }, end);
         })),
       );
     }
@@ -151,7 +154,7 @@ export class SideBySide {
     return { ours: [ours], theirs: [theirs] } as const;
   }
 
-  async #inTurns<T>(measure: (cluster: GossipCluster) => Promise<T>) {
+  async #alternately<T>(measure: (cluster: GossipCluster) => Promise<T>) {
     const samples = { ours: [] as T[], theirs: [] as T[] };
     for (let round = 0; round < this.#rounds; round++) {
       samples.theirs.push(await measure(this.#theirs));

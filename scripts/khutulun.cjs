@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The command of the npm package: runs the bundle with the runtime that the package "deno" has.
+// The launcher of the npm package: runs the bundle with the runtime from the npm package "deno".
 const { execFileSync, spawn } = require("node:child_process");
 const { existsSync } = require("node:fs");
 const { constants } = require("node:os");
@@ -7,7 +7,7 @@ const { dirname, join } = require("node:path");
 
 const home = dirname(require.resolve("deno/package.json"));
 const deno = join(home, "deno");
-// That package puts the program there when its own command is first run.
+// The "deno" package installs its binary when its own launcher first runs.
 if (!existsSync(deno)) {
   execFileSync(process.execPath, [join(home, "bin.cjs"), "--version"], { stdio: "ignore" });
 }
@@ -19,7 +19,7 @@ const child = spawn(deno, args, {
   env: { ...process.env, DENO_NO_UPDATE_CHECK: "1" },
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
-// npx passes a signal on to the shell between it and us, which ends without a word.
+// npx forwards signals only to the intermediate shell, which exits silently. Stop the child when that shell is gone.
 if (process.env.npm_command === "exec") {
   const shell = process.ppid;
   setInterval(() => process.ppid === shell || child.kill("SIGTERM"), 500).unref();

@@ -1,16 +1,18 @@
 /**
- * Writes the contract's types for the kits in Go, JavaScript and Rust, from `plugin-pdk/contract/schema.json`.
+ * Generates the contract's types for the Go, JavaScript and Rust kits from `plugin-pdk/contract/schema.json`.
  *
  *     deno run -A scripts/kit_types.ts
  *
- * A test compares the files with the schema.
+ * A test checks that the generated files are up to date.
  */
 import { contractTypes, type Field, hostFunctions, pascal, type Shape } from "./contract_types.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 const note = "Written by scripts/kit_types.ts from plugin-pdk/contract/schema.json.";
 
-/** Functions of Extism's own that kits use: their parameters, which are 64 bits wide but for single bytes, and what they return. */
+/**
+ * The signatures of the Extism kernel functions that the kits import. All values are 64 bits wide, except single bytes.
+ */
 const kernel: readonly (readonly [name: string, parameters: readonly string[], result?: string])[] =
   [
     ["input_length", [], "u64"],
@@ -27,7 +29,7 @@ const kernel: readonly (readonly [name: string, parameters: readonly string[], r
 
 type Types = ReturnType<typeof contractTypes>;
 
-/** Returns each file of types by its path in the source tree. */
+/** Returns the contents of each generated file, keyed by repository path. */
 export async function kitTypes(): Promise<Readonly<Record<string, string>>> {
   const schema = JSON.parse(await Deno.readTextFile(`${root}plugin-pdk/contract/schema.json`));
   const [types, functions] = [contractTypes(schema), hostFunctions(schema)];
@@ -77,9 +79,9 @@ function goImport(name: string): string {
 }
 
 function goField(type: string, { key, shape, isOptional, about }: Field): string {
-  // Of what may be 0, or a file without text, it matters whether it is there.
+  // Use a pointer if an absent field must be distinguishable from its zero value, such as 0 or an empty file.
   const isPointer = isOptional &&
-    (typeof shape === "object" && "type" in shape && !isWord(shape.type) ||
+    (typeof shape === "object" && "type" in shape && !isStringAlias(shape.type) ||
       shape === "integer" && !/(Ms|Bytes)$/.test(key) ||
       `${type}.${key}` === "WriteFileInput.text");
   const name = pascal(key).replace(/^(Id|Url)$/, (word) => word.toUpperCase());
@@ -156,7 +158,7 @@ function rustShape(shape: Shape): string {
   return "map" in shape ? `BTreeMap<String, ${rustShape(shape.map)}>` : shape.type;
 }
 
-/** Declarations for editors: JavaScript itself needs none. */
+/** Generates TypeScript declarations for the JavaScript kit. Only editors use the declarations. */
 function scriptTypes(types: Types): string {
   const about = (text: string) => text === "" ? "" : `/** ${text.replaceAll("*/", "* /")} */\n`;
   const field = ({ key, shape, isOptional, about: text }: Field) =>
@@ -183,12 +185,12 @@ function scriptShape(shape: Shape): string {
   return "map" in shape ? `Record<string, ${scriptShape(shape.map)}>` : shape.type;
 }
 
-/** Whether a type is another name for a text. */
-function isWord(type: string): boolean {
+/** Whether a contract type is an alias for a string. */
+function isStringAlias(type: string): boolean {
   return ["Phase", "ResourceId", "TimedLines", "Verb", "Want"].includes(type);
 }
 
-/** Returns what is said as a comment of lines that are not too long. */
+/** Formats a description as a line-wrapped comment. */
 function comment(mark: string, name: string, about: string): string {
   if (about === "") return "";
   const text = name === "" ? about : `${name}: ${about}`;
@@ -196,7 +198,7 @@ function comment(mark: string, name: string, about: string): string {
   return lines.map((line) => `${mark} ${line.trim()}\n`).join("");
 }
 
-/** Formats a file where the language's own program for that is there: whitespace is no difference for the test. */
+/** Runs the language's formatter if it is installed. The up-to-date test ignores whitespace. */
 async function format(path: string): Promise<void> {
   const argv = {
     go: ["gofmt", "-w"],

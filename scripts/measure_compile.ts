@@ -1,6 +1,7 @@
 /**
- * Reads a service of 10,000 written nodes once, and prints the most memory that was resident, in MB (Linux). With `named` it
- * is compiled and its nodes name their targets; with `open` it is validated and they take those that have room.
+ * Processes a service of 10,000 node templates once, and prints the peak resident memory in MB (Linux only). The
+ * argument `named` compiles nodes with explicit targets; `open` validates nodes that take any target with free
+ * capacity.
  */
 import { compile, validate } from "../core/tosca/mod.ts";
 import { openService, writtenService } from "./bench/tosca_reading.ts";

@@ -1,5 +1,5 @@
 /**
- * Formats, lints, checks types and arrows, and runs the fast test tier; the first that finds something wrong is the last.
+ * Checks formatting, lint, types and imports, and runs the fast test tier. Stops at the first step that fails.
  *
  *     deno task ok
  */
@@ -16,7 +16,7 @@ const checks = [
 readArguments({
   task: "deno task ok",
   about:
-    "Checks format, lint, types and arrows, and runs the fast test tier: all that is done before a commit.",
+    "Checks formatting, lint, types and imports, and runs the fast test tier. Run it before each commit.",
 });
 for (const args of checks) {
   const cwd = new URL("..", import.meta.url).pathname;

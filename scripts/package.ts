@@ -1,14 +1,14 @@
 /**
- * Makes packages of the executables: `dist/khutulun_VERSION_amd64.deb`, `dist/khutulun-VERSION.x86_64.rpm`, and those for
- * aarch64.
+ * Packages the executables as `dist/khutulun_VERSION_amd64.deb`, `dist/khutulun-VERSION.x86_64.rpm` and their aarch64
+ * counterparts.
  *
  *     deno task package [MACHINE…]
- *     deno task package --repository DIR [--key KEY]     also puts the .deb files where APT reads them
+ *     deno task package --repository DIR [--key KEY]     also adds the .deb files to an APT repository
  *
- * With the tools of the distributions, `dpkg-deb` and `rpmbuild`: what this machine lacks is skipped, with its reason.
+ * Uses `dpkg-deb` and `rpmbuild`. If a tool is not installed, its format is skipped with a message.
  */
 import { tryEngine } from "./build_engine.ts";
-import { compile, lineOf, measure } from "./compile.ts";
+import { compile, formatBuiltFile, measure } from "./compile.ts";
 import { runtimePackages } from "./executable/runtime.ts";
 import { makeDeb } from "./package/deb.ts";
 import { addToRepository } from "./package/repository.ts";
@@ -20,70 +20,70 @@ import { readArguments, refuse } from "./read_arguments.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 
-/** What makes packages of a format, where to get it, and how. */
-const makers: Readonly<Record<Format, Maker>> = {
+/** For each package format: the required tool, the package that provides the tool, and the build function. */
+const builders: Readonly<Record<Format, Builder>> = {
   deb: { tool: "dpkg-deb", of: "dpkg", make: makeDeb },
   rpm: { tool: "rpmbuild", of: "rpm (Debian) or rpm-build (Fedora)", make: makeRpm },
 };
 
-interface Maker {
+interface Builder {
   readonly tool: string;
-  /** The package that has the tool. */
+  /** The distribution package that provides the tool. */
   readonly of: string;
   make(options: PackageOptions, target: string): Promise<string>;
 }
 
-const formats = Object.keys(makers) as Format[];
+const formats = Object.keys(builders) as Format[];
 const known = runtimePackages.map(({ machine }) => machine);
 
 const usage = {
   task: "deno task package",
   about:
-    "Makes packages of the executables in dist/, and prints their sizes and digests. A package of a newer commit\nis an upgrade.",
+    "Packages the executables in dist/, and prints each package's size and digest. A package from a newer commit\ninstalls as an upgrade.",
   options: {
-    format: { value: "deb|rpm", oneOf: formats, about: "makes these alone" },
-    repository: { value: "DIR", about: "puts the .deb files where APT can read them, in DIR" },
+    format: { value: "deb|rpm", oneOf: formats, about: "builds only this format" },
+    repository: { value: "DIR", about: "adds the .deb files to the APT repository in DIR" },
     key: {
       value: "KEY",
-      beside: "repository",
-      about: "signs the repository by this key of gpg, as gpg --local-user takes it",
+      requires: "repository",
+      about: "signs the repository with this key (passed to gpg --local-user)",
     },
     revision: {
       value: "N",
-      whole: [1, Number.MAX_SAFE_INTEGER],
-      about: "which build of the version it is; without it, the time of the commit",
+      range: [1, Number.MAX_SAFE_INTEGER],
+      about: "the package revision (default: the time of the commit)",
     },
   },
-  words: { name: "MACHINE", about: `${known.join(" or ")}; both where none is named` },
+  words: { name: "MACHINE", about: `${known.join(" or ")} (default: both)` },
 } as const;
 
 async function main(): Promise<void> {
   const { values, words } = readArguments(usage);
   const unknown = words.find((each) => !known.includes(each));
   if (unknown !== undefined) {
-    refuse(usage, `there is no machine "${unknown}", but ${known.join(" and ")}`);
+    refuse(usage, `unknown architecture "${unknown}" (supported: ${known.join(", ")})`);
   }
   const { repository, key, revision } = values;
   const { possible, lacking } = chooseFormats(values.format, repository !== undefined);
   const made = await makeAll(possible, words.length > 0 ? words : known, revision);
-  for (const path of made) console.log(lineOf(await measure(path)));
+  for (const path of made) console.log(formatBuiltFile(await measure(path)));
   for (const format of lacking) console.log(`skipped: .${format}: it needs ${toolOf(format)}`);
   if (repository === undefined) return;
   const packages = made.filter((path) => path.endsWith(".deb"));
   const sources = await addToRepository(repository, packages, key);
-  console.log(`\nHosts read it by /etc/apt/sources.list.d/khutulun.sources:\n\n${sources}`);
+  console.log(`\nTo use the repository, put this into /etc/apt/sources.list.d/khutulun.sources on each host:\n\n${sources}`);
 }
 
-/** Returns the formats that are wanted: those that can be made here, and those whose tool is lacking. */
+/** Splits the requested formats into formats that can be built and formats whose tool is not installed. */
 function chooseFormats(
   format: Format | undefined,
   isForApt: boolean,
 ): { readonly possible: Format[]; readonly lacking: Format[] } {
   if (format === "rpm" && isForApt) {
-    refuse(usage, "APT reads no .rpm files: leave out --format or --repository");
+    refuse(usage, "APT cannot read .rpm files: omit --format or --repository");
   }
   const wanted = format ? [format] : formats;
-  const possible = wanted.filter((each) => commandExists(makers[each].tool));
+  const possible = wanted.filter((each) => commandExists(builders[each].tool));
   const lacking = wanted.filter((each) => !possible.includes(each));
   if (possible.length === 0 || isForApt && lacking.includes("deb")) {
     refuse(usage, `it needs ${lacking.map(toolOf).join(", or ")}`);
@@ -91,7 +91,7 @@ function chooseFormats(
   return { possible, lacking };
 }
 
-/** Makes packages of each format for each machine; returns their paths. */
+/** Builds a package for each format and architecture, and returns the paths of the packages. */
 async function makeAll(
   wanted: readonly Format[],
   machines: readonly string[],
@@ -110,18 +110,21 @@ async function makeAll(
   const made: string[] = [];
   for (const { path: executable, machine } of compiled) {
     for (const format of wanted) {
-      made.push(await makers[format].make({ ...about, executable, machine }, `${root}dist`));
+      made.push(await builders[format].make({ ...about, executable, machine }, `${root}dist`));
     }
   }
   return made;
 }
 
 function toolOf(format: Format): string {
-  const { tool, of } = makers[format];
-  return `${tool}, of the package ${of}`;
+  const { tool, of } = builders[format];
+  return `${tool}, from the package ${of}`;
 }
 
-/** Returns when this checkout was committed, in seconds since 1970; nothing where there is no git to ask. */
+/**
+ * Returns `SOURCE_DATE_EPOCH` or the time of the last commit, in Unix seconds. Returns `undefined` if neither is
+ * available.
+ */
 async function commitTime(): Promise<number | undefined> {
   const given = Deno.env.get("SOURCE_DATE_EPOCH");
   if (given) return Number(given);
@@ -129,7 +132,7 @@ async function commitTime(): Promise<number | undefined> {
   return await must(argv).then(Number, () => undefined);
 }
 
-/** `202612241433`: to the minute, in UTC. */
+/** Formats a commit time as a package revision, in UTC to the minute: `202612241433`. */
 function revisionOf(seconds: number | undefined): string {
   if (seconds === undefined) return "1";
   return new Date(seconds * 1000).toISOString().replaceAll(/\D/g, "").slice(0, 12);

@@ -1,19 +1,19 @@
 /**
- * Writes the contract with plugins as a JSON schema, `plugin-pdk/contract/schema.json`, from `core/plugin/contract.ts`.
+ * Generates the JSON schema of the plugin contract, `plugin-pdk/contract/schema.json`, from `core/plugin/contract.ts`.
  *
  *     deno run -A scripts/plugin_schema.ts
  *
- * Kits in other languages take their types from it. A test compares it with the source.
+ * The kits' types are generated from the schema. A test checks that the schema is up to date.
  */
 import { createGenerator } from "ts-json-schema-generator";
 
 const root = new URL("..", import.meta.url).pathname;
 export const schemaPath = `${root}plugin-pdk/contract/schema.json`;
 
-/** What a kit sends and gets: all other types are parts of these. */
+/** The top-level message types. All other contract types are reachable from these types. */
 const roots = ["Request", "Response", "HostFunctionInputs", "HostFunctionOutputs"];
 
-/** Returns the schema as its file has it. */
+/** Returns the contents of the schema file. */
 export function contractSchema(): string {
   const path = `${root}core/plugin/contract.ts`;
   const generator = createGenerator({
@@ -37,7 +37,10 @@ export function contractSchema(): string {
   return `${JSON.stringify(schema, undefined, 2)}\n`;
 }
 
-/** TypeScript has one type of numbers. Those of the contract are whole, but for the values of users, which are `Json`. */
+/**
+ * Replaces `number` with `integer`, because TypeScript has no integer type. Only user values (`Json`) can be
+ * fractional.
+ */
 function withIntegers(name: string, definition: unknown): unknown {
   if (name === "Json") return definition;
   const integer = (key: string, value: unknown) =>

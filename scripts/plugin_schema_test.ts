@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { contractSchema, schemaPath } from "./plugin_schema.ts";
 
-Deno.test("the schema of the contract is as core/plugin/contract.ts says", async () => {
+Deno.test("the plugin contract's JSON schema is up to date with core/plugin/contract.ts", async () => {
   const written = await Deno.readTextFile(schemaPath);
   assert.ok(
     written === contractSchema(),
-    "The contract has changed: deno run -A scripts/plugin_schema.ts",
+    "The schema is out of date. Run: deno run -A scripts/plugin_schema.ts",
   );
 });

@@ -1,55 +1,58 @@
 /**
- * What a task of `deno.json` takes, as a value: whoever reads arguments by it answers `--help`, and refuses what the task
- * does not know before it does any work.
+ * A declarative argument parser for the tasks in `deno.json`. It handles `--help`, and rejects invalid arguments before
+ * the task starts any work.
  */
 import { parseArgs } from "node:util";
 import { nearest } from "../core/base/mod.ts";
 
 const exitUsage = 2;
 
-/** What a task takes. */
+/** The command-line interface of a task. */
 export interface Usage<Options extends OptionsUsage = OptionsUsage> {
-  /** How it is begun: `deno task bench`. */
+  /** The command that starts the task, such as `deno task bench`. */
   readonly task: string;
-  /** What it does; lines as they are to be printed. */
+  /** The task's description in the help, printed with its line breaks. */
   readonly about: string;
   readonly options?: Options;
-  /** Arguments that are no options; without it none is taken. */
+  /** The positional arguments. If omitted, the task accepts no positional arguments. */
   readonly words?: { readonly name: string; readonly about: string; readonly max?: number };
-  /** Other ways to begin it, each with what it does. */
+  /** Alternative invocations for the help, each with a description. */
   readonly forms?: readonly (readonly [form: string, about: string])[];
 }
 
 export type OptionsUsage = Readonly<Record<string, OptionUsage>>;
 
-/** An option. It is a flag unless it has a `value`. */
+/** A command-line option. An option without `value` is a boolean flag. */
 export interface OptionUsage {
   readonly about: string;
-  /** How help names its value: `N`. */
+  /** The placeholder for the option's value in the help, such as `N`. */
   readonly value?: string;
-  /** The value is a whole number, from the first of these to the second. */
-  readonly whole?: readonly [min: number, max: number];
-  /** The value is one of these. */
+  /** Requires an integer in this inclusive range. */
+  readonly range?: readonly [min: number, max: number];
+  /** The allowed values. */
   readonly oneOf?: readonly string[];
-  /** It means something beside this option only. */
-  readonly beside?: string;
-  /** It means nothing beside these. */
-  readonly notBeside?: readonly string[];
+  /** Another option that must be given together with this option. */
+  readonly requires?: string;
+  /** The options that cannot be combined with this option. */
+  readonly conflictsWith?: readonly string[];
 }
 
-/** What was given. An option that was not is absent; a flag is `false` then. */
+/** The parsed arguments. An omitted option is `undefined`, and an omitted flag is `false`. */
 export interface Arguments<Options extends OptionsUsage> {
   readonly values: { readonly [Name in keyof Options]: ValueOf<Options[Name]> };
   readonly words: readonly string[];
 }
 
-type ValueOf<Option extends OptionUsage> = Option extends { readonly whole: readonly number[] }
+type ValueOf<Option extends OptionUsage> = Option extends { readonly range: readonly number[] }
   ? number | undefined
   : Option extends { readonly oneOf: readonly (infer Value)[] } ? Value | undefined
   : Option extends { readonly value: string } ? string | undefined
   : boolean;
 
-/** Returns what the arguments say, or ends the process: with 0 and the help where that is asked for, or with 2 and why. */
+/**
+ * Parses the arguments. Exits with code 0 after printing the help for `--help`, or with code 2 after printing a usage
+ * error.
+ */
 export function readArguments<const Options extends OptionsUsage>(
   usage: Usage<Options>,
   args: readonly string[] = Deno.args,
@@ -61,13 +64,13 @@ export function readArguments<const Options extends OptionsUsage>(
   Deno.exit(0);
 }
 
-/** Says in one line why a task does not begin, and ends the process. */
+/** Prints a one-line usage error and exits with code 2. */
 export function refuse({ task }: Pick<Usage, "task">, why: string): never {
   console.error(`${task}: ${why}; see ${task} --help`);
   Deno.exit(exitUsage);
 }
 
-/** Reads arguments; says what is wrong with the first of them that is, or helps where that is asked for. */
+/** Returns the parsed arguments, the help text if `--help` is given, or the first usage error. */
 export function parseArguments<const Options extends OptionsUsage>(
   usage: Usage<Options>,
   args: readonly string[],
@@ -84,7 +87,7 @@ export function parseArguments<const Options extends OptionsUsage>(
       ),
       help: { type: "boolean", short: "h" },
     },
-    strict: false, // its own refusals are several sentences long, and know no near misses
+    strict: false, // Node's own errors are long and suggest no corrections.
     allowPositionals: true,
     tokens: true,
   });
@@ -99,15 +102,15 @@ export function parseArguments<const Options extends OptionsUsage>(
     if (token.kind !== "option") continue;
     if (token.name === "help") return { help: helpOf(usage) };
     const option = Object.hasOwn(options, token.name) ? options[token.name] : undefined;
-    wrong ??= option ? whyNotValue(token, option) : unknownOption(token.rawName, options);
-    values[token.name] = option?.whole ? Number(token.value) : token.value ?? true;
+    wrong ??= option ? checkValue(token, option) : unknownOption(token.rawName, options);
+    values[token.name] = option?.range ? Number(token.value) : token.value ?? true;
   }
-  wrong ??= whyNotTogether(options, values) ?? whyNotWords(usage, words);
+  wrong ??= checkCombination(options, values) ?? checkPositionals(usage, words);
   if (wrong !== undefined) return { wrong };
   return { values: values as Arguments<Options>["values"], words };
 }
 
-/** Returns what is printed for `--help`. */
+/** Returns the text for `--help`. */
 function helpOf({ task, about, options = {}, words, forms = [] }: Usage): string {
   const taken = Object.entries(options);
   const given = ([name, { value }]: [string, OptionUsage]) =>
@@ -116,7 +119,7 @@ function helpOf({ task, about, options = {}, words, forms = [] }: Usage): string
   if (words) usage.push(`[${words.name}${words.max === 1 ? "" : "…"}]`);
   const rows = taken.map((each) => [given(each), each[1].about]);
   if (words) rows.push([words.name, words.about]);
-  rows.push(["--help", "prints this"]);
+  rows.push(["--help", "prints this help"]);
   const others = forms.map(([form, does]) => [`${task} ${form}`, does]);
   return [
     `Usage: ${usage.join(" ")}`,
@@ -134,46 +137,46 @@ function columns(rows: readonly (readonly string[])[]): string {
 function unknownOption(given: string, options: OptionsUsage): string {
   const near = nearest(given.replace(/^-+/, ""), [...Object.keys(options), "help"]);
   const hint = near === undefined ? "" : ` (did you mean "--${near}"?)`;
-  return `there is no option "${given}"${hint}`;
+  return `unknown option "${given}"${hint}`;
 }
 
-function whyNotValue(
+function checkValue(
   { rawName, value }: { readonly rawName: string; readonly value?: string },
   option: OptionUsage,
 ): string | undefined {
   if (option.value === undefined) {
     return value === undefined ? undefined : `option "${rawName}" takes no value`;
   }
-  if (value === undefined || value === "") return `option "${rawName}" wants ${option.value}`;
+  if (value === undefined || value === "") return `option "${rawName}" requires ${option.value}`;
   if (option.oneOf !== undefined) {
     if (option.oneOf.includes(value)) return undefined;
-    return `option "${rawName}" wants one of ${option.oneOf.join(", ")}, not "${value}"`;
+    return `option "${rawName}" requires one of ${option.oneOf.join(", ")}, not "${value}"`;
   }
-  if (option.whole === undefined) return undefined;
-  const [min, max] = option.whole;
+  if (option.range === undefined) return undefined;
+  const [min, max] = option.range;
   const isWithin = /^\d+$/.test(value) && Number(value) >= min && Number(value) <= max;
   if (isWithin) return undefined;
   const range = max === Infinity ? `of at least ${min}` : `from ${min} to ${max}`;
-  return `option "${rawName}" wants a whole number ${range}, not "${value}"`;
+  return `option "${rawName}" requires an integer ${range}, not "${value}"`;
 }
 
-function whyNotTogether(
+function checkCombination(
   options: OptionsUsage,
   values: Readonly<Record<string, unknown>>,
 ): string | undefined {
   const isGiven = (name: string) => values[name] !== undefined && values[name] !== false;
-  for (const [name, { beside, notBeside = [] }] of Object.entries(options)) {
+  for (const [name, { requires, conflictsWith = [] }] of Object.entries(options)) {
     if (!isGiven(name)) continue;
-    if (beside !== undefined && !isGiven(beside)) {
-      return `option "--${name}" goes with "--${beside}" only`;
+    if (requires !== undefined && !isGiven(requires)) {
+      return `option "--${name}" requires "--${requires}"`;
     }
-    const other = notBeside.find(isGiven);
-    if (other !== undefined) return `option "--${name}" does not go with "--${other}"`;
+    const other = conflictsWith.find(isGiven);
+    if (other !== undefined) return `option "--${name}" cannot be combined with "--${other}"`;
   }
   return undefined;
 }
 
-function whyNotWords({ words }: Usage, given: readonly string[]): string | undefined {
+function checkPositionals({ words }: Usage, given: readonly string[]): string | undefined {
   const max = words ? words.max ?? Infinity : 0;
-  return given.length <= max ? undefined : `it does not know what "${given[max]}" is for`;
+  return given.length <= max ? undefined : `unexpected argument "${given[max]}"`;
 }

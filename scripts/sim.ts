@@ -5,7 +5,7 @@
 import { meshedIn } from "../tests/support/cluster/cluster_story.ts";
 import { readArguments } from "./read_arguments.ts";
 import { regressionSimulations } from "./sim/regression_seeds.ts";
-import { tellRehearsals } from "./sim/rehearsals.ts";
+import { runRehearsals } from "./sim/rehearsals.ts";
 import { runSimulations } from "./sim/run_simulations.ts";
 import { defaults, type Simulation } from "./sim/simulation.ts";
 
@@ -19,57 +19,57 @@ const { values } = readArguments({
   options: {
     regression: {
       about: "runs the fixed list of seeds of the merge check",
-      notBeside: ["explore", "seed", "seeds", "from", "lives", "rehearse", "hosts"],
+      conflictsWith: ["explore", "seed", "seeds", "from", "lives", "rehearse", "hosts"],
     },
     explore: {
       about: "starts from a random seed; without --hosts or --lives, simulates hosts and clusters",
-      notBeside: ["seed", "from"],
+      conflictsWith: ["seed", "from"],
     },
     seed: {
       value: "S",
       about: "replays one seed and prints its log",
-      notBeside: ["seeds", "from"],
+      conflictsWith: ["seeds", "from"],
     },
     seeds: {
       value: "N",
       about: `the number of seeds (${defaultSeedCount})`,
-      whole: [1, 1_000_000],
+      range: [1, 1_000_000],
     },
-    from: { value: "S", about: "the first seed (1)", whole: [0, Number.MAX_SAFE_INTEGER] },
+    from: { value: "S", about: "the first seed (1)", range: [0, Number.MAX_SAFE_INTEGER] },
     lives: {
       value: "L",
       about: `how often the agent of a single host starts (${defaults.lives})`,
-      whole: [1, 10_000],
-      notBeside: ["hosts"],
+      range: [1, 10_000],
+      conflictsWith: ["hosts"],
     },
     rehearse: {
       value: "CHANGE",
       oneOf: ["lose", "drain"],
       about: "compares the preview of losing or draining a host with the real outcome",
-      notBeside: ["hosts", "lives", "jobs"],
+      conflictsWith: ["hosts", "lives", "jobs"],
     },
-    hosts: { value: "N", about: "simulates clusters of N hosts", whole: [1, 1_000] },
+    hosts: { value: "N", about: "simulates clusters of N hosts", range: [1, 1_000] },
     minutes: {
       value: "M",
       about: `how long a cluster suffers faults, in virtual minutes (${defaults.minutes})`,
-      whole: [1, 100_000],
-      beside: "hosts",
+      range: [1, 100_000],
+      requires: "hosts",
     },
     meshed: {
       about: "selects only seeds in which a service has connections, proposals and runs",
-      beside: "hosts",
-      notBeside: ["seed"],
+      requires: "hosts",
+      conflictsWith: ["seed"],
     },
     jobs: {
       value: "J",
       about: "how many simulations run at a time (one per processor)",
-      whole: [1, 1_000],
+      range: [1, 1_000],
     },
   },
 });
 
 if (values.rehearse !== undefined) {
-  Deno.exit(await tellRehearsals(values.rehearse, selectSeeds()) > 0 ? 1 : 0);
+  Deno.exit(await runRehearsals(values.rehearse, selectSeeds()) > 0 ? 1 : 0);
 }
 const hasPassed = await runSimulations(
   values.regression ? regressionSimulations : selectSeeds().flatMap(simulationsOf),

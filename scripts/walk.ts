@@ -1,22 +1,25 @@
-/** Yields the files below `starts` (files or folders, relative to `root`) with an ending, sorted, relative to `root`. */
+/**
+ * Yields the files in `starts` (files or folders) whose names end with `suffix`, in sorted order. All paths are
+ * relative to `root`.
+ */
 export function* walkFiles(
   root: string,
   starts: readonly string[],
-  ending: string,
+  suffix: string,
 ): Generator<string> {
   for (const start of starts) {
-    const info = statOrNothing(`${root}/${start}`);
+    const info = tryStat(`${root}/${start}`);
     if (!info) continue;
     if (info.isFile) {
-      if (start.endsWith(ending)) yield start;
+      if (start.endsWith(suffix)) yield start;
       continue;
     }
     const names = [...Deno.readDirSync(`${root}/${start}`)].map((entry) => entry.name).sort();
-    yield* walkFiles(root, names.map((name) => `${start}/${name}`), ending);
+    yield* walkFiles(root, names.map((name) => `${start}/${name}`), suffix);
   }
 }
 
-function statOrNothing(path: string): Deno.FileInfo | undefined {
+function tryStat(path: string): Deno.FileInfo | undefined {
   try {
     return Deno.statSync(path);
   } catch (error) {

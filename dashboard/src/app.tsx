@@ -1,111 +1,117 @@
 import { useContext, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { setAgentClock } from "./agent/agent_clock.ts";
-import { News } from "./agent/news.ts";
-import { type Answer, useAnswer } from "./agent/use_answer.ts";
-import { Bars } from "./bars.tsx";
+import { ClusterEvents } from "./agent/news.ts";
+import { type Query, useQuery } from "./agent/use_answer.ts";
+import { StatusBanners } from "./bars.tsx";
 import type { BoardView } from "./forms.ts";
-import { type Frame, FrameContext } from "./frame.ts";
-import { Home } from "./home/home.tsx";
+import { type AppState, AppContext } from "./frame.ts";
+import { HomePage } from "./home/home.tsx";
 import { HostPage } from "./host/host_page.tsx";
-import { Help } from "./keys/help.tsx";
-import { pressKey } from "./keys/keys.ts";
+import { ShortcutsDialog } from "./keys/help.tsx";
+import { handleShortcut } from "./keys/keys.ts";
 import { Nav } from "./nav.tsx";
-import { Missing } from "./parts/missing.tsx";
+import { ErrorPage } from "./parts/missing.tsx";
 import { Problems } from "./parts/said.tsx";
 import { ServicePage } from "./service/service_page.tsx";
 import { titleOf } from "./title.ts";
-import { useLive } from "./use_live.ts";
-import { usePlace } from "./use_place.ts";
+import { useConnection } from "./use_live.ts";
+import { useRouter } from "./use_place.ts";
 
-/** Loads change without an event. */
-const renewEveryMs = 30_000;
+/** Polling interval for host load, which changes without an event. */
+const pollIntervalMs = 30_000;
 
-/** All pages: what they share is asked for here, once. */
+/** The root component. Fetches the data that all pages share. */
 export function App() {
-  const news = useMemo(() => new News(), []);
+  const events = useMemo(() => new ClusterEvents(), []);
   return (
-    <FrameContext.Provider value={{ news } as Frame}>
-      <Framed news={news} />
-    </FrameContext.Provider>
+    <AppContext.Provider value={{ events } as AppState}>
+      <Layout events={events} />
+    </AppContext.Provider>
   );
 }
 
-function Framed({ news }: { news: News }) {
-  const { place, go, choose } = usePlace();
-  const answer = useAnswer<BoardView>("/v1/board", { everyMs: renewEveryMs });
-  const board = answer.value;
-  const live = useLive(news);
-  const finder = useRef<HTMLInputElement>(null);
-  const [isHelping, setHelping] = useState(false);
+function Layout({ events }: { events: ClusterEvents }) {
+  const { route, navigate, setParams } = useRouter();
+  const boardQuery = useQuery<BoardView>("/v1/board", { pollMs: pollIntervalMs });
+  const board = boardQuery.value;
+  const connection = useConnection(events);
+  const searchInput = useRef<HTMLInputElement>(null);
+  const [isHelpOpen, setHelpOpen] = useState(false);
   useMemo(() => board && setAgentClock(board.at), [board]);
-  useReload(board, place.query.has("do"));
+  useReloadOnUpgrade(board, route.query.has("do"));
   useEffect(() => {
     const press = (event: KeyboardEvent) =>
-      pressKey(event, {
-        find: () => finder.current?.focus(),
-        home: () => go("/"),
-        help: () => setHelping(true),
+      handleShortcut(event, {
+        find: () => searchInput.current?.focus(),
+        home: () => navigate("/"),
+        help: () => setHelpOpen(true),
       });
     addEventListener("keydown", press);
     return () => removeEventListener("keydown", press);
   }, []);
   useEffect(() => {
-    document.title = titleOf(place, board);
-  }, [place, board]);
-  const isWall = place.page === "wall";
-  document.body.classList.toggle("stale", !live.isLive);
+    document.title = titleOf(route, board);
+  }, [route, board]);
+  const isWall = route.page === "wall";
+  document.body.classList.toggle("stale", !connection.isLive);
   document.body.classList.toggle("on-wall", isWall);
-  const frame: Frame = {
-    ...{ news, place, go, choose },
+  const frame: AppState = {
+    ...{ events, route, navigate, setParams },
     ...board && { board },
-    isLive: live.isLive,
+    isLive: connection.isLive,
     hasButtons: board?.role === "administrator" && !isWall,
-    canAct: live.isLive && !board?.isolated,
+    canAct: connection.isLive && !board?.isolated,
   };
   return (
-    <FrameContext.Provider value={frame}>
-      <Nav finder={finder} />
-      <Bars live={live} isolated={board?.isolated} />
+    <AppContext.Provider value={frame}>
+      <Nav searchInput={searchInput} />
+      <StatusBanners connection={connection} isolated={board?.isolated} />
       <main>
-        <Page of={answer} />
+        <Page boardQuery={boardQuery} />
       </main>
-      {isHelping && <Help close={() => setHelping(false)} />}
-    </FrameContext.Provider>
+      {isHelpOpen && <ShortcutsDialog close={() => setHelpOpen(false)} />}
+    </AppContext.Provider>
   );
 }
 
-function Page({ of: { value: board, refused } }: { of: Answer<BoardView> }) {
-  const { place: { page, ref, host, path } } = useContext(FrameContext);
-  useArrival(path, board !== undefined);
+function Page({ boardQuery: { value: board, error } }: { boardQuery: Query<BoardView> }) {
+  const { route: { page, ref, host, path } } = useContext(AppContext);
+  useFocusOnNavigation(path, board !== undefined);
   if (!board) {
     return (
-      <div class="page empty" aria-busy={!refused}>
-        {refused && (
+      <div class="page empty" aria-busy={!error}>
+        {error && (
           <>
-            <h1>Nothing can be shown yet</h1>
-            <Problems of={refused.problems} />
+            <h1>Cannot load the dashboard</h1>
+            <Problems problems={error.problems} />
           </>
         )}
       </div>
     );
   }
-  if (ref) return <ServicePage key={path} of={ref} />;
+  if (ref) return <ServicePage key={path} serviceRef={ref} />;
   if (host) return <HostPage key={path} name={host} />;
-  return page === "unknown" ? <Missing what="page" name={path} /> : <Home board={board} />;
+  return page === "unknown" ? <ErrorPage what="page" name={path} /> : <HomePage board={board} />;
 }
 
-/** Who has gone to another page begins at its head, by eye and by ear; who has only come here begins where browsers do. */
-function useArrival(path: string, isThere: boolean): void {
+/**
+ * After navigation within the dashboard, focuses the page heading for screen readers. The initial page load keeps the
+ * browser's default focus.
+ */
+function useFocusOnNavigation(path: string, isLoaded: boolean): void {
   const before = useRef(path);
   useEffect(() => {
-    if (!isThere || before.current === path) return;
+    if (!isLoaded || before.current === path) return;
     before.current = path;
     document.querySelector<HTMLElement>("h1")?.focus({ preventScroll: true });
-  }, [path, isThere]);
+  }, [path, isLoaded]);
 }
 
-/** A page is of the version of its agent: when that changes it loads itself again, but not while a change is being prepared. */
-function useReload(board: BoardView | undefined, isBusy: boolean): void {
+/**
+ * Reloads the page when the agent's version changes, because the dashboard must match its agent. Waits while a change
+ * panel is open.
+ */
+function useReloadOnUpgrade(board: BoardView | undefined, isBusy: boolean): void {
   const version = useRef<string>(undefined);
   useEffect(() => {
     if (!board) return;

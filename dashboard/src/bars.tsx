@@ -1,21 +1,21 @@
 import type { Problem } from "./forms.ts";
-import type { Live } from "./use_live.ts";
+import type { Connection } from "./use_live.ts";
 import { sentence } from "./words/lists.ts";
-import { exactClock } from "./words/times.ts";
+import { formatTimeWithSeconds } from "./words/times.ts";
 
-/** What is wrong with all that a page says, above it. */
-export function Bars({ live, isolated }: { live: Live; isolated: Problem | undefined }) {
+/** Banners that warn if the dashboard is disconnected, or if the agent cannot reach shared storage. */
+export function StatusBanners({ connection, isolated }: { connection: Connection; isolated: Problem | undefined }) {
   return (
     <div role="status" class="bars">
-      {!live.isLive && (
+      {!connection.isLive && (
         <p class="bar">
-          <b>{sentence(live.why?.what ?? "")}</b> This is how it was at{" "}
-          {exactClock(live.heardMs)}; services run on. {live.why?.fix && sentence(live.why.fix)}
+          <b>{sentence(connection.why?.what ?? "")}</b> Showing data from{" "}
+          {formatTimeWithSeconds(connection.lastContactMs)}. Services keep running. {connection.why?.fix && sentence(connection.why.fix)}
         </p>
       )}
-      {live.isLive && isolated && (
+      {connection.isLive && isolated && (
         <p class="bar">
-          <b>{sentence(isolated.what)}</b> Services run on; nothing can be changed.{" "}
+          <b>{sentence(isolated.what)}</b> Services keep running, but changes are disabled.{" "}
           {isolated.fix && sentence(isolated.fix)}
         </p>
       )}

@@ -1,4 +1,4 @@
-/** What an agent answers: of `core/` the pages know these types alone. */
+/** The types of the agent's API responses. The dashboard imports them from `core/` only through this file. */
 export type { Problem, ServiceRef } from "../../core/base/mod.ts";
 export type {
   BoardHost,

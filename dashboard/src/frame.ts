@@ -1,27 +1,28 @@
 import { createContext } from "preact";
-import type { News } from "./agent/news.ts";
+import type { ClusterEvents } from "./agent/news.ts";
 import type { BoardView } from "./forms.ts";
-import type { Place } from "./places.ts";
+import type { Route } from "./places.ts";
 
-/** What all parts of a page share. */
-export interface Frame {
-  readonly news: News;
-  readonly place: Place;
-  /** All services and hosts; absent until the first answer. */
+/** The context that all components share. */
+export interface AppState {
+  readonly events: ClusterEvents;
+  readonly route: Route;
+  /** The cluster overview. Absent until the first response. */
   readonly board?: BoardView;
-  /** False while the agent does not answer: all is as it was last. */
+  /** False while the agent is unreachable and the page shows stale data. */
   readonly isLive: boolean;
-  /** Whether buttons that change something are there at all: readers have none. */
+  /** Whether buttons that make changes are shown. They are hidden from read-only users. */
   readonly hasButtons: boolean;
-  /** Whether these can be pressed now. */
+  /** Whether buttons that make changes are enabled. */
   readonly canAct: boolean;
-  /** Opens a page. */
-  go(address: string): void;
+  /** Navigates to another page of the dashboard. */
+  navigate(address: string): void;
   /**
-   * Puts what is chosen on this page into its address; what is undefined is taken out. What is typed letter by letter takes the place of
-   * the address before: "back" leads to another page then.
+   * Updates the URL's query parameters; `undefined` removes a parameter.
+   *
+   * With `isTyped`, replaces the current history entry, so that the back button does not step through each keystroke.
    */
-  choose(chosen: Readonly<Record<string, string | undefined>>, isTyped?: boolean): void;
+  setParams(chosen: Readonly<Record<string, string | undefined>>, isTyped?: boolean): void;
 }
 
-export const FrameContext = createContext<Frame>(undefined as unknown as Frame);
+export const AppContext = createContext<AppState>(undefined as unknown as AppState);

@@ -2,12 +2,12 @@ import type { BoardView, InstanceView } from "./forms.ts";
 
 type Hosts = Pick<BoardView, "hosts"> | undefined;
 
-/** Returns what people call a host: instances and plans have its id, which mostly is the same. */
+/** Returns the display name of a host. Instances and plans carry the host's id, which usually equals its name. */
 export function hostName(board: Hosts, id: string): string {
   return board?.hosts.find((host) => host.id === id)?.name ?? id;
 }
 
-/** Returns instances that say where they are as people do. */
+/** Returns the instances with each host id replaced by the host's display name. */
 export function withHostNames(
   board: Hosts,
   instances: readonly InstanceView[],

@@ -1,9 +1,12 @@
 /**
- * The pages that a browser gets: Home with all services on all hosts, one service, one host.
+ * The entry point of the dashboard, a single-page Preact app with three pages: home, service and host.
  *
- * `app.tsx` has what they share. A page asks the agent for what it shows (`agent/use_answer.ts`), and again when an event says that
- * it may have changed (`agent/news.ts`); where a person is and what is chosen is in the address (`places.ts`). All changes go
- * through one panel that shows their plan first (`change/panel.tsx`). Text of users is only ever a text node.
+ * - `app.tsx` fetches the data that all pages share.
+ * - Each page fetches its own data (`api/use_query.ts`), and refetches after relevant events (`api/cluster_events.ts`).
+ * - The current page and selection are stored in the URL (`routes.ts`).
+ * - Every change goes through one panel that shows the plan first (`change/panel.tsx`).
+ *
+ * User-supplied text is always rendered as text nodes, never as HTML.
  */
 import { render } from "preact";
 import { App } from "./app.tsx";

@@ -1,7 +1,7 @@
 import type { ServiceRef } from "./forms.ts";
 
-/** Where a person is: all that is chosen is in the address, so that it can be sent to others and outlives a reload. */
-export interface Place {
+/** The parsed URL. All selection state is in the URL, so that a view can be shared and survives a reload. */
+export interface Route {
   readonly page: "home" | "wall" | "service" | "host" | "unknown";
   readonly path: string;
   readonly ref?: ServiceRef;
@@ -11,7 +11,7 @@ export interface Place {
 
 type Query = Readonly<Record<string, string | undefined>>;
 
-export function readPlace(address: string): Place {
+export function parseRoute(address: string): Route {
   const { pathname: path, searchParams: query } = new URL(address, "http://page");
   const [page = "", ...names] = path.split("/").slice(1).map(decode);
   const [first, second, ...more] = names;
@@ -24,16 +24,16 @@ export function readPlace(address: string): Place {
   return { page: "unknown", path, query };
 }
 
-export function serviceAddress({ namespace, service }: ServiceRef, query: Query = {}): string {
+export function serviceUrl({ namespace, service }: ServiceRef, query: Query = {}): string {
   const path = [namespace, service].map(encodeURIComponent).join("/");
   return withQuery(`/service/${path}`, new URLSearchParams(), query);
 }
 
-export function hostAddress(host: string, query: Query = {}): string {
+export function hostUrl(host: string, query: Query = {}): string {
   return withQuery(`/host/${encodeURIComponent(host)}`, new URLSearchParams(), query);
 }
 
-/** Returns the address of a page with other things chosen; what is undefined is taken out. */
+/** Returns a URL with updated query parameters. A value of `undefined` removes the parameter. */
 export function withQuery(path: string, query: URLSearchParams, changes: Query): string {
   const changed = new URLSearchParams(query);
   for (const [name, value] of Object.entries(changes)) {
@@ -43,7 +43,7 @@ export function withQuery(path: string, query: URLSearchParams, changes: Query):
   return changed.size > 0 ? `${path}?${changed}` : path;
 }
 
-/** A name that is no text stays as it is, and leads to the page that says that there is none. */
+/** Decodes a path segment. A malformed segment is returned unchanged, and leads to the "not found" page. */
 function decode(part: string): string {
   try {
     return decodeURIComponent(part);

@@ -1,67 +1,73 @@
 import { useEffect, useState } from "preact/hooks";
-import { ask, Refused, type Said } from "./agent/ask.ts";
-import type { News } from "./agent/news.ts";
+import { request, ApiError, type ProblemText } from "./agent/ask.ts";
+import type { ClusterEvents } from "./agent/news.ts";
 
-/** A stream that breaks for a moment, as when an agent restarts, is no alarm yet. */
+/**
+ * Grace period before the warning banner appears, so that a brief disconnection, such as an agent restart, goes
+ * unreported.
+ */
 const graceMs = 1_500;
-/** A browser takes some seconds until it opens a stream again to an agent that answers. */
+/** How long a browser may take to reopen the event stream after the agent is reachable. */
 const reopeningMs = 8_000;
 
-export interface Live {
+export interface Connection {
   readonly isLive: boolean;
-  /** When the agent was heard last, by the browser's clock. */
-  readonly heardMs: number;
-  /** Why it is not heard now, as whatever stands before it says: a stream that is refused does not tell. */
-  readonly why?: Said;
+  /** The time of the last contact with the agent, on the browser's clock. */
+  readonly lastContactMs: number;
+  /**
+   * The reason for the disconnection. It comes from a separate status request, because a failed event stream gives no
+   * details.
+   */
+  readonly why?: ProblemText;
 }
 
-const ended: Said = {
-  what: "Nothing answers at this address",
-  fix: "If the command that serves this page has ended, run it again: khutulun dashboard",
+const serverUnreachable: ProblemText = {
+  what: "The dashboard server is unreachable",
+  fix: "If the server has stopped, restart it: khutulun dashboard",
 };
-const unheard: Said = {
-  what: "The agent answers, but this page does not hear what happens",
-  fix: "A proxy between them may hold back streams of events",
+const streamBlocked: ProblemText = {
+  what: "The agent is reachable, but live updates are not arriving",
+  fix: "Check whether a proxy is buffering server-sent events",
 };
 
-/** Whether the agent answers. */
-export function useLive(news: News): Live {
-  const [live, setLive] = useState<Live>({ isLive: true, heardMs: Date.now() });
+/** Tracks whether the dashboard is connected to the agent's event stream. */
+export function useConnection(events: ClusterEvents): Connection {
+  const [connection, setLive] = useState<Connection>({ isLive: true, lastContactMs: Date.now() });
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     let lostMs: number | undefined;
-    const alarm = async () => {
-      const heardMs = lostMs!;
-      const why = await whyAway();
-      if (lostMs !== heardMs) return;
-      const isReopening = !why && Date.now() - heardMs < reopeningMs;
-      timer = isReopening ? setTimeout(alarm, graceMs) : undefined;
-      if (!isReopening) setLive({ isLive: false, heardMs, why: why ?? unheard });
+    const checkConnection = async () => {
+      const lastContactMs = lostMs!;
+      const why = await probeAgent();
+      if (lostMs !== lastContactMs) return;
+      const isReopening = !why && Date.now() - lastContactMs < reopeningMs;
+      timer = isReopening ? setTimeout(checkConnection, graceMs) : undefined;
+      if (!isReopening) setLive({ isLive: false, lastContactMs, why: why ?? streamBlocked });
     };
-    const leave = news.listen((word) => {
-      if (word === "lost") {
+    const unsubscribe = events.listen((message) => {
+      if (message === "lost") {
         lostMs ??= Date.now();
-        timer ??= setTimeout(alarm, graceMs);
+        timer ??= setTimeout(checkConnection, graceMs);
         return;
       }
       clearTimeout(timer);
       timer = lostMs = undefined;
-      setLive((was) => was.isLive ? was : { isLive: true, heardMs: Date.now() });
+      setLive((previous) => previous.isLive ? previous : { isLive: true, lastContactMs: Date.now() });
     });
     return () => {
       clearTimeout(timer);
-      leave();
+      unsubscribe();
     };
-  }, [news]);
-  return live;
+  }, [events]);
+  return connection;
 }
 
-async function whyAway(): Promise<Said | undefined> {
+async function probeAgent(): Promise<ProblemText | undefined> {
   try {
-    await ask("/v1/status");
+    await request("/v1/status");
     return undefined;
   } catch (error) {
-    if (!(error instanceof Refused)) throw error;
-    return error.status === 0 ? ended : error.problems[0];
+    if (!(error instanceof ApiError)) throw error;
+    return error.status === 0 ? serverUnreachable : error.problems[0];
   }
 }

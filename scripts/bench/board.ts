@@ -8,7 +8,7 @@ import { temporaryDirectory } from "../bench_undos.ts";
 const size = { hosts: 300, services: 1_000, processes: 7_000 };
 const sizeShort = { hosts: 30, services: 100, processes: 700 };
 
-/** What the first page of a dashboard asks for, again and again. Its services have been read before. */
+/** Benchmarks the overview request that the dashboard's home page repeats, with the services already cached. */
 export const rows: readonly BenchRow[] = [
   row("board: answer for 300 hosts and 1,000 services, with one change", true),
   { ...row("board: the same, unchanged", false), target: { overFloorAtMost: 50 } },

@@ -6,22 +6,24 @@ import { temporaryDirectory } from "../bench_undos.ts";
 const root = new URL("../..", import.meta.url).pathname;
 const bundle = `${root}build/bundle/main.js`;
 
-const ways = {
+const launchers = {
   checkout: { argv: [Deno.execPath(), "run", "-A", `${root}main.ts`] },
   bundle: {
     argv: [Deno.execPath(), "run", "-A", "--no-config", "--cached-only", bundle],
-    lacking: () => isFile(bundle) ? undefined : `no "build/bundle/main.js": deno task build`,
+    skipReason: () => isFile(bundle) ? undefined : `no "build/bundle/main.js": deno task build`,
     target: { atMost: 100 },
   },
   executable: {
     argv: [executable],
-    lacking: whyNoExecutable,
+    skipReason: whyNoExecutable,
     target: { overFloorAtMost: 40 },
   },
-} satisfies Record<string, Pick<BenchRow, "lacking" | "target"> & { argv: readonly string[] }>;
+} satisfies Record<string, Pick<BenchRow, "skipReason" | "target"> & { argv: readonly string[] }>;
 
-/** How long a person waits for what `khutulun version` and `khutulun service list` say, beside Deno running an empty script. */
-const startRows = Object.entries(ways).flatMap((
+/**
+ * Benchmarks the latency of `khutulun version` and `khutulun service list`, compared with Deno running an empty script.
+ */
+const startRows = Object.entries(launchers).flatMap((
   [name, { argv, ...rest }],
 ): BenchRow[] => [
   { ...rest, ...startRow(`cli: version, from the ${name}`, [...argv, "version"]) },
@@ -36,11 +38,11 @@ export const rows: readonly BenchRow[] = [...startRows, {
   unit: "ms",
   rounds: 5,
   floor: "deno run of an empty script",
-  lacking: whyNoExecutable,
+  skipReason: whyNoExecutable,
   prepare: firstStart,
 }];
 
-/** The first start unpacks: each sample has a cache of its own. */
+/** Measures the executable's first start, which unpacks the program. Each sample uses an empty cache directory. */
 async function firstStart(): Promise<PreparedBench> {
   const { path, remove } = await temporaryDirectory();
   const empty = `${path}/empty.js`;
@@ -50,7 +52,7 @@ async function firstStart(): Promise<PreparedBench> {
     sample: async () => {
       const cache = `${path}/cache-${samples++}`;
       const ms = await timeMs(() => run([executable, "version"], { KHUTULUN_CACHE: cache }));
-      await Deno.remove(cache, { recursive: true }).catch(() => {}); // Deno's own way unpacks nothing
+      await Deno.remove(cache, { recursive: true }).catch(() => {}); // An executable from `deno compile` creates no cache.
       return ms;
     },
     floor: () => timeMs(() => run([Deno.execPath(), "run", "-A", "--no-config", empty])),
@@ -58,8 +60,8 @@ async function firstStart(): Promise<PreparedBench> {
   };
 }
 
-/** With `asksAgent`, the command speaks to an agent that has no services. */
-function startRow(name: string, argv: readonly string[], asksAgent = false): BenchRow {
+/** If `needsAgent` is set, the command runs against an agent that has no services. */
+function startRow(name: string, argv: readonly string[], needsAgent = false): BenchRow {
   return {
     name,
     unit: "ms",
@@ -68,7 +70,7 @@ function startRow(name: string, argv: readonly string[], asksAgent = false): Ben
       const { path, remove } = await temporaryDirectory();
       const empty = `${path}/empty.js`;
       await Deno.writeTextFile(empty, "");
-      const agent = asksAgent ? await BenchAgent.start() : undefined;
+      const agent = needsAgent ? await BenchAgent.start() : undefined;
       const place = agent ? ["--root", agent.directory] : [];
       return {
         sample: () => timeMs(() => run([...argv, ...place])),

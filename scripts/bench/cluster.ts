@@ -4,39 +4,45 @@ import {
   embedded,
   wholeRequest,
 } from "../../tests/support/cluster/cluster_service.ts";
-import { type BenchRow, inTurn } from "../bench_row.ts";
+import { type BenchRow, replaySamples } from "../bench_row.ts";
 
 const instances = 20;
 const roundsShort = 3;
 
-/** So many hosts are asked what gossip tells them: at more, one look at all of them would cost more than the cluster itself. */
-const askedMax = 100;
+/**
+ * The maximum number of hosts whose gossip state is polled. Polling all hosts would cost more than simulating the
+ * cluster.
+ */
+const polledMax = 100;
 
-/** Clusters in virtual time, agents with gossip, store and plans in one process. */
+/** The sizes of the simulated clusters. All agents run in one process, in virtual time. */
 const sizes = [
   { hosts: 100, rounds: 10 },
-  { hosts: 1_000, rounds: 1, askedBy: "1000 simulated" },
+  { hosts: 1_000, rounds: 1, optInFilter: "1000 simulated" },
 ];
 
-/** What one cluster gives, all in virtual milliseconds. */
+/** The measurements of one cluster, in virtual milliseconds. */
 interface Measured {
-  /** From the start of the last agent until every host believes every other to be alive. */
+  /** The time from the last agent's start until every host sees every other host as alive. */
   readonly agreedMs: number;
   readonly failovers: readonly Failover[];
 }
 
-/** How long it took from a host's death until gossip first said so, and until all that it ran was started elsewhere. */
+/**
+ * The time from a host's failure until gossip first reported the failure, and until all its instances had started on
+ * other hosts.
+ */
 interface Failover {
-  readonly toldMs: number;
+  readonly detectedMs: number;
   readonly startedMs: number;
 }
 
 export const rows: readonly BenchRow[] = sizes.flatMap(rowsOf);
 
-function rowsOf({ hosts, rounds, askedBy }: (typeof sizes)[number]): BenchRow[] {
-  let made: Promise<Measured> | undefined;
+function rowsOf({ hosts, rounds, optInFilter }: (typeof sizes)[number]): BenchRow[] {
+  let measurements: Promise<Measured> | undefined;
   const of = `${hosts} simulated hosts`;
-  // Sampled once more than kept: what there is is taken in turn.
+  // The runner takes one extra warm-up sample, so the recorded samples are replayed cyclically.
   const row = (
     name: string,
     rest: Partial<BenchRow>,
@@ -46,10 +52,10 @@ function rowsOf({ hosts, rounds, askedBy }: (typeof sizes)[number]): BenchRow[] 
     unit: "ms",
     rounds,
     ...rest,
-    askedBy,
+    optInFilter,
     prepare: async (isShort) => {
-      made ??= measure(hosts, isShort ? Math.min(rounds, roundsShort) : rounds);
-      return { sample: inTurn(all(await made)) };
+      measurements ??= measure(hosts, isShort ? Math.min(rounds, roundsShort) : rounds);
+      return { sample: replaySamples(all(await measurements)) };
     },
   });
   return [
@@ -57,7 +63,7 @@ function rowsOf({ hosts, rounds, askedBy }: (typeof sizes)[number]): BenchRow[] 
     row(
       "a host's death to gossip telling of it",
       {},
-      ({ failovers }) => failovers.map(({ toldMs }) => toldMs),
+      ({ failovers }) => failovers.map(({ detectedMs }) => detectedMs),
     ),
     row(
       "a host's death to what it ran started elsewhere",
@@ -67,7 +73,7 @@ function rowsOf({ hosts, rounds, askedBy }: (typeof sizes)[number]): BenchRow[] 
     row(
       "of that, after gossip first told",
       { target: { atMost: 5_000 } },
-      ({ failovers }) => failovers.map(({ startedMs, toldMs }) => startedMs - toldMs),
+      ({ failovers }) => failovers.map(({ startedMs, detectedMs }) => startedMs - detectedMs),
     ),
   ];
 }
@@ -97,14 +103,14 @@ async function untilAllAgree({ clock, hosts }: SimulatedCluster): Promise<number
     hosts.every(({ name }) => life.agent!.membership.liveness(name) === "alive");
   for (const host of hosts) {
     while (!agrees(host)) {
-      if (clock.monotonicMs() - startMs > 300_000) throw new Error(`${host.name} never agrees`);
+      if (clock.monotonicMs() - startMs > 300_000) throw new Error(`${host.name} did not see all hosts as alive in time`);
       await clock.advance(100);
     }
   }
   return clock.monotonicMs() - startMs;
 }
 
-/** Cuts the power of a host on which something runs; it comes back afterwards. */
+/** Powers off a host that runs instances, measures the failover, and powers the host back on. */
 async function failOver(cluster: SimulatedCluster): Promise<Failover> {
   const { clock, hosts } = cluster;
   const running = () => hosts.reduce((sum, { machine }) => sum + machine.running().length, 0);
@@ -112,21 +118,21 @@ async function failOver(cluster: SimulatedCluster): Promise<Failover> {
   const before = running();
   const startMs = clock.monotonicMs();
   victim.powerOff();
-  const every = Math.ceil(hosts.length / askedMax);
-  const asked = hosts.filter((host, index) => host !== victim && index % every === 0);
-  const isTold = () =>
-    asked.some(({ life }) =>
+  const every = Math.ceil(hosts.length / polledMax);
+  const polled = hosts.filter((host, index) => host !== victim && index % every === 0);
+  const isDetected = () =>
+    polled.some(({ life }) =>
       life?.agent?.membership.list().some(({ id, gossip }) =>
         id === victim.name && gossip === "dead"
       )
     );
-  let toldMs = Infinity;
+  let detectedMs = Infinity;
   while (running() < before && clock.monotonicMs() - startMs < 120_000) {
     await clock.advance(100);
-    if (toldMs === Infinity && isTold()) toldMs = clock.monotonicMs() - startMs;
+    if (detectedMs === Infinity && isDetected()) detectedMs = clock.monotonicMs() - startMs;
   }
-  if (running() < before) throw new Error(`what ${victim.name} ran was not started elsewhere`);
+  if (running() < before) throw new Error(`the instances of ${victim.name} did not start on other hosts`);
   const startedMs = clock.monotonicMs() - startMs;
   victim.powerOn();
-  return { toldMs: Math.min(toldMs, startedMs), startedMs };
+  return { detectedMs: Math.min(detectedMs, startedMs), startedMs };
 }

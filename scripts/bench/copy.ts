@@ -10,8 +10,8 @@ const floor = "tar | tar";
 const signal = new AbortController().signal;
 
 /**
- * How long a directory takes from one process to another by TLS on loopback, beside two commands and a pipe. Both are in memory
- * where there is a place for that: disks are as fast as they are.
+ * Benchmarks copying a directory between two processes over TLS on loopback, compared with `tar | tar`. Uses `/dev/shm`
+ * if available, to exclude disk speed.
  */
 export const rows: readonly BenchRow[] = [
   {
@@ -83,7 +83,7 @@ class Bench {
     }
   }
 
-  /** With a sync, as after a round. */
+  /** Measures the baseline. It ends with a sync, as a copy round does. */
   async tarMs(): Promise<number> {
     const to = `${this.#directory}/tar${this.#copies++}`;
     await Deno.mkdir(to);
@@ -103,7 +103,7 @@ class Bench {
   }
 }
 
-/** Bytes that no disk can make smaller. */
+/** Returns incompressible bytes. */
 function randomBytes(count: number): Uint8Array {
   const bytes = new Uint8Array(count);
   for (let at = 0; at < count; at += 65_536) {

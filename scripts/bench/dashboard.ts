@@ -1,11 +1,11 @@
 import { chromiumPath, lacking } from "../../tests/support/needs.ts";
 import { type BenchRow, timeMs } from "../bench_row.ts";
 
-/** How far each frame scrolls, and how many do. */
+/** The scroll distance per frame, and the number of frames. */
 const stepPx = 120;
 const frames = 180;
 
-/** Scrolls through the page, and gives how long each frame took. */
+/** A browser script that scrolls through the page and returns the duration of each frame. */
 const scroll = `(async () => {
   const times = [];
   scrollTo(0, 0);
@@ -18,14 +18,17 @@ const scroll = `(async () => {
   return times;
 })()`;
 
-/** The first page in a real browser, for 300 hosts, 1,000 services and 7,000 processes. `board:` has what the agent needs for its answer. */
+/**
+ * Benchmarks the home page in a real browser, with 300 hosts, 1,000 services and 7,000 processes. `board.ts` measures
+ * the agent's side.
+ */
 export const rows: readonly BenchRow[] = [{
   name: "dashboard: first view of 300 hosts and 1,000 services",
   unit: "ms",
   rounds: 9,
-  floor: "the browser opens a picture of that server",
+  floor: "the browser loads an image from the same server",
   target: { atMost: 1_000 },
-  lacking: () => lacking("chromium"),
+  skipReason: () => lacking("chromium"),
   prepare: async () => {
     const { address, browser, close } = await start();
     const loadMs = async (path: string, shown: string) => {
@@ -33,15 +36,15 @@ export const rows: readonly BenchRow[] = [{
       const page = await context.newPage();
       return await timeMs(() => page.goto(address + path).then(() => page.waitForSelector(shown)));
     };
-    return { sample: () => loadMs("/", ".weave"), floor: () => loadMs("/mark.svg", "svg"), close };
+    return { sample: () => loadMs("/", ".heatmap"), floor: () => loadMs("/mark.svg", "svg"), close };
   },
 }, {
   name: "dashboard: 19 of 20 frames, while all of them are scrolled through",
   unit: "ms",
   rounds: 3,
-  // A screen has 17 ms for a frame.
+  // Two frames at 60 Hz.
   target: { atMost: 34 },
-  lacking: () => lacking("chromium"),
+  skipReason: () => lacking("chromium"),
   prepare: async () => {
     const { address, browser, close } = await start();
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
@@ -53,7 +56,7 @@ export const rows: readonly BenchRow[] = [{
   },
 }];
 
-/** What drives a browser takes a second to load: other rows do without. */
+/** Starts the server and the browser. Playwright takes a second to load, so it is imported only when needed. */
 async function start() {
   const { chromium } = await import("playwright-core");
   const { factory } = await import("../../tests/system/dashboard/support/factory.ts");

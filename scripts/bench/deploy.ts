@@ -1,16 +1,18 @@
 import { BenchAgent, replaceableTemplate } from "../bench_agent.ts";
-import { byHand, type Systemd } from "../bench_by_hand.ts";
-import { Deployed } from "../bench_deployed.ts";
-import { type Change, liveThrough } from "../bench_life.ts";
-import { type BenchRow, type BenchTarget, inTurn } from "../bench_row.ts";
+import { manualWorkload, type Systemd } from "../bench_by_hand.ts";
+import { AgentWorkload } from "../bench_deployed.ts";
+import { type LifecycleStep, timeLifecycle } from "../bench_life.ts";
+import { type BenchRow, type BenchTarget, replaySamples } from "../bench_row.ts";
 
 const many = 100;
 const rounds = { [1]: 15, [many]: 3 };
 const roundsShort = { [1]: 3, [many]: 1 };
 
-type Times = Readonly<Record<Change, number>>;
+type Times = Readonly<Record<LifecycleStep, number>>;
 
-/** How long each change of the same processes took, by an agent and by hand, in turns. */
+/**
+ * The duration of each lifecycle step for the same processes, managed alternately by an agent and by plain commands.
+ */
 interface Measured {
   readonly systemd: Systemd;
   readonly byAgent: readonly Times[];
@@ -19,7 +21,7 @@ interface Measured {
 
 const measured = new Map<number, Promise<Measured>>();
 
-/** What an agent costs over what has to happen in any case: the same processes run by hand. */
+/** Benchmarks the agent's overhead on a deploy, compared with starting the same processes by plain commands. */
 export const rows: readonly BenchRow[] = [
   {
     ...deployRow("one bare process, until it runs", 1, "run"),
@@ -34,11 +36,14 @@ export const rows: readonly BenchRow[] = [
   deployRow("100 bare processes deleted, until all is gone", many, "delete", { ratioAtMost: 1 }),
 ];
 
-/** `underSystemd` is the target where systemd runs the processes of both: a plain spawn supervises nothing. */
+/**
+ * The target `underSystemd` applies only on hosts with systemd. Without systemd the baseline is an unsupervised spawn,
+ * which is not comparable.
+ */
 function deployRow(
   name: string,
   count: 1 | typeof many,
-  change: Change,
+  change: LifecycleStep,
   underSystemd?: BenchTarget,
 ): BenchRow {
   return {
@@ -51,27 +56,27 @@ function deployRow(
       const { systemd, ...by } = await times;
       return {
         target: systemd === "none" ? undefined : underSystemd,
-        floorName: byHand(systemd, count).does[change],
-        sample: inTurn(by.byAgent.map((each) => each[change])),
-        floor: inTurn(by.byHand.map((each) => each[change])),
+        floorName: manualWorkload(systemd, count).descriptions[change],
+        sample: replaySamples(by.byAgent.map((each) => each[change])),
+        floor: replaySamples(by.byHand.map((each) => each[change])),
       };
     },
   };
 }
 
-/** The first time of all pays for caches, and does not count. */
+/** Measures all rounds. The first round warms up caches and is discarded. */
 async function measure(count: number, rounds: number): Promise<Measured> {
   const agent = await BenchAgent.start();
   try {
     const [{ systemd }] = await agent.client.call("hosts", {});
     await agent.register("sleepers", replaceableTemplate(count));
-    const hand = byHand(systemd, count);
+    const hand = manualWorkload(systemd, count);
     const times: Record<"byAgent" | "byHand", Times[]> = { byAgent: [], byHand: [] };
     const options = { hasUpdate: count > 1 };
     for (let round = 0; round <= rounds; round++) {
-      const deployed = new Deployed(agent, `s${round}`, count);
-      times.byHand.push(await liveThrough(hand, () => agent.newMarks(), options));
-      times.byAgent.push(await liveThrough(deployed, () => agent.newMarks(), options));
+      const deployed = new AgentWorkload(agent, `s${round}`, count);
+      times.byHand.push(await timeLifecycle(hand, () => agent.newMarks(), options));
+      times.byAgent.push(await timeLifecycle(deployed, () => agent.newMarks(), options));
     }
     return { systemd, byAgent: times.byAgent.slice(1), byHand: times.byHand.slice(1) };
   } finally {

@@ -1,14 +1,14 @@
 import { BenchAgent, inParallel, sleepersTemplate } from "../bench_agent.ts";
 import { cpuMsOf, untilQuiet } from "../bench_process.ts";
-import { type BenchRow, inTurn, type PreparedBench } from "../bench_row.ts";
+import { type BenchRow, replaySamples, type PreparedBench } from "../bench_row.ts";
 
 const many = 100;
 const manyShort = 20;
 const rounds = 3;
 
 /**
- * What a deploy makes the agent do, also after it is complete: where units are reloaded, systemd tells of each. It is the same
- * agent, first with nothing to look after.
+ * Benchmarks the agent's CPU time per deploy with many services, compared with the same agent without services.
+ * Includes work after the deploy, because systemd signals every unit after a reload.
  */
 export const rows: readonly BenchRow[] = [{
   name: `deploy: processor time of the agent with ${many} services`,
@@ -34,15 +34,15 @@ async function prepare(isShort: boolean): Promise<PreparedBench> {
     return cost;
   };
   await agent.register("sleeper", sleepersTemplate(1));
-  await deployCost(); // the first pays for caches
+  await deployCost(); // Warms up caches.
   const floors: number[] = [];
   for (let round = 0; round < (isShort ? 1 : rounds); round++) floors.push(await deployCost());
   const count = isShort ? manyShort : many;
   await inParallel(4, Array.from({ length: count }, (_, index) => `s${index}`), add);
   return {
     sample: deployCost,
-    floor: inTurn(floors),
-    floorName: `the same with none${isShort ? `; only ${manyShort} in place of ${many}` : ""}`,
+    floor: replaySamples(floors),
+    floorName: `the same without services${isShort ? `; only ${manyShort} instead of ${many}` : ""}`,
     close: () => agent.close(),
   };
 }

@@ -2,7 +2,7 @@ import { MemoryEditor } from "../../tests/support/memory_editor.ts";
 import { type BenchRow, timeMs } from "../bench_row.ts";
 import { writtenService } from "./tosca_reading.ts";
 
-/** How soon an editor has an answer after a key, while the whole file is checked in its thread. */
+/** Benchmarks the language server's latency after a keystroke, while a worker thread checks the whole file. */
 export const rows: readonly BenchRow[] = [
   {
     name: "lsp: complete after a key in a template of 10,000 nodes",
@@ -42,17 +42,17 @@ export const rows: readonly BenchRow[] = [
   },
 ];
 
-/** Opens the template, with a line of a node in its middle that begins with some words. */
-async function openLarge(words: string) {
+/** Opens a template of 10,000 nodes, and returns the position after `prefix` in a node in the middle of the file. */
+async function openLarge(prefix: string) {
   const text = new TextDecoder().decode(await writtenService(10_000).read("main.yaml"));
   const lines = text.split("\n");
   const number = lines.findIndex((each) => each === "    p5000:") + 2;
-  if (!lines[number].includes(words)) lines.splice(number, 0, `      ${words}`);
+  if (!lines[number].includes(prefix)) lines.splice(number, 0, `      ${prefix}`);
   let worker: Worker | undefined;
-  const editor = new MemoryEditor({}, (hear) => {
+  const editor = new MemoryEditor({}, (onMessage) => {
     const script = new URL("../../core/lsp/check_worker.ts", import.meta.url);
     const thread = worker = new Worker(script, { type: "module" });
-    thread.onmessage = ({ data }) => hear(data);
+    thread.onmessage = ({ data }) => onMessage(data);
     return { send: (message) => thread.postMessage(message) };
   });
   await editor.open(lines.join("\n"));
@@ -61,5 +61,5 @@ async function openLarge(words: string) {
     await editor.leave();
     worker?.terminate();
   };
-  return { editor, line: { number, start: lines[number].indexOf(words) + words.length }, close };
+  return { editor, line: { number, start: lines[number].indexOf(prefix) + prefix.length }, close };
 }

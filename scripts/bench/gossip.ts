@@ -1,7 +1,7 @@
 import { gossipProfiles } from "../../core/gossip/mod.ts";
 import { disagreement, GossipSimulator, partition, toldAtMs } from "../../core/sim/gossip/mod.ts";
 import { lackingPeer } from "../../tests/release/interop/memberlist_peer.ts";
-import { type BenchRow, inTurn, type PreparedBench } from "../bench_row.ts";
+import { type BenchRow, replaySamples, type PreparedBench } from "../bench_row.ts";
 import { undoable } from "../bench_undos.ts";
 import {
   type GossipCluster,
@@ -13,41 +13,43 @@ import { crashRounds, type Samples, SideBySide, victimsAtOnce } from "../gossip_
 
 const memberlist = "memberlist";
 const noWorse = { ratioAtMost: 1.25 } as const;
-/** With five, the median of either moved by as much as the target allows: × 0.86 to × 1.75 in eight runs. */
+/** Five rounds were too noisy for the target: the ratio of medians ranged from 0.86 to 1.75 in eight runs. */
 const rounds = 11;
 const roundsShort = 2;
 const lossy = "while 20 % of packets are lost";
 
-/** Gossip over real sockets on loopback, beside real memberlist nodes in the same run; then what only a simulator can hold. */
+/**
+ * Benchmarks gossip over loopback sockets against real memberlist nodes, and simulates partitions and large clusters.
+ */
 export const rows: readonly BenchRow[] = [
   ...[16, 64].flatMap((members) => [
-    beside(`gossip: idle packets of a member of ${members}`, "packets/s", members, {
+    versusMemberlist(`gossip: idle packets of a member of ${members}`, "packets/s", members, {
       samples: async (pair) => (await pair.idle()).packets,
     }),
-    beside(`gossip: idle bytes of a member of ${members}`, "B/s", members, {
+    versusMemberlist(`gossip: idle bytes of a member of ${members}`, "B/s", members, {
       samples: async (pair) => (await pair.idle()).bytes,
     }),
-    beside(`gossip: new metadata known to all ${members}`, "ms", members, {
+    versusMemberlist(`gossip: new metadata known to all ${members}`, "ms", members, {
       rounds,
       samples: (pair) => pair.updates(),
     }),
-    beside(`gossip: a late joiner known to all ${members}`, "ms", members, {
+    versusMemberlist(`gossip: a late joiner known to all ${members}`, "ms", members, {
       rounds,
       samples: async (pair) => (await pair.guests()).joins,
     }),
-    beside(`gossip: a goodbye known to all ${members}`, "ms", members, {
+    versusMemberlist(`gossip: a goodbye known to all ${members}`, "ms", members, {
       rounds,
       samples: async (pair) => (await pair.guests()).goodbyes,
     }),
-    beside(`gossip: a crash first told among ${members} ${lossy}`, "ms", members, {
+    versusMemberlist(`gossip: a crash first told among ${members} ${lossy}`, "ms", members, {
       rounds: crashRounds * victimsAtOnce,
       samples: async (pair) => (await pair.losses()).first,
     }),
-    beside(`gossip: a crash told by all ${members} ${lossy}`, "ms", members, {
+    versusMemberlist(`gossip: a crash told by all ${members} ${lossy}`, "ms", members, {
       rounds: crashRounds * victimsAtOnce,
       samples: async (pair) => (await pair.losses()).all,
     }),
-    beside(`gossip: false deaths meanwhile, of ${members}`, "times", members, {
+    versusMemberlist(`gossip: false deaths meanwhile, of ${members}`, "times", members, {
       samples: async (pair) => (await pair.losses()).falseDeaths,
     }),
   ]),
@@ -57,7 +59,7 @@ export const rows: readonly BenchRow[] = [
     rounds: 1,
     floor: "memberlist, worst of 3, given up after 10 s",
     target: { atMost: 5_000 },
-    lacking: lackingPeer,
+    skipReason: lackingPeer,
     prepare: () =>
       Promise.resolve({
         sample: () => worstJoin(() => Promise.resolve(new OurCluster()), 20, 120_000),
@@ -84,7 +86,10 @@ export const rows: readonly BenchRow[] = [
 
 let pair: { readonly members: number; readonly started: Promise<SideBySide> } | undefined;
 
-/** Returns the clusters of a size: started for the first row of that size, ended before those of another. */
+/**
+ * Returns the pair of clusters with the given size. Benchmarks of one size share a pair, which is stopped when the size
+ * changes.
+ */
 async function shared(members: number, isShort: boolean): Promise<SideBySide> {
   if (pair?.members !== members) {
     await close();
@@ -94,7 +99,7 @@ async function shared(members: number, isShort: boolean): Promise<SideBySide> {
   return await pair.started;
 }
 
-/** Ends what the rows share. */
+/** Stops the clusters that the benchmarks share. */
 export async function close(): Promise<void> {
   const ending = pair;
   pair = undefined;
@@ -102,8 +107,11 @@ export async function close(): Promise<void> {
   await clusters?.stop();
 }
 
-/** A row that holds our cluster against memberlist's. All of its samples are taken as it is prepared: rows share them. */
-function beside(
+/**
+ * Defines a benchmark that compares Khutulun's gossip with memberlist. All samples are taken in `prepare`, because
+ * benchmarks share them.
+ */
+function versusMemberlist(
   name: string,
   unit: BenchRow["unit"],
   members: number,
@@ -115,10 +123,10 @@ function beside(
     rounds: options.rounds ?? 1,
     floor: memberlist,
     target: noWorse,
-    lacking: lackingPeer,
+    skipReason: lackingPeer,
     prepare: async (isShort): Promise<PreparedBench> => {
       const { ours, theirs } = await options.samples(await shared(members, isShort));
-      return { sample: inTurn(ours), floor: inTurn(theirs) };
+      return { sample: replaySamples(ours), floor: replaySamples(theirs) };
     },
   };
 }
@@ -141,7 +149,7 @@ async function worstJoin(
   return worst;
 }
 
-/** A row that takes virtual time. */
+/** Defines a benchmark that runs in the gossip simulator, in virtual time. */
 function simulated(
   name: string,
   options: {

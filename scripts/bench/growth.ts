@@ -9,8 +9,8 @@ const manyShort = 1_000;
 const flat = 2;
 
 /**
- * One process. The agents are filled with stopped services: these are placed and checked like others, and take no memory. The
- * process of a deploy ends by itself.
+ * A service with one process, which exits after a minute. The agents are filled with stopped copies of the service,
+ * which are placed and reconciled like running services but use no memory.
  */
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
@@ -19,7 +19,7 @@ service_template:
     web: { type: Process, properties: { command: [ sleep, "60" ] } }
 `;
 
-/** What operations cost with many services, held against what they cost with few: agents with each run side by side. */
+/** Benchmarks how operations scale: compares an agent with many services to an agent with few, running side by side. */
 export const rows: readonly BenchRow[] = [
   growthRow("service list with 10,000 services", list),
   {
@@ -34,7 +34,7 @@ export const rows: readonly BenchRow[] = [
     }, { after: (agent) => agent.remove("one-more") }),
     target: { ratioAtMost: flat },
   },
-  // After the others: the agents go over all their services for a while.
+  // The restart benchmarks come last, because a restarted agent spends some time reconciling all its services.
   {
     ...growthRow("the first service list after a restart, with 10,000 services", list, {
       before: (agent) => agent.restart(),
@@ -60,14 +60,14 @@ interface Pair {
 
 let shared: Promise<Pair> | undefined;
 
-/** Ends the agents, which serve all rows. */
+/** Stops the agents that the benchmarks share. */
 export async function close(): Promise<void> {
   const pair = await shared?.catch(() => undefined);
   shared = undefined;
   await Promise.all([pair?.few.close(), pair?.many.close()]);
 }
 
-/** Returns a row that times `work` alone. */
+/** Defines a benchmark that times `work`, excluding `before` and `after`. */
 function growthRow(
   name: string,
   work: (agent: BenchAgent) => Promise<void>,
@@ -94,7 +94,7 @@ function growthRow(
 }
 
 function floorName(isShort: boolean): string {
-  return `the same with ${few}${isShort ? `; only ${manyShort} in place of ${many}` : ""}`;
+  return `the same with ${few}${isShort ? `; only ${manyShort} instead of ${many}` : ""}`;
 }
 
 async function startPair(isShort: boolean): Promise<Pair> {
@@ -120,5 +120,5 @@ async function fill(agent: BenchAgent, count: number): Promise<void> {
   await agent.settled("s0", generation);
   const copies = Array.from({ length: count - 1 }, (_, index) => `s${index + 1}`);
   await agent.restart(() => copyService(agent.directory, "s0", copies));
-  await untilQuiet(agent.pid); // it has gone over all its services
+  await untilQuiet(agent.pid); // Waits until the agent has reconciled all services.
 }

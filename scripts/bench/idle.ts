@@ -1,18 +1,18 @@
 import { whyNoExecutable } from "../bench_executable.ts";
-import { type IdleFacts, watchExecutable, watchIdle } from "../bench_idle.ts";
+import { type IdleUsage, measureIdleExecutable, measureIdle } from "../bench_idle.ts";
 import type { BenchRow } from "../bench_row.ts";
 
-/** Gives what was seen of one agent, to all rows that tell of it. */
-type Watch = (isShort: boolean) => Promise<IdleFacts>;
-type Figure = (facts: IdleFacts) => number;
+/** Returns the measurements of one idle agent, which several benchmarks share. */
+type Measure = (isShort: boolean) => Promise<IdleUsage>;
+type Figure = (facts: IdleUsage) => number;
 
 const empty = "an idle empty script";
 
-const checkout = once((isShort) => watchIdle(isShort ? 10_000 : 60_000));
-const installed = once(() => watchExecutable(["version"]));
-const seeded = once(() => watchExecutable());
+const checkout = once((isShort) => measureIdle(isShort ? 10_000 : 60_000));
+const installed = once(() => measureIdleExecutable(["version"]));
+const seeded = once(() => measureIdleExecutable());
 
-/** What an agent takes that has 100 services with a process each, and nothing to do. */
+/** Benchmarks the resource usage of an idle agent with 100 single-process services. */
 export const rows: readonly BenchRow[] = [
   {
     ...idleRow("processor, of one core", checkout, ({ cpuPercent }) => cpuPercent),
@@ -26,46 +26,46 @@ export const rows: readonly BenchRow[] = [
       checkout,
       ({ readsPerSecond }) => readsPerSecond,
     ),
-    unit: "/s", // at most one a second is wanted of looks into the state: see `state_reads.ts`
-    remark: "those of the state are a row of their own",
+    unit: "/s", // The target of one read per second applies only to shared storage; see `state_reads.ts`.
+    remark: "reads of shared storage are measured separately",
   },
   ...memoryRows("executable, ", installed, whyNoExecutable),
   ...memoryRows("executable begun with seed, ", seeded, whyNoExecutable),
 ];
 
-function memoryRows(whose: string, watch: Watch, lacking?: BenchRow["lacking"]): BenchRow[] {
+function memoryRows(prefix: string, measure: Measure, skipReason?: BenchRow["skipReason"]): BenchRow[] {
   const resident = idleRow(
-    `${whose}resident memory`,
-    watch,
+    `${prefix}resident memory`,
+    measure,
     ({ residentMB }) => residentMB,
     ({ emptyMB }) => emptyMB,
   );
   const own = idleRow(
-    `${whose}memory over ${empty}`,
-    watch,
+    `${prefix}memory over ${empty}`,
+    measure,
     ({ residentMB, emptyMB }) => residentMB - emptyMB,
   );
   return [
-    { ...resident, floor: empty, lacking, target: { atMost: 80 } },
-    { ...own, lacking, target: { atMost: 30 } },
+    { ...resident, floor: empty, skipReason, target: { atMost: 80 } },
+    { ...own, skipReason, target: { atMost: 30 } },
   ];
 }
 
-function idleRow(name: string, watch: Watch, pick: Figure, pickFloor?: Figure): BenchRow {
+function idleRow(name: string, measure: Measure, pick: Figure, pickFloor?: Figure): BenchRow {
   return {
     name: `idle agent: ${name}`,
     unit: "MB",
     rounds: 1,
     prepare: (isShort) =>
       Promise.resolve({
-        sample: async () => pick(await watch(isShort)),
-        floor: pickFloor && (async () => pickFloor(await watch(isShort))),
+        sample: async () => pick(await measure(isShort)),
+        floor: pickFloor && (async () => pickFloor(await measure(isShort))),
       }),
   };
 }
 
-/** One run has one length, so that one look is enough. */
-function once(watch: Watch): Watch {
-  let facts: Promise<IdleFacts> | undefined;
-  return (isShort) => facts ??= watch(isShort);
+/** Caches the measurement. `isShort` is constant during a run, so it is not part of the cache key. */
+function once(measure: Measure): Measure {
+  let facts: Promise<IdleUsage> | undefined;
+  return (isShort) => facts ??= measure(isShort);
 }

@@ -22,7 +22,10 @@ const examples: readonly Example[] = [
   })),
 ];
 
-/** The example of each language finds no directory, and answers a step: two host calls for an item. */
+/**
+ * Benchmarks each language's example plugin. Per item, the plugin makes two host calls, finds no directory and returns
+ * one step.
+ */
 export const rows: readonly BenchRow[] = examples.flatMap((example) => [
   row(example, 1, example.language === "javascript" ? undefined : { atMost: 5 }),
   row(example, 100, { overFloorAtMost: 100 }),
@@ -43,11 +46,11 @@ function row({ language, lacking, code }: Example, count: number, target?: Bench
     rounds: 7,
     floor: "a message to a thread and back for each host call",
     target,
-    lacking,
+    skipReason: lacking,
     prepare: async () => {
       const bench = await PluginBench.start(await moduleOf(language, await code()));
       const sample = () => bench.callMs(input, { answer, calls: count === 1 ? 30 : 3 });
-      return { ...bench.besidesFloor(2 * count), sample };
+      return { ...bench.baseline(2 * count), sample };
     },
   };
 }

@@ -1,7 +1,8 @@
 import { whyNoLab } from "../../tests/lab/machine.ts";
 import { inParallel, sleepersTemplate, until } from "../bench_agent.ts";
-import { LabCluster, type UnitUse } from "../bench_lab_cluster.ts";
-import { type BenchRow, inTurn, timeMs } from "../bench_row.ts";
+import { LabCluster, type UnitUsage } from "../bench_lab_cluster.ts";
+import { sleep } from "../bench_process.ts";
+import { type BenchRow, replaySamples, timeMs } from "../bench_row.ts";
 
 const starts = 5;
 const failovers = 5;
@@ -14,36 +15,39 @@ const settleMs = 30_000;
 const windowMs = 60_000;
 const windowMsShort = 10_000;
 
-const askEveryMs = 100;
-const lookEveryMs = 20;
+const apiPollMs = 100;
+const cgroupPollMs = 20;
 const template = "sleepers";
 
-/** From a host's power loss, all in milliseconds. */
+/** Failover times in milliseconds, measured from a host's power loss. */
 interface Failover {
-  /** Until another's `host list` called it dead. */
-  readonly toldMs: number;
-  /** Until all that it ran ran on others, by the control groups of their units. */
+  /** Until `host list` on another host reported the host as dead. */
+  readonly detectedMs: number;
+  /** Until all the host's instances ran on other hosts, according to the cgroups of their units. */
   readonly runningMs: number;
-  /** Until all of it counted as ready. */
+  /** Until all the host's instances were ready on other hosts. */
   readonly readyMs: number;
 }
 
-/** What an idle agent takes. */
-interface Idle extends UnitUse {
-  /** Of one core, in the window that was watched. */
+/** The resource usage of an idle agent. */
+interface Idle extends UnitUsage {
+  /** CPU usage during the measurement window, as a percentage of one core. */
   readonly cpuPercent: number;
 }
 
-/** Three real systemd hosts, booted for these rows: what `cluster.ts` has for simulated ones, and what their agents take. */
+/**
+ * Benchmarks joins, failover and idle cost on three lab hosts with real systemd. `cluster.ts` is the simulated
+ * counterpart.
+ */
 export const rows: readonly BenchRow[] = [
   row("join to all agreeing", { rounds: hosts - 1 }, ({ cluster }) => cluster.joinsMs),
   row("start to all agreeing", { rounds: starts }, (measures) => measures.starts()),
-  failoverRow("a host's power loss to a host list telling of it", ({ toldMs }) => toldMs),
+  failoverRow("a host's power loss to a host list telling of it", ({ detectedMs }) => detectedMs),
   failoverRow("a host's power loss to what it ran running elsewhere", (each) => each.runningMs),
   {
     ...failoverRow(
       "of that, after a host list first told",
-      ({ toldMs, runningMs }) => runningMs - toldMs,
+      ({ detectedMs, runningMs }) => runningMs - detectedMs,
     ),
     target: { atMost: 5_000 },
   },
@@ -59,9 +63,9 @@ export const rows: readonly BenchRow[] = [
   idleRow("its share of memory (PSS)", ({ proportionalMB }) => proportionalMB, { unit: "MB" }),
 ];
 
-let shared: Promise<Measures> | undefined;
+let shared: Promise<Measurements> | undefined;
 
-/** Takes the hosts away, which serve all rows. */
+/** Removes the lab hosts that the benchmarks share. */
 export async function close(): Promise<void> {
   const ending = shared;
   shared = undefined;
@@ -71,18 +75,18 @@ export async function close(): Promise<void> {
 function row(
   name: string,
   rest: Partial<BenchRow>,
-  take: (measures: Measures) => readonly number[] | Promise<readonly number[]>,
+  take: (measures: Measurements) => readonly number[] | Promise<readonly number[]>,
 ): BenchRow {
   return {
     unit: "ms",
     ...rest,
     name: `cluster: ${name}, ${hosts} lab hosts`,
-    askedBy: `${hosts} lab hosts`,
-    lacking: whyNoLab,
+    optInFilter: `${hosts} lab hosts`,
+    skipReason: whyNoLab,
     prepare: async (isShort) => {
       const measures =
-        await (shared ??= LabCluster.form(say).then((cluster) => new Measures(cluster, isShort)));
-      return { sample: inTurn(await take(measures)) };
+        await (shared ??= LabCluster.form(log).then((cluster) => new Measurements(cluster, isShort)));
+      return { sample: replaySamples(await take(measures)) };
     },
   };
 }
@@ -95,7 +99,7 @@ function failoverRow(name: string, pick: (failover: Failover) => number): BenchR
   );
 }
 
-/** One sample is one host's. */
+/** Defines a benchmark of idle cost, with one sample per host. */
 function idleRow(name: string, pick: (idle: Idle) => number, rest: Partial<BenchRow>): BenchRow {
   return row(
     `${name} with ${services} services`,
@@ -104,8 +108,8 @@ function idleRow(name: string, pick: (idle: Idle) => number, rest: Partial<Bench
   );
 }
 
-/** What one cluster gives: each is measured once, for all rows that tell of it. */
-class Measures {
+/** Takes each measurement of the cluster once, and caches the result for all benchmarks that report it. */
+class Measurements {
   readonly cluster: LabCluster;
   readonly #isShort: boolean;
   #starts: Promise<number[]> | undefined;
@@ -120,7 +124,7 @@ class Measures {
   starts(): Promise<number[]> {
     return this.#starts ??= this.#repeat(starts, async () => {
       const ms = await this.cluster.startAgents();
-      say(`  agreed after ${seconds(ms)}`);
+      log(`  converged after ${seconds(ms)}`);
       return ms;
     });
   }
@@ -130,7 +134,7 @@ class Measures {
   }
 
   idle(): Promise<Idle[]> {
-    return this.#idle ??= this.#watchIdle();
+    return this.#idle ??= this.#measureIdle();
   }
 
   async #repeat<T>(rounds: number, work: () => Promise<T>): Promise<T[]> {
@@ -141,7 +145,10 @@ class Measures {
     return results;
   }
 
-  /** Each host that loses its power is back, and rid of what has moved, before the next does. */
+  /**
+   * Measures several failovers. Each failed host rejoins and removes its moved instances before the next host loses
+   * power.
+   */
   async #failOver(): Promise<Failover[]> {
     const { cluster } = this;
     const service = "moving";
@@ -151,19 +158,19 @@ class Measures {
     const results = await this.#repeat(failovers, async () => {
       const victim = await mostLoaded(cluster, service);
       const result = await loseHost(cluster, service, victim);
-      say(
-        `  ${victim}: told after ${seconds(result.toldMs)}, running elsewhere after ` +
+      log(
+        `  ${victim}: reported dead after ${seconds(result.detectedMs)}, instances running on other hosts after ` +
           `${seconds(result.runningMs)}, ready after ${seconds(result.readyMs)}`,
       );
       const backMs = await timeMs(() => bringBack(cluster, service, victim));
-      say(`  ${victim}: back, with nothing that moved, after ${seconds(backMs)}`);
+      log(`  ${victim}: rejoined and removed its moved instances after ${seconds(backMs)}`);
       return result;
     });
     await cluster.client("h1").remove(service);
     return results;
   }
 
-  async #watchIdle(): Promise<Idle[]> {
+  async #measureIdle(): Promise<Idle[]> {
     const { cluster } = this;
     const first = cluster.client("h1");
     await first.register("sleeper", sleepersTemplate(1));
@@ -173,14 +180,14 @@ class Measures {
         await first.settled(service, await first.deploy(service, "sleeper", { mark: "/tmp" }));
       })
     );
-    say(`  ${services} services after ${seconds(deployMs)}`);
+    log(`  ${services} services after ${seconds(deployMs)}`);
     await sleep(this.#isShort ? windowMsShort : settleMs);
-    const before = await cluster.agentUses();
+    const before = await cluster.agentUsage();
     const ms = await timeMs(() => sleep(this.#isShort ? windowMsShort : windowMs));
-    return (await cluster.agentUses()).map((use, at) => {
+    return (await cluster.agentUsage()).map((use, at) => {
       const cpuPercent = (use.cpuMs - before[at].cpuMs) / ms * 100;
       const [percent, megabytes] = [cpuPercent.toFixed(2), use.residentMB.toFixed(0)];
-      say(`  ${cluster.names[at]}: ${percent} % of a core, ${megabytes} MB`);
+      log(`  ${cluster.names[at]}: ${percent} % of a core, ${megabytes} MB`);
       return { ...use, cpuPercent };
     });
   }
@@ -194,50 +201,46 @@ async function mostLoaded(cluster: LabCluster, service: string): Promise<string>
 async function loseHost(cluster: LabCluster, service: string, victim: string): Promise<Failover> {
   const others = cluster.names.filter((name) => name !== victim);
   const startMs = performance.now();
-  const since = async (what: string, isSo: () => Promise<boolean>, everyMs: number) => {
-    await until(`${victim} is dead and ${what}`, isSo, everyMs);
+  const since = async (what: string, condition: () => Promise<boolean>, everyMs: number) => {
+    await until(`${victim} is dead and ${what}`, condition, everyMs);
     return performance.now() - startMs;
   };
   await cluster.powerOff(victim);
-  const [toldMs, runningMs, readyMs] = await Promise.all([
-    since("another says so", async () => {
+  const [detectedMs, runningMs, readyMs] = await Promise.all([
+    since("another host reports it as dead", async () => {
       const lists = await Promise.all(others.map((name) => cluster.listed(name, "dead")));
       return lists.some((dead) => dead.includes(victim));
-    }, askEveryMs),
-    since("what it ran runs elsewhere", async () => {
+    }, apiPollMs),
+    since("its instances run on other hosts", async () => {
       const counts = await cluster.running(service);
       return others.reduce((sum, name) => sum + counts.get(name)!, 0) >= instances;
-    }, lookEveryMs),
-    since("what it ran is ready elsewhere", async () => {
+    }, cgroupPollMs),
+    since("its instances are ready on other hosts", async () => {
       const views = await cluster.client(others[0]).client.call("instances", { query: {} })
         .catch(() => []);
       const ready = views.filter(({ ref, phase, host }) =>
         ref.service === service && phase === "ready" && host !== victim
       );
       return ready.length >= instances;
-    }, askEveryMs),
+    }, apiPollMs),
   ]);
-  return { toldMs, runningMs, readyMs };
+  return { detectedMs, runningMs, readyMs };
 }
 
 async function bringBack(cluster: LabCluster, service: string, victim: string): Promise<void> {
   await cluster.powerOn(victim);
   await cluster.untilAgreed(cluster.names);
-  await until(`${victim} is rid of what has moved`, async () => {
+  await until(`${victim} has removed its moved instances`, async () => {
     const counts = [...(await cluster.running(service)).values()];
     const { phase } = await cluster.client(victim).client.call("cluster", {});
     return phase === "ready" && counts.reduce((sum, each) => sum + each, 0) === instances;
-  }, askEveryMs);
+  }, apiPollMs);
 }
 
-function say(line: string): void {
+function log(line: string): void {
   console.error(line);
 }
 
 function seconds(ms: number): string {
   return `${(ms / 1_000).toFixed(1)} s`;
-}
-
-function sleep(durationMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, durationMs));
 }

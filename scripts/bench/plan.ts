@@ -12,7 +12,7 @@ const templateCount = 100;
 const copiesEach = 500;
 const target = { atLeast: 10_000 } as const;
 
-/** How fast instances find their hosts: 50,000 processes with a reserved port each are 100,000 instances. */
+/** Benchmarks placement speed. 50,000 processes with one reserved port each make 100,000 instances. */
 export const rows: readonly BenchRow[] = [
   {
     name: "plan: place 100,000 instances on 5,000 hosts",

@@ -6,7 +6,7 @@ import { buildPlugins, compilePlugin, kitSources } from "../build_plugins.ts";
 
 const floor = "message to a thread and back";
 
-/** What plugins cost: each call gets a fresh instance from the cached module. */
+/** Benchmarks the overhead of plugin calls. Each call creates a new instance of the cached WebAssembly module. */
 export const rows: readonly BenchRow[] = [
   {
     name: "plugin: warm call",
@@ -15,7 +15,7 @@ export const rows: readonly BenchRow[] = [
     target: { atMost: 0.3 },
     prepare: async () => {
       const bench = await PluginBench.start(await guest(""));
-      return { ...bench.besidesFloor(), sample: () => bench.callMs(new Uint8Array()) };
+      return { ...bench.baseline(), sample: () => bench.callMs(new Uint8Array()) };
     },
   },
   {
@@ -30,7 +30,7 @@ export const rows: readonly BenchRow[] = [
       const input = new TextEncoder().encode(
         JSON.stringify({ contract: 1, ...request("place", [port]) }),
       );
-      return { ...bench.besidesFloor(), sample: () => bench.callMs(input) };
+      return { ...bench.baseline(), sample: () => bench.callMs(input) };
     },
   },
   {
@@ -45,7 +45,7 @@ export const rows: readonly BenchRow[] = [
           await guest(`for (let i = 0; i < ${callsPerSample}; i++) log("info", "hello");`),
         ),
       ];
-      const besides = quiet.besidesFloor();
+      const besides = quiet.baseline();
       return {
         floor: besides.floor,
         close: async () => {
@@ -61,7 +61,7 @@ export const rows: readonly BenchRow[] = [
   },
 ];
 
-/** Compiles a plugin whose call does nothing but this. */
+/** Compiles a plugin that only executes `statement`. */
 async function guest(statement: string): Promise<PluginModule> {
   const entry = "plugins-wasm/bench/plugin.ts";
   const source = `import { log } from "../../plugin-pdk/assemblyscript/mod";

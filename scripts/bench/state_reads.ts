@@ -3,7 +3,10 @@ import { stateReadsPerSecond } from "../../tests/support/state_reads.ts";
 
 const services = 100;
 
-/** How often the state is looked at by an agent with nothing to do: counted in virtual time, for it is no matter of speed. */
+/**
+ * Counts how often an idle agent reads shared storage. The count does not depend on speed, so the agent runs in virtual
+ * time.
+ */
 export const rows: readonly BenchRow[] = [{
   name: `idle agent: looks into the state with ${services} services (simulated)`,
   unit: "/s",

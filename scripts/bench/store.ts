@@ -30,7 +30,7 @@ interface Ports {
 const local = (): Ports => ({ files: new LocalFiles(), locks: new LocalLocks() });
 const isolated = (): Ports => new IsolatedFiles();
 
-/** What the store costs over the system calls that make a document last. */
+/** Benchmarks the store's overhead over the system calls that a durable write needs. */
 export const rows: readonly BenchRow[] = [
   writeRow("store: write a document", local),
   writeRow("store: write a document, through the worker", isolated),
@@ -103,7 +103,7 @@ function writeRow(name: string, open: () => Ports): BenchRow {
   };
 }
 
-/** The least that makes a file last under a name that one writer wins. */
+/** The baseline: the minimal system calls that durably create a file under a name that only one writer can claim. */
 function writeRaw(directory: string, name: string): void {
   const temporary = `${directory}/.${name}.tmp`;
   const file = fs.openSync(temporary, "wx");

@@ -1,9 +1,9 @@
 import { BenchAgent, replaceableTemplate } from "../bench_agent.ts";
-import { Deployed } from "../bench_deployed.ts";
-import { type Change, type Life, liveThrough } from "../bench_life.ts";
+import { AgentWorkload } from "../bench_deployed.ts";
+import { type LifecycleStep, type Workload, timeLifecycle } from "../bench_life.ts";
 import { cpuMsOf, residentMBOf, sleep } from "../bench_process.ts";
 import { lineOf } from "../bench_result.ts";
-import { type BenchRow, inTurn } from "../bench_row.ts";
+import { type BenchRow, replaySamples } from "../bench_row.ts";
 import { Swarm, whyNoSwarm } from "../bench_swarm.ts";
 
 const peer = "Docker Swarm";
@@ -14,69 +14,74 @@ const settleMs = 10_000;
 const windowMs = 20_000;
 const windowMsShort = 5_000;
 
-/** What one life of some processes has taken. */
-interface Taken extends Readonly<Record<Change, number>> {
-  /** Of one core, while nothing was to be done. */
+/** The duration of each lifecycle step of a workload, and the orchestrator's idle cost. */
+interface Measurement extends Readonly<Record<LifecycleStep, number>> {
+  /** CPU usage while idle, as a percentage of one core. */
   readonly idlePercent: number;
   readonly idleMB: number;
 }
 
 interface Both {
-  readonly ours: readonly Taken[];
-  readonly theirs: readonly Taken[];
+  readonly ours: readonly Measurement[];
+  readonly theirs: readonly Measurement[];
 }
 
 const changes = {
   run: "start",
   update: "change",
   delete: "delete",
-} satisfies Partial<Record<Change, string>>;
+} satisfies Partial<Record<LifecycleStep, string>>;
 
-/** The same work by an agent and by Docker Swarm, in turns on the same machine; neither is part of a cluster. */
+/**
+ * Benchmarks an agent against Docker Swarm. Both run the same workload alternately on this machine, each as a single
+ * node.
+ */
 export const rows: readonly BenchRow[] = [
   ...changeRows(1),
   ...changeRows(many),
-  { ...besideRow(`idle with ${many} processes, processor`, many, "idlePercent"), unit: "%" },
-  { ...besideRow(`idle with ${many} processes, resident memory`, many, "idleMB"), unit: "MB" },
+  { ...versusSwarm(`idle with ${many} processes, processor`, many, "idlePercent"), unit: "%" },
+  { ...versusSwarm(`idle with ${many} processes, resident memory`, many, "idleMB"), unit: "MB" },
 ];
 
 let swarm: Promise<Swarm> | undefined;
-const taken = new Map<number, Promise<Both>>();
+const measurements = new Map<number, Promise<Both>>();
 
 export async function close(): Promise<void> {
   const ending = swarm;
   swarm = undefined;
-  taken.clear();
+  measurements.clear();
   await (await ending?.catch(() => undefined))?.close();
 }
 
 function changeRows(count: number): BenchRow[] {
   const processes = count === 1 ? "one process" : `${count} processes`;
   return Object.entries(changes).map(([change, verb]) =>
-    besideRow(`${verb} ${processes}`, count, change as Change)
+    versusSwarm(`${verb} ${processes}`, count, change as LifecycleStep)
   );
 }
 
-function besideRow(words: string, count: number, what: keyof Taken): BenchRow {
+function versusSwarm(words: string, count: number, what: keyof Measurement): BenchRow {
   return {
     name: `swarm: ${words}`,
     unit: "ms",
     rounds: count === 1 ? rounds : 1,
     floor: peer,
-    lacking: async () => await whyNoSwarm() ?? await whyNotStarted(),
+    skipReason: async () => await whyNoSwarm() ?? await whyNotStarted(),
     prepare: async (isShort) => {
       const { ours, theirs } = await measured(count, isShort);
       const isLess = isShort && count > 1;
       return {
-        sample: inTurn(ours.map((each) => each[what])),
-        floor: inTurn(theirs.map((each) => each[what])),
-        floorName: isLess ? `${peer}; only ${manyShort} in place of ${count}` : peer,
+        sample: replaySamples(ours.map((each) => each[what])),
+        floor: replaySamples(theirs.map((each) => each[what])),
+        floorName: isLess ? `${peer}; only ${manyShort} instead of ${count}` : peer,
       };
     },
   };
 }
 
-/** What a machine lets Docker do shows when it is tried. */
+/**
+ * Returns why Docker Swarm cannot start, or `undefined`. Only a real start shows whether the machine permits Docker.
+ */
 async function whyNotStarted(): Promise<string | undefined> {
   try {
     await (swarm ??= Swarm.start());
@@ -86,16 +91,16 @@ async function whyNotStarted(): Promise<string | undefined> {
 }
 
 function measured(count: number, isShort: boolean): Promise<Both> {
-  const both = taken.get(count) ?? takeTurns(count, isShort);
-  taken.set(count, both);
+  const both = measurements.get(count) ?? measureAlternately(count, isShort);
+  measurements.set(count, both);
   return both;
 }
 
-async function takeTurns(count: number, isShort: boolean): Promise<Both> {
+async function measureAlternately(count: number, isShort: boolean): Promise<Both> {
   const wanted = isShort && count > 1 ? manyShort : count;
   const other = await swarm!;
   const agent = await BenchAgent.start();
-  const [ours, theirs]: Taken[][] = [[], []];
+  const [ours, theirs]: Measurement[][] = [[], []];
   try {
     await agent.register("sleepers", replaceableTemplate(wanted));
     const useOfAgent = () => ({ cpuMs: cpuMsOf(agent.pid), residentMB: residentMBOf(agent.pid) });
@@ -103,10 +108,10 @@ async function takeTurns(count: number, isShort: boolean): Promise<Both> {
     for (let round = 0; round < (count === 1 ? rounds + 1 : 1); round++) {
       const name = `s${round}`;
       ours.push(
-        await take(new Deployed(agent, name, wanted), () => agent.newMarks(), useOfAgent, window),
+        await measureWorkload(new AgentWorkload(agent, name, wanted), () => agent.newMarks(), useOfAgent, window),
       );
       theirs.push(
-        await take(other.life(name, wanted), () => other.newMarks(), () => other.use(), window),
+        await measureWorkload(other.workload(name, wanted), () => other.newMarks(), () => other.usage(), window),
       );
     }
     return { ours, theirs };
@@ -115,12 +120,12 @@ async function takeTurns(count: number, isShort: boolean): Promise<Both> {
   }
 }
 
-async function take(
-  life: Life,
+async function measureWorkload(
+  workload: Workload,
   newMarks: () => Promise<string>,
-  use: Swarm["use"],
+  use: Swarm["usage"],
   window: number,
-): Promise<Taken> {
+): Promise<Measurement> {
   let idle = { idlePercent: NaN, idleMB: NaN };
   const whileReady = async () => {
     if (window === 0) return;
@@ -130,5 +135,5 @@ async function take(
     const after = use();
     idle = { idlePercent: (after.cpuMs - cpuMs) / window * 100, idleMB: after.residentMB };
   };
-  return { ...await liveThrough(life, newMarks, { hasUpdate: true, whileReady }), ...idle };
+  return { ...await timeLifecycle(workload, newMarks, { hasUpdate: true, whileReady }), ...idle };
 }

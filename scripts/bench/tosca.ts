@@ -4,7 +4,10 @@ import { walkFiles } from "../walk.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
-/** From a template's text to its graph: a chain of processes with a port each, so that every node has requirements. */
+/**
+ * Benchmarks compiling a template to its graph. The template is a chain of processes with one port each, so the nodes
+ * have requirements to resolve.
+ */
 export const rows: readonly BenchRow[] = [
   compileRow("tosca: compile a template of 1,000 nodes", 1_000),
   { ...compileRow("tosca: compile a template of 10,000 nodes", 10_000), target: { atMost: 1_000 } },
@@ -30,7 +33,10 @@ function compileRow(name: string, nodes: number): BenchRow {
   };
 }
 
-/** Half of the nodes are processes, each with a port and a connection to the one before. */
+/**
+ * Generates a template in which half of the nodes are processes, each with a port and a connection to the previous
+ * process.
+ */
 function templateOf(nodes: number): string {
   const pairs = Array.from({ length: nodes / 2 }, (_, at) =>
     `    port${at}: { type: Port }

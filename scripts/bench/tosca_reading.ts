@@ -13,7 +13,7 @@ import { allocationProblem } from "../allocation_problems.ts";
 const closure = `${corpusPath()}/tc-scale-redfish`;
 const closureEntry = "ServiceRoot.yaml";
 
-/** How fast templates are read, and how that grows. */
+/** Benchmarks the speed and memory use of TOSCA validation and compilation, and how both scale. */
 export const rows: readonly BenchRow[] = [
   {
     name: "tosca: validate a closure of 533 files",
@@ -21,7 +21,7 @@ export const rows: readonly BenchRow[] = [
     rounds: 5,
     floor: "the YAML library alone",
     target: { ratioAtMost: 1.3 },
-    lacking: needsClosure,
+    skipReason: needsClosure,
     prepare: async () => {
       const tree = await readTree(closure);
       const { parseDocument } = await import("yaml");
@@ -131,18 +131,21 @@ export const rows: readonly BenchRow[] = [
     unit: "ms",
     rounds: 3,
     target: { atMost: 100 },
-    prepare: (isShort) => Promise.resolve(drawnProblems(isShort)),
+    prepare: (isShort) => Promise.resolve(randomProblems(isShort)),
   },
 ];
 
-/** A property more, at another place each time: types change, and what stands behind them moves. */
+/**
+ * Benchmarks revalidation after an edit. Each sample adds a property at a different position, which changes a type and
+ * shifts the following lines.
+ */
 function editRow(which: string, path: string, atMost?: number): BenchRow {
   return {
     name: `tosca: validate it again, having changed ${which}`,
     unit: "ms",
     rounds: 9,
     ...(atMost ? { target: { atMost } } : {}),
-    lacking: needsClosure,
+    skipReason: needsClosure,
     prepare: async () => {
       const tree = await readTree(closure);
       const cache = new ToscaFileCache();
@@ -164,8 +167,11 @@ function editRow(which: string, path: string, atMost?: number): BenchRow {
   };
 }
 
-/** The slowest of many drawn problems: whether they have a solution or not, the answer has to come soon. */
-function drawnProblems(isShort: boolean): PreparedBench {
+/**
+ * Measures the slowest of many random allocation problems. The solver must be fast for both solvable and unsolvable
+ * problems.
+ */
+function randomProblems(isShort: boolean): PreparedBench {
   const seeds = Array.from({ length: isShort ? 50 : 300 }, (_, seed) => seed);
   return {
     sample: async () => {
@@ -211,7 +217,10 @@ service_template:
   node_templates:
 `;
 
-/** One machine for nine programs, each of which takes a slot and links to two other nodes. */
+/**
+ * Generates a service from two node templates with `count`: one machine per nine programs. Each program takes a slot
+ * and links to two other nodes.
+ */
 function countedService(nodes: number): SourceFiles {
   const text = `${types}    machine: { type: Machine, count: ${
     nodes / 10
@@ -227,7 +236,7 @@ function countedService(nodes: number): SourceFiles {
   return memoryFiles(new Map([["main.yaml", text]]));
 }
 
-/** The same sizes, with each node a template of its own that names its three targets. */
+/** Like `countedService()`, but each node has its own template, and each program names its three targets. */
 export function writtenService(nodes: number): SourceFiles {
   const [machines, programs] = [nodes / 10, nodes - nodes / 10];
   const lines: string[] = [];
@@ -247,11 +256,11 @@ export function writtenService(nodes: number): SourceFiles {
 }
 
 /**
- * One machine for nine programs, each with a template of its own that takes whichever machine has room: of three one has a
- * filter, and one can do without.
+ * Generates a service with one machine per nine programs, in which each program takes any machine with a free slot. A
+ * third of the programs have a node filter, and a third have an optional requirement.
  */
 export function openService(nodes: number): SourceFiles {
-  const wishes = [
+  const variants = [
     "",
     "node_filter: { $greater_or_equal: [ { $get_property: [ SELF, CAPABILITY, slots ] }, 4 ] }, ",
     "optional: true, ",
@@ -262,7 +271,7 @@ export function openService(nodes: number): SourceFiles {
       at % 10 === 0
         ? `    m${at}: { type: Machine, properties: { name: m${at} } }`
         : `    p${at}: { type: Program, requirements: [ host: { ${
-          wishes[at % 3]
+          variants[at % 3]
         }allocation: { slots: 1 } } ] }`,
     );
   }
@@ -270,17 +279,20 @@ export function openService(nodes: number): SourceFiles {
   return memoryFiles(new Map([["main.yaml", `${text}${lines.join("\n")}\n`]]));
 }
 
-/** Reads a service in a process of its own, and returns the most memory that it had resident. */
+/** Processes a service in a child process, and returns the child's peak resident memory. */
 async function residentMB(service: "named" | "open"): Promise<number> {
   const { stdout, success } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", new URL("../measure_compile.ts", import.meta.url).pathname, service],
     stderr: "inherit",
   }).output();
-  if (!success) throw new Error("the process that compiles has failed");
+  if (!success) throw new Error("the child process that compiles the service failed");
   return Number(new TextDecoder().decode(stdout));
 }
 
-/** As many programs as machines, of sizes that leave no room: first fit fails, and a search has to find the one way. */
+/**
+ * Generates equally many programs and machines with no spare capacity, so first fit fails and the solver must search
+ * for the only solution.
+ */
 function tightService(count: number): SourceFiles {
   const lines: string[] = [];
   for (let index = 0; index < count; index++) {

@@ -3,22 +3,22 @@ import { dirname, join } from "node:path";
 import { walkFiles } from "../walk.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
-/** A file or a folder of ours, as text names it. */
-const ownPath = /`((?:core|docs|plugins-wasm|profiles|scripts|tests)\/[\w./-]+)`/g;
-/** `[words](path#heading)`; what has a scheme is somewhere else. */
+/** Matches a repository path in backticks. */
+const repositoryPath = /`((?:core|docs|plugins-wasm|profiles|scripts|tests)\/[\w./-]+)`/g;
+/** Matches a relative Markdown link, `[text](path#heading)`. Links with a URL scheme are external and do not match. */
 const link = /\]\((?!\w+:)([^)#\s]*)(?:#([^)\s]*))?\)/g;
 
-Deno.test("README and docs name only files that are there, and link to headings that are there", async () => {
+Deno.test("the README and docs refer only to files and headings that exist", async () => {
   const wrong: string[] = [];
   const found = [...walkFiles(root, ["README.md", "docs"], ".md")];
   for (const page of found) {
     const text = await Deno.readTextFile(root + page);
-    for (const [, path] of text.matchAll(ownPath)) {
-      if (!await isThere(path)) wrong.push(`${page}: ${path}`);
+    for (const [, path] of text.matchAll(repositoryPath)) {
+      if (!await exists(path)) wrong.push(`${page}: ${path}`);
     }
     for (const [, path, heading] of text.matchAll(link)) {
       const target = path === "" ? page : join(dirname(page), path);
-      const isGood = await isThere(target) &&
+      const isGood = await exists(target) &&
         (!heading || headingsOf(await Deno.readTextFile(root + target)).has(heading));
       if (!isGood) wrong.push(`${page}: ${path}${heading ? `#${heading}` : ""}`);
     }
@@ -27,11 +27,11 @@ Deno.test("README and docs name only files that are there, and link to headings 
   assert.ok(found.length > 10, "the pages were found");
 });
 
-async function isThere(path: string): Promise<boolean> {
+async function exists(path: string): Promise<boolean> {
   return await Deno.stat(root + path).then(() => true, () => false);
 }
 
-/** The anchors that a page of Markdown has, as forges make them of its headings. */
+/** Returns the anchors of a Markdown page's headings, as GitHub and similar sites generate them. */
 function headingsOf(text: string): Set<string> {
   return new Set(
     [...text.matchAll(/^#+ (.*)$/gm)].map(([, words]) =>

@@ -5,10 +5,10 @@ import { readsWallTime, wallTimeUses } from "./wall_time.ts";
 const root = new URL("../..", import.meta.url).pathname;
 const folders = ["core", "main.ts", "plugin-pdk", "plugins-wasm"];
 
-Deno.test("every file that reads wall time is in scripts/checks/wall_time.ts, with the reason why it may", () => {
+Deno.test("every file that reads the wall clock is listed with a reason in scripts/checks/wall_time.ts", () => {
   const found: string[] = [];
   for (const path of walkFiles(root, folders, ".ts")) {
-    // The simulator has clocks of its own.
+    // The simulator implements its own clocks.
     if (path.endsWith("_test.ts") || path.startsWith("core/sim/")) continue;
     if (readsWallTime(Deno.readTextFileSync(root + path))) found.push(path);
   }
@@ -17,12 +17,12 @@ Deno.test("every file that reads wall time is in scripts/checks/wall_time.ts, wi
   assert.deepEqual(
     without(found, named),
     [],
-    "let no decision rest on it, or add it with a reason",
+    "these files read the wall clock: use a monotonic clock, or list them with a reason",
   );
-  assert.deepEqual(without(named, found), [], "named, and does not read it");
+  assert.deepEqual(without(named, found), [], "these files are listed, but do not read the wall clock");
 });
 
-Deno.test("readsWallTime() knows clocks and dates, and leaves monotonic ones", () => {
+Deno.test("readsWallTime() detects wall clocks and dates, and ignores monotonic clocks", () => {
   const wall = ["clock.nowMs()", "nowMs = Date.now", "Date.parse(at)", "info.modifiedMs"];
   for (const text of [...wall, `get("ActiveEnterTimestamp")`, "`--since=@${s}`"]) {
     assert.equal(readsWallTime(text), true, text);

@@ -1,17 +1,17 @@
 import { walkFiles } from "../walk.ts";
 
-/** A Deno for one architecture, as npm has it. */
+/** The npm package of the Deno runtime for one architecture. */
 export interface RuntimePackage {
-  /** As `uname -m` says it. */
+  /** The architecture, as printed by `uname -m`. */
   readonly machine: string;
-  /** As `deno compile --target` says it. */
+  /** The value for `deno compile --target`. */
   readonly target: string;
   readonly package: string;
   /** SHA-256 of the file `deno` in the package. */
   readonly sha256: string;
 }
 
-/** The runtime that the executables carry. Its version is also that of `npx deno@…` in the README. */
+/** The Deno version that is embedded in the executables. It must match `npx deno@…` in the README. */
 export const runtimeVersion = "2.9.5";
 
 export const runtimePackages: readonly RuntimePackage[] = [
@@ -29,7 +29,10 @@ export const runtimePackages: readonly RuntimePackage[] = [
   },
 ];
 
-/** Returns the bytes of a runtime: from Deno's npm cache, or else from npm; refuses other bytes than the known ones. */
+/**
+ * Returns the runtime binary from Deno's npm cache, and downloads the package if needed. Throws if the digest does not
+ * match.
+ */
 export async function fetchRuntime(wanted: RuntimePackage): Promise<Uint8Array<ArrayBuffer>> {
   const name = `${wanted.package}@${runtimeVersion}`;
   await deno(["cache", "--quiet", "--no-config", "--no-lock", `npm:${name}`]);
@@ -43,7 +46,7 @@ export async function fetchRuntime(wanted: RuntimePackage): Promise<Uint8Array<A
   throw new Error(`The runtime in "${name}" has the digest ${digest}, not ${wanted.sha256}`);
 }
 
-/** The cache has a folder for each registry host, whatever its name here. */
+/** Searches all registry folders of the npm cache, because the registry's host name depends on the machine. */
 function findBelow(npmCache: string, ending: string): string | undefined {
   const hosts = [...Deno.readDirSync(npmCache)].filter((entry) => entry.isDirectory);
   return hosts.map(({ name }) => `${npmCache}/${name}/${ending}`)

@@ -1,13 +1,13 @@
 import { gzipSync } from "node:zlib";
 import { tarBlocks, tarEnd, type TarEntry } from "./tar.ts";
 
-/** The script is padded to this size, so that it can say where the parts begin before it has its final text. */
+/** The shell stub is padded to this size, so that the archive offsets are known before the stub is generated. */
 const stubBytes = 8192;
 
-/** The runtime is compressed in parts, so that as many processors as there are can unpack it. */
+/** The runtime is compressed in up to this many parts, so that the parts can be unpacked in parallel. */
 const runtimePartsMax = 4;
 
-/** Parts begin at multiples of this, the block that dd(1) counts in. */
+/** Parts start at multiples of this size, which is the block size that the stub passes to dd(1). */
 const blockBytes = 1024 * 1024;
 
 export interface SelfExtractingOptions {
@@ -20,19 +20,20 @@ export interface SelfExtractingOptions {
   readonly files: readonly TarEntry[];
 }
 
-/** A runtime as an executable carries it. It takes seconds to make and seldom changes, so it is worth keeping. */
+/** The compressed runtime that an executable embeds. Compression takes seconds, so callers cache the result. */
 export interface CompressedRuntime {
-  /** Of the runtime itself. */
+  /** The digest of the uncompressed runtime. */
   readonly sha256: string;
   readonly bytes: number;
   readonly parts: readonly Uint8Array[];
 }
 
 /**
- * Returns an executable file: a POSIX shell script, then a gzip-compressed archive of bundle and runtime.
+ * Returns a self-extracting executable: a POSIX shell stub (`stub.sh`), followed by a gzipped tar archive of the bundle
+ * and runtime. The output is reproducible.
  *
- * Equal options give equal bytes. What the script does at the first and at later starts is told in `stub.sh`. Parts of a
- * gzip file stand on their own: the script reads those that it needs, and for everybody else they are one archive.
+ * The archive consists of independent gzip members. The stub decompresses only the members that it needs, while other
+ * tools see a single archive.
  */
 export async function selfExtracting(options: SelfExtractingOptions): Promise<Uint8Array> {
   const { runtime } = options;
@@ -73,7 +74,7 @@ function partBytes(bytes: number): number {
   return Math.ceil(bytes / runtimePartsMax / blockBytes) * blockBytes;
 }
 
-/** What stands before and after the runtime in the archive. */
+/** Returns the tar header and padding that surround the runtime in the archive. */
 function tarFrame({ bytes }: CompressedRuntime): Uint8Array[] {
   const [header, , padding] = tarBlocks([
     { path: "deno", bytes: new Uint8Array(bytes), isExecutable: true },
@@ -85,7 +86,7 @@ async function stubOf(values: Readonly<Record<string, string>>): Promise<Uint8Ar
   const template = await Deno.readTextFile(new URL("./stub.sh", import.meta.url));
   const text = template.replace(/@([A-Z]+)@/g, (whole, name) => values[name] ?? whole);
   const bytes = new TextEncoder().encode(text);
-  if (bytes.length > stubBytes) throw new Error(`The script has ${bytes.length} bytes`);
+  if (bytes.length > stubBytes) throw new Error(`The stub has ${bytes.length} bytes, but the limit is ${stubBytes}`);
   const stub = new Uint8Array(stubBytes).fill("\n".charCodeAt(0));
   stub.set(bytes);
   return stub;

@@ -1,13 +1,13 @@
 #!/bin/sh
-# Khutulun @VERSION@ for Linux on @MACHINE@. One file: this script, then the program and a runtime (tar, gzip).
-# The first start unpacks them into a private folder named by their digest; later starts only look for it there.
-# To look inside:  tail -c +@OFFSET@ FILE | tar -tzv
+# Khutulun @VERSION@ for Linux on @MACHINE@. This script is followed by a tar.gz archive of the program and its runtime.
+# The first start unpacks the archive into a private folder named after its digest. Later starts reuse that folder.
+# To list the contents:  tail -c +@OFFSET@ FILE | tar -tzv
 digest=@DIGEST@
 
 case $0 in /*) self=$0 ;; *) self=$PWD/$0 ;; esac
 
-# Calls $1 with each folder that may hold what is unpacked, until one will do. Only root owns /var/cache: a system unit
-# has no HOME, and a root shell shall use the same folder.
+# Calls $1 with each candidate cache folder until a call succeeds. Root uses /var/cache, because a system unit has no
+# HOME and a root shell must use the same folder as the unit.
 each_base() {
   if [ -n "${KHUTULUN_CACHE-}" ]; then "$1" "$KHUTULUN_CACHE"; return; fi
   if [ -O /var/cache ]; then "$1" /var/cache/khutulun && return; fi
@@ -16,7 +16,7 @@ each_base() {
   return 1
 }
 
-# Only what is our own is run: a folder that somebody else prepared is not.
+# Accepts only a folder that the current user owns, so that another user cannot plant a program.
 is_unpacked() {
   [ -O "$1/$digest" ] && [ -x "$1/$digest/deno" ] && home=$1/$digest
 }
@@ -26,17 +26,18 @@ problem() {
   exit 1
 }
 
-# Prints $2 bytes of this file from $1 on, decompressed.
+# Decompresses $2 bytes of this file, starting at offset $1, to stdout.
 part() {
   tail -c "+$1" "$self" 2>/dev/null | head -c "$2" 2>/dev/null | gzip -dc 2>/dev/null
 }
 
-# Writes a part of the runtime to its place, $3 MiB from the beginning.
+# Decompresses one part of the runtime into the runtime binary, at an offset of $3 MiB.
 runtime_part() {
   part "$1" "$2" | dd of="$temporary/deno" bs=1048576 seek="$3" conv=notrunc 2>/dev/null
 }
 
-# Brings the runtime: that of another version, where it is the same; else by processes that run on, listed in $pids.
+# Hard-links the runtime from another unpacked version if it is identical. Otherwise starts background jobs ($pids) that
+# unpack the runtime.
 begin_runtime() {
   for mark in "$1"/*/runtime-@RUNTIME@; do
     if [ -O "${mark%/*}" ] && [ -O "$mark" ] && ln "${mark%/*}/deno" "$temporary/deno" 2>/dev/null; then return; fi
@@ -45,16 +46,16 @@ begin_runtime() {
 @PARTS@
 }
 
-# While parts are unpacked, the whole is held against its digest; nothing of it runs before.
+# Verifies the archive's digest while the parts are being unpacked, before any unpacked code runs.
 check_digest() {
   [ -n "$actual" ] || actual=$(tail -c +@OFFSET@ "$self" | sha256sum)
   [ "${actual%% *}" = "$digest" ] || problem PLATFORM_EXECUTABLE_DAMAGED "Cannot start: \"$self\" is damaged" \
-    "Its content has another digest than it says of itself" "Copy the file again"
+    "The file's content does not match its embedded digest" "Copy the file again"
 }
 
 unpack() {
   mkdir -p "$1" 2>/dev/null && [ -O "$1" ] && temporary=$(mktemp -d "$1/.unpack.XXXXXX" 2>/dev/null) || {
-    reasons="${reasons:+$reasons; }\"$1\" is not a folder of ours that can be written"
+    reasons="${reasons:+$reasons; }\"$1\" is not a writable folder that you own"
     return 1
   }
   pids=
@@ -64,24 +65,24 @@ unpack() {
   check_digest
   for pid in $pids; do wait "$pid" || complete=; done
   if [ -z "$complete" ]; then
-    reasons="${reasons:+$reasons; }\"$1\" has no room for 100 MB"
+    reasons="${reasons:+$reasons; }\"$1\" does not have 100 MB of free space"
   elif ! "$temporary/deno" --version >/dev/null 2>&1; then
     reasons="${reasons:+$reasons; }programs in \"$1\" cannot be run (mounted \"noexec\", or not a @MACHINE@ machine with glibc)"
   else
-    # After a power loss a folder with the right name must not have empty files.
+    # Sync before the rename, so that a power loss cannot leave empty files under the final name.
     : >"$temporary/used"
     : >"$temporary/runtime-@RUNTIME@"
     sync -f "$temporary" 2>/dev/null || sync
-    # Of several first starts at once, one wins here; the others find its folder.
+    # If several first starts race, one rename wins and the other starts use the winner's folder.
     mv -T "$temporary" "$1/$digest" 2>/dev/null || rm -rf "$temporary"
     is_unpacked "$1" && prune "$1" && return
-    reasons="${reasons:+$reasons; }\"$1/$digest\" is there, and not ours"
+    reasons="${reasons:+$reasons; }\"$1/$digest\" exists, but belongs to another user"
   fi
   rm -rf "$temporary"
   return 1
 }
 
-# Takes away versions that nothing runs and nobody started for a day, and what killed first starts left.
+# Removes versions that are not running and were not started for a day, and leftovers of interrupted unpacking.
 prune() {
   running=$(ls -l /proc/[0-9]*/exe 2>/dev/null)
   for other in "$1"/*; do
@@ -101,15 +102,15 @@ if ! each_base is_unpacked; then
   trap '[ -z "$pids" ] || kill $pids 2>/dev/null; [ -z "$temporary" ] || rm -rf "$temporary"' EXIT
   trap 'exit 130' INT
   trap 'exit 143' TERM HUP
-  [ ! -t 2 ] || echo "unpack the program, for its first start" >&2
+  [ ! -t 2 ] || echo "unpacking the program for its first start" >&2
   each_base unpack || problem PLATFORM_NO_CACHE "Cannot unpack the program for its first start" \
-    "${reasons:-"There is neither KHUTULUN_CACHE nor XDG_CACHE_HOME nor HOME"}" \
+    "${reasons:-"None of KHUTULUN_CACHE, XDG_CACHE_HOME and HOME is set"}" \
     "Set KHUTULUN_CACHE to a folder of yours that is writable and not mounted \"noexec\""
   trap - EXIT INT TERM HUP
 fi
 
-# Whether the certificates of the machine's authorities can be read: the runtime fails at every connection where it is to use
-# them and cannot.
+# Whether the system's CA certificates are readable. If the runtime is configured to use them and cannot read them,
+# every TLS connection fails.
 can_read_authorities() {
   if [ -n "${SSL_CERT_FILE-}" ]; then [ -f "$SSL_CERT_FILE" ] && [ -r "$SSL_CERT_FILE" ]; return; fi
   for each in /etc/ssl/certs/ca-certificates.crt /etc/pki/tls/certs/ca-bundle.crt /etc/ssl/ca-bundle.pem /etc/ssl/cert.pem; do
@@ -117,11 +118,12 @@ can_read_authorities() {
   done
 }
 
-# What is unpacked may be on a file system that is read-only by now. Without "command" a shell would end there.
+# The cache may have become read-only. Without "command", a failed redirection would exit the shell.
 command : 2>/dev/null >"$home/used"
 export KHUTULUN_EXECUTABLE="$self" DENO_DIR="$home/cache" DENO_NO_UPDATE_CHECK=1
 if [ -z "${DENO_TLS_CA_STORE-}" ] && can_read_authorities; then export DENO_TLS_CA_STORE=mozilla,system; fi
-# To read modules for the first time takes the runtime 90 MB, which it keeps: that is not left to an agent, which runs for long.
+# Compiling the modules for the first time costs 90 MB that the runtime never releases. Fill the module cache in a
+# short-lived process, so that the long-running agent does not pay that cost.
 case " $* " in
 *" --help "* | *" -h "*) ;;
 *" seed "* | *" join "*)
@@ -130,5 +132,5 @@ case " $* " in
       "$home/deno" cache --quiet --no-config --no-lock --no-remote --no-npm {} + && command : >"$home/read"
   } >/dev/null 2>&1 ;;
 esac
-# Without --quiet the runtime clears lines of a terminal as it starts, as if it had drawn on them.
+# Without --quiet, the runtime clears terminal lines at startup.
 exec "$home/deno" run --quiet -A --unstable-net --no-config --no-lock --cached-only --no-remote --no-npm --no-prompt "$home/main.js" "$@"

@@ -1,6 +1,6 @@
-/** A file of an archive. */
+/** A file in a tar archive. */
 export interface TarEntry {
-  /** Relative, with `/`; at most 100 bytes. */
+  /** A relative path with `/` separators, at most 100 bytes long. */
   readonly path: string;
   readonly bytes: Uint8Array;
   readonly isExecutable?: boolean;
@@ -9,8 +9,8 @@ export interface TarEntry {
 const blockBytes = 512;
 
 /**
- * Returns the entries as blocks of a POSIX archive (ustar), without the end that `tarEnd()` gives. Owner and time are
- * zero, so equal entries give equal bytes.
+ * Encodes the entries as ustar blocks, without the end marker (`tarEnd()`). Owner and time are zero, so the output is
+ * reproducible.
  */
 export function tarBlocks(entries: readonly TarEntry[]): Uint8Array[] {
   return entries.flatMap((entry) => {
@@ -36,7 +36,7 @@ function headerOf({ path, bytes, isExecutable }: TarEntry): Uint8Array {
   put(116, octal(0, 7));
   put(124, octal(bytes.length, 11));
   put(136, octal(0, 11));
-  put(148, " ".repeat(8)); // the checksum is taken over a field of spaces
+  put(148, " ".repeat(8)); // The checksum is computed with its own field set to spaces.
   put(156, "0");
   put(257, "ustar\x0000");
   put(148, `${octal(header.reduce((sum, byte) => sum + byte, 0), 6)}\0 `);

@@ -3,8 +3,8 @@ import { Session } from "../../core/demo/session.ts";
 const root = new URL("../..", import.meta.url).pathname;
 
 /**
- * Starts a program: its `version`, then an agent in a directory of its own, which asks the plugins for a plan. Returns why
- * it does not work, in one line, or nothing where it does.
+ * Smoke-tests an executable: runs `version`, starts an agent in a temporary directory, and plans a service. Returns a
+ * one-line error, or `undefined` on success.
  */
 export async function whyNotWorking(argv: readonly string[]): Promise<string | undefined> {
   const session = await Session.open("trial", { argv, folder: root }, undefined, false);

@@ -1,20 +1,21 @@
 /**
- * The licences of all that an executable carries, as one text: `build/licences.txt`, which `khutulun version --licences` prints.
+ * Collects the licences of everything in the executable into `build/licences.txt`, which `khutulun version --licences`
+ * prints.
  */
 import { runtimeVersion } from "../executable/runtime.ts";
 import { walkFiles } from "../walk.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
-/** As packages name the files that tell of their licence. */
+/** Matches the names of licence files in npm packages. */
 const licenceFile = /^(?:licen[cs]e|copying|notice|unlicense)(?:[.-].*)?$/i;
 
-/** Compiled into the included plugins, which import nothing. */
+/** This package's runtime is compiled into the built-in plugins, so it does not appear in the import graph. */
 const inPlugins = "assemblyscript";
 
 const line = "-".repeat(80);
 
-/** A package as `deno info --json` tells of it. */
+/** An npm package, as reported by `deno info --json`. */
 interface NpmPackage {
   readonly name: string;
   readonly version: string;
@@ -27,7 +28,7 @@ interface Graph {
   readonly npmPackages: Readonly<Record<string, NpmPackage>>;
 }
 
-/** Returns the licences of the program, of the packages that it imports, and of the runtime. */
+/** Returns the licences of Khutulun, of the packages that Khutulun imports, and of the runtime. */
 export async function collectLicences(): Promise<string> {
   const { version } = JSON.parse(await Deno.readTextFile(`${root}deno.json`));
   const own = await Deno.readTextFile(`${root}LICENSE`);
@@ -48,12 +49,12 @@ export async function collectLicences(): Promise<string> {
     .map(({ title, text }) => `${line}\n${title}\n${line}\n\n${text}\n`).join("\n");
 }
 
-/** Ours comes first. */
+/** Sorts Khutulun's own licence first. */
 function rank(title: string): number {
   return title.startsWith("khutulun ") ? 0 : 1;
 }
 
-/** Returns the packages that the program, its workers and the dashboard import, with what these need, sorted by name. */
+/** Returns the transitive npm dependencies of the program, its workers and the dashboard, sorted by name. */
 async function bundledPackages(): Promise<NpmPackage[]> {
   const workers = walkFiles(root, ["core"], "_worker.ts");
   const entries = ["main.ts", "dashboard/src/main.tsx", ...workers];
@@ -77,10 +78,13 @@ async function readGraph(entry: string): Promise<Graph> {
     cwd: root,
   }).output();
   if (success) return JSON.parse(new TextDecoder().decode(stdout));
-  throw new Error(`Cannot tell what "${entry}" imports: ${new TextDecoder().decode(stderr)}`);
+  throw new Error(`Cannot list the imports of "${entry}": ${new TextDecoder().decode(stderr)}`);
 }
 
-/** A few packages have no such file, and name their licence only: that may be ours. */
+/**
+ * Returns a package's licence text. A package that declares Apache-2.0 but has no licence file gets Khutulun's copy of
+ * that licence.
+ */
 function licenceOf({ name, localPath }: NpmPackage, own: string): string {
   const files = [...Deno.readDirSync(localPath)].map((entry) => entry.name)
     .filter((each) => licenceFile.test(each)).sort();
@@ -89,5 +93,5 @@ function licenceOf({ name, localPath }: NpmPackage, own: string): string {
   }
   const { license } = JSON.parse(Deno.readTextFileSync(`${localPath}/package.json`));
   if (license === "Apache-2.0") return own.trim();
-  throw new Error(`Package "${name}" has no file with its licence (${license})`);
+  throw new Error(`Package "${name}" has no licence file (${license})`);
 }

@@ -1,4 +1,4 @@
-/** What packages say of themselves, in whatever format. */
+/** The package metadata that all formats share. */
 export const about = {
   maintainer: "Khutulun <khutulun@localhost>",
   summary: "service orchestrator that leaves plain units on the hosts",

@@ -1,13 +1,14 @@
 #!/bin/sh
-# Agents that run the package's file: root's, and those of users whose systemd managers run. Services have units of their own:
-# nothing here stops or restarts them.
+# Helpers that find the agents that run the packaged executable: the system agent, and the agents of users with a
+# running systemd manager. Services have their own units, and are never stopped or restarted here.
 unset KHUTULUN_ROOT KHUTULUN_CONTEXT
 program=/usr/bin/khutulun
 
-# Whether $1 is the unit of an agent that runs the package's file.
+# Whether the unit file $1 starts the packaged executable.
 is_ours() { grep -qs "^ExecStart=$program " "$1"; }
 
-# Calls $1 with the mode of each such agent. What it runs by as_owner is run as the agent's user.
+# Calls $1 with the mode of each agent that runs the packaged executable. Within $1, as_owner runs a command as the
+# agent's user.
 each_agent() {
   [ -d /run/systemd/system ] || return 0
   as_owner() { "$@"; }

@@ -1,9 +1,9 @@
-/** Packages for Debian and its relatives, by dpkg-deb. */
+/** Builds Debian packages with dpkg-deb. */
 import { about } from "./about.ts";
 import { must } from "../../tests/lab/command.ts";
 import { maintainerScripts, makeTree, type PackageOptions } from "./tree.ts";
 
-/** As dpkg names machines. */
+/** Maps `uname -m` names to dpkg's architecture names. */
 const debArchitectures: Readonly<Record<string, string>> = {
   x86_64: "amd64",
   aarch64: "arm64",
@@ -11,7 +11,10 @@ const debArchitectures: Readonly<Record<string, string>> = {
 
 const timeoutMs = 300_000;
 
-/** Makes a package in a folder and returns its path. What is large in it is compressed already. */
+/**
+ * Builds a .deb in `target` and returns its path. The package is not compressed, because the executable is already
+ * compressed.
+ */
 export async function makeDeb(options: PackageOptions, target: string): Promise<string> {
   const architecture = debArchitectures[options.machine];
   const version = `${options.version}-${options.revision}`;

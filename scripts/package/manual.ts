@@ -1,6 +1,6 @@
-/** The manual page khutulun(1), made of `docs/cli.md`. */
+/** Generates the manual page khutulun(1) from `docs/cli.md`. */
 
-/** Returns a page of Markdown as man(7) has it; `date` is printed at its foot. */
+/** Converts Markdown to man(7) format. `date` is printed in the footer. */
 export function manualPage(
   markdown: string,
   { version, date }: { readonly version: string; readonly date: string },
@@ -36,7 +36,10 @@ function blockLines(block: string): string[] {
   return [".PP", text(block)];
 }
 
-/** Each row is a paragraph with its first column as its title: a terminal has no room for columns of sentences. */
+/**
+ * Converts each table row to a paragraph tagged with the first cell, because a terminal is too narrow for columns of
+ * prose.
+ */
 function tableLines(block: string): string[] {
   const [header, , ...rows] = block.split("\n").map((row) =>
     row.split(/(?<!\\)\|/).slice(1, -1).map((cell) => cell.trim().replaceAll("\\|", "|"))
@@ -59,7 +62,7 @@ function text(markdown: string): string {
   return guard(inline(markdown.replaceAll(/\s*\n\s*/g, " ")));
 }
 
-/** Code and strong words are bold, emphasis is in italics, and of a link its words stay. */
+/** Converts inline Markdown: code and strong text become bold, emphasis becomes italic, and a link becomes its text. */
 function inline(markdown: string): string {
   return markdown.split(/(`[^`]+`)/).map((part) => {
     if (part.startsWith("`")) return String.raw`\fB${escape(part.slice(1, -1))}\fR`;
@@ -73,7 +76,7 @@ function escape(words: string): string {
   return words.replaceAll("\\", String.raw`\e`).replaceAll("-", String.raw`\-`);
 }
 
-/** A line that begins with one of these would be a request. */
+/** Escapes a leading `.` or `'`, which roff would interpret as a request. */
 function guard(line: string): string {
   return /^[.']/.test(line) ? String.raw`\&${line}` : line;
 }

@@ -8,7 +8,7 @@ function bodyOf(markdown: string): string[] {
   return lines.slice(lines.indexOf(".SH DESCRIPTION") + 1);
 }
 
-Deno.test("manualPage() makes paragraphs, lists and examples of Markdown", () => {
+Deno.test("manualPage() converts Markdown paragraphs, lists and code blocks to man format", () => {
   const page = [
     "# Commands",
     "Words in `code`, **strong**\nand _leaning_ ones, a [link](x.md#y), some_file_name.",
@@ -30,7 +30,7 @@ Deno.test("manualPage() makes paragraphs, lists and examples of Markdown", () =>
   ]);
 });
 
-Deno.test("manualPage() makes a paragraph of each row of a table", () => {
+Deno.test("manualPage() converts each table row to a tagged paragraph", () => {
   const table = [
     "| command | does | options |",
     "| ------- | ---- | ------- |",

@@ -1,12 +1,12 @@
-/** A folder that APT takes packages from: on a disk, a share or a web server, without a network of ours. */
+/** Maintains a flat APT repository in a folder, which can be on a local disk, a network share or a web server. */
 import { must } from "../../tests/lab/command.ts";
 
-/** The public key of who has signed, as `Signed-By:` takes it. */
+/** The file name of the signer's public key, for APT's `Signed-By:`. */
 const keyFile = "khutulun.gpg";
 
 /**
- * Puts packages into a folder, beside those that it has, and writes what APT reads: `Packages`, `Release` and, where a key is
- * given, `InRelease`. Returns the lines that hosts need to read it; `env` is for gpg.
+ * Adds packages to the repository, and regenerates `Packages`, `Release` and, if `key` is given, the signed
+ * `InRelease`. Returns the APT sources entry for hosts. `env` is passed to gpg.
  */
 export async function addToRepository(
   folder: string,
@@ -27,7 +27,7 @@ export async function addToRepository(
   await write(`${path}/Packages`, index);
   await write(`${path}/Release`, release);
   if (key === undefined) {
-    // One that an earlier call has signed would tell of other packages.
+    // Remove a stale signed index, which would describe the previous set of packages.
     await Deno.remove(`${path}/InRelease`).catch(() => {});
     return sources(path, "Trusted: yes");
   }
@@ -43,7 +43,7 @@ export async function addToRepository(
   return sources(path, `Signed-By: ${path}/${keyFile}`);
 }
 
-/** Returns what `Packages` says of a package: its own words, and how to know its file. */
+/** Returns a package's entry for `Packages`: its control fields, file name, size and digest. */
 async function describe(folder: string, name: string): Promise<string> {
   const control = await must(["dpkg-deb", "--field", `${folder}/${name}`]);
   const bytes = await Deno.readFile(`${folder}/${name}`);
@@ -80,7 +80,7 @@ async function write(path: string, text: string): Promise<void> {
   await replace(path, (temporary) => Deno.writeTextFile(temporary, text));
 }
 
-/** Hosts may read meanwhile: each file is there whole. */
+/** Replaces a file atomically, because hosts may be reading the repository. */
 async function replace(path: string, make: (temporary: string) => Promise<unknown>): Promise<void> {
   const temporary = `${path}.new`;
   await make(temporary);

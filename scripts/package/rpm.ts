@@ -1,11 +1,14 @@
-/** Packages for Fedora and its relatives, by rpmbuild. */
+/** Builds RPM packages with rpmbuild. */
 import { about } from "./about.ts";
 import { must } from "../../tests/lab/command.ts";
 import { maintainerScripts, makeTree, type PackageOptions } from "./tree.ts";
 
 const timeoutMs = 300_000;
 
-/** Makes a package in a folder and returns its path. What is large in it is compressed already. */
+/**
+ * Builds an .rpm in `target` and returns its path. The package is not compressed, because the executable is already
+ * compressed.
+ */
 export async function makeRpm(options: PackageOptions, target: string): Promise<string> {
   const { machine, version, revision, epoch } = options;
   const folder = await Deno.makeTempDir({ prefix: "khutulun-rpm-" });
@@ -27,10 +30,10 @@ export async function makeRpm(options: PackageOptions, target: string): Promise<
   }
 }
 
-/** What rpmbuild does to programs by itself would break ours: it is left out. */
+/** Returns the spec file. It disables rpmbuild's post-processing of binaries, which would corrupt the executable. */
 async function specOf({ version, revision }: PackageOptions, tree: string): Promise<string> {
   const { afterInstall, beforeRemove } = await maintainerScripts();
-  // In a spec file "%" begins a macro.
+  // Escape "%", which starts a macro in a spec file.
   const script = (text: string) => text.replace(/^#!.*\n/, "").replaceAll("%", "%%");
   return `%global __os_install_post %{nil}
 %global debug_package %{nil}

@@ -1,29 +1,29 @@
-/** What is in a package, as a folder that has the form of the host's root. */
+/** Lays out a package's files in a folder that mirrors the host's root directory. */
 import { completionScript } from "../../core/cli/completion/mod.ts";
 import { walkFiles } from "../walk.ts";
 import { manualPage } from "./manual.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
-/** What a package is made from and called. */
+/** The inputs and version of a package. */
 export interface PackageOptions {
-  /** The executable, for the machine that is named. */
+  /** The path of the executable for `machine`. */
   readonly executable: string;
   /** `x86_64` or `aarch64`. */
   readonly machine: string;
   readonly version: string;
-  /** Which build of the version it is: packages are upgraded to the higher one. */
+  /** The build number within a version. Package managers upgrade to a higher revision. */
   readonly revision: string;
-  /** When its files were changed, in seconds since 1970: equal content makes equal packages. */
+  /** The modification time of all files, in Unix seconds. A fixed time makes the package reproducible. */
   readonly epoch: number;
-  /** Of all that the executable carries. */
+  /** The licence text of everything in the executable. */
   readonly licences: string;
 }
 
-/** Which distributions look for things in places of their own. */
+/** The package format. Some install paths depend on the format. */
 export type Format = "deb" | "rpm";
 
-/** Where zsh looks for completions of packages; bash and fish look in the same places everywhere. */
+/** The folder for zsh completions. The folders for bash and fish are the same on all distributions. */
 const zshFolders: Readonly<Record<Format, string>> = {
   deb: "usr/share/zsh/vendor-completions",
   rpm: "usr/share/zsh/site-functions",
@@ -34,7 +34,7 @@ const licenceFiles: Readonly<Record<Format, string>> = {
   rpm: "usr/share/licenses/khutulun/LICENSE",
 };
 
-/** Makes the folder, which is not there yet. */
+/** Writes the package's files into `folder`. */
 export async function makeTree(
   folder: string,
   format: Format,
@@ -61,7 +61,7 @@ export async function makeTree(
   await Deno.chmod(`${folder}/usr/bin/khutulun`, 0o755);
 }
 
-/** The programs that a package manager runs, by when. Each is whole in itself. */
+/** Returns the self-contained scripts that the package manager runs after installation and before removal. */
 export async function maintainerScripts(): Promise<{ afterInstall: string; beforeRemove: string }> {
   const read = (name: string) => Deno.readTextFile(new URL(name, import.meta.url));
   const agents = await read("./agents.sh");

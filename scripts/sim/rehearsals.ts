@@ -3,8 +3,11 @@ import {
   type RehearsedStory,
 } from "../../tests/support/cluster/rehearsed_change.ts";
 
-/** Rehearses the loss or drain of a host in clusters, one for each seed, makes it, and prints where it came otherwise. Returns how often. */
-export async function tellRehearsals(
+/**
+ * For each seed, previews the loss or drain of a host, performs the change, and prints any difference from the preview.
+ * Returns the number of seeds that failed.
+ */
+export async function runRehearsals(
   change: RehearsedStory["change"],
   seeds: readonly string[],
 ): Promise<number> {
@@ -23,8 +26,8 @@ export async function tellRehearsals(
     console.error(`replay: deno task sim --rehearse ${change} --seed ${seed}`);
   }
   console.log(
-    `${seeds.length} rehearsals (${change}) from seed ${seeds[0]}, ${failed} came otherwise: ` +
-      `of ${certain + unsure} instances, ${unsure} had several places`,
+    `${seeds.length} rehearsals (${change}) from seed ${seeds[0]}, ${failed} differed from the preview: ` +
+      `of ${certain + unsure} instances, ${unsure} had several possible hosts`,
   );
   return failed;
 }

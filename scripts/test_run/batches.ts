@@ -4,7 +4,7 @@ import { tierOf } from "./tiers.ts";
 
 export interface Batch {
   readonly name: string;
-  /** Relative to the root. */
+  /** Paths relative to the repository's root. */
   readonly files: readonly string[];
 }
 

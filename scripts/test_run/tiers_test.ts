@@ -25,6 +25,6 @@ Deno.test("no test of the fast tier needs a tool or a privilege", () => {
   assert.deepEqual(needy, []);
 });
 
-Deno.test("the release tier repeats the fault walk at full size", () => {
+Deno.test("the release tier repeats the fault sweep at full size", () => {
   assert.ok(scalableTestFiles().includes("tests/sim/fault_walk_test.ts"));
 });

@@ -1,12 +1,14 @@
-/** How far the agent's clock is ahead of the browser's: ages are counted by the clock that wrote the times. */
+/**
+ * The offset of the agent's clock from the browser's clock. Ages are computed with the clock that wrote the timestamps.
+ */
 let aheadMs = 0;
 
-/** Tells what the agent's clock said a moment ago. */
+/** Records the clock offset from a timestamp that the agent has just sent. */
 export function setAgentClock(at: string, nowMs = Date.now()): void {
   aheadMs = Date.parse(at) - nowMs;
 }
 
-/** The time by the agent's clock. */
+/** Returns the current time according to the agent's clock. */
 export function agentNowMs(): number {
   return Date.now() + aheadMs;
 }

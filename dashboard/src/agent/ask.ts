@@ -1,60 +1,58 @@
 import type { Problem } from "../forms.ts";
 
-/** What is said where something went wrong, whoever says it. */
-export type Said = Pick<Problem, "what" | "why" | "fix">;
+/** The displayed fields of a problem, which may come from the agent, a proxy or the dashboard itself. */
+export type ProblemText = Pick<Problem, "what" | "why" | "fix">;
 
-/** An answer that is no success, or none at all. */
-export class Refused extends Error {
+/** A failed API request: an error response, or no response at all. */
+export class ApiError extends Error {
   override readonly name = "Refused";
 
-  /** `status` is 0 where nothing has answered. */
-  constructor(readonly status: number, readonly problems: readonly Said[]) {
+  /** `status` is the HTTP status, or 0 if there was no response. */
+  constructor(readonly status: number, readonly problems: readonly ProblemText[]) {
     super(problems[0]?.what);
   }
 
-  /** Whether the agent itself has refused: asking again would change nothing. */
-  get isAnswer(): boolean {
+  /** Whether the agent itself rejected the request, in which case a retry would not help. */
+  get isRejection(): boolean {
     return this.status >= 400 && this.status !== 502 && this.status !== 503;
   }
 }
 
-export interface Question {
+export interface RequestOptions {
   readonly method?: "GET" | "PUT" | "POST" | "DELETE";
   readonly body?: unknown;
   readonly signal?: AbortSignal;
 }
 
-/** Asks the agent; throws `Refused` where it does not answer as asked. */
-export async function ask<T>(address: string, question: Question = {}): Promise<T> {
-  const { method = "GET", body, signal } = question;
-  const sent = body !== undefined && {
+/** Sends an API request and returns the parsed JSON response. Throws `ApiError` if the request fails. */
+export async function request<T>(address: string, options: RequestOptions = {}): Promise<T> {
+  const { method = "GET", body, signal } = options;
+  const payload = body !== undefined && {
     headers: { "content-type": "application/json" },
     body: JSON.stringify(body),
   };
-  let answer: Response;
+  let response: Response;
   try {
-    answer = await fetch(address, { method, ...sent, ...(signal && { signal }) });
+    response = await fetch(address, { method, ...payload, ...(signal && { signal }) });
   } catch (error) {
     if (signal?.aborted) throw error;
-    throw new Refused(0, [away]);
+    throw new ApiError(0, [unreachable]);
   }
-  const text = await answer.text();
-  const said = parse(text);
-  if (answer.ok && said !== undefined) return said as T;
-  const { problems } = (said ?? {}) as { problems?: readonly Said[] };
-  throw new Refused(answer.status, problems?.length ? problems : [odd(answer.status)]);
+  const text = await response.text();
+  const json = parse(text);
+  if (response.ok && json !== undefined) return json as T;
+  const { problems } = (json ?? {}) as { problems?: readonly ProblemText[] };
+  throw new ApiError(response.status, problems?.length ? problems : [unexpectedStatus(response.status)]);
 }
 
-/** Keeps what is shown as it is: the page says above it that it is not live. */
-export function keep(): void {}
 
-const away: Said = {
-  what: "The agent does not answer",
-  fix: "Nothing was changed as far as this page knows: look again once the page is live",
+const unreachable: ProblemText = {
+  what: "The agent is unreachable",
+  fix: "No change was confirmed. Check the result after the dashboard reconnects",
 };
 
-function odd(status: number): Said {
-  return { what: `The agent answered with status ${status} and nothing else` };
+function unexpectedStatus(status: number): ProblemText {
+  return { what: `The agent returned HTTP status ${status} without details` };
 }
 
 function parse(text: string): unknown {

@@ -1,57 +1,57 @@
-import type { Said } from "./ask.ts";
+import type { ProblemText } from "./ask.ts";
 
-/** What is done with a stream of events. */
-export interface Follower<T> {
-  hear(value: T): void;
-  /** It is connected, also again. */
-  live?(): void;
-  lost?(): void;
-  /** It is over, and is not asked for again. */
-  ended?(problems: readonly Said[]): void;
+/** Callbacks for a stream of server-sent events. */
+export interface StreamHandlers<T> {
+  onMessage(value: T): void;
+  /** Called when the stream connects or reconnects. */
+  onConnect?(): void;
+  onDisconnect?(): void;
+  /** Called when the server ends the stream. The stream is not reopened. */
+  onEnd?(problems: readonly ProblemText[]): void;
 }
 
-const firstWaitMs = 1_000;
-const longestWaitMs = 10_000;
+const initialBackoffMs = 1_000;
+const backoffMsMax = 10_000;
 
 /**
- * Follows a stream of events; returns what ends that.
+ * Subscribes to server-sent events, and returns a function that unsubscribes.
  *
- * A browser resumes a stream with `Last-Event-ID`. After an answer that is no stream, such as that of a proxy whose
- * agent is away, it gives up for good: then it is opened again here, at `addressOf` the last id.
+ * The browser resumes an interrupted stream with `Last-Event-ID`, but gives up after a response that is not a stream,
+ * such as a proxy's error page. In that case this function reconnects to `urlFor(lastId)` with exponential backoff.
  */
-export function follow<T>(
-  addressOf: (lastId: string) => string,
-  follower: Follower<T>,
+export function subscribe<T>(
+  urlFor: (lastId: string) => string,
+  handlers: StreamHandlers<T>,
 ): () => void {
   let source: EventSource | undefined;
   let timer: ReturnType<typeof setTimeout> | undefined;
   let lastId = "";
-  let waitMs = firstWaitMs;
+  let backoffMs = initialBackoffMs;
   const close = () => {
     clearTimeout(timer);
     source?.close();
   };
   const open = () => {
-    source = new EventSource(addressOf(lastId));
+    source = new EventSource(urlFor(lastId));
     source.onopen = () => {
-      waitMs = firstWaitMs;
-      follower.live?.();
+      backoffMs = initialBackoffMs;
+      handlers.onConnect?.();
     };
     source.onmessage = ({ data, lastEventId }) => {
       lastId = lastEventId;
-      follower.hear(JSON.parse(data));
+      handlers.onMessage(JSON.parse(data));
     };
     source.onerror = () => {
-      follower.lost?.();
+      handlers.onDisconnect?.();
       if (source?.readyState !== EventSource.CLOSED) return;
-      timer = setTimeout(open, waitMs);
-      waitMs = Math.min(longestWaitMs, waitMs * 2);
+      timer = setTimeout(open, backoffMs);
+      backoffMs = Math.min(backoffMsMax, backoffMs * 2);
     };
-    if (!follower.ended) return;
+    if (!handlers.onEnd) return;
     for (const name of ["end", "problem"]) {
       source.addEventListener(name, ({ data }: MessageEvent<string>) => {
         close();
-        follower.ended?.((JSON.parse(data) as { problems?: readonly Said[] }).problems ?? []);
+        handlers.onEnd?.((JSON.parse(data) as { problems?: readonly ProblemText[] }).problems ?? []);
       });
     }
   };

@@ -1,78 +1,86 @@
 import type { ServiceRef } from "../forms.ts";
-import { follow } from "./follow.ts";
+import { subscribe } from "./follow.ts";
 
-/** What has happened, as far as a page needs it to know whether to ask again. */
-export interface Happening {
+/** The fields of a cluster event that a page needs in order to decide whether to refetch its data. */
+export interface ClusterEvent {
   readonly host: string;
   readonly namespace?: string;
   readonly service?: string;
   readonly type: string;
 }
 
-/** Whether an event may change what is shown of a service. Those without one are about hosts: they may. */
-export function isAbout(ref: ServiceRef): (event: Happening) => boolean {
+/**
+ * Returns a filter for events that may affect a service. Events without a service concern hosts, and may affect any
+ * service.
+ */
+export function affectsService(ref: ServiceRef): (event: ClusterEvent) => boolean {
   return ({ namespace, service }) =>
     service === undefined || service === ref.service && namespace === ref.namespace;
 }
 
-type Word = Happening | "live" | "lost";
-type Hearer = (word: Word) => void;
+type StreamMessage = ClusterEvent | "live" | "lost";
+type Listener = (message: StreamMessage) => void;
 
-const name = "khutulun-news";
+const channelName = "khutulun-news";
+/** The message with which a new tab requests the connection state from the leader tab. */
+const stateRequest = "how is it?";
 
 /**
- * What happens in the cluster, for all tabs of this browser by one stream.
+ * Shares one stream of cluster events between all tabs of the browser.
  *
- * A browser has six connections to a server, and a stream holds one: with one for each tab the sixth tab would hang. So one tab
- * listens and tells the others. A lock says which; it is held until that tab is closed, and then the next one gets it.
+ * A browser allows six connections per server and each stream holds a connection, so with a stream per tab the sixth
+ * tab would hang. The tab that holds a Web Lock subscribes and broadcasts to the other tabs. When that tab closes,
+ * another tab acquires the lock.
  */
-export class News {
-  readonly #others = new BroadcastChannel(name);
-  readonly #hearers = new Set<Hearer>();
-  #isLeading = false;
+export class ClusterEvents {
+  readonly #channel = new BroadcastChannel(channelName);
+  readonly #listeners = new Set<Listener>();
+  #isLeader = false;
   #state: "live" | "lost" | undefined;
 
   constructor() {
-    this.#others.onmessage = ({ data }: MessageEvent<Word | "how is it?">) => {
-      if (data !== "how is it?") return this.#hear(data);
-      if (this.#isLeading && this.#state) this.#others.postMessage(this.#state);
+    this.#channel.onmessage = ({ data }: MessageEvent<StreamMessage | typeof stateRequest>) => {
+      if (data !== stateRequest) return this.#dispatch(data);
+      if (this.#isLeader && this.#state) this.#channel.postMessage(this.#state);
     };
-    this.#others.postMessage("how is it?");
-    // Locks are missing where a page is not from a secure place: then each tab listens for itself.
+    this.#channel.postMessage(stateRequest);
+    // Web Locks are only available in secure contexts. Without them, each tab opens its own stream.
     const lead = () => new Promise<never>(() => this.#lead());
-    if (navigator.locks) navigator.locks.request(name, lead);
+    if (navigator.locks) navigator.locks.request(channelName, lead);
     else lead();
   }
 
-  /** Whether the agent is heard; true until the first word, so that a page does not begin with an alarm. */
+  /**
+   * Whether the event stream is connected. True before the first message, so that a page does not open with a warning.
+   */
   get isLive(): boolean {
     return this.#state !== "lost";
   }
 
-  /** Calls `hear` at each word; returns what ends that. */
-  listen(hear: Hearer): () => void {
-    this.#hearers.add(hear);
-    return () => this.#hearers.delete(hear);
+  /** Calls `listener` for each event and connection change. Returns a function that unsubscribes. */
+  listen(listener: Listener): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   #lead(): void {
-    this.#isLeading = true;
-    const tell = (word: Word) => {
-      this.#hear(word);
-      this.#others.postMessage(word);
+    this.#isLeader = true;
+    const publish = (word: StreamMessage) => {
+      this.#dispatch(word);
+      this.#channel.postMessage(word);
     };
-    follow<Happening>(
+    subscribe<ClusterEvent>(
       (after) => `/v1/event/watch${after && `?after=${encodeURIComponent(after)}`}`,
       {
-        hear: ({ host, namespace, service, type }) => tell({ host, namespace, service, type }),
-        live: () => tell("live"),
-        lost: () => tell("lost"),
+        onMessage: ({ host, namespace, service, type }) => publish({ host, namespace, service, type }),
+        onConnect: () => publish("live"),
+        onDisconnect: () => publish("lost"),
       },
     );
   }
 
-  #hear(word: Word): void {
+  #dispatch(word: StreamMessage): void {
     if (typeof word === "string") this.#state = word;
-    for (const hear of this.#hearers) hear(word);
+    for (const listener of this.#listeners) listener(word);
   }
 }

@@ -1,58 +1,54 @@
-/** Events come in flocks: all within this time are answered by one question. */
-const gatherMs = 500;
-/** Of a large cluster an answer takes its time: the pause between two is this many times as long. */
+/** Debounce delay: events arrive in bursts, and all events within this time cause a single request. */
+const debounceMs = 500;
+/**
+ * Requests are slow in large clusters, so the pause between requests is this multiple of the last request's duration.
+ */
 const pauseFactor = 4;
 
-/**
- * Asks again when told to, once for many tellings, one question at a time and none while the page is hidden.
- */
-export class Renewal {
-  readonly #ask: () => Promise<void>;
+/** Debounces refetches: runs one request at a time, and no request while the tab is hidden. */
+export class Refetcher {
+  readonly #fetch: () => Promise<void>;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #isWished = false;
-  #isAsking = false;
-  #isSeen = true;
-  #pauseMs = gatherMs;
+  #isPending = false;
+  #isFetching = false;
+  #isVisible = true;
+  #pauseMs = debounceMs;
 
-  constructor(ask: () => Promise<void>) {
-    this.#ask = ask;
+  constructor(fetch: () => Promise<void>) {
+    this.#fetch = fetch;
   }
 
-  /** Asks as soon as that is due. */
-  wish(): void {
-    this.#isWished = true;
-    if (!this.#isSeen || this.#isAsking) return;
-    this.#timer ??= setTimeout(() => this.now(), this.#pauseMs);
+  /** Schedules a refetch after the debounce delay. */
+  schedule(): void {
+    this.#isPending = true;
+    if (!this.#isVisible || this.#isFetching) return;
+    this.#timer ??= setTimeout(() => this.run(), this.#pauseMs);
   }
 
-  /** Asks at once. */
-  async now(): Promise<void> {
-    this.#forget();
-    if (this.#isAsking) {
-      this.#isWished = true;
+  /** Refetches immediately, or queues a refetch if a request is in flight. */
+  async run(): Promise<void> {
+    this.#cancelTimer();
+    if (this.#isFetching) {
+      this.#isPending = true;
       return;
     }
-    this.#isAsking = true;
-    this.#isWished = false;
-    const begunMs = performance.now();
-    await this.#ask();
-    this.#pauseMs = Math.max(gatherMs, (performance.now() - begunMs) * pauseFactor);
-    this.#isAsking = false;
-    if (this.#isWished) this.wish();
+    this.#isFetching = true;
+    this.#isPending = false;
+    const startMs = performance.now();
+    await this.#fetch();
+    this.#pauseMs = Math.max(debounceMs, (performance.now() - startMs) * pauseFactor);
+    this.#isFetching = false;
+    if (this.#isPending) this.schedule();
   }
 
-  /** What was wished meanwhile is asked when the page is seen again. */
-  see(isSeen: boolean): void {
-    this.#isSeen = isSeen;
-    if (!isSeen) this.#forget();
-    else if (this.#isWished) this.now();
+  /** Pauses refetching while the tab is hidden. A pending refetch runs when the tab becomes visible. */
+  setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    if (!isVisible) this.#cancelTimer();
+    else if (this.#isPending) this.run();
   }
 
-  end(): void {
-    this.see(false);
-  }
-
-  #forget(): void {
+  #cancelTimer(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }

@@ -1,70 +1,73 @@
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
-import { FrameContext } from "../frame.ts";
-import { ask, Refused } from "./ask.ts";
-import type { Happening } from "./news.ts";
-import { Renewal } from "./renewal.ts";
-import { whileSeen } from "./while_seen.ts";
+import { AppContext } from "../frame.ts";
+import { request, ApiError } from "./ask.ts";
+import type { ClusterEvent } from "./news.ts";
+import { Refetcher } from "./renewal.ts";
+import { whileVisible } from "./while_seen.ts";
 
-export interface Answer<T> {
-  /** What was answered last: it stays where the agent does not answer now. */
+export interface Query<T> {
+  /** The last successful response. It is kept if a later request fails. */
   readonly value?: T;
-  /** Why there is none, or none that is new. */
-  readonly refused?: Refused;
-  /** Asks again at once. */
-  renew(): void;
+  /** The error of the last request, if that request failed. */
+  readonly error?: ApiError;
+  /** Refetches immediately. */
+  refetch(): void;
 }
 
-export interface Watch {
-  /** Whether an event may change the answer; each may where this is absent. */
-  concerns?(event: Happening): boolean;
-  /** What changes without an event is asked for this often while the page is seen. */
-  readonly everyMs?: number;
+export interface QueryOptions {
+  /** Whether an event should trigger a refetch. By default, every event does. */
+  refetchOn?(event: ClusterEvent): boolean;
+  /** The polling interval while the tab is visible, for data that changes without an event. */
+  readonly pollMs?: number;
 }
 
-/** Asks the agent, and again whenever something happens that changes the answer. Nothing is asked without an address. */
-export function useAnswer<T>(address: string | undefined, watch: Watch = {}): Answer<T> {
-  const { news } = useContext(FrameContext);
-  const [known, setKnown] = useState<{ address?: string; value?: T; refused?: Refused }>({});
-  const renewal = useRef<Renewal>(undefined);
-  const latest = useRef(watch);
-  latest.current = watch;
+/**
+ * Fetches `address` from the agent, and refetches after relevant cluster events. Sends no request if `address` is
+ * `undefined`.
+ */
+export function useQuery<T>(address: string | undefined, options: QueryOptions = {}): Query<T> {
+  const { events } = useContext(AppContext);
+  const [state, setState] = useState<{ address?: string; value?: T; error?: ApiError }>({});
+  const refetcher = useRef<Refetcher>(undefined);
+  const latest = useRef(options);
+  latest.current = options;
   useEffect(() => {
     if (address === undefined) return;
-    const gone = new AbortController();
-    const own = renewal.current = new Renewal(async () => {
+    const unmounted = new AbortController();
+    const current = refetcher.current = new Refetcher(async () => {
       try {
-        const value = await ask<T>(address, { signal: gone.signal });
-        if (!gone.signal.aborted) setKnown({ address, value });
-      } catch (refused) {
-        if (gone.signal.aborted) return;
-        if (!(refused instanceof Refused)) throw refused;
-        setKnown((was) => ({ ...was.address === address && was, address, refused }));
+        const value = await request<T>(address, { signal: unmounted.signal });
+        if (!unmounted.signal.aborted) setState({ address, value });
+      } catch (error) {
+        if (unmounted.signal.aborted) return;
+        if (!(error instanceof ApiError)) throw error;
+        setState((previous) => ({ ...previous.address === address && previous, address, error }));
       }
     });
-    own.now();
-    const leave = news.listen((word) => {
-      if (word === "lost") return;
-      if (word === "live" || (latest.current.concerns?.(word) ?? true)) own.wish();
+    current.run();
+    const unsubscribe = events.listen((message) => {
+      if (message === "lost") return;
+      if (message === "live" || (latest.current.refetchOn?.(message) ?? true)) current.schedule();
     });
-    const unsee = whileSeen(() => {
-      own.see(true);
-      const { everyMs } = latest.current;
-      const timer = everyMs === undefined ? undefined : setInterval(() => own.wish(), everyMs);
+    const stopPolling = whileVisible(() => {
+      current.setVisible(true);
+      const { pollMs } = latest.current;
+      const timer = pollMs === undefined ? undefined : setInterval(() => current.schedule(), pollMs);
       return () => {
-        own.see(false);
+        current.setVisible(false);
         clearInterval(timer);
       };
     });
     return () => {
-      gone.abort();
-      leave();
-      unsee();
+      unmounted.abort();
+      unsubscribe();
+      stopPolling();
     };
-  }, [address, news]);
-  const own = known.address === address ? known : {};
+  }, [address, events]);
+  const current = state.address === address ? state : {};
   return {
-    ...(own.value !== undefined && { value: own.value }),
-    ...(own.refused && { refused: own.refused }),
-    renew: () => renewal.current?.now(),
+    ...(current.value !== undefined && { value: current.value }),
+    ...(current.error && { error: current.error }),
+    refetch: () => refetcher.current?.run(),
   };
 }

@@ -1,5 +1,8 @@
-/** Runs `open` whenever the tab comes into sight, and what it returned when the tab is hidden; returns what ends both. */
-export function whileSeen(open: () => () => void): () => void {
+/**
+ * Calls `open` whenever the tab becomes visible, and the cleanup that `open` returned when the tab is hidden. Returns a
+ * function that stops watching and cleans up.
+ */
+export function whileVisible(open: () => () => void): () => void {
   let close: (() => void) | undefined;
   const change = () => {
     if (document.hidden) {

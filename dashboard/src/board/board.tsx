@@ -1,33 +1,33 @@
 import { useContext } from "preact/hooks";
 import type { BoardView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
-import { number } from "../words/numbers.ts";
-import { restText, rowsMax, sortRows } from "./rows.ts";
-import { Table } from "./table.tsx";
-import { Weave } from "./weave.tsx";
+import { AppContext } from "../frame.ts";
+import { formatNumber } from "../words/numbers.ts";
+import { hiddenRowsText, rowsMax, sortRows } from "./rows.ts";
+import { OverviewTable } from "./table.tsx";
+import { Heatmap } from "./weave.tsx";
 
-/** Beyond so many hosts a name for each column cannot be read. */
+/** With more hosts than this, column names would be unreadable, so the heat map replaces the table. */
 const columnsMax = 12;
 
-/** Services down, hosts across: a service in trouble is a row, a host in trouble a column. */
-export function Board({ of }: { of: Pick<BoardView, "hosts" | "services"> }) {
-  const { place, choose } = useContext(FrameContext);
-  const sorted = sortRows(of.services);
-  const isOpen = place.query.get("services") === "all" || sorted.length <= rowsMax;
+/** The cluster overview: one row per service and one column per host, so a failure of either shows as a line. */
+export function Overview({ board }: { board: Pick<BoardView, "hosts" | "services"> }) {
+  const { route, setParams } = useContext(AppContext);
+  const sorted = sortRows(board.services);
+  const isOpen = route.query.get("services") === "all" || sorted.length <= rowsMax;
   const shown = isOpen ? sorted : sorted.slice(0, rowsMax);
   const rest = sorted.slice(shown.length);
-  const Rows = of.hosts.length > columnsMax ? Weave : Table;
+  const Rows = board.hosts.length > columnsMax ? Heatmap : OverviewTable;
   return (
     <div class="board">
-      <Rows hosts={of.hosts} services={shown} total={sorted.length} />
+      <Rows hosts={board.hosts} services={shown} total={sorted.length} />
       {rest.length > 0 && (
         <button
           type="button"
           class="rest"
           data-stop
-          onClick={() => choose({ services: "all" })}
+          onClick={() => setParams({ services: "all" })}
         >
-          {restText(rest, number)}
+          {hiddenRowsText(rest, formatNumber)}
         </button>
       )}
     </div>

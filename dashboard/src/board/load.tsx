@@ -1,24 +1,24 @@
 import type { BoardHost } from "../forms.ts";
-import { percent } from "../words/numbers.ts";
+import { formatPercent } from "../words/numbers.ts";
 
 export const nearlyFull = 0.85;
 const full = 0.98;
 
-type Parts = NonNullable<BoardHost["load"]>;
-const names = ["cpu", "memory", "disk"] as const satisfies readonly (keyof Parts)[];
+type Usage = NonNullable<BoardHost["load"]>;
+const names = ["cpu", "memory", "disk"] as const satisfies readonly (keyof Usage)[];
 
-/** How full a host is. What is nearly full has the colour of what waits, and its number. */
-export function Load({ of }: { of: Parts }) {
+/** Usage bars for a host's CPU, memory and disk. A nearly full resource is highlighted and shows its percentage. */
+export function UsageBars({ usage }: { usage: Usage }) {
   return (
     <dl class="load">
       {names.map((name) => (
-        <div key={name} class={levelOf(name, of[name])} title={`${name} ${percent(of[name])}`}>
+        <div key={name} class={levelOf(name, usage[name])} title={`${name} ${formatPercent(usage[name])}`}>
           <dt>
             {name}
-            <span class={levelOf(name, of[name]) ? "" : "unseen"}>{percent(of[name])}</span>
+            <span class={levelOf(name, usage[name]) ? "" : "visually-hidden"}>{formatPercent(usage[name])}</span>
           </dt>
           <dd aria-hidden="true">
-            <i style={{ width: `${Math.min(1, of[name]) * 100}%` }} />
+            <i style={{ width: `${Math.min(1, usage[name]) * 100}%` }} />
           </dd>
         </div>
       ))}
@@ -26,8 +26,11 @@ export function Load({ of }: { of: Parts }) {
   );
 }
 
-/** Processors may be as busy as they like: work waits for them. Where memory or a disk is full, it fails. */
-function levelOf(name: keyof Parts, part: number): string {
-  if (name === "cpu" || part <= nearlyFull) return "";
-  return part > full ? "full" : "near";
+/**
+ * High CPU usage is never highlighted: it only slows processes down, whereas full memory or a full disk makes them
+ * fail.
+ */
+function levelOf(name: keyof Usage, fraction: number): string {
+  if (name === "cpu" || fraction <= nearlyFull) return "";
+  return fraction > full ? "full" : "near";
 }

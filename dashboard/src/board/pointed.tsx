@@ -3,25 +3,25 @@ import { useEffect, useState } from "preact/hooks";
 import { livenessText } from "../../../core/base/mod.ts";
 import type { BoardHost } from "../forms.ts";
 
-interface Spot {
+interface Hover {
   readonly host: BoardHost;
   readonly leftPx: number;
 }
 
-/** Says which host the mouse is over, where hosts are too narrow for names. */
-export function Pointed({ frame, hosts }: {
+/** A tooltip with the name of the host under the pointer, because heat map columns are too narrow for names. */
+export function HostTooltip({ frame, hosts }: {
   frame: RefObject<HTMLElement | null>;
   hosts: readonly BoardHost[];
 }) {
-  const [spot, setSpot] = useState<Spot>();
+  const [hover, setHover] = useState<Hover>();
   useEffect(() => {
     const board = frame.current!;
     const move = ({ target, clientX }: PointerEvent) => {
       const strip = (target as Element).closest(".strip")?.getBoundingClientRect();
       const host = strip && hosts[Math.floor((clientX - strip.left) / strip.width * hosts.length)];
-      setSpot(host && { host, leftPx: clientX - board.getBoundingClientRect().left });
+      setHover(host && { host, leftPx: clientX - board.getBoundingClientRect().left });
     };
-    const leave = () => setSpot(undefined);
+    const leave = () => setHover(undefined);
     board.addEventListener("pointermove", move);
     board.addEventListener("pointerleave", leave);
     return () => {
@@ -29,10 +29,10 @@ export function Pointed({ frame, hosts }: {
       board.removeEventListener("pointerleave", leave);
     };
   }, [frame, hosts]);
-  if (!spot) return null;
-  const { host: { name, liveness, restarting }, leftPx } = spot;
+  if (!hover) return null;
+  const { host: { name, liveness, restarting }, leftPx } = hover;
   return (
-    <div class="pointed" style={{ left: `${leftPx}px` }} aria-hidden="true">
+    <div class="host-tooltip" style={{ left: `${leftPx}px` }} aria-hidden="true">
       <span>
         {name}
         {liveness && ` is ${livenessText(liveness, restarting)}`}

@@ -1,7 +1,7 @@
 import type { BoardService, ServiceRef, State } from "../forms.ts";
 import { states } from "../states.ts";
 
-/** A service as a row of the board. */
+/** The summary of one service in the overview. */
 export interface Row {
   readonly ref: ServiceRef;
   readonly state: State;
@@ -9,16 +9,16 @@ export interface Row {
   readonly wanted: number;
 }
 
-/** The copies of one node on one host, worst first. */
+/** The states of one node's instances on one host, worst first. */
 export interface Chip {
   readonly node: string;
   readonly states: readonly State[];
 }
 
-/** So many services stand there until a person asks for the others. */
+/** The number of services that the overview shows until the user expands the list. */
 export const rowsMax = 18;
 
-export function viewRow(service: BoardService): Row {
+export function summarizeService(service: BoardService): Row {
   const count = (state: State) =>
     Object.values(service[state] ?? {}).reduce((sum, on) => sum + on.length, 0);
   const ready = count("ready");
@@ -34,7 +34,7 @@ export function refOf({ namespace = "default", name }: BoardService): ServiceRef
   return { namespace, service: name };
 }
 
-/** A service may be in trouble though all its programs run: its phase says that. */
+/** A service can be degraded although all its processes run, so the service's phase counts too. */
 function stateOf({ phase = "ready" }: BoardService, has: (state: State) => boolean): State {
   if (has("failed") || phase === "failed" || phase === "degraded") return "failed";
   if (has("waits")) return "waits";
@@ -43,24 +43,26 @@ function stateOf({ phase = "ready" }: BoardService, has: (state: State) => boole
 }
 
 /**
- * Returns the services of a board, those in trouble first. Where all can be seen the others are in the order of their names, so that a
- * deploy moves none; else what has changed last is first, as the agent has them.
+ * Sorts the services of the overview, unhealthy services first.
+ *
+ * If all services fit, ties are sorted by name, so that a deploy does not reorder rows. Otherwise the agent's order is
+ * kept, which breaks ties by most recent change.
  */
 export function sortRows(services: readonly BoardService[]): readonly BoardService[] {
   if (services.length > rowsMax) return services;
-  const rank = (service: BoardService) => states.indexOf(viewRow(service).state);
+  const rank = (service: BoardService) => states.indexOf(summarizeService(service).state);
   const name = ({ namespace = "default", name }: BoardService) => `${namespace}/${name}`;
   return services.toSorted((a, b) => rank(a) - rank(b) || name(a).localeCompare(name(b)));
 }
 
-/** Returns what a service has on each host, by the host's place; -1 is no host yet. */
+/** Groups a service's instances by host index. Index -1 holds the instances that are not placed yet. */
 export function chipsOf(service: BoardService): ReadonlyMap<number, readonly Chip[]> {
   const cells = new Map<number, Map<string, State[]>>();
   for (const state of states) {
-    for (const [node, places] of Object.entries(service[state] ?? {})) {
-      for (const place of places) {
-        const cell = cells.get(place) ?? new Map<string, State[]>();
-        cells.set(place, cell);
+    for (const [node, hostIndexes] of Object.entries(service[state] ?? {})) {
+      for (const hostIndex of hostIndexes) {
+        const cell = cells.get(hostIndex) ?? new Map<string, State[]>();
+        cells.set(hostIndex, cell);
         cell.set(node, [...cell.get(node) ?? [], state]);
       }
     }
@@ -68,15 +70,15 @@ export function chipsOf(service: BoardService): ReadonlyMap<number, readonly Chi
   const chips = (cell: ReadonlyMap<string, State[]>) =>
     [...cell].map(([node, found]): Chip => ({ node, states: found }))
       .toSorted((a, b) => a.node.localeCompare(b.node));
-  return new Map([...cells].map(([place, cell]) => [place, chips(cell)]));
+  return new Map([...cells].map(([hostIndex, cell]) => [hostIndex, chips(cell)]));
 }
 
-/** Says what is in the services that are not shown: `980 more, all well`. */
-export function restText(services: readonly BoardService[], count: (value: number) => string) {
-  const troubled = services.filter(({ phase = "ready" }) =>
+/** Summarises the services that the overview hides: `980 more, all healthy`. */
+export function hiddenRowsText(services: readonly BoardService[], count: (value: number) => string) {
+  const unhealthy = services.filter(({ phase = "ready" }) =>
     phase !== "ready" && phase !== "stopped"
   );
   return `${count(services.length)} more, ${
-    troubled.length === 0 ? "all well" : `${count(troubled.length)} of them in trouble`
+    unhealthy.length === 0 ? "all healthy" : `${count(unhealthy.length)} unhealthy`
   }`;
 }

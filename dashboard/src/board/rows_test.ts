@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { BoardService } from "../forms.ts";
-import { chipsOf, restText, sortRows, viewRow } from "./rows.ts";
+import { chipsOf, hiddenRowsText, sortRows, summarizeService } from "./rows.ts";
 
 const shop: BoardService = {
   name: "shop",
@@ -10,17 +10,17 @@ const shop: BoardService = {
   waits: { letters: [-1] },
 };
 
-Deno.test("viewRow() counts what is to run, and says how it is by the worst of it", () => {
+Deno.test("summarizeService() counts ready and desired instances, and reports the worst state", () => {
   const ref = { namespace: "default", service: "shop" };
-  deepEqual(viewRow(shop), { ref, state: "failed", ready: 4, wanted: 7 });
-  const state = (service: Partial<BoardService>) => viewRow({ name: "x", ...service }).state;
+  deepEqual(summarizeService(shop), { ref, state: "failed", ready: 4, wanted: 7 });
+  const state = (service: Partial<BoardService>) => summarizeService({ name: "x", ...service }).state;
   equal(state({ ready: { web: [0] } }), "ready");
   equal(state({ ready: { web: [0] }, waits: { web: [0] } }), "waits");
   equal(state({ phase: "stopped", stopped: { web: [0] } }), "stopped");
   equal(state({ phase: "degraded", ready: { web: [0] } }), "failed");
 });
 
-Deno.test("chipsOf() puts the copies of a node on one host together, worst first", () => {
+Deno.test("chipsOf() groups a node's instances by host, worst state first", () => {
   const chips = chipsOf(shop);
   deepEqual(chips.get(0), [{ node: "web", states: ["ready", "ready"] }]);
   deepEqual(chips.get(1), [
@@ -31,7 +31,7 @@ Deno.test("chipsOf() puts the copies of a node on one host together, worst first
   deepEqual(chips.get(-1), [{ node: "letters", states: ["waits"] }]);
 });
 
-Deno.test("sortRows() puts trouble first, and few services in the order of their names", () => {
+Deno.test("sortRows() puts unhealthy services first and sorts a short list by name", () => {
   const well = (name: string): BoardService => ({ name, ready: { a: [0] } });
   const names = (services: readonly BoardService[]) => sortRows(services).map(({ name }) => name);
   deepEqual(names([well("wiki"), shop, well("clock")]), ["shop", "clock", "wiki"]);
@@ -39,8 +39,8 @@ Deno.test("sortRows() puts trouble first, and few services in the order of their
   deepEqual(names(many), many.map(({ name }) => name));
 });
 
-Deno.test("restText() says whether the rest needs a look", () => {
+Deno.test("hiddenRowsText() reports how many hidden services are unhealthy", () => {
   const well = { name: "a" };
-  equal(restText([well, well, { name: "b", phase: "stopped" }], String), "3 more, all well");
-  equal(restText([well, shop], String), "2 more, 1 of them in trouble");
+  equal(hiddenRowsText([well, well, { name: "b", phase: "stopped" }], String), "3 more, all healthy");
+  equal(hiddenRowsText([well, shop], String), "2 more, 1 unhealthy");
 });

@@ -1,26 +1,26 @@
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import { Mark } from "../parts/mark.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
 import { ServiceName } from "../parts/name.tsx";
-import { serviceAddress } from "../places.ts";
-import { number } from "../words/numbers.ts";
+import { serviceUrl } from "../places.ts";
+import { formatNumber } from "../words/numbers.ts";
 import type { Row } from "./rows.ts";
 
-/** The head of a service's row: how it is, and how many of its programs run. */
-export function ServiceHead({ of }: { of: Row }) {
+/** The header cell of a service's row: status icon, name and number of ready processes. */
+export function ServiceHeader({ row }: { row: Row }) {
   return (
     <div class="service-head">
-      <a data-stop href={serviceAddress(of.ref)} title={formatServiceRef(of.ref)}>
-        <Mark state={of.state} />
+      <a data-stop href={serviceUrl(row.ref)} title={formatServiceRef(row.ref)}>
+        <StatusIcon state={row.state} />
         <b>
-          <ServiceName of={of.ref} />
+          <ServiceName serviceRef={row.ref} />
         </b>
       </a>
-      <Count of={of} />
+      <ReadyCount row={row} />
     </div>
   );
 }
 
-export function Count({ of: { ready, wanted, state } }: { of: Row }) {
-  if (ready === wanted) return <small>{wanted > 0 ? number(wanted) : ""}</small>;
-  return <small class={`less ${state}`}>{number(ready)} of {number(wanted)}</small>;
+export function ReadyCount({ row: { ready, wanted, state } }: { row: Row }) {
+  if (ready === wanted) return <small>{wanted > 0 ? formatNumber(wanted) : ""}</small>;
+  return <small class={`less ${state}`}>{formatNumber(ready)} of {formatNumber(wanted)}</small>;
 }

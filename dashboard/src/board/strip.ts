@@ -1,17 +1,20 @@
-/** In units of the picture: it is stretched to the room that there is. */
+/** The width of a heat map row in SVG units. The row is stretched to the available space. */
 export const stripWidth = 900;
 
-/** What a mark stands for: trouble is wider than a thread, so that one among hundreds is seen. */
-export type StripMark = "ready" | "waits" | "failed" | "gone" | "near";
+/**
+ * The kinds of heat map cell. Cells for problems have a minimum width, so that a single problem is visible among
+ * hundreds of hosts.
+ */
+export type CellKind = "ready" | "waits" | "failed" | "gone" | "near";
 
-const leastWidth: Readonly<Record<StripMark, number>> = {
+const minWidths: Readonly<Record<CellKind, number>> = {
   ready: 0,
   waits: 4,
   failed: 5,
   gone: 4,
   near: 4,
 };
-const heights: Readonly<Record<StripMark, readonly [top: number, height: number]>> = {
+const heights: Readonly<Record<CellKind, readonly [top: number, height: number]>> = {
   ready: [4, 20],
   waits: [4, 20],
   failed: [4, 20],
@@ -20,19 +23,19 @@ const heights: Readonly<Record<StripMark, readonly [top: number, height: number]
 };
 
 export interface Strip {
-  /** Returns the path of marks at the places of hosts. */
-  draw(places: readonly number[], mark: StripMark): string;
+  /** Returns an SVG path with one cell at each of the given host columns. */
+  draw(columns: readonly number[], kind: CellKind): string;
 }
 
-/** Returns how marks are drawn where so many hosts stand side by side. */
-export function stripOf(hosts: number): Strip {
-  const thread = stripWidth / Math.max(1, hosts);
+/** Returns the renderer of heat map rows for the given number of hosts. */
+export function createStrip(hosts: number): Strip {
+  const columnWidth = stripWidth / Math.max(1, hosts);
   return {
-    draw(places, mark) {
-      const width = Math.max(leastWidth[mark], mark === "ready" ? thread * 0.8 : thread);
-      const [top, height] = heights[mark];
-      return [...new Set(places)].map((place) => {
-        const x = place * thread + (thread - width) / 2;
+    draw(columns, kind) {
+      const width = Math.max(minWidths[kind], kind === "ready" ? columnWidth * 0.8 : columnWidth);
+      const [top, height] = heights[kind];
+      return [...new Set(columns)].map((column) => {
+        const x = column * columnWidth + (columnWidth - width) / 2;
         return `M${x.toFixed(1)} ${top}h${width.toFixed(1)}v${height}h-${width.toFixed(1)}z`;
       }).join("");
     },

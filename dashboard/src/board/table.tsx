@@ -1,51 +1,51 @@
 import { livenessText } from "../../../core/base/mod.ts";
 import type { BoardHost, BoardService } from "../forms.ts";
-import { Chunk, pieces } from "../parts/chunk.tsx";
-import { Mark } from "../parts/mark.tsx";
-import { hostAddress, serviceAddress } from "../places.ts";
+import { VirtualChunk, chunksOf } from "../parts/chunk.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
+import { hostUrl, serviceUrl } from "../places.ts";
 import { worstOf } from "../states.ts";
-import { counted } from "../words/numbers.ts";
-import { Load } from "./load.tsx";
-import { type Chip, chipsOf, viewRow } from "./rows.ts";
-import { ServiceHead } from "./service_head.tsx";
+import { formatCount } from "../words/numbers.ts";
+import { UsageBars } from "./load.tsx";
+import { type Chip, chipsOf, summarizeService } from "./rows.ts";
+import { ServiceHeader } from "./service_head.tsx";
 
-export interface BoardProps {
+export interface OverviewProps {
   readonly hosts: readonly BoardHost[];
   readonly services: readonly BoardService[];
-  /** Also of those that are not shown. */
+  /** The number of services, including hidden services. */
   readonly total: number;
 }
 
-/** With more hosts the names of columns stand upright. */
-const roomyMax = 7;
+/** With more hosts than this, the table uses narrow columns with rotated names. */
+const wideColumnsMax = 7;
 const chunkRows = 20;
 const rowPx = 46;
 
-/** The board of a few hosts: each has a column, and cells have names. */
-export function Table({ hosts, services, total }: BoardProps) {
-  const isNowhere = services.some((each) => chipsOf(each).has(-1));
-  const places = [...hosts.keys(), ...isNowhere ? [-1] : []];
+/** The overview for small clusters: a table with one column per host, whose cells name the nodes that run there. */
+export function OverviewTable({ hosts, services, total }: OverviewProps) {
+  const hasUnplaced = services.some((each) => chipsOf(each).has(-1));
+  const hostIndexes = [...hosts.keys(), ...hasUnplaced ? [-1] : []];
   const row = (service: BoardService) => (
-    <Row key={`${service.namespace} ${service.name}`} {...{ service, hosts, places }} />
+    <Row key={`${service.namespace} ${service.name}`} {...{ service, hosts, hostIndexes }} />
   );
   return (
-    <table class={hosts.length > roomyMax ? "narrow" : ""}>
+    <table class={hosts.length > wideColumnsMax ? "narrow" : ""}>
       <thead>
         <tr>
-          <th scope="col" class="corner">{counted(total, "service")}</th>
-          {hosts.map((host) => <HostHead key={host.name} of={host} />)}
-          {isNowhere && (
-            <th scope="col" class="nowhere">
-              <div class="cell">no host yet</div>
+          <th scope="col" class="corner">{formatCount(total, "service")}</th>
+          {hosts.map((host) => <HostHeader key={host.name} host={host} />)}
+          {hasUnplaced && (
+            <th scope="col" class="unplaced">
+              <div class="cell">not placed</div>
             </th>
           )}
         </tr>
       </thead>
-      {services.length <= chunkRows ? <tbody>{services.map(row)}</tbody> : pieces(
+      {services.length <= chunkRows ? <tbody>{services.map(row)}</tbody> : chunksOf(
         services,
         chunkRows,
       ).map((piece, at) => (
-        <Chunk
+        <VirtualChunk
           key={at}
           isTable
           heightPx={piece.length * rowPx}
@@ -56,8 +56,8 @@ export function Table({ hosts, services, total }: BoardProps) {
   );
 }
 
-function HostHead({ of }: { of: BoardHost }) {
-  const { name, address, liveness, cordoned, drained, load, restarting } = of;
+function HostHeader({ host }: { host: BoardHost }) {
+  const { name, address, liveness, cordoned, drained, load, restarting } = host;
   const state = liveness
     ? livenessText(liveness, restarting)
     : drained
@@ -68,41 +68,41 @@ function HostHead({ of }: { of: BoardHost }) {
   return (
     <th scope="col" class={liveness === "dead" ? "gone" : ""}>
       <div class="cell">
-        <a href={hostAddress(name)} title={`${name} ${address}`}>{name}</a>
+        <a href={hostUrl(name)} title={`${name} ${address}`}>{name}</a>
         <small class={state ? "state" : ""}>{state ?? address}</small>
-        {load && liveness !== "dead" && <Load of={load} />}
+        {load && liveness !== "dead" && <UsageBars usage={load} />}
       </div>
     </th>
   );
 }
 
-function Row({ service, hosts, places }: {
+function Row({ service, hosts, hostIndexes }: {
   service: BoardService;
   hosts: readonly BoardHost[];
-  places: readonly number[];
+  hostIndexes: readonly number[];
 }) {
-  const row = viewRow(service);
+  const row = summarizeService(service);
   const cells = chipsOf(service);
   return (
     <tr>
       <th scope="row">
-        <ServiceHead of={row} />
+        <ServiceHeader row={row} />
       </th>
-      {places.map((place) => {
-        const host = hosts[place]?.name;
-        const chips = cells.get(place) ?? [];
+      {hostIndexes.map((hostIndex) => {
+        const host = hosts[hostIndex]?.name;
+        const chips = cells.get(hostIndex) ?? [];
         return (
           <td
-            key={place}
-            data-host={host ?? "no host yet"}
+            key={hostIndex}
+            data-host={host ?? "not placed"}
             class={chips.length === 0 ? "none" : ""}
           >
             <div class="cell">
               {chips.map((chip) => (
                 <ChipLink
                   key={chip.node}
-                  of={chip}
-                  to={serviceAddress(row.ref, { node: chip.node, on: host })}
+                  chip={chip}
+                  to={serviceUrl(row.ref, { node: chip.node, on: host })}
                 />
               ))}
             </div>
@@ -113,17 +113,17 @@ function Row({ service, hosts, places }: {
   );
 }
 
-/** So many copies have a mark each; of more the number is said. */
-const marksMax = 6;
+/** Up to this many instances get one status icon each. Larger groups show one icon and a count. */
+const iconsMax = 6;
 
-function ChipLink({ of: { node, states }, to }: { of: Chip; to: string }) {
-  const marks = states.slice(0, states.length > marksMax ? 1 : marksMax);
+function ChipLink({ chip: { node, states }, to }: { chip: Chip; to: string }) {
+  const marks = states.slice(0, states.length > iconsMax ? 1 : iconsMax);
   return (
     <a class={`chip ${worstOf(states)}`} href={to} title={node}>
       <span class="node">{node}</span>
       <span class="marks">
-        {marks.map((state, at) => <Mark key={at} state={state} size={10} />)}
-        {states.length > marksMax && `×${states.length}`}
+        {marks.map((state, at) => <StatusIcon key={at} state={state} size={10} />)}
+        {states.length > iconsMax && `×${states.length}`}
       </span>
     </a>
   );

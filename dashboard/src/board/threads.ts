@@ -1,21 +1,24 @@
 import type { BoardHost } from "../forms.ts";
 
-/** The order in which hundreds of hosts stand side by side, and what those beside each other share. */
-export interface Threads {
-  /** For the place of each host in the answer where it stands in the picture. */
-  readonly at: readonly number[];
+/** The order and grouping of hosts in the heat map. */
+export interface HostColumns {
+  /** Maps a host's index in the API response to its column in the heat map. */
+  readonly columnOf: readonly number[];
   readonly order: readonly BoardHost[];
-  /** Those beside each other with the same label: `r1`. One without a name where no label is of use. */
+  /**
+   * Runs of adjacent hosts with the same label value, such as `r1`. If no label is suitable, there is one unnamed
+   * group.
+   */
   readonly groups: readonly { readonly name: string; readonly size: number }[];
 }
 
-/** Labels that say where a host stands, the narrowest first. */
-const places = ["rack", "row", "room", "zone", "site", "region"];
+/** Labels that describe a host's physical location, most specific first. */
+const locationLabels = ["rack", "row", "room", "zone", "site", "region"];
 
 const natural = new Intl.Collator("en", { numeric: true });
 
-/** Puts hosts of one rack beside each other: what they share fails together. */
-export function threadsOf(hosts: readonly BoardHost[]): Threads {
+/** Orders hosts so that hosts in the same failure domain, such as a rack, are adjacent. */
+export function arrangeHosts(hosts: readonly BoardHost[]): HostColumns {
   const label = groupingLabel(hosts);
   const groupOf = ({ labels }: BoardHost) => label === undefined ? "" : labels?.[label] ?? "";
   const order = hosts.toSorted((a, b) =>
@@ -23,13 +26,13 @@ export function threadsOf(hosts: readonly BoardHost[]): Threads {
   );
   const placed = new Map(order.map((host, at) => [host, at]));
   return {
-    at: hosts.map((host) => placed.get(host)!),
+    columnOf: hosts.map((host) => placed.get(host)!),
     order,
     groups: [...Map.groupBy(order, groupOf)].map(([name, { length }]) => ({ name, size: length })),
   };
 }
 
-/** Returns the label that cuts the hosts into a few groups: one that says where they stand before any other. */
+/** Returns a label that divides the hosts into a few groups. Location labels are preferred. */
 function groupingLabel(hosts: readonly BoardHost[]): string | undefined {
   const values = new Map<string, Set<string>>();
   const counts = new Map<string, number>();
@@ -42,5 +45,5 @@ function groupingLabel(hosts: readonly BoardHost[]): string | undefined {
   const useful = [...values].filter(([name, { size }]) =>
     counts.get(name)! > hosts.length / 2 && size > 1 && size <= hosts.length / 2
   ).map(([name]) => name).sort();
-  return places.find((each) => useful.includes(each)) ?? useful[0];
+  return locationLabels.find((each) => useful.includes(each)) ?? useful[0];
 }

@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import type { BoardHost } from "../forms.ts";
-import { stripOf } from "./strip.ts";
-import { threadsOf } from "./threads.ts";
+import { createStrip } from "./strip.ts";
+import { arrangeHosts } from "./threads.ts";
 
 const host = (name: string, labels?: Record<string, string>): BoardHost => ({
   name,
@@ -9,8 +9,8 @@ const host = (name: string, labels?: Record<string, string>): BoardHost => ({
   ...labels && { labels },
 });
 
-Deno.test("threadsOf() puts hosts of a rack beside each other, by number", () => {
-  const { at, order, groups } = threadsOf([
+Deno.test("arrangeHosts() groups hosts by rack, and sorts racks numerically", () => {
+  const { columnOf: at, order, groups } = arrangeHosts([
     host("d", { rack: "r10", ssd: "no" }),
     host("a", { rack: "r2", ssd: "yes" }),
     host("c", { rack: "r2", ssd: "no" }),
@@ -21,15 +21,15 @@ Deno.test("threadsOf() puts hosts of a rack beside each other, by number", () =>
   deepEqual(groups, [{ name: "r2", size: 2 }, { name: "r10", size: 2 }]);
 });
 
-Deno.test("threadsOf() goes by names where no label cuts the hosts into groups", () => {
+Deno.test("arrangeHosts() sorts hosts by name if no label divides them into groups", () => {
   const ids = ["n10", "n9", "n1"].map((name) => host(name, { id: name, all: "same" }));
-  const { order, groups } = threadsOf(ids);
+  const { order, groups } = arrangeHosts(ids);
   deepEqual(order.map(({ name }) => name), ["n1", "n9", "n10"]);
   deepEqual(groups, [{ name: "", size: 3 }]);
 });
 
-Deno.test("draw() makes trouble wider than a thread, and draws a host once", () => {
-  const strip = stripOf(300);
+Deno.test("draw() makes a failed cell wider than a host's column, and draws each host once", () => {
+  const strip = createStrip(300);
   deepEqual(strip.draw([0, 0], "ready"), "M0.3 4h2.4v20h-2.4z");
   deepEqual(strip.draw([10], "failed"), "M29.0 4h5.0v20h-5.0z");
   deepEqual(strip.draw([], "waits"), "");

@@ -1,80 +1,82 @@
 import { useMemo, useRef } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
 import type { BoardHost, BoardService, State } from "../forms.ts";
-import { Chunk, pieces } from "../parts/chunk.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { VirtualChunk, chunksOf } from "../parts/chunk.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
 import { ServiceName } from "../parts/name.tsx";
-import { serviceAddress } from "../places.ts";
-import { counted } from "../words/numbers.ts";
+import { serviceUrl } from "../places.ts";
+import { formatCount } from "../words/numbers.ts";
 import { nearlyFull } from "./load.tsx";
-import { Pointed } from "./pointed.tsx";
-import { viewRow } from "./rows.ts";
-import { Count } from "./service_head.tsx";
-import { type Strip, type StripMark, stripOf, stripWidth } from "./strip.ts";
-import type { BoardProps } from "./table.tsx";
-import { type Threads, threadsOf } from "./threads.ts";
+import { HostTooltip } from "./pointed.tsx";
+import { summarizeService } from "./rows.ts";
+import { ReadyCount } from "./service_head.tsx";
+import { type Strip, type CellKind, createStrip, stripWidth } from "./strip.ts";
+import type { OverviewProps } from "./table.tsx";
+import { type HostColumns, arrangeHosts } from "./threads.ts";
 
 const chunkRows = 20;
 const rowPx = 28;
 
-/** The board of hundreds of hosts: each is a thread, and one that is down a line through all rows. */
-export function Weave({ hosts, services, total }: BoardProps) {
-  const threads = useMemo(() => threadsOf(hosts), [hosts]);
-  const strip = useMemo(() => stripOf(threads.order.length), [threads]);
+/**
+ * The overview for large clusters: each host is a thin column, so a host that is down shows as a line through all rows.
+ */
+export function Heatmap({ hosts, services, total }: OverviewProps) {
+  const columns = useMemo(() => arrangeHosts(hosts), [hosts]);
+  const strip = useMemo(() => createStrip(columns.order.length), [columns]);
   const frame = useRef<HTMLDivElement>(null);
-  const gone = strip.draw(placesOf(threads, ({ liveness }) => liveness === "dead"), "gone");
+  const gone = strip.draw(columnsWhere(columns, ({ liveness }) => liveness === "dead"), "gone");
   const row = (service: BoardService) => (
-    <Line key={`${service.namespace} ${service.name}`} {...{ service, threads, strip, gone }} />
+    <HeatmapRow key={`${service.namespace} ${service.name}`} {...{ service, columns, strip, gone }} />
   );
   return (
-    <div class="weave" ref={frame}>
+    <div class="heatmap" ref={frame}>
       <div class="line head">
-        <span>{counted(total, "service")}</span>
+        <span>{formatCount(total, "service")}</span>
         <span class="groups" aria-hidden="true">
-          {threads.groups.map(({ name, size }) => (
+          {columns.groups.map(({ name, size }) => (
             <i key={name} style={{ flexGrow: size }}>{name}</i>
           ))}
         </span>
-        <small>{counted(hosts.length, "host")}</small>
+        <small>{formatCount(hosts.length, "host")}</small>
       </div>
-      <Full {...{ threads, strip }} />
-      {services.length <= chunkRows ? services.map(row) : pieces(services, chunkRows).map(
+      <NearlyFullRow {...{ columns, strip }} />
+      {services.length <= chunkRows ? services.map(row) : chunksOf(services, chunkRows).map(
         (piece, at) => (
-          <Chunk
+          <VirtualChunk
             key={at}
             heightPx={piece.length * rowPx}
             rows={() => piece.map(row)}
           />
         ),
       )}
-      <Pointed frame={frame} hosts={threads.order} />
+      <HostTooltip frame={frame} hosts={columns.order} />
     </div>
   );
 }
 
-function placesOf({ order }: Threads, isMeant: (host: BoardHost) => boolean): number[] {
-  return order.flatMap((host, at) => isMeant(host) ? [at] : []);
+function columnsWhere({ order }: HostColumns, predicate: (host: BoardHost) => boolean): number[] {
+  return order.flatMap((host, at) => predicate(host) ? [at] : []);
 }
 
-function Line({ service, threads, strip, gone }: {
+function HeatmapRow({ service, columns, strip, gone }: {
   service: BoardService;
-  threads: Threads;
+  columns: HostColumns;
   strip: Strip;
   gone: string;
 }) {
-  const row = viewRow(service);
-  const draw = (state: State & StripMark) =>
+  const row = summarizeService(service);
+  const draw = (state: State & CellKind) =>
     strip.draw(
-      Object.values(service[state] ?? {}).flat().filter((place) => place >= 0)
-        .map((place) => threads.at[place]),
+      Object.values(service[state] ?? {}).flat().filter((hostIndex) => hostIndex >= 0)
+        .map((hostIndex) => columns.columnOf[hostIndex]),
       state,
     );
   return (
-    <a class="line" data-stop href={serviceAddress(row.ref)}>
+    <a class="line" data-stop href={serviceUrl(row.ref)}>
       <span class="name">
-        <Mark state={row.state} />
+        <StatusIcon state={row.state} />
         <b title={formatServiceRef(row.ref)}>
-          <ServiceName of={row.ref} />
+          <ServiceName serviceRef={row.ref} />
         </b>
       </span>
       <svg
@@ -89,15 +91,17 @@ function Line({ service, threads, strip, gone }: {
         <path class="waits" d={draw("waits")} />
         <path class="failed" d={draw("failed")} />
       </svg>
-      <Count of={row} />
+      <ReadyCount row={row} />
     </a>
   );
 }
 
-/** Which hosts are nearly full: a line of its own, for there is no room for the load of each. */
-function Full({ threads, strip }: { threads: Threads; strip: Strip }) {
-  const found = placesOf(
-    threads,
+/**
+ * An extra heat map row that marks hosts whose memory or disk is nearly full, because there is no room for usage bars.
+ */
+function NearlyFullRow({ columns, strip }: { columns: HostColumns; strip: Strip }) {
+  const found = columnsWhere(
+    columns,
     ({ load, liveness }) =>
       load !== undefined && !liveness && Math.max(load.memory, load.disk) > nearlyFull,
   );
@@ -113,7 +117,7 @@ function Full({ threads, strip }: { threads: Threads; strip: Strip }) {
       >
         <path class="waits" d={strip.draw(found, "near")} />
       </svg>
-      <small>{counted(found.length, "host")}</small>
+      <small>{formatCount(found.length, "host")}</small>
     </div>
   );
 }

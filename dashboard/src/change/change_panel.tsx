@@ -1,47 +1,49 @@
 import { useState } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import { isAbout } from "../agent/news.ts";
-import { useAnswer } from "../agent/use_answer.ts";
+import { affectsService } from "../agent/news.ts";
+import { useQuery } from "../agent/use_answer.ts";
 import type { PlanView, ServiceOptions, ServiceRef } from "../forms.ts";
 import { Problems } from "../parts/said.tsx";
-import { CountField } from "./count_field.tsx";
+import { ReplicaField } from "./count_field.tsx";
 import { InputField, textOf } from "./input_field.tsx";
 import { Panel } from "./panel.tsx";
-import { apiAddress, wishChange } from "./wish.ts";
+import { serviceApiUrl, updateOperation } from "./wish.ts";
 
-/** What was typed stays as it is, whatever the agent answers meanwhile. */
-type Typed<T> = Readonly<Record<string, T>>;
+/**
+ * The user's edits, by field name. They are stored apart from the agent's values, so a refetch does not overwrite them.
+ */
+type Edits<T> = Readonly<Record<string, T>>;
 
-/** Other inputs and other numbers of copies. */
-export function ChangePanel({ of, show }: {
-  of: ServiceRef;
-  show(plans: readonly PlanView[]): void;
+/** The panel that edits a service's inputs and replica counts. */
+export function ChangePanel({ serviceRef, onPlans }: {
+  serviceRef: ServiceRef;
+  onPlans(plans: readonly PlanView[]): void;
 }) {
-  const { value: options, refused } = useAnswer<ServiceOptions>(apiAddress(of, "/options"), {
-    concerns: isAbout(of),
+  const { value: options, error } = useQuery<ServiceOptions>(serviceApiUrl(serviceRef, "/options"), {
+    refetchOn: affectsService(serviceRef),
   });
-  const [texts, setTexts] = useState<Typed<string>>({});
-  const [counts, setCounts] = useState<Typed<number>>({});
-  const inputs = changed(
+  const [texts, setTexts] = useState<Edits<string>>({});
+  const [counts, setCounts] = useState<Edits<number>>({});
+  const inputs = changedValues(
     texts,
     options?.inputs.map((each) => [each.name, textOf(each.value)]),
   );
-  const scale = changed(counts, options?.scalable.map((each) => [each.node, each.count]));
+  const scale = changedValues(counts, options?.scalable.map((each) => [each.node, each.count]));
   const choice = { ...inputs && { inputs }, ...scale && { scale } };
   return (
     <Panel
-      title={`Change ${formatServiceRef(of)}`}
-      wish={inputs || scale ? wishChange(of, choice) : undefined}
-      show={show}
+      title={`Change ${formatServiceRef(serviceRef)}`}
+      operation={inputs || scale ? updateOperation(serviceRef, choice) : undefined}
+      onPlans={onPlans}
     >
-      {refused && !options && <Problems of={refused.problems} />}
+      {error && !options && <Problems problems={error.problems} />}
       {options && options.inputs.length > 0 && (
         <fieldset>
           <legend>Inputs</legend>
           {options.inputs.map((each) => (
             <InputField
               key={each.name}
-              of={each}
+              input={each}
               text={texts[each.name] ?? textOf(each.value)}
               change={(text) => setTexts({ ...texts, [each.name]: text })}
             />
@@ -50,29 +52,29 @@ export function ChangePanel({ of, show }: {
       )}
       {options && options.scalable.length > 0 && (
         <fieldset>
-          <legend>Copies</legend>
+          <legend>Replicas</legend>
           {options.scalable.map((each) => (
-            <CountField
+            <ReplicaField
               key={each.node}
-              of={each}
+              scalable={each}
               value={counts[each.node] ?? each.count}
               change={(count) => setCounts({ ...counts, [each.node]: count })}
             />
           ))}
         </fieldset>
       )}
-      {!inputs && !scale && options && <p class="sum">Change a value to see what would happen.</p>}
+      {!inputs && !scale && options && <p class="sum">Change a value to preview the plan.</p>}
     </Panel>
   );
 }
 
-/** Returns what is other than it is now; nothing where all is the same. */
-function changed<T>(
-  typed: Typed<T>,
+/** Returns the edits that differ from the current values, or `undefined` if no edit differs. */
+function changedValues<T>(
+  edits: Edits<T>,
   now: readonly (readonly [string, T])[] | undefined,
 ): Record<string, T> | undefined {
-  const others = (now ?? []).filter(([name, value]) => name in typed && typed[name] !== value);
-  return others.length > 0
-    ? Object.fromEntries(others.map(([name]) => [name, typed[name]]))
+  const differing = (now ?? []).filter(([name, value]) => name in edits && edits[name] !== value);
+  return differing.length > 0
+    ? Object.fromEntries(differing.map(([name]) => [name, edits[name]]))
     : undefined;
 }

@@ -3,9 +3,9 @@ import { sentence } from "../words/lists.ts";
 
 export type Scalable = ServiceOptions["scalable"][number];
 
-/** How many copies of a node there are to be. */
-export function CountField({ of: { node, count, min = 0, why }, value, change }: {
-  of: Scalable;
+/** The form field for a node's replica count. */
+export function ReplicaField({ scalable: { node, count, min = 0, why }, value, change }: {
+  scalable: Scalable;
   value: number;
   change(value: number): void;
 }) {

@@ -1,40 +1,39 @@
-import { Foreseen } from "./foreseen.tsx";
+import { HostLossPreview } from "./foreseen.tsx";
 import { Panel } from "./panel.tsx";
-import { wishHost, wishLost } from "./wish.ts";
+import { hostOperation, markLostOperation } from "./wish.ts";
 
-/** All that can be changed about a host, by the word that the address has for it. */
+/** The values of the `do` query parameter that open a panel on the host page. */
 export const hostActions: readonly string[] = ["cordon", "uncordon", "drain", "lost"];
 
 export function HostPanel({ action, host }: { action: string; host: string }) {
   if (action === "cordon") {
     return (
-      <Panel title={`Cordon ${host}`} wish={wishHost(host, "cordon", { cordoned: true })}>
-        <p class="sum">It gets no new instances. What runs there runs on.</p>
+      <Panel title={`Cordon ${host}`} operation={hostOperation(host, "cordon", { cordoned: true })}>
+        <p class="sum">No new instances will be placed on this host. Existing instances keep running.</p>
       </Panel>
     );
   }
   if (action === "uncordon") {
-    const wish = wishHost(host, "uncordon", { cordoned: false });
+    const operation = hostOperation(host, "uncordon", { cordoned: false });
     return (
-      <Panel title={`Uncordon ${host}`} wish={wish}>
-        <p class="sum">It may get new instances again.</p>
+      <Panel title={`Uncordon ${host}`} operation={operation}>
+        <p class="sum">New instances can be placed on this host again.</p>
       </Panel>
     );
   }
   if (action === "drain") {
     return (
-      <Panel title={`Drain ${host}`} wish={wishHost(host, "drain", { drained: true })}>
-        <p class="sum">What runs there moves to other hosts, and it gets nothing new.</p>
+      <Panel title={`Drain ${host}`} operation={hostOperation(host, "drain", { drained: true })}>
+        <p class="sum">This host's instances will move to other hosts, and no new instances will be placed on it.</p>
       </Panel>
     );
   }
   return (
-    <Panel title={`Mark ${host} as lost`} wish={wishLost(host)} typed={host}>
+    <Panel title={`Mark ${host} as lost`} operation={markLostOperation(host)} confirmName={host}>
       <p class="sum">
-        Its instances are replaced on other hosts at once, without the data that only it has. Do
-        this when it will not return.
+        This host's instances will be replaced on other hosts immediately, without the data that is stored only on this host. Continue only if the host is permanently gone.
       </p>
-      <Foreseen host={host} />
+      <HostLossPreview host={host} />
     </Panel>
   );
 }

@@ -1,29 +1,29 @@
 import type { ServiceOptions } from "../forms.ts";
-import { begun, sentence } from "../words/lists.ts";
+import { capitalize, sentence } from "../words/lists.ts";
 
 export type Input = ServiceOptions["inputs"][number];
 
-/** An input's value as the command line takes it. */
+/** Formats an input's value in the syntax of the `--input` flag. */
 export function textOf(value: Input["value"]): string {
   if (value === undefined) return "";
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-/** One input of a service. The agent reads its text by the input's type, as it does that of `--input`. */
-export function InputField({ of, text, change }: {
-  of: Input;
+/** The form field for one service input. The agent parses the text according to the input's type, as for `--input`. */
+export function InputField({ input, text, change }: {
+  input: Input;
   text: string;
   change(text: string): void;
 }) {
-  const { name, type, description, constraints = [], required } = of;
-  const allowed = of.allowed?.map(textOf) ?? (type === "boolean" ? ["true", "false"] : undefined);
-  // What can be chosen from a list need not be said again.
+  const { name, type, description, constraints = [], required } = input;
+  const allowed = input.allowed?.map(textOf) ?? (type === "boolean" ? ["true", "false"] : undefined);
+  // A drop-down list already shows the allowed values, so the hint omits the constraints.
   const hint = [description, ...allowed ? [] : constraints].filter((each) => each !== undefined);
   return (
     <label class="field">
       <span class="label">
         {name}
-        {required && <span class="unseen">, required</span>}
+        {required && <span class="visually-hidden">, required</span>}
       </span>
       {allowed
         ? (
@@ -38,13 +38,13 @@ export function InputField({ of, text, change }: {
             dir="auto"
             spellcheck={false}
             autocomplete="off"
-            placeholder={of.default === undefined ? "not set" : textOf(of.default)}
+            placeholder={input.default === undefined ? "not set" : textOf(input.default)}
             inputMode={type === "integer" ? "numeric" : type === "float" ? "decimal" : "text"}
             onInput={({ currentTarget }) => change(currentTarget.value)}
           />
         )}
       {hint.length > 0 && (
-        <small dir="auto">{hint.map((each) => sentence(begun(each))).join(" ")}</small>
+        <small dir="auto">{hint.map((each) => sentence(capitalize(each))).join(" ")}</small>
       )}
     </label>
   );

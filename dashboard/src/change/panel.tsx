@@ -2,78 +2,79 @@ import type { ComponentChildren } from "preact";
 import { useContext, useEffect, useRef } from "preact/hooks";
 import { hasErrors } from "../../../core/base/mod.ts";
 import type { PlanView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
+import { AppContext } from "../frame.ts";
 import { CloseIcon } from "../parts/icons.tsx";
 import { Problems } from "../parts/said.tsx";
-import { Decision, Progress } from "./panel_footer.tsx";
-import { PlanText } from "./plan_text.tsx";
+import { ApplyButtons, RolloutStatus } from "./panel_footer.tsx";
+import { PlanSummaryText } from "./plan_text.tsx";
 import { Steps } from "./steps.tsx";
 import { usePlan } from "./use_plan.ts";
-import { useWork } from "./use_work.ts";
-import type { Wish } from "./wish.ts";
+import { useApply } from "./use_work.ts";
+import type { Operation } from "./wish.ts";
 
 interface PanelProps {
   readonly title: string;
-  /** Nothing is planned until there is one. */
-  readonly wish: Wish | undefined;
-  /** What the button says until there is one. */
-  readonly idle?: string;
-  /** What cannot be taken back asks for a name first. */
-  readonly typed?: string;
-  /** What there is to choose. */
+  /** The operation to plan, or `undefined` while the form is incomplete. */
+  readonly operation: Operation | undefined;
+  /** The button's label while there is no operation. */
+  readonly idleLabel?: string;
+  /** The name that the user must type to confirm an irreversible operation. */
+  readonly confirmName?: string;
+  /** The form fields. */
   readonly children?: ComponentChildren;
-  /** Told of each plan, so that the page can mark what it touches. */
-  show?(plans: readonly PlanView[]): void;
+  /** Called with each new plan, so that the page can highlight the affected instances. */
+  onPlans?(plans: readonly PlanView[]): void;
 }
 
-/** One panel for all changes: what is asked, the plan, one button; then it follows the work. */
+/** The panel that every change uses: shows the form and the plan, applies the plan, and then shows progress. */
 export function Panel(
-  { title, wish: wished, idle = "Nothing to change yet", typed, children, show }: PanelProps,
+  { title, operation: requested, idleLabel = "No changes", confirmName, children, onPlans }: PanelProps,
 ) {
-  const { canAct, choose } = useContext(FrameContext);
-  const { work, isSending, refused, isStale, make } = useWork();
-  // What is under way stays what it was, though the page around it changes with it.
-  const latest = useRef(wished);
-  if (!work && !isSending) latest.current = wished;
-  const wish = latest.current;
-  const { known, renew } = usePlan(wish);
-  const head = useRef<HTMLHeadingElement>(null);
-  const plans = known.plans;
-  useEffect(() => head.current?.focus(), []);
-  const isDone = work?.isOver ?? false;
-  useEffect(() => show?.(isDone ? [] : plans ?? []), [plans, isDone]);
-  useEffect(() => isStale ? renew() : undefined, [isStale]);
-  const close = () => choose({ do: undefined, cause: undefined, one: undefined });
-  const isOld = wish !== undefined && known.key !== wish.key;
-  const isReady = canAct && !isOld && !isSending && plans !== undefined &&
+  const { canAct, setParams } = useContext(AppContext);
+  const { progress, isSending, problems, isStale, apply } = useApply();
+  // Freeze the operation once it is submitted, because applying the operation changes the page data that it was built
+  // from.
+  const latest = useRef(requested);
+  if (!progress && !isSending) latest.current = requested;
+  const operation = latest.current;
+  const { state, refetch } = usePlan(operation);
+  const heading = useRef<HTMLHeadingElement>(null);
+  const plans = state.plans;
+  useEffect(() => heading.current?.focus(), []);
+  const isDone = progress?.isFinished ?? false;
+  useEffect(() => onPlans?.(isDone ? [] : plans ?? []), [plans, isDone]);
+  useEffect(() => isStale ? refetch() : undefined, [isStale]);
+  const close = () => setParams({ do: undefined, cause: undefined, one: undefined });
+  const isOutdated = operation !== undefined && state.key !== operation.key;
+  const isReady = canAct && !isOutdated && !isSending && plans !== undefined &&
     !plans.some(({ problems }) => hasErrors(problems));
   return (
-    <aside class="panel" aria-label={title} aria-busy={isOld}>
-      <h2 ref={head} tabIndex={-1}>
+    <aside class="panel" aria-label={title} aria-busy={isOutdated}>
+      <h2 ref={heading} tabIndex={-1}>
         {title}
         <button type="button" class="close" aria-label="Close" data-hotkey="Escape" onClick={close}>
           <CloseIcon />
         </button>
       </h2>
-      {!work && children}
-      {isStale && !isOld && (
-        <p class="renewed" role="status">
-          Something else has changed meanwhile. This is the plan now.
+      {!progress && children}
+      {isStale && !isOutdated && (
+        <p class="replanned" role="status">
+          The cluster changed after planning. Review the updated plan.
         </p>
       )}
-      {wish && known.refused && !isOld && <Problems of={known.refused.problems} />}
-      {wish && plans && !known.refused && !wish.isUnplanned && (
-        <div class={isOld ? "old" : ""}>
-          {!work && <PlanText plans={plans} />}
-          <Steps plans={plans} done={work?.done ?? new Set()} />
+      {operation && state.error && !isOutdated && <Problems problems={state.error.problems} />}
+      {operation && plans && !state.error && !operation.isUnplanned && (
+        <div class={isOutdated ? "old" : ""}>
+          {!progress && <PlanSummaryText plans={plans} />}
+          <Steps plans={plans} done={progress?.done ?? new Set()} />
         </div>
       )}
       <footer>
-        {work ? <Progress of={work} close={close} /> : (
-          <Decision
-            {...{ wish, plans, refused, idle, typed, isSending, close }}
+        {progress ? <RolloutStatus progress={progress} close={close} /> : (
+          <ApplyButtons
+            {...{ operation, plans, problems, idleLabel, confirmName, isSending, close }}
             isReady={isReady}
-            make={make}
+            apply={apply}
           />
         )}
       </footer>

@@ -1,38 +1,38 @@
 import { useState } from "preact/hooks";
-import type { Said } from "../agent/ask.ts";
+import type { ProblemText } from "../agent/ask.ts";
 import type { PlanView } from "../forms.ts";
-import { Copy } from "../parts/copy.tsx";
+import { CopyCommand } from "../parts/copy.tsx";
 import { Problems } from "../parts/said.tsx";
-import { counted } from "../words/numbers.ts";
-import { sumUp } from "./plan_sum.ts";
-import type { Wish } from "./wish.ts";
-import type { Work } from "./work.ts";
+import { formatCount } from "../words/numbers.ts";
+import { summarizePlans } from "./plan_sum.ts";
+import type { Operation } from "./wish.ts";
+import type { RolloutProgress } from "./work.ts";
 
-/** The one button that counts, and the command that does the same. */
-export function Decision(
-  { wish, plans = [], refused, idle, typed, isReady, isSending, make, close }: {
-    wish: Wish | undefined;
+/** The panel's apply and cancel buttons, and the equivalent CLI command. */
+export function ApplyButtons(
+  { operation, plans = [], problems, idleLabel, confirmName, isReady, isSending, apply, close }: {
+    operation: Operation | undefined;
     plans: readonly PlanView[] | undefined;
-    refused: readonly Said[] | undefined;
-    /** What the button says where there is nothing to do. */
-    idle: string;
-    /** What has to be typed before it can be pressed. */
-    typed: string | undefined;
+    problems: readonly ProblemText[] | undefined;
+    /** The button's label while there is no operation. */
+    idleLabel: string;
+    /** The name that the user must type to enable the apply button. */
+    confirmName: string | undefined;
     isReady: boolean;
-    /** Until the agent has placed all services, which it does one after the other. */
+    /** True until the agent has accepted the changes of all services, which it places one at a time. */
     isSending: boolean;
-    make(wish: Wish, plans: readonly PlanView[]): void;
+    apply(operation: Operation, plans: readonly PlanView[]): void;
     close(): void;
   },
 ) {
   const [name, setName] = useState("");
   return (
     <>
-      {refused && <Problems of={refused} />}
-      {typed !== undefined && (
+      {problems && <Problems problems={problems} />}
+      {confirmName !== undefined && (
         <label class="typed">
           <span>
-            Type <b>{typed}</b> to confirm
+            Type <b>{confirmName}</b> to confirm
           </span>
           <input
             value={name}
@@ -42,38 +42,38 @@ export function Decision(
           />
         </label>
       )}
-      <div class="acts">
+      <div class="actions">
         <button
           type="button"
-          class={`button first ${typed === undefined ? "" : "danger"}`}
-          disabled={!wish || !isReady || typed !== undefined && name !== typed}
-          onClick={() => make(wish!, plans)}
+          class={`button first ${confirmName === undefined ? "" : "danger"}`}
+          disabled={!operation || !isReady || confirmName !== undefined && name !== confirmName}
+          onClick={() => apply(operation!, plans)}
         >
-          {isSending ? "Starting…" : wish ? buttonText(wish, sumUp(plans).steps) : idle}
+          {isSending ? "Applying…" : operation ? buttonText(operation, summarizePlans(plans).steps) : idleLabel}
         </button>
-        <button type="button" class="button quiet" onClick={close}>Leave it</button>
+        <button type="button" class="button quiet" onClick={close}>Cancel</button>
       </div>
-      {wish?.commands.map((each) => <Copy key={each} text={each} />)}
+      {operation?.commands.map((each) => <CopyCommand key={each} text={each} />)}
     </>
   );
 }
 
-function buttonText(wish: Wish, steps: number): string {
-  if (steps === 0) return wish.verb;
-  return `Make ${steps === 1 ? "this step" : `these ${counted(steps, "step")}`}`;
+function buttonText(operation: Operation, steps: number): string {
+  if (steps === 0) return operation.label;
+  return `Apply ${formatCount(steps, "step")}`;
 }
 
-/** How far the hosts are. They continue when the panel is closed. */
-export function Progress({ of, close }: { of: Work; close(): void }) {
-  const { isOver, message, done, problems } = of;
+/** Shows the progress of a rollout. The rollout continues if the panel is closed. */
+export function RolloutStatus({ progress, close }: { progress: RolloutProgress; close(): void }) {
+  const { isFinished, message, done, problems } = progress;
   return (
     <>
       <div role="status">
         {problems.length > 0
-          ? <Problems of={problems} />
-          : isOver
+          ? <Problems problems={problems} />
+          : isFinished
           ? message ?? "Done"
-          : `${counted(done.size, "step")} done… ${message ?? ""}`}
+          : `${formatCount(done.size, "step")} done… ${message ?? ""}`}
       </div>
       <button type="button" class="button" onClick={close}>Close</button>
     </>

@@ -1,46 +1,49 @@
 import type { PlanView } from "../forms.ts";
 
-/** What a plan comes to, before its steps are read. */
-export interface PlanSum {
+/** The summary that is shown above a plan's steps. */
+export interface PlanSummary {
   readonly steps: number;
   readonly instances: number;
-  /** Those that change … */
+  /** The ids of the instances that change. */
   readonly changed: readonly string[];
-  /** … and those that are as wanted, and have steps: what has failed is tried again. */
-  readonly tried: readonly string[];
-  /** Why, each reason once, with those that have it. */
+  /** The ids of unchanged instances that still have steps, because a failed instance is retried. */
+  readonly retried: readonly string[];
+  /** Each distinct reason for a change, with the ids of the instances that it applies to. */
   readonly reasons: readonly { readonly why: string; readonly ids: readonly string[] }[];
 }
 
-export function sumUp(plans: readonly PlanView[]): PlanSum {
+export function summarizePlans(plans: readonly PlanView[]): PlanSummary {
   const changes = plans.flatMap(({ service }) => service.changes);
   const ids = new Set(changes.map(({ id }) => id));
   const changing = changes.filter(({ change }) => change !== "unchanged");
   const changed = new Set(changing.map(({ id }) => id));
   const steps = plans.flatMap(({ hosts }) => hosts.flatMap((host) => host.steps));
-  const tried = new Set(
+  const retried = new Set(
     steps.map(({ item }) => item).filter((id) => ids.has(id) && !changed.has(id)),
   );
   return {
     steps: steps.length,
     instances: ids.size,
     changed: [...changed],
-    tried: [...tried],
+    retried: [...retried],
     reasons: [...Map.groupBy(
       changing.flatMap(({ id, reasons }) => reasons.map((why) => ({ id, why }))),
       ({ why }) => why,
-    )].map(([why, own]) => ({ why, ids: own.map(({ id }) => id) })),
+    )].map(([why, group]) => ({ why, ids: group.map(({ id }) => id) })),
   };
 }
 
-/** Returns the instances of a service that plans touch. */
-export function touchedBy(plans: readonly PlanView[]): ReadonlySet<string> {
-  const { changed, tried } = sumUp(plans);
-  return new Set([...changed, ...tried]);
+/** Returns the ids of the instances that the plans change or retry. */
+export function affectedInstances(plans: readonly PlanView[]): ReadonlySet<string> {
+  const { changed, retried } = summarizePlans(plans);
+  return new Set([...changed, ...retried]);
 }
 
-/** Whether two plans are the same to who reads them: an agent also refuses one whose process was merely restarted since. */
-export function areAlike(some: readonly PlanView[], others: readonly PlanView[]): boolean {
+/**
+ * Whether two plans display identically. The agent also rejects a plan as stale if a process has merely restarted since
+ * planning.
+ */
+export function displayIdentically(some: readonly PlanView[], others: readonly PlanView[]): boolean {
   const shown = (plans: readonly PlanView[]) =>
     JSON.stringify(plans.map(({ service, hosts, problems }) => [
       service.changes.map(({ id, change, host, reasons }) => [id, change, host, reasons]),

@@ -1,47 +1,47 @@
 import { hasErrors } from "../../../core/base/mod.ts";
 import type { PlanView } from "../forms.ts";
 import { Problems } from "../parts/said.tsx";
-import { begun, listed, sentence } from "../words/lists.ts";
-import { counted, number } from "../words/numbers.ts";
-import { sumUp } from "./plan_sum.ts";
+import { capitalize, formatList, sentence } from "../words/lists.ts";
+import { formatCount, formatNumber } from "../words/numbers.ts";
+import { summarizePlans } from "./plan_sum.ts";
 
 const reasonsMax = 4;
 
-/** What a plan comes to, in a sentence or two. */
-export function PlanText({ plans }: { plans: readonly PlanView[] }) {
-  const { changed, instances, tried, reasons, steps } = sumUp(plans);
+/** Summarises a plan in one or two sentences. */
+export function PlanSummaryText({ plans }: { plans: readonly PlanView[] }) {
+  const { changed, instances, retried, reasons, steps } = summarizePlans(plans);
   const problems = plans.flatMap((plan) => plan.problems);
   const stays = plans.flatMap(({ hosts }) => hosts.flatMap((host) => host.stays ?? []));
-  const isNothing = changed.length === 0 && tried.length === 0;
+  const isEmpty = changed.length === 0 && retried.length === 0;
   return (
     <>
-      {!(isNothing && hasErrors(problems)) && (
+      {!(isEmpty && hasErrors(problems)) && (
         <p class="sum">
-          {isNothing ? plans.length === 0 ? "No service changes." : "No instance changes." : (
+          {isEmpty ? plans.length === 0 ? "No services will change." : "No instances will change." : (
             <>
-              <b>{number(changed.length)} of {counted(instances, "instance")}</b>{" "}
-              {changed.length === 1 ? "changes" : "change"}
-              {tried.length > 0 &&
-                `, and ${listed(tried)} ${tried.length === 1 ? "is" : "are"} tried again`}.
-              {changed.length < instances && steps > 0 && " The others run on."}
+              <b>{formatNumber(changed.length)} of {formatCount(instances, "instance")}</b>{" "}
+              will change
+              {retried.length > 0 &&
+                `, and ${formatList(retried)} will be retried`}.
+              {changed.length < instances && steps > 0 && " The other instances keep running."}
             </>
           )}
         </p>
       )}
       {reasons.slice(0, reasonsMax).map(({ why, ids }) => (
         <p key={why} class="reason" dir="auto">
-          {reasons.length > 1 ? `${listed(ids, 2)}: ${sentence(why)}` : sentence(begun(why))}
+          {reasons.length > 1 ? `${formatList(ids, 2)}: ${sentence(why)}` : sentence(capitalize(why))}
         </p>
       ))}
       {reasons.length > reasonsMax && (
-        <p class="reason">And {counted(reasons.length - reasonsMax, "more reason")}.</p>
+        <p class="reason">And {formatCount(reasons.length - reasonsMax, "more reason")}.</p>
       )}
       {stays.map(({ path, why }) => (
         <p key={path} class="reason">
-          <code>{path}</code> stays: {sentence(why)}
+          <code>{path}</code> is kept: {sentence(why)}
         </p>
       ))}
-      {problems.length > 0 && <Problems of={problems} />}
+      {problems.length > 0 && <Problems problems={problems} />}
     </>
   );
 }

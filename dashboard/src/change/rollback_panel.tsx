@@ -1,38 +1,38 @@
 import { useState } from "preact/hooks";
-import { useAnswer } from "../agent/use_answer.ts";
+import { useQuery } from "../agent/use_answer.ts";
 import type { GenerationView, PlanView, ServiceRef } from "../forms.ts";
 import { agentNowMs } from "../agent/agent_clock.ts";
-import { askerText } from "../words/askers.ts";
-import { listed } from "../words/lists.ts";
-import { clock, day, fullTime } from "../words/times.ts";
+import { formatAuthor } from "../words/askers.ts";
+import { formatList } from "../words/lists.ts";
+import { formatTime, formatDay, formatDateTime } from "../words/times.ts";
 import { Panel } from "./panel.tsx";
-import { apiAddress, wishRollback } from "./wish.ts";
+import { serviceApiUrl, rollbackOperation } from "./wish.ts";
 
 const shownMax = 20;
 
-/** Deploys an earlier request again: each is told by what it had changed. */
-export function RollbackPanel({ of, show }: {
-  of: ServiceRef;
-  show(plans: readonly PlanView[]): void;
+/** The panel that rolls a service back to an earlier generation. Each generation is labelled with its changes. */
+export function RollbackPanel({ serviceRef, onPlans }: {
+  serviceRef: ServiceRef;
+  onPlans(plans: readonly PlanView[]): void;
 }) {
-  const { value: history = [] } = useAnswer<GenerationView[]>(apiAddress(of, "/history"), {
-    concerns: () => false,
+  const { value: history = [] } = useQuery<GenerationView[]>(serviceApiUrl(serviceRef, "/history"), {
+    refetchOn: () => false,
   });
   const [to, setTo] = useState<number>();
   const earlier = history.filter(({ isCurrent, deleting }) => !isCurrent && !deleting)
     .toReversed().slice(0, shownMax);
   return (
     <Panel
-      title={`Go back to an earlier ${of.service}`}
-      idle="Choose a request"
-      wish={to === undefined ? undefined : wishRollback(of, to)}
-      show={show}
+      title={`Roll back ${serviceRef.service}`}
+      idleLabel="Select a generation"
+      operation={to === undefined ? undefined : rollbackOperation(serviceRef, to)}
+      onPlans={onPlans}
     >
       {history.length > 0 && earlier.length === 0 && (
-        <p class="sum">This is its first request: there is none to go back to.</p>
+        <p class="sum">This service has no earlier generation to roll back to.</p>
       )}
       <fieldset class="requests">
-        <legend class="unseen">Earlier requests</legend>
+        <legend class="visually-hidden">Earlier generations</legend>
         {earlier.map(({ generation, at, by, changes }) => (
           <label key={generation} class={to === generation ? "on" : ""}>
             <input
@@ -44,12 +44,12 @@ export function RollbackPanel({ of, show }: {
             />
             <span>
               <b>
-                {listed(changes, 2) ||
-                  (generation === 1 ? "As it was deployed first" : `Request ${generation}`)}
+                {formatList(changes, 2) ||
+                  (generation === 1 ? "Initial deployment" : `Generation ${generation}`)}
               </b>
               <small>
-                <time dateTime={at} title={fullTime(at)}>{day(at, agentNowMs())}, {clock(at)}</time>
-                {askerText(by)}
+                <time dateTime={at} title={formatDateTime(at)}>{formatDay(at, agentNowMs())}, {formatTime(at)}</time>
+                {formatAuthor(by)}
               </small>
             </span>
           </label>

@@ -1,30 +1,30 @@
 import { formatServiceRef } from "../../../core/base/mod.ts";
 import type { PlanView, ServiceRef } from "../forms.ts";
-import { begun } from "../words/lists.ts";
+import { capitalize } from "../words/lists.ts";
 import { ChangePanel } from "./change_panel.tsx";
 import { Panel } from "./panel.tsx";
 import { RollbackPanel } from "./rollback_panel.tsx";
-import { wishDelete, wishRun } from "./wish.ts";
+import { deleteOperation, lifecycleOperation } from "./wish.ts";
 
 const verbs = ["restart", "stop", "start"] as const;
 
-/** All that can be changed about a service, by the word that the address has for it. */
+/** The values of the `do` query parameter that open a panel on the service page. */
 export const serviceActions: readonly string[] = ["change", "back", "delete", ...verbs];
 
-export function ServicePanel({ action, of, one, show }: {
+export function ServicePanel({ action, serviceRef, one, onPlans }: {
   action: string;
-  of: ServiceRef;
-  /** One instance alone. */
+  serviceRef: ServiceRef;
+  /** Restricts the action to this instance. */
   one: string | undefined;
-  show(plans: readonly PlanView[]): void;
+  onPlans(plans: readonly PlanView[]): void;
 }) {
-  const name = formatServiceRef(of);
-  if (action === "back") return <RollbackPanel of={of} show={show} />;
+  const name = formatServiceRef(serviceRef);
+  if (action === "back") return <RollbackPanel serviceRef={serviceRef} onPlans={onPlans} />;
   if (action === "delete") {
-    return <Panel title={`Delete ${name}`} wish={wishDelete(of)} typed={name} show={show} />;
+    return <Panel title={`Delete ${name}`} operation={deleteOperation(serviceRef)} confirmName={name} onPlans={onPlans} />;
   }
   const verb = verbs.find((each) => each === action);
-  if (verb === undefined) return <ChangePanel of={of} show={show} />;
-  const wish = wishRun(verb, of, one === undefined ? undefined : [one]);
-  return <Panel title={begun(`${verb} ${one ?? name}`)} wish={wish} show={show} />;
+  if (verb === undefined) return <ChangePanel serviceRef={serviceRef} onPlans={onPlans} />;
+  const operation = lifecycleOperation(verb, serviceRef, one === undefined ? undefined : [one]);
+  return <Panel title={capitalize(`${verb} ${one ?? name}`)} operation={operation} onPlans={onPlans} />;
 }

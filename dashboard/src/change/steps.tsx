@@ -1,14 +1,14 @@
 import { useContext } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
 import type { PlanView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
+import { AppContext } from "../frame.ts";
 import { hostName } from "../host_names.ts";
 import { DoneIcon } from "../parts/icons.tsx";
 import { sentence } from "../words/lists.ts";
-import { lineChanges } from "./line_changes.ts";
+import { diffLines } from "./line_changes.ts";
 import { type Step, stepId } from "./work.ts";
 
-/** All that would happen, host by host: each step with its command, and of a file the lines that change. */
+/** Lists a plan's steps by host, each with its command or the diff of the file that it writes. */
 export function Steps({ plans, done }: {
   plans: readonly PlanView[];
   done: ReadonlySet<string>;
@@ -16,7 +16,7 @@ export function Steps({ plans, done }: {
   const hosts = plans.flatMap((plan) => plan.hosts).filter(({ steps, later }) =>
     steps.length + later.length > 0
   );
-  const { board } = useContext(FrameContext);
+  const { board } = useContext(AppContext);
   const isOne = plans.length < 2;
   return (
     <div class="steps">
@@ -28,11 +28,11 @@ export function Steps({ plans, done }: {
           </h3>
           <ol>
             {host.steps.map((step) => (
-              <StepRow key={step.key} of={step} isDone={done.has(stepId(host, step))} />
+              <StepRow key={step.key} step={step} isDone={done.has(stepId(host, step))} />
             ))}
           </ol>
           {host.later.map(({ item, why }) => (
-            <p key={item} class="later">Then {item}: {sentence(why)}</p>
+            <p key={item} class="later">Deferred: {item}: {sentence(why)}</p>
           ))}
         </section>
       ))}
@@ -40,23 +40,23 @@ export function Steps({ plans, done }: {
   );
 }
 
-function StepRow({ of, isDone }: { of: Step; isDone: boolean }) {
-  const written = "write" in of.do ? of.do.write.text : undefined;
-  const changes = of.before !== undefined && written !== undefined
-    ? lineChanges(of.before, written)
+function StepRow({ step, isDone }: { step: Step; isDone: boolean }) {
+  const written = "write" in step.do ? step.do.write.text : undefined;
+  const changes = step.before !== undefined && written !== undefined
+    ? diffLines(step.before, written)
     : [];
-  const text = of.text ?? "";
+  const text = step.text ?? "";
   const whole = changes.length === 0 && written !== undefined ? `${text}\n${written}` : text;
   return (
     <li class={isDone ? "done" : ""}>
       <details>
         <summary>
           <span class="what">
-            {of.why}
+            {step.why}
             {isDone && (
               <i>
                 <DoneIcon />
-                <span class="unseen">done</span>
+                <span class="visually-hidden">done</span>
               </i>
             )}
           </span>

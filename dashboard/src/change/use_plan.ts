@@ -1,43 +1,43 @@
 import { useEffect, useState } from "preact/hooks";
-import { Refused } from "../agent/ask.ts";
+import { ApiError } from "../agent/ask.ts";
 import type { PlanView } from "../forms.ts";
-import type { Wish } from "./wish.ts";
+import type { Operation } from "./wish.ts";
 
-/** Half a word needs no plan. */
-const typingMs = 300;
+/** Debounce delay, so that a plan is not requested for every keystroke. */
+const debounceMs = 300;
 
-export interface Planned {
-  /** Of which wish the plans are: what is shown while the next one is asked for is old. */
+export interface PlanState {
+  /** The key of the operation that was planned. If it differs from the current key, the displayed plan is outdated. */
   readonly key?: string;
   readonly plans?: readonly PlanView[];
-  readonly refused?: Refused;
+  readonly error?: ApiError;
 }
 
-/** Asks what a wish would come to, again for each new wish and after `renew`. */
-export function usePlan(wish: Wish | undefined): { readonly known: Planned; renew(): void } {
-  const [known, setKnown] = useState<Planned>({});
+/** Fetches the plan of an operation, and refetches when the operation changes or `refetch` is called. */
+export function usePlan(operation: Operation | undefined): { readonly state: PlanState; refetch(): void } {
+  const [state, setState] = useState<PlanState>({});
   const [round, setRound] = useState(0);
   useEffect(() => {
-    if (!wish) return setKnown({});
-    const gone = new AbortController();
+    if (!operation) return setState({});
+    const superseded = new AbortController();
     const timer = setTimeout(async () => {
       try {
-        const plans = await wish.plan(gone.signal);
-        if (!gone.signal.aborted) setKnown({ key: wish.key, plans });
-      } catch (refused) {
-        if (gone.signal.aborted) return;
-        if (!(refused instanceof Refused)) throw refused;
-        setKnown({ key: wish.key, refused });
+        const plans = await operation.plan(superseded.signal);
+        if (!superseded.signal.aborted) setState({ key: operation.key, plans });
+      } catch (error) {
+        if (superseded.signal.aborted) return;
+        if (!(error instanceof ApiError)) throw error;
+        setState({ key: operation.key, error });
       }
-    }, known.plans || known.refused ? typingMs : 0);
+    }, state.plans || state.error ? debounceMs : 0);
     return () => {
       clearTimeout(timer);
-      gone.abort();
+      superseded.abort();
     };
-  }, [wish?.key, round]);
-  const renew = () => {
-    setKnown(({ plans }) => plans ? { plans } : {});
+  }, [operation?.key, round]);
+  const refetch = () => {
+    setState(({ plans }) => plans ? { plans } : {});
     setRound((before) => before + 1);
   };
-  return { known, renew };
+  return { state, refetch };
 }

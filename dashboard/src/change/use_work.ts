@@ -1,59 +1,64 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Refused, type Said } from "../agent/ask.ts";
+import { ApiError, type ProblemText } from "../agent/ask.ts";
 import type { PlanView } from "../forms.ts";
-import { areAlike } from "./plan_sum.ts";
-import type { Wish } from "./wish.ts";
-import { followWork, notBegun, type Work } from "./work.ts";
+import { displayIdentically } from "./plan_sum.ts";
+import type { Operation } from "./wish.ts";
+import { followRollouts, initialProgress, type RolloutProgress } from "./work.ts";
 
-export interface Making {
-  /** Absent until the button was pressed. */
-  readonly work?: Work;
+export interface ApplyState {
+  /** Absent until the agent has accepted the operation. */
+  readonly progress?: RolloutProgress;
   readonly isSending: boolean;
-  /** Why the agent has not begun. */
-  readonly refused?: readonly Said[];
-  /** It has refused because something else has changed meanwhile. */
+  /** The reasons why the agent rejected the operation. */
+  readonly problems?: readonly ProblemText[];
+  /** Whether the agent rejected the plan because the service changed after planning. */
   readonly isStale: boolean;
-  make(wish: Wish, plans: readonly PlanView[]): void;
+  apply(operation: Operation, plans: readonly PlanView[]): void;
 }
 
-/** Has a wish made, and follows the hosts while they do it. */
-export function useWork(): Making {
-  const [known, setKnown] = useState<Omit<Making, "make">>({ isSending: false, isStale: false });
+/** Applies an operation and tracks the progress of its rollout. */
+export function useApply(): ApplyState {
+  const [state, setState] = useState<Omit<ApplyState, "apply">>({ isSending: false, isStale: false });
   const close = useRef(() => {});
   useEffect(() => () => close.current(), []);
-  const make = async (wish: Wish, plans: readonly PlanView[]) => {
-    setKnown({ isSending: true, isStale: false });
+  const apply = async (operation: Operation, shown: readonly PlanView[]) => {
+    setState({ isSending: true, isStale: false });
     try {
-      const { made, begun } = await makeAsShown(wish, plans);
-      const tell = (work: Work) => setKnown({ work, isSending: false, isStale: false });
-      tell(notBegun);
-      close.current = followWork(made, begun, tell);
+      const { plans, rollouts } = await applyAsShown(operation, shown);
+      const report = (progress: RolloutProgress) => setState({ progress, isSending: false, isStale: false });
+      report(initialProgress);
+      close.current = followRollouts(plans, rollouts, report);
     } catch (error) {
-      if (!(error instanceof Refused)) throw error;
-      const isStale = isOfStalePlan(error);
-      setKnown({ isSending: false, isStale, ...!isStale && { refused: error.problems } });
+      if (!(error instanceof ApiError)) throw error;
+      const isStale = isStalePlanError(error);
+      setState({ isSending: false, isStale, ...!isStale && { problems: error.problems } });
     }
   };
-  return { ...known, make };
+  return { ...state, apply };
 }
 
-/** A process that fails and is restarted makes a plan stale every few seconds, and mostly changes nothing that was shown. */
-const triesMax = 4;
+/**
+ * Retry limit for stale plans. A crash-looping process makes a plan stale every few seconds, usually without changing
+ * its steps.
+ */
+const attemptsMax = 4;
 
-/** Has a plan made, or the newest one as long as that is the same to who has pressed the button. */
-async function makeAsShown(wish: Wish, shown: readonly PlanView[]) {
-  let made = shown;
-  for (let tries = 1;; tries++) {
+/**
+ * Applies the displayed plan. If the plan is stale, replans and retries as long as the new plan displays identically.
+ */
+async function applyAsShown(operation: Operation, shown: readonly PlanView[]) {
+  let plans = shown;
+  for (let attempt = 1;; attempt++) {
     try {
-      return { made, begun: await wish.make(made) };
+      return { plans, rollouts: await operation.apply(plans) };
     } catch (error) {
-      if (!(error instanceof Refused) || !isOfStalePlan(error) || tries === triesMax) throw error;
-      made = await wish.plan(new AbortController().signal);
-      if (!areAlike(shown, made)) throw error;
+      if (!(error instanceof ApiError) || !isStalePlanError(error) || attempt === attemptsMax) throw error;
+      plans = await operation.plan(new AbortController().signal);
+      if (!displayIdentically(shown, plans)) throw error;
     }
   }
 }
 
-function isOfStalePlan({ problems }: Refused): boolean {
+function isStalePlanError({ problems }: ApiError): boolean {
   return problems.some((each) => "code" in each && each.code === "AGENT_STALE_PLAN");
 }

@@ -1,46 +1,46 @@
-import { ask } from "../agent/ask.ts";
+import { request } from "../agent/ask.ts";
 import type { DeployAnswer, PlanView, SavedPlan, ServiceRef } from "../forms.ts";
 import { command } from "../words/commands.ts";
 import { formatServiceRef } from "../../../core/base/mod.ts";
 
-/** What a person asks for: it can be looked at first, and is made as it was shown. */
-export interface Wish {
-  /** Another one for another wish: then its plan is asked for. */
+/** A change that the user requests. It is first planned, and then applied exactly as planned. */
+export interface Operation {
+  /** Identifies the operation and its parameters. A new key triggers a new plan request. */
   readonly key: string;
-  /** The command that does the same. */
+  /** The equivalent CLI commands. */
   readonly commands: readonly string[];
-  /** What the button says where there are no steps to count. */
-  readonly verb: string;
-  /** There is nothing to plan with: the page says in another way what happens. */
+  /** The label of the apply button if the plan has no steps. */
+  readonly label: string;
+  /** Set if the operation has no plan. The panel then describes the effect in another way. */
   readonly isUnplanned?: true;
   plan(signal: AbortSignal): Promise<readonly PlanView[]>;
-  /** Has the very plans carried out that were shown: the agent refuses those that are stale. */
-  make(plans: readonly PlanView[]): Promise<readonly Begun[]>;
+  /** Applies exactly the plans that were displayed. The agent rejects stale plans. */
+  apply(plans: readonly PlanView[]): Promise<readonly Rollout[]>;
 }
 
-/** A generation that hosts are making true. */
-export interface Begun {
+/** A service generation that the hosts are rolling out. */
+export interface Rollout {
   readonly ref: ServiceRef;
   readonly generation: number;
 }
 
-export interface Choice {
+export interface ServiceUpdate {
   readonly inputs?: Readonly<Record<string, string>>;
   readonly scale?: Readonly<Record<string, number>>;
 }
 
-export function apiAddress({ namespace, service }: ServiceRef, more = ""): string {
+export function serviceApiUrl({ namespace, service }: ServiceRef, more = ""): string {
   return `/v1/service/${encodeURIComponent(namespace)}/${encodeURIComponent(service)}${more}`;
 }
 
-/** Other inputs, or other numbers of copies. */
-export function wishChange(ref: ServiceRef, choice: Choice): Wish {
+/** Changes a service's inputs or replica counts. */
+export function updateOperation(ref: ServiceRef, update: ServiceUpdate): Operation {
   const name = formatServiceRef(ref);
-  const inputs = Object.entries(choice.inputs ?? {});
-  const scale = Object.entries(choice.scale ?? {});
+  const inputs = Object.entries(update.inputs ?? {});
+  const scale = Object.entries(update.scale ?? {});
   return {
-    key: JSON.stringify([ref, choice]),
-    verb: `Change ${name}`,
+    key: JSON.stringify([ref, update]),
+    label: `Change ${name}`,
     commands: [
       ...inputs.length > 0
         ? [command(
@@ -59,157 +59,157 @@ export function wishChange(ref: ServiceRef, choice: Choice): Wish {
     ],
     async plan(signal) {
       return [
-        await ask<PlanView>(apiAddress(ref, "/plan"), { method: "POST", body: choice, signal }),
+        await request<PlanView>(serviceApiUrl(ref, "/plan"), { method: "POST", body: update, signal }),
       ];
     },
-    async make([{ saved }]) {
-      return begun(ref, await ask(apiAddress(ref), { method: "PUT", body: { plan: saved } }));
+    async apply([{ saved }]) {
+      return rolloutsOf(ref, await request(serviceApiUrl(ref), { method: "PUT", body: { plan: saved } }));
     },
   };
 }
 
-/** To restart, stop or start instances; all that the service runs where none are named. */
-export function wishRun(
+/** Restarts, stops or starts the given instances, or all instances of the service if `instances` is omitted. */
+export function lifecycleOperation(
   verb: "restart" | "stop" | "start",
   ref: ServiceRef,
   instances?: readonly string[],
-): Wish {
+): Operation {
   const name = formatServiceRef(ref);
-  return planned(ref, {
+  return dryRunOperation(ref, {
     verb: `${verb[0].toUpperCase()}${verb.slice(1)} ${instances ? instances.join(", ") : name}`,
     commands: [command("service", verb, name, ...instances ?? [])],
-    address: apiAddress(ref, `/${verb}`),
+    address: serviceApiUrl(ref, `/${verb}`),
     body: instances ? { instances } : {},
   });
 }
 
-/** To go back to an earlier request. */
-export function wishRollback(ref: ServiceRef, to: number): Wish {
+/** Rolls a service back to generation `to`. */
+export function rollbackOperation(ref: ServiceRef, to: number): Operation {
   const name = formatServiceRef(ref);
-  return planned(ref, {
-    verb: `Go back to request ${to}`,
+  return dryRunOperation(ref, {
+    verb: `Roll back to generation ${to}`,
     commands: [command("service", "rollback", name, "--to", String(to))],
-    address: apiAddress(ref, "/rollback"),
+    address: serviceApiUrl(ref, "/rollback"),
     body: { to },
   });
 }
 
-/** To delete a service; what it has written is set aside. */
-export function wishDelete(ref: ServiceRef): Wish {
+/** Deletes a service. The service's data is set aside, not deleted. */
+export function deleteOperation(ref: ServiceRef): Operation {
   const name = formatServiceRef(ref);
   const send = (query: Readonly<Record<string, string>>, signal?: AbortSignal) =>
-    ask<DeployAnswer>(`${apiAddress(ref)}?${new URLSearchParams(query)}`, {
+    request<DeployAnswer>(`${serviceApiUrl(ref)}?${new URLSearchParams(query)}`, {
       method: "DELETE",
       ...(signal && { signal }),
     });
   return {
     key: `delete ${name}`,
-    verb: `Delete ${name}`,
+    label: `Delete ${name}`,
     commands: [command("service", "delete", name)],
     async plan(signal) {
       return plansOf(await send({ dryRun: "true" }, signal));
     },
-    async make([plan]) {
-      return begun(ref, await send(plan ? { plan: JSON.stringify(plan.saved) } : {}));
+    async apply([plan]) {
+      return rolloutsOf(ref, await send(plan ? { plan: JSON.stringify(plan.saved) } : {}));
     },
   };
 }
 
-export interface HostWish {
+export interface HostUpdate {
   readonly cordoned?: boolean;
   readonly drained?: boolean;
 }
 
-/** To keep a host free of new instances, or of all. */
-export function wishHost(host: string, verb: string, change: HostWish): Wish {
+/** Cordons, uncordons or drains a host. */
+export function hostOperation(host: string, verb: string, change: HostUpdate): Operation {
   const address = `/v1/host/${encodeURIComponent(host)}/wanted`;
   const send = (more: object, signal?: AbortSignal) =>
-    ask<HostAnswer>(address, {
+    request<HostResponse>(address, {
       method: "PUT",
       body: { ...change, ...more },
       ...(signal && { signal }),
     });
   return {
     key: JSON.stringify([host, change]),
-    verb: `${verb[0].toUpperCase()}${verb.slice(1)} ${host}`,
+    label: `${verb[0].toUpperCase()}${verb.slice(1)} ${host}`,
     commands: [command("host", verb, host)],
     async plan(signal) {
       return (await send({ dryRun: true }, signal)).plans ?? [];
     },
-    async make(plans) {
+    async apply(plans) {
       const { services } = await send({ plans: plans.map(({ saved }) => saved) });
       return services.filter(({ changed }) => changed);
     },
   };
 }
 
-interface HostAnswer {
+interface HostResponse {
   readonly plans?: readonly PlanView[];
-  readonly services: readonly (Begun & { readonly changed: boolean })[];
+  readonly services: readonly (Rollout & { readonly changed: boolean })[];
 }
 
-/** To give a host up: there is nothing to plan with, as it does not answer. */
-export function wishLost(host: string): Wish {
+/** Marks a host as lost. There is no plan, because the host is unreachable. */
+export function markLostOperation(host: string): Operation {
   return {
     key: `lost ${host}`,
-    verb: `Mark ${host} as lost`,
+    label: `Mark ${host} as lost`,
     commands: [command("host", "lost", host, "--confirm")],
     isUnplanned: true,
     plan: () => Promise.resolve([]),
-    async make() {
+    async apply() {
       const address = `/v1/host/${encodeURIComponent(host)}/lost`;
-      const { services } = await ask<HostAnswer>(address, { method: "POST" });
+      const { services } = await request<HostResponse>(address, { method: "POST" });
       return services.filter(({ changed }) => changed);
     },
   };
 }
 
-/** Several wishes as one: they are planned side by side, and made one after the other. */
-export function wishAll(verb: string, wishes: readonly Wish[]): Wish {
+/** Combines several operations into a single operation. They are planned concurrently and applied sequentially. */
+export function combineOperations(verb: string, operations: readonly Operation[]): Operation {
   let counts: readonly number[] = [];
   return {
-    key: wishes.map(({ key }) => key).join("\n"),
-    verb,
-    commands: wishes.flatMap(({ commands }) => commands),
+    key: operations.map(({ key }) => key).join("\n"),
+    label: verb,
+    commands: operations.flatMap(({ commands }) => commands),
     async plan(signal) {
-      const plans = await Promise.all(wishes.map((each) => each.plan(signal)));
+      const plans = await Promise.all(operations.map((each) => each.plan(signal)));
       counts = plans.map(({ length }) => length);
       return plans.flat();
     },
-    async make(plans) {
-      const all: Begun[] = [];
+    async apply(plans) {
+      const all: Rollout[] = [];
       let from = 0;
-      for (const [at, wish] of wishes.entries()) {
-        all.push(...await wish.make(plans.slice(from, from += counts[at])));
+      for (const [at, operation] of operations.entries()) {
+        all.push(...await operation.apply(plans.slice(from, from += counts[at])));
       }
       return all;
     },
   };
 }
 
-/** A wish whose address takes `dryRun`, and then the plan that it answered. */
-function planned(ref: ServiceRef, wish: {
+/** Builds an operation for an endpoint that returns a plan for `dryRun`, and applies that plan in a second request. */
+function dryRunOperation(ref: ServiceRef, operation: {
   readonly verb: string;
   readonly commands: readonly string[];
   readonly address: string;
   readonly body: object;
-}): Wish {
-  const { verb, commands, address } = wish;
+}): Operation {
+  const { verb, commands, address } = operation;
   const send = (more: { dryRun: true } | { plan?: SavedPlan }, signal?: AbortSignal) =>
-    ask<DeployAnswer>(address, {
+    request<DeployAnswer>(address, {
       method: "POST",
-      body: { ...wish.body, ...more },
+      body: { ...operation.body, ...more },
       ...(signal && { signal }),
     });
   return {
-    key: JSON.stringify([address, wish.body]),
-    verb,
+    key: JSON.stringify([address, operation.body]),
+    label: verb,
     commands,
     async plan(signal) {
       return plansOf(await send({ dryRun: true }, signal));
     },
-    async make([plan]) {
-      return begun(ref, await send(plan ? { plan: plan.saved } : {}));
+    async apply([plan]) {
+      return rolloutsOf(ref, await send(plan ? { plan: plan.saved } : {}));
     },
   };
 }
@@ -218,6 +218,6 @@ function plansOf({ plan }: DeployAnswer): readonly PlanView[] {
   return plan ? [plan] : [];
 }
 
-function begun(ref: ServiceRef, { generation, changed }: DeployAnswer): readonly Begun[] {
+function rolloutsOf(ref: ServiceRef, { generation, changed }: DeployAnswer): readonly Rollout[] {
   return changed ? [{ ref, generation }] : [];
 }

@@ -1,77 +1,77 @@
-import type { Said } from "../agent/ask.ts";
-import { follow } from "../agent/follow.ts";
+import type { ProblemText } from "../agent/ask.ts";
+import { subscribe } from "../agent/follow.ts";
 import type { PlanView, Progress } from "../forms.ts";
-import { apiAddress, type Begun } from "./wish.ts";
+import { serviceApiUrl, type Rollout } from "./wish.ts";
 
-/** How far the hosts are with what was asked. */
-export interface Work {
-  /** The steps that are done, see `stepId`. */
+/** The progress of an operation across all hosts. */
+export interface RolloutProgress {
+  /** The completed steps, identified by `stepId()`. */
   readonly done: ReadonlySet<string>;
-  /** What was said last. */
+  /** The latest progress message. */
   readonly message?: string;
-  readonly problems: readonly Said[];
-  readonly isOver: boolean;
+  readonly problems: readonly ProblemText[];
+  readonly isFinished: boolean;
 }
 
 export type Step = PlanView["hosts"][number]["steps"][number];
 
-/** The same step of two services, or on two hosts, is two steps. */
+/** Returns a unique id for a step. A step's key alone can repeat across services and hosts. */
 export function stepId(host: PlanView["hosts"][number], step: Step): string {
   return JSON.stringify([host.ref.namespace, host.ref.service, host.host, step.key]);
 }
 
-export const notBegun: Work = { done: new Set(), problems: [], isOver: false };
+export const initialProgress: RolloutProgress = { done: new Set(), problems: [], isFinished: false };
 
-/** Returns how far the work is after another word of a service's agent. */
-export function advance(work: Work, plans: readonly PlanView[], ref: Begun["ref"], news: Progress) {
-  const { kind, item, message, problem, phase } = news;
+/** Returns the progress after applying one progress event of the service `ref`. */
+export function advance(progress: RolloutProgress, plans: readonly PlanView[], ref: Rollout["ref"], event: Progress) {
+  const { kind, item, message, problem, phase } = event;
   const hosts = plans.flatMap((plan) => plan.hosts).filter((each) =>
     each.ref.namespace === ref.namespace && each.ref.service === ref.service
   );
-  // A host that is asked tells of each of its steps; of the others it is known when an instance is ready.
+  // Only the connected agent reports individual steps. Steps on other hosts count as done when their instance is ready.
   const isDone = (step: Step) =>
     kind === "settled" || step.item === item && !problem &&
-      (kind === "step" ? step.key === news.step : phase === "ready");
+      (kind === "step" ? step.key === event.step : phase === "ready");
   const done = hosts.flatMap((host) => host.steps.filter(isDone).map((step) => stepId(host, step)));
   return {
-    done: new Set([...work.done, ...done]),
+    done: new Set([...progress.done, ...done]),
     message,
-    problems: problem && kind !== "step" ? [...work.problems, problem] : work.problems,
-    isOver: false,
+    problems: problem && kind !== "step" ? [...progress.problems, problem] : progress.problems,
+    isFinished: false,
   };
 }
 
 /**
- * Follows what was begun, one service after the other: a browser has few connections, and one that was ready before its turn says so
- * at once. Returns what ends that.
+ * Follows the rollouts one service at a time, because a browser has few connections. A rollout that has already
+ * finished reports so immediately. Returns a function that stops following.
  */
-export function followWork(
+export function followRollouts(
   plans: readonly PlanView[],
-  begun: readonly Begun[],
-  tell: (work: Work) => void,
+  rollouts: readonly Rollout[],
+  onProgress: (progress: RolloutProgress) => void,
 ): () => void {
-  let work = notBegun;
+  let progress = initialProgress;
   let close = () => {};
-  const next = ([first, ...rest]: readonly Begun[]) => {
-    if (!first) return tell(work = { ...work, isOver: true });
+  const next = ([first, ...rest]: readonly Rollout[]) => {
+    if (!first) return onProgress(progress = { ...progress, isFinished: true });
     const end = () => {
       close();
       next(rest);
     };
-    close = follow<Progress>(
-      () => `${apiAddress(first.ref, "/progress")}?generation=${first.generation}`,
+    close = subscribe<Progress>(
+      () => `${serviceApiUrl(first.ref, "/progress")}?generation=${first.generation}`,
       {
-        hear(news) {
-          tell(work = advance(work, plans, first.ref, news));
-          if (news.kind === "settled" || news.kind === "failed") end();
+        onMessage(event) {
+          onProgress(progress = advance(progress, plans, first.ref, event));
+          if (event.kind === "settled" || event.kind === "failed") end();
         },
-        ended(problems) {
-          work = { ...work, problems: [...work.problems, ...problems] };
+        onEnd(problems) {
+          progress = { ...progress, problems: [...progress.problems, ...problems] };
           end();
         },
       },
     );
   };
-  next(begun);
+  next(rollouts);
   return () => close();
 }

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { PlanView, Progress } from "../forms.ts";
-import { sumUp, touchedBy } from "./plan_sum.ts";
-import { advance, notBegun, stepId } from "./work.ts";
+import { summarizePlans, affectedInstances } from "./plan_sum.ts";
+import { advance, initialProgress, stepId } from "./work.ts";
 
 const ref = { namespace: "default", service: "shop" };
 const step = (item: string, why: string) => ({
@@ -32,32 +32,32 @@ const plan: PlanView = {
   problems: [],
   saved: { ref, baseGeneration: 1, request: { ref }, digest: "" },
 };
-const news = (more: Partial<Progress>): Progress => ({
+const progressEvent = (more: Partial<Progress>): Progress => ({
   ...{ at: "", kind: "step", message: "", done: 0, total: 3 },
   ...more,
 });
 
-Deno.test("sumUp() tells what changes from what is tried again", () => {
-  deepEqual(sumUp([plan]), {
+Deno.test("summarizePlans() distinguishes changed instances from retried instances", () => {
+  deepEqual(summarizePlans([plan]), {
     steps: 3,
     instances: 4,
     changed: ["web-0", "web-1"],
-    tried: ["db-0"],
+    retried: ["db-0"],
     reasons: [{ why: "it is older", ids: ["web-0", "web-1"] }],
   });
-  deepEqual([...touchedBy([plan])], ["web-0", "web-1", "db-0"]);
+  deepEqual([...affectedInstances([plan])], ["web-0", "web-1", "db-0"]);
 });
 
-Deno.test("advance() ticks the step that a host tells of, and all once everything is settled", () => {
+Deno.test("advance() marks a reported step as done, and all steps once the rollout has settled", () => {
   const [host] = plan.hosts;
-  const first = advance(notBegun, [plan], ref, news({ item: "web-0", step: "stop web-0" }));
+  const first = advance(initialProgress, [plan], ref, progressEvent({ item: "web-0", step: "stop web-0" }));
   deepEqual([...first.done], [stepId(host, host.steps[0])]);
   const problem = { code: "AGENT_STEP_FAILED", severity: "error", what: "no" } as const;
-  const failed = advance(first, [plan], ref, news({ item: "web-0", message: "no", problem }));
+  const failed = advance(first, [plan], ref, progressEvent({ item: "web-0", message: "no", problem }));
   equal(failed.done.size, 1);
-  const elsewhere = news({ kind: "phase", item: "web-0", phase: "ready" });
+  const elsewhere = progressEvent({ kind: "phase", item: "web-0", phase: "ready" });
   equal(advance(first, [plan], ref, elsewhere).done.size, 2);
-  const other = advance(first, [plan], { ...ref, service: "x" }, news({ kind: "settled" }));
+  const other = advance(first, [plan], { ...ref, service: "x" }, progressEvent({ kind: "settled" }));
   equal(other.done.size, 1);
-  equal(advance(first, [plan], ref, news({ kind: "settled" })).done.size, 3);
+  equal(advance(first, [plan], ref, progressEvent({ kind: "settled" })).done.size, 3);
 });

@@ -1,68 +1,70 @@
 import type { RefObject } from "preact";
 import { useContext, useMemo, useRef, useState } from "preact/hooks";
-import { ask, keep } from "../agent/ask.ts";
+import { request } from "../agent/ask.ts";
 import type { ConnectionView, InstanceView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
+import { AppContext } from "../frame.ts";
 import { withHostNames } from "../host_names.ts";
 import { SearchIcon } from "../parts/icons.tsx";
-import { findHits, type Hit, type Known } from "./hits.ts";
+import { search, type SearchResult, type SearchIndex } from "./hits.ts";
 
-/** What was asked for so short a time ago is good for the next search. */
-const freshMs = 20_000;
-const nothing: Omit<Known, "board"> = { instances: [], connections: [] };
+/** How long the fetched instances and connections are cached for further searches. */
+const cacheMs = 20_000;
+const emptyIndex: Omit<SearchIndex, "board"> = { instances: [], connections: [] };
 
-/** One field for all that has a name or a number. */
-export function Find({ box }: { box: RefObject<HTMLInputElement | null> }) {
-  const { board, go } = useContext(FrameContext);
-  const [more, setMore] = useState(nothing);
-  const [words, setWords] = useState("");
+/** The search box: finds services, hosts, ports and processes. */
+export function SearchBox({ box }: { box: RefObject<HTMLInputElement | null> }) {
+  const { board, navigate } = useContext(AppContext);
+  const [more, setMore] = useState(emptyIndex);
+  const [text, setText] = useState("");
   const [at, setAt] = useState(0);
-  const askedMs = useRef(-Infinity);
+  const fetchedMs = useRef(-Infinity);
   const hits = useMemo(
     () =>
       board
-        ? findHits(words, { board, ...more, instances: withHostNames(board, more.instances) })
+        ? search(text, { board, ...more, instances: withHostNames(board, more.instances) })
         : [],
     [
       board,
       more,
-      words,
+      text,
     ],
   );
-  const learn = () => {
-    if (performance.now() - askedMs.current < freshMs) return;
-    askedMs.current = performance.now();
-    Promise.all([ask<InstanceView[]>("/v1/instance"), ask<ConnectionView[]>("/v1/connection")])
-      .then(([instances, connections]) => setMore({ instances, connections }), keep);
+  const loadIndex = () => {
+    if (performance.now() - fetchedMs.current < cacheMs) return;
+    fetchedMs.current = performance.now();
+    Promise.all([request<InstanceView[]>("/v1/instance"), request<ConnectionView[]>("/v1/connection")])
+      .then(([instances, connections]) => setMore({ instances, connections }))
+      // The connection banner reports an unreachable agent, and the search keeps its cached data.
+      .catch(() => {});
   };
-  const leave = () => {
-    setWords("");
+  const dismiss = () => {
+    setText("");
     box.current?.blur();
   };
-  const open = (hit?: Hit) => {
+  const open = (hit?: SearchResult) => {
     if (!hit) return;
-    leave();
-    go(hit.to);
+    dismiss();
+    navigate(hit.to);
   };
   const press = (event: KeyboardEvent) => {
     const count = Math.max(1, hits.length);
     if (event.key === "ArrowDown") setAt((at + 1) % count);
     else if (event.key === "ArrowUp") setAt((at + count - 1) % count);
     else if (event.key === "Enter") open(hits[at]);
-    else if (event.key === "Escape") leave();
+    else if (event.key === "Escape") dismiss();
     else return;
     event.preventDefault();
     event.stopPropagation();
   };
-  const isOpen = words.trim() !== "" && board !== undefined;
+  const isOpen = text.trim() !== "" && board !== undefined;
   return (
     <div class="find">
       <SearchIcon />
       <input
         ref={box}
         type="search"
-        placeholder="Find a service, host or port"
-        aria-label="Find"
+        placeholder="Search services, hosts and ports"
+        aria-label="Search"
         role="combobox"
         list={undefined}
         aria-expanded={isOpen}
@@ -71,38 +73,38 @@ export function Find({ box }: { box: RefObject<HTMLInputElement | null> }) {
         aria-activedescendant={isOpen && hits.length > 0 ? `hit-${at}` : undefined}
         autocomplete="off"
         spellcheck={false}
-        value={words}
+        value={text}
         onInput={({ currentTarget }) => {
-          learn();
-          setWords(currentTarget.value);
+          loadIndex();
+          setText(currentTarget.value);
           setAt(0);
         }}
-        onBlur={() => setWords("")}
+        onBlur={() => setText("")}
         onKeyDown={press}
       />
       <kbd>/</kbd>
-      {isOpen && <Hits of={hits} at={at} open={open} />}
+      {isOpen && <SearchResults results={hits} at={at} open={open} />}
     </div>
   );
 }
 
-function Hits({ of, at, open }: { of: readonly Hit[]; at: number; open(hit: Hit): void }) {
-  if (of.length === 0) {
+function SearchResults({ results, at, open }: { results: readonly SearchResult[]; at: number; open(hit: SearchResult): void }) {
+  if (results.length === 0) {
     return (
       <p id="hits" class="hits nothing" role="status">
-        Nothing is called that. Names, ports, addresses and pids are looked at.
+        No results. Search by name, port, address or PID.
       </p>
     );
   }
   return (
-    <ul id="hits" class="hits" role="listbox" aria-label="Found">
-      {of.map((hit, index) => (
+    <ul id="hits" class="hits" role="listbox" aria-label="Search results">
+      {results.map((hit, index) => (
         <li
           key={`${hit.kind} ${hit.to}`}
           id={`hit-${index}`}
           role="option"
           aria-selected={index === at}
-          // Before the field loses the focus, and the list with it.
+          // Use mousedown instead of click: the input's blur would close the list before the click fires.
           onMouseDown={(event) => {
             event.preventDefault();
             open(hit);
@@ -110,7 +112,7 @@ function Hits({ of, at, open }: { of: readonly Hit[]; at: number; open(hit: Hit)
         >
           <small>{hit.kind}</small>
           <b>{hit.name}</b>
-          <span>{hit.more}</span>
+          <span>{hit.detail}</span>
         </li>
       ))}
     </ul>

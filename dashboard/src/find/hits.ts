@@ -1,74 +1,74 @@
 import { formatServiceRef } from "../../../core/base/mod.ts";
 import type { BoardView, ConnectionView, InstanceView, ServiceRef } from "../forms.ts";
 import { refOf } from "../board/rows.ts";
-import { hostAddress, serviceAddress } from "../places.ts";
+import { hostUrl, serviceUrl } from "../places.ts";
 
-export interface Hit {
+export interface SearchResult {
   readonly kind: "service" | "host" | "port" | "process";
   readonly name: string;
-  readonly more: string;
+  readonly detail: string;
   readonly to: string;
 }
 
-/** What is looked at: the board is there, the rest is asked for when a person types. */
-export interface Known {
+/** The searchable data. The overview is already loaded; instances and connections are fetched when the user types. */
+export interface SearchIndex {
   readonly board: Pick<BoardView, "hosts" | "services">;
   readonly instances: readonly InstanceView[];
   readonly connections: readonly ConnectionView[];
 }
 
-const hitsMax = 8;
-const noHit = 9;
+const resultsMax = 8;
+const noMatch = 9;
 
-/** Finds by name, and by what a person has in hand when something burns: a port, an address, a pid. */
-export function findHits(words: string, known: Known): readonly Hit[] {
-  const wanted = meant(words);
+/** Searches by name, and by the identifiers that an operator has during an incident: port, address or pid. */
+export function search(input: string, index: SearchIndex): readonly SearchResult[] {
+  const wanted = normalizeQuery(input);
   if (wanted === "") return [];
-  const hits: { readonly hit: Hit; readonly rank: number }[] = [];
-  const add = (hit: Hit, ...texts: readonly unknown[]) => {
+  const hits: { readonly hit: SearchResult; readonly rank: number }[] = [];
+  const add = (hit: SearchResult, ...texts: readonly unknown[]) => {
     const rank = Math.min(...texts.map((text) => rankOf(String(text ?? ""), wanted)));
-    if (rank < noHit) hits.push({ hit, rank });
+    if (rank < noMatch) hits.push({ hit, rank });
   };
-  for (const service of known.board.services) {
+  for (const service of index.board.services) {
     const ref = refOf(service);
     const name = formatServiceRef(ref);
-    add({ kind: "service", name, more: "", to: serviceAddress(ref) }, name, service.name);
+    add({ kind: "service", name, detail: "", to: serviceUrl(ref) }, name, service.name);
   }
-  for (const { name, address } of known.board.hosts) {
-    add({ kind: "host", name, more: address, to: hostAddress(name) }, name, address);
+  for (const { name, address } of index.board.hosts) {
+    add({ kind: "host", name, detail: address, to: hostUrl(name) }, name, address);
   }
   const holders = new Map(
-    known.connections.map((each) => [keyOf(each.ref, each.target), each.source]),
+    index.connections.map((each) => [keyOf(each.ref, each.target), each.source]),
   );
-  for (const each of known.instances) {
+  for (const each of index.instances) {
     const { ref, id, host, runs, attributes: { port, pid } } = each;
     const name = `${formatServiceRef(ref)}/${id}`;
     if (runs) {
-      const to = serviceAddress(ref, { at: id });
-      add({ kind: "process", name, more: host && `on ${host}`, to }, id, name, pid);
+      const to = serviceUrl(ref, { at: id });
+      add({ kind: "process", name, detail: host && `on ${host}`, to }, id, name, pid);
     } else if (port !== undefined) {
       const holder = holders.get(keyOf(ref, id)) ?? id;
-      const more = `held by ${formatServiceRef(ref)}/${holder} on ${host}`;
+      const more = `reserved by ${formatServiceRef(ref)}/${holder} on ${host}`;
       add(
-        { kind: "port", name: String(port), more, to: serviceAddress(ref, { at: holder }) },
+        { kind: "port", name: String(port), detail: more, to: serviceUrl(ref, { at: holder }) },
         port,
       );
     }
   }
-  return hits.toSorted((a, b) => a.rank - b.rank).slice(0, hitsMax).map(({ hit }) => hit);
+  return hits.toSorted((a, b) => a.rank - b.rank).slice(0, resultsMax).map(({ hit }) => hit);
 }
 
-/** Of an address with a port, as it is copied from somewhere, the port is meant. */
-function meant(words: string): string {
-  const text = words.trim().toLowerCase();
+/** Normalises a query. For a pasted `host:port` or URL, returns only the port. */
+function normalizeQuery(input: string): string {
+  const text = input.trim().toLowerCase();
   const port = text.slice(text.lastIndexOf(":") + 1);
   return text.includes(":") && port !== "" && Number.isInteger(Number(port)) ? port : text;
 }
 
-/** 0 for the very name, 1 for its beginning, 2 for any other part of it. */
+/** Ranks a match: 0 for an exact match, 1 for a prefix, 2 for any other substring. */
 function rankOf(text: string, wanted: string): number {
   const at = text.toLowerCase().indexOf(wanted);
-  if (at < 0) return noHit;
+  if (at < 0) return noMatch;
   if (text.length === wanted.length) return 0;
   return at === 0 ? 1 : 2;
 }

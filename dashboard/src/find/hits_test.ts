@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { ConnectionView, InstanceView } from "../forms.ts";
-import { findHits, type Known } from "./hits.ts";
+import { search, type SearchIndex } from "./hits.ts";
 
 const ref = { namespace: "staging", service: "shop" };
 const instance = (id: string, more: Partial<InstanceView>): InstanceView => ({
@@ -9,7 +9,7 @@ const instance = (id: string, more: Partial<InstanceView>): InstanceView => ({
   ...more,
 } as InstanceView);
 
-const known: Known = {
+const known: SearchIndex = {
   board: {
     hosts: [{ name: "alpha", address: "10.0.7.11" }],
     services: [{ name: "shop", namespace: "staging" }, { name: "workshop" }],
@@ -20,9 +20,9 @@ const known: Known = {
   ],
   connections: [{ ref, source: "web-0", target: "port-0" } as ConnectionView],
 };
-const found = (words: string) => findHits(words, known).map(({ kind, name }) => `${kind} ${name}`);
+const found = (words: string) => search(words, known).map(({ kind, name }) => `${kind} ${name}`);
 
-Deno.test("findHits() puts the very name before its parts", () => {
+Deno.test("search() ranks an exact name above partial matches", () => {
   deepEqual(found("shop"), [
     "service staging/shop",
     "service workshop",
@@ -31,11 +31,11 @@ Deno.test("findHits() puts the very name before its parts", () => {
   deepEqual(found("  "), []);
 });
 
-Deno.test("findHits() finds who has a port, an address or a pid", () => {
+Deno.test("search() finds the owner of a port, an address or a pid", () => {
   deepEqual(found("http://10.0.7.11:22960"), ["port 22960"]);
   deepEqual(found("10.0.7"), ["host alpha"]);
   deepEqual(found("4711"), ["process staging/shop/web-0"]);
-  const [{ more, to }] = findHits("22960", known);
-  equal(more, "held by staging/shop/web-0 on alpha");
+  const [{ detail: more, to }] = search("22960", known);
+  equal(more, "reserved by staging/shop/web-0 on alpha");
   equal(to, "/service/staging/shop?at=web-0");
 });

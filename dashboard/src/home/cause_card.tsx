@@ -1,25 +1,25 @@
 import { useContext } from "preact/hooks";
 import type { CauseView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
+import { AppContext } from "../frame.ts";
 import { Age } from "../parts/age.tsx";
-import { ActButton } from "../parts/button.tsx";
-import { Copy } from "../parts/copy.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { ActionButton } from "../parts/button.tsx";
+import { CopyCommand } from "../parts/copy.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
 import { ServiceName } from "../parts/name.tsx";
-import { hostAddress, serviceAddress } from "../places.ts";
-import { listed, sentence } from "../words/lists.ts";
-import { number } from "../words/numbers.ts";
+import { hostUrl, serviceUrl } from "../places.ts";
+import { formatList, sentence } from "../words/lists.ts";
+import { formatCount } from "../words/numbers.ts";
 
-/** Something that needs a person: where, since when, why, and who waits for it. */
-export function CauseCard({ of }: { of: CauseView }) {
-  const { title, since, reason, fix, log, waiting, failed, count, command } = of;
-  const { place, choose } = useContext(FrameContext);
-  const to = addressOf(of);
+/** The card for one problem: its location, age and reason, and the nodes that it blocks. */
+export function CauseCard({ cause }: { cause: CauseView }) {
+  const { title, since, reason, fix, log, waiting, failed, count, command } = cause;
+  const { route, setParams } = useContext(AppContext);
+  const to = addressOf(cause);
   const waits = [...new Set(waiting.map(({ node }) => node))];
-  const isOpen = place.query.get("cause") === of.id;
+  const isOpen = route.query.get("cause") === cause.id;
   return (
     <section class="cause" aria-label={title}>
-      <Mark state="failed" size={20} isNamed={false} />
+      <StatusIcon state="failed" size={20} isNamed={false} />
       <div>
         <h2>
           {to ? <a data-stop href={to}>{title}</a> : title}
@@ -34,47 +34,47 @@ export function CauseCard({ of }: { of: CauseView }) {
           {waits.length > 0 && (
             <>
               {" "}
-              <b>{listed(waits)}</b> {waits.length === 1 ? "waits" : "wait"} for it.
+              <b>{formatList(waits)}</b> {waits.length === 1 ? "is" : "are"} blocked by this problem.
             </>
           )}
         </p>
         {log.length > 0 && <pre dir="auto">{log.join("\n")}</pre>}
         {fix && <p class="fix">{sentence(fix)}</p>}
-        <div class="acts">
-          {of.kind === "instances" && (
-            <ActButton
-              isOn={isOpen}
+        <div class="actions">
+          {cause.kind === "instances" && (
+            <ActionButton
+              isActive={isOpen}
               press={() =>
-                choose({ do: isOpen ? undefined : "restart", cause: isOpen ? undefined : of.id })}
+                setParams({ do: isOpen ? undefined : "restart", cause: isOpen ? undefined : cause.id })}
             >
               Restart{count > 1 &&
-                ` ${count > failed.length ? "the first" : "these"} ${number(failed.length)}`}…
-            </ActButton>
+                ` ${count > failed.length ? "the first " : ""}${formatCount(failed.length, "instance")}`}…
+            </ActionButton>
           )}
           {to && (
-            <a class={`button ${of.kind === "instances" ? "quiet" : ""}`} href={to}>
+            <a class={`button ${cause.kind === "instances" ? "quiet" : ""}`} href={to}>
               <span>
-                See <SubjectName of={of} />
+                View <SubjectName cause={cause} />
               </span>
             </a>
           )}
-          {command && <Copy text={command} />}
+          {command && <CopyCommand text={command} />}
         </div>
       </div>
     </section>
   );
 }
 
-function SubjectName({ of: { host, failed: [first] } }: { of: CauseView }) {
+function SubjectName({ cause: { host, failed: [first] } }: { cause: CauseView }) {
   if (host !== undefined || !first) return <>{host}</>;
   return (
     <>
-      it in <ServiceName of={first.ref} />
+      service <ServiceName serviceRef={first.ref} />
     </>
   );
 }
 
 function addressOf({ host, failed: [first] }: CauseView): string | undefined {
-  if (host !== undefined) return hostAddress(host);
-  return first && serviceAddress(first.ref, { at: first.id });
+  if (host !== undefined) return hostUrl(host);
+  return first && serviceUrl(first.ref, { at: first.id });
 }

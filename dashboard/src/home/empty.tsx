@@ -1,20 +1,19 @@
 import type { BoardView } from "../forms.ts";
-import { Copy } from "../parts/copy.tsx";
-import { spelled } from "../words/numbers.ts";
+import { CopyCommand } from "../parts/copy.tsx";
+import { spellNumber } from "../words/numbers.ts";
 
-/** What a new cluster shows: how to begin. */
-export function Empty({ hosts }: { hosts: BoardView["hosts"] }) {
+/** The empty state of a new cluster, with the commands to get started. */
+export function EmptyCluster({ hosts }: { hosts: BoardView["hosts"] }) {
   const isOne = hosts.length === 1;
   return (
     <div class="page empty">
-      <h1>Nothing runs here yet</h1>
+      <h1>No services yet</h1>
       <p>
-        {spelled(hosts.length)} {isOne ? "host is" : "hosts are"} ready. Give{" "}
-        {isOne ? "it" : "them"} something to do:
+        {spellNumber(hosts.length)} {isOne ? "host is" : "hosts are"} ready. Deploy your first service:
       </p>
-      <Copy text="khutulun service deploy hello examples/hello-world" />
-      <p>Or let another host in:</p>
-      <Copy text="khutulun cluster token create" />
+      <CopyCommand text="khutulun service deploy hello examples/hello-world" />
+      <p>Or create a join token to add a host:</p>
+      <CopyCommand text="khutulun cluster token create" />
     </div>
   );
 }

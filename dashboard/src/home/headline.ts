@@ -1,26 +1,26 @@
 import { livenessText } from "../../../core/base/mod.ts";
 import type { BoardView } from "../forms.ts";
-import { counted, number, runText, spelled } from "../words/numbers.ts";
+import { formatCount, formatNumber, formatProcessCount } from "../words/numbers.ts";
 
-/** What a person wants to know first: whether anything needs them. Causes are counted, not what they make fail. */
+/** Returns the home page's heading. Counts root causes, not the individual failures that they produce. */
 export function headline({ causes }: Pick<BoardView, "causes">): string {
-  if (causes.length === 0) return "All is well";
-  return `${spelled(causes.length)} ${causes.length === 1 ? "thing needs" : "things need"} you`;
+  if (causes.length === 0) return "Everything is healthy";
+  return `${formatCount(causes.length, "problem needs", "problems need")} attention`;
 }
 
-/** How many programs run, and where. */
+/** Returns the line below the heading: the number of running processes and of hosts. */
 export function summary({ causes, ready, wanted, hosts }: BoardView): string {
-  const run = runText(ready, wanted);
-  const well = causes.length > 0 && ready < wanted ? `The rest is well: ${run}` : run;
-  return `${well}, on ${hostsText(hosts)}.`;
+  const run = formatProcessCount(ready, wanted);
+  const status = causes.length > 0 && ready < wanted ? `Everything else is healthy: ${run}` : run;
+  return `${status} on ${hostsText(hosts)}.`;
 }
 
 function hostsText(hosts: BoardView["hosts"]): string {
-  const gone = hosts.filter(({ liveness }) => liveness === "dead" || liveness === "left");
-  const there = counted(hosts.length - gone.length, "host");
-  if (gone.length === 0) return there;
-  const [{ name, liveness, restarting }] = gone;
-  return gone.length === 1
-    ? `${there}; ${name} is ${livenessText(liveness!, restarting)}`
-    : `${there}; ${number(gone.length)} are away`;
+  const offline = hosts.filter(({ liveness }) => liveness === "dead" || liveness === "left");
+  const online = formatCount(hosts.length - offline.length, "host");
+  if (offline.length === 0) return online;
+  const [{ name, liveness, restarting }] = offline;
+  return offline.length === 1
+    ? `${online}; ${name} is ${livenessText(liveness!, restarting)}`
+    : `${online}; ${formatNumber(offline.length)} are offline`;
 }

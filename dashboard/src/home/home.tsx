@@ -1,62 +1,65 @@
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { agentNowMs } from "../agent/agent_clock.ts";
-import { useAnswer } from "../agent/use_answer.ts";
-import { Board } from "../board/board.tsx";
-import { CauseRestart } from "../change/cause_restart.tsx";
+import { useQuery } from "../agent/use_answer.ts";
+import { Overview } from "../board/board.tsx";
+import { RestartFailedPanel } from "../change/cause_restart.tsx";
 import type { BoardView, CauseView, StoryView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
-import { Stories } from "../stories/stories.tsx";
-import { noteVisit } from "../stories/visits.ts";
-import { number } from "../words/numbers.ts";
-import { clock, day } from "../words/times.ts";
+import { AppContext } from "../frame.ts";
+import { EventList } from "../stories/stories.tsx";
+import { recordVisit } from "../stories/visits.ts";
+import { formatNumber } from "../words/numbers.ts";
+import { formatTime, formatDay } from "../words/times.ts";
 import { CauseCard } from "./cause_card.tsx";
-import { Empty } from "./empty.tsx";
+import { EmptyCluster } from "./empty.tsx";
 import { headline, summary } from "./headline.ts";
 
 const causesMax = 3;
 
-/** Does anything need me, and why: the sentence, its causes, all services on all hosts, and what has happened. */
-export function Home({ board }: { board: BoardView }) {
+/** The home page: a health summary, problem cards, the cluster overview and recent events. */
+export function HomePage({ board }: { board: BoardView }) {
   const isEmpty = board.services.length === 0 && board.causes.length === 0;
-  return isEmpty ? <Empty hosts={board.hosts} /> : <Busy board={board} />;
+  return isEmpty ? <EmptyCluster hosts={board.hosts} /> : <ClusterHome board={board} />;
 }
 
-function Busy({ board }: { board: BoardView }) {
-  const { place, choose } = useContext(FrameContext);
+function ClusterHome({ board }: { board: BoardView }) {
+  const { route, setParams } = useContext(AppContext);
   const { causes } = board;
-  const isAll = place.query.get("causes") === "all";
+  const isAll = route.query.get("causes") === "all";
   const shown = isAll ? causes : causes.slice(0, causesMax);
-  const chosen = useChosen(causes);
-  const isWall = place.page === "wall";
+  const selected = useSelectedCause(causes);
+  const isWall = route.page === "wall";
   return (
     <div class={`page home ${isWall ? "wall" : ""}`}>
       <header>
         <h1 tabIndex={-1}>{headline(board)}</h1>
         <p class="summary">{summary(board)}</p>
       </header>
-      <div class={`columns ${chosen ? "with-panel" : ""}`}>
+      <div class={`columns ${selected ? "with-panel" : ""}`}>
         <div class="main">
-          {shown.map((cause) => <CauseCard key={cause.id} of={cause} />)}
+          {shown.map((cause) => <CauseCard key={cause.id} cause={cause} />)}
           {causes.length > shown.length && (
             <button
               type="button"
               class="button quiet"
-              onClick={() => choose({ causes: "all" })}
+              onClick={() => setParams({ causes: "all" })}
             >
-              and {number(causes.length - shown.length)} more
+              Show {formatNumber(causes.length - shown.length)} more
             </button>
           )}
-          <Board of={board} />
+          <Overview board={board} />
         </div>
-        {chosen ? <CauseRestart of={chosen} /> : <Past isWall={isWall} />}
+        {selected ? <RestartFailedPanel cause={selected} /> : <RecentEvents isWall={isWall} />}
       </div>
     </div>
   );
 }
 
-/** The cause that is about to be seen to. It stays while its panel is open: what is restarted is no cause any more. */
-function useChosen(causes: readonly CauseView[]): CauseView | undefined {
-  const { place: { query } } = useContext(FrameContext);
+/**
+ * Returns the problem whose restart panel is open. The value is cached, because the restart removes the problem from
+ * the overview.
+ */
+function useSelectedCause(causes: readonly CauseView[]): CauseView | undefined {
+  const { route: { query } } = useContext(AppContext);
   const id = query.get("do") === "restart" ? query.get("cause") : null;
   const known = useRef<CauseView>(undefined);
   known.current = causes.find((each) => each.id === id) ??
@@ -64,37 +67,37 @@ function useChosen(causes: readonly CauseView[]): CauseView | undefined {
   return known.current;
 }
 
-const storiesMax = 9;
-const noteEveryMs = 60_000;
+const eventsMax = 9;
+const visitIntervalMs = 60_000;
 
-/** What has happened since this person looked last, and before that where there is room. */
-function Past({ isWall }: { isWall: boolean }) {
+/** Lists the events since the user's last visit, followed by earlier events if there is room. */
+function RecentEvents({ isWall }: { isWall: boolean }) {
   const [sinceMs, setSince] = useState<number>();
-  const { value: stories = [] } = useAnswer<StoryView[]>(`/v1/story?limit=${storiesMax}`);
+  const { value: stories = [] } = useQuery<StoryView[]>(`/v1/story?limit=${eventsMax}`);
   useEffect(() => {
     if (isWall) return;
-    const note = () => document.hidden || setSince(noteVisit(agentNowMs()));
-    note();
-    const timer = setInterval(note, noteEveryMs);
+    const record = () => document.hidden || setSince(recordVisit(agentNowMs()));
+    record();
+    const timer = setInterval(record, visitIntervalMs);
     return () => clearInterval(timer);
   }, [isWall]);
-  const news = sinceMs === undefined
+  const recent = sinceMs === undefined
     ? stories
     : stories.filter(({ at, until = at }) => Date.parse(until) > sinceMs);
-  const known = stories.filter((each) => !news.includes(each));
+  const known = stories.filter((each) => !recent.includes(each));
   return (
-    <aside aria-label="What happened">
-      {sinceMs === undefined ? <h2>What happened</h2> : (
+    <aside aria-label="Events">
+      {sinceMs === undefined ? <h2>Events</h2> : (
         <h2>
-          Since you were here
-          <small>{day(sinceMs, agentNowMs())}, {clock(sinceMs)}</small>
+          Events since your last visit
+          <small>{formatDay(sinceMs, agentNowMs())}, {formatTime(sinceMs)}</small>
         </h2>
       )}
-      {news.length > 0 ? <Stories of={news} /> : <p class="nothing">Nothing has happened.</p>}
+      {recent.length > 0 ? <EventList summaries={recent} /> : <p class="nothing">No new events.</p>}
       {known.length > 0 && (
         <>
-          <h2 class="before">Before that</h2>
-          <Stories of={known} />
+          <h2 class="before">Earlier events</h2>
+          <EventList summaries={known} />
         </>
       )}
     </aside>

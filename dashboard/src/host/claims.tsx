@@ -1,10 +1,10 @@
 import type { HostDetail } from "../forms.ts";
-import { counted } from "../words/numbers.ts";
+import { formatCount } from "../words/numbers.ts";
 
 const shownMax = 12;
 
-/** Ports and paths that are taken on a host, with who holds them. */
-export function Claims({ of: { claims } }: { of: HostDetail }) {
+/** The ports and paths that are reserved on a host, with the instance that holds each reservation. */
+export function Claims({ host: { claims } }: { host: HostDetail }) {
   if (claims.length === 0) return null;
   const row = ({ claim, holder }: HostDetail["claims"][number]) => (
     <tr key={claim}>
@@ -16,14 +16,14 @@ export function Claims({ of: { claims } }: { of: HostDetail }) {
   );
   const rest = claims.slice(shownMax);
   return (
-    <section class="past">
-      <h2>Ports and paths</h2>
+    <section class="section">
+      <h2>Reserved ports and paths</h2>
       <table class="claims">
         <tbody>{claims.slice(0, shownMax).map(row)}</tbody>
       </table>
       {rest.length > 0 && (
         <details>
-          <summary>and {counted(rest.length, "more", "more")}</summary>
+          <summary>and {formatCount(rest.length, "more", "more")}</summary>
           <table class="claims">
             <tbody>{rest.map(row)}</tbody>
           </table>

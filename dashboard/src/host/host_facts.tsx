@@ -1,8 +1,8 @@
-/** Names with their values, one below the other. */
-export function Facts({ of }: { of: Readonly<Record<string, string>> }) {
+/** A vertical list of names and values. */
+export function Facts({ facts }: { facts: Readonly<Record<string, string>> }) {
   return (
     <dl class="facts">
-      {Object.entries(of).map(([name, value]) => (
+      {Object.entries(facts).map(([name, value]) => (
         <div key={name}>
           <dt title={name}>{name}</dt>
           <dd>

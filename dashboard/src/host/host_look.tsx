@@ -1,85 +1,88 @@
 import { useContext } from "preact/hooks";
 import { formatMemory } from "../../../core/base/mod.ts";
-import { useAnswer } from "../agent/use_answer.ts";
-import { Load } from "../board/load.tsx";
+import { useQuery } from "../agent/use_answer.ts";
+import { UsageBars } from "../board/load.tsx";
 import type { DoctorFinding, HostDetail } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
-import { Copy } from "../parts/copy.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { AppContext } from "../frame.ts";
+import { CopyCommand } from "../parts/copy.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
 import { command } from "../words/commands.ts";
 import { sentence } from "../words/lists.ts";
 import { Facts } from "./host_facts.tsx";
 
-/** How a host is itself: its load, what it is made of, its labels, and what its agent finds wrong. */
-export function HostLook({ of }: { of: HostDetail }) {
-  const { board } = useContext(FrameContext);
-  const isAnswering = board?.agent.host === of.name;
+/** The sidebar of the host page: resource usage, system information, labels and the results of `khutulun doctor`. */
+export function HostDetails({ host }: { host: HostDetail }) {
+  const { board } = useContext(AppContext);
+  const isConnectedHost = board?.agent.host === host.name;
   return (
-    <aside class="look" aria-label={`About ${of.name}`}>
-      <h2 class="unseen">About {of.name}</h2>
-      {of.load && of.liveness === "alive" && (
+    <aside class="details" aria-label={`Details of ${host.name}`}>
+      <h2 class="visually-hidden">Details of {host.name}</h2>
+      {host.load && host.liveness === "alive" && (
         <>
-          <h3>In use</h3>
-          <Load of={of.load} />
+          <h3>Resource usage</h3>
+          <UsageBars usage={host.load} />
         </>
       )}
-      <h3>Machine</h3>
+      <h3>System</h3>
       <Facts
-        of={{
-          ...machineOf(of),
-          agent: `${of.version}, ${of.mode === "system" ? "for the system" : "for one user"}`,
+        facts={{
+          ...systemFacts(host),
+          agent: `${host.version}, ${host.mode === "system" ? "system mode" : "user mode"}`,
         }}
       />
-      {Object.keys(of.labels).length > 0 && (
+      {Object.keys(host.labels).length > 0 && (
         <>
           <h3>Labels</h3>
-          <Facts of={of.labels} />
+          <Facts facts={host.labels} />
         </>
       )}
-      <h3>Doctor</h3>
-      {isAnswering ? <Doctor /> : (
+      <h3>Diagnostics</h3>
+      {isConnectedHost ? <Doctor /> : (
         <p class="why">
-          {of.liveness === "alive" ? "Only its own agent knows." : "Its agent does not answer."}
+          {host.liveness === "alive" ? "Run khutulun doctor on this host to see its diagnostics." : "This host's agent is unreachable."}
         </p>
       )}
-      <h3>By hand</h3>
-      <div class="hand">
-        <Copy text={command("host", "show", of.name)} />
-        {!isAnswering && of.liveness === "alive" && (
-          <Copy text={`ssh ${of.address} khutulun doctor`} />
+      <h3>CLI commands</h3>
+      <div class="commands">
+        <CopyCommand text={command("host", "show", host.name)} />
+        {!isConnectedHost && host.liveness === "alive" && (
+          <CopyCommand text={`ssh ${host.address} khutulun doctor`} />
         )}
       </div>
     </aside>
   );
 }
 
-function machineOf({ facts }: HostDetail): Record<string, string> {
+function systemFacts({ facts }: HostDetail): Record<string, string> {
   const { cpus, memoryBytes, architecture, kernel, distribution, distributionVersion } = facts;
   const system = [distribution, distributionVersion].filter((each) => typeof each === "string");
   return Object.fromEntries(
     [
       ["cpus", cpus],
       ["memory", typeof memoryBytes === "number" ? formatMemory(memoryBytes) : undefined],
-      ["system", system.join(" ") || undefined],
+      ["os", system.join(" ") || undefined],
       ["kernel", kernel],
-      ["type", architecture],
+      ["arch", architecture],
     ].flatMap(([name, value]) =>
       value === undefined || value === null ? [] : [[name, String(value)]]
     ),
   );
 }
 
-/** What the agent finds at its own host: what is all right is counted. */
+/**
+ * Lists the failed checks and warnings of `khutulun doctor` on the connected agent's host, or counts the checks if all
+ * pass.
+ */
 function Doctor() {
-  const { value } = useAnswer<DoctorFinding[]>("/v1/doctor", { concerns: () => false });
-  if (!value) return <p class="why" aria-busy="true">Looking…</p>;
+  const { value } = useQuery<DoctorFinding[]>("/v1/doctor", { refetchOn: () => false });
+  if (!value) return <p class="why" aria-busy="true">Running checks…</p>;
   const found = value.filter(({ status }) => status === "failed" || status === "warning");
-  if (found.length === 0) return <p class="why">All {value.length} checks are well.</p>;
+  if (found.length === 0) return <p class="why">All {value.length} checks passed.</p>;
   return (
     <ul class="findings">
       {found.map(({ check, status, message, fix }) => (
         <li key={check}>
-          <Mark state={status === "failed" ? "failed" : "waits"} />
+          <StatusIcon state={status === "failed" ? "failed" : "waits"} />
           <p dir="auto">{sentence(message)} {fix && <span>{sentence(fix)}</span>}</p>
         </li>
       ))}

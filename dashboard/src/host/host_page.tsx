@@ -1,75 +1,75 @@
 import { useContext } from "preact/hooks";
 import { livenessText } from "../../../core/base/mod.ts";
-import { useAnswer } from "../agent/use_answer.ts";
+import { useQuery } from "../agent/use_answer.ts";
 import { hostActions, HostPanel } from "../change/host_panel.tsx";
 import type { HostDetail, StoryView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
-import { ActButton } from "../parts/button.tsx";
-import { Mark } from "../parts/mark.tsx";
-import { Missing } from "../parts/missing.tsx";
-import { More } from "../parts/more.tsx";
-import { isWanted } from "../states.ts";
-import { Stories } from "../stories/stories.tsx";
-import { runText } from "../words/numbers.ts";
+import { AppContext } from "../frame.ts";
+import { ActionButton } from "../parts/button.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
+import { ErrorPage } from "../parts/missing.tsx";
+import { OverflowMenu } from "../parts/more.tsx";
+import { shouldRun } from "../states.ts";
+import { EventList } from "../stories/stories.tsx";
+import { formatProcessCount } from "../words/numbers.ts";
 import { Claims } from "./claims.tsx";
-import { HostLook } from "./host_look.tsx";
-import { Placed } from "./placed.tsx";
+import { HostDetails } from "./host_look.tsx";
+import { ProcessTable } from "./placed.tsx";
 
-/** Loads change without an event. */
-const renewEveryMs = 30_000;
+/** Polling interval for host load, which changes without an event. */
+const pollIntervalMs = 30_000;
 
-/** One host: what runs there, what it holds, and how it is itself. */
+/** The host page: the host's processes, reservations, events and details. */
 export function HostPage({ name }: { name: string }) {
-  const { place } = useContext(FrameContext);
-  const { value: host, refused } = useAnswer<HostDetail>(`/v1/host/${encodeURIComponent(name)}`, {
-    everyMs: renewEveryMs,
+  const { route } = useContext(AppContext);
+  const { value: host, error } = useQuery<HostDetail>(`/v1/host/${encodeURIComponent(name)}`, {
+    pollMs: pollIntervalMs,
   });
-  if (refused && (refused.isAnswer || !host)) {
-    return <Missing what="host" name={name} wasThere={host !== undefined} of={refused} />;
+  if (error && (error.isRejection || !host)) {
+    return <ErrorPage what="host" name={name} wasThere={host !== undefined} error={error} />;
   }
   if (!host) return <div class="page" aria-busy="true" />;
-  const action = place.query.get("do") ?? "";
+  const action = route.query.get("do") ?? "";
   return (
     <div class="page host">
-      <Head of={host} />
+      <Header host={host} />
       <div class="columns">
         <div class="main">
-          <Placed of={host.placed} />
-          <Claims of={host} />
-          <Past host={name} />
+          <ProcessTable placed={host.placed} />
+          <Claims host={host} />
+          <HostEvents host={name} />
         </div>
         {hostActions.includes(action)
           ? <HostPanel key={action} action={action} host={name} />
-          : <HostLook of={host} />}
+          : <HostDetails host={host} />}
       </div>
     </div>
   );
 }
 
-function Head({ of }: { of: HostDetail }) {
-  const { liveness, placed, address } = of;
-  const wanted = placed.filter((each) => each.runs && isWanted(each));
+function Header({ host }: { host: HostDetail }) {
+  const { liveness, placed, address } = host;
+  const wanted = placed.filter((each) => each.runs && shouldRun(each));
   const ready = wanted.filter(({ state }) => state === "ready").length;
   const isAlive = liveness === "alive";
   return (
     <header class="head">
       <div>
-        <h1 tabIndex={-1}>{of.name}</h1>
+        <h1 tabIndex={-1}>{host.name}</h1>
         <p class="summary">
           <span>
-            <Mark
-              state={isAlive ? "ready" : of.restarting ? "waits" : "failed"}
+            <StatusIcon
+              state={isAlive ? "ready" : host.restarting ? "waits" : "failed"}
               isNamed={false}
             />
-            {hostState(of)}
+            {hostState(host)}
           </span>
           <span>{address}</span>
           <span>
-            {wanted.length === 0 ? "nothing runs there" : runText(ready, wanted.length)}
+            {wanted.length === 0 ? "no processes" : formatProcessCount(ready, wanted.length)}
           </span>
         </p>
       </div>
-      <Actions of={of} />
+      <Actions host={host} />
     </header>
   );
 }
@@ -80,40 +80,40 @@ function hostState({ liveness, lost, drained, cordoned, restarting }: HostDetail
   return drained ? "alive, drained" : cordoned ? "alive, cordoned" : "alive";
 }
 
-function Actions({ of: { cordoned, drained, liveness, lost, restarting } }: { of: HostDetail }) {
-  const { place, choose, hasButtons } = useContext(FrameContext);
+function Actions({ host: { cordoned, drained, liveness, lost, restarting } }: { host: HostDetail }) {
+  const { route, setParams, hasButtons } = useContext(AppContext);
   if (!hasButtons) return null;
-  const open = place.query.get("do");
+  const open = route.query.get("do");
   const act = (action: string, text: string) => (
-    <ActButton
-      isOn={open === action}
-      press={() => choose({ do: open === action ? undefined : action })}
+    <ActionButton
+      isActive={open === action}
+      press={() => setParams({ do: open === action ? undefined : action })}
     >
       {text}
-    </ActButton>
+    </ActionButton>
   );
   return (
-    <div class="acts">
+    <div class="actions">
       {cordoned || drained ? act("uncordon", "Uncordon…") : act("cordon", "Cordon…")}
       {!drained && act("drain", "Drain…")}
       {liveness !== "alive" && !restarting && !lost && (
-        <More>{act("lost", "It will not return…")}</More>
+        <OverflowMenu>{act("lost", "Mark as lost…")}</OverflowMenu>
       )}
     </div>
   );
 }
 
-const storiesMax = 12;
+const eventsMax = 12;
 
-function Past({ host }: { host: string }) {
-  const { value = [] } = useAnswer<StoryView[]>(
-    `/v1/story?${new URLSearchParams({ host, limit: String(storiesMax) })}`,
+function HostEvents({ host }: { host: string }) {
+  const { value = [] } = useQuery<StoryView[]>(
+    `/v1/story?${new URLSearchParams({ host, limit: String(eventsMax) })}`,
   );
   if (value.length === 0) return null;
   return (
-    <section class="past">
-      <h2>What happened</h2>
-      <Stories of={value} />
+    <section class="section">
+      <h2>Events</h2>
+      <EventList summaries={value} />
     </section>
   );
 }

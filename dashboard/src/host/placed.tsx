@@ -1,58 +1,58 @@
 import { formatServiceRef } from "../../../core/base/mod.ts";
 import type { InstanceView } from "../forms.ts";
 import { Age } from "../parts/age.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
 import { ServiceName } from "../parts/name.tsx";
-import { serviceAddress } from "../places.ts";
+import { serviceUrl } from "../places.ts";
 import { byState } from "../states.ts";
 
-/** What runs on a host, service by service; what is in trouble first. */
-export function Placed({ of }: { of: readonly InstanceView[] }) {
+/** The table of a host's processes, grouped by service, unhealthy services first. */
+export function ProcessTable({ placed }: { placed: readonly InstanceView[] }) {
   const services = [
-    ...Map.groupBy(of.filter(({ runs }) => runs), ({ ref }) => formatServiceRef(ref)),
+    ...Map.groupBy(placed.filter(({ runs }) => runs), ({ ref }) => formatServiceRef(ref)),
   ]
-    .map(([name, copies]) => ({
+    .map(([name, instances]) => ({
       name,
-      copies: copies.toSorted((a, b) => byState(a.state, b.state) || a.id.localeCompare(b.id)),
+      instances: instances.toSorted((a, b) => byState(a.state, b.state) || a.id.localeCompare(b.id)),
     }))
     .toSorted((a, b) =>
-      byState(a.copies[0].state, b.copies[0].state) || a.name.localeCompare(b.name)
+      byState(a.instances[0].state, b.instances[0].state) || a.name.localeCompare(b.name)
     );
-  if (services.length === 0) return <p class="sheet none">Nothing runs here.</p>;
+  if (services.length === 0) return <p class="sheet none">No processes run on this host.</p>;
   return (
     <table class="sheet">
       <thead>
         <tr>
-          <th scope="col">service</th>
-          <th scope="col">process</th>
-          <th scope="col" class="wide-only">for</th>
+          <th scope="col">Service</th>
+          <th scope="col">Instance</th>
+          <th scope="col" class="wide-only">Age</th>
         </tr>
       </thead>
-      {services.map(({ name, copies }) => (
+      {services.map(({ name, instances }) => (
         <tbody key={name}>
-          {copies.map((copy, at) => (
-            <tr key={copy.id}>
+          {instances.map((instance, at) => (
+            <tr key={instance.id}>
               {at === 0 && (
-                <th scope="rowgroup" rowSpan={copies.length}>
-                  <a href={serviceAddress(copy.ref)}>
-                    <ServiceName of={copy.ref} />
+                <th scope="rowgroup" rowSpan={instances.length}>
+                  <a href={serviceUrl(instance.ref)}>
+                    <ServiceName serviceRef={instance.ref} />
                   </a>
                 </th>
               )}
               <td>
                 <a
                   data-stop
-                  class="copy-link"
-                  href={serviceAddress(copy.ref, { at: copy.id, on: copy.host })}
+                  class="instance-link"
+                  href={serviceUrl(instance.ref, { at: instance.id, on: instance.host })}
                 >
-                  <Mark state={copy.state} />
-                  <span class="node">{copy.id}</span>
-                  {copy.state !== "ready" && (
-                    <small class={`less ${copy.state}`}>{copy.phase}</small>
+                  <StatusIcon state={instance.state} />
+                  <span class="node">{instance.id}</span>
+                  {instance.state !== "ready" && (
+                    <small class={`less ${instance.state}`}>{instance.phase}</small>
                   )}
                 </a>
               </td>
-              <td class="wide-only">{copy.since && <Age at={copy.since} />}</td>
+              <td class="wide-only">{instance.since && <Age at={instance.since} />}</td>
             </tr>
           ))}
         </tbody>

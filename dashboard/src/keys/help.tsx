@@ -1,26 +1,26 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { areKeysOn, keys, setKeysOn } from "./keys.ts";
+import { areShortcutsEnabled, shortcuts, setShortcutsEnabled } from "./keys.ts";
 
-/** Says the keys, and turns them off for those whom single letters disturb. */
-export function Help({ close }: { close(): void }) {
+/** The dialog that lists the keyboard shortcuts and lets the user disable them. */
+export function ShortcutsDialog({ close }: { close(): void }) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const [isOn, setOn] = useState(areKeysOn);
+  const [isOn, setOn] = useState(areShortcutsEnabled);
   useEffect(() => dialog.current!.showModal(), []);
   return (
     <dialog
       ref={dialog}
-      aria-label="Keys"
+      aria-label="Keyboard shortcuts"
       onClose={close}
       onClick={({ target }) => target === dialog.current && dialog.current!.close()}
     >
-      <h2>Keys</h2>
+      <h2>Keyboard shortcuts</h2>
       <dl class="keys">
-        {keys.map(([key, does]) => (
+        {shortcuts.map(([key, description]) => (
           <div key={key}>
             <dt>
               <kbd>{key}</kbd>
             </dt>
-            <dd>{does}</dd>
+            <dd>{description}</dd>
           </div>
         ))}
       </dl>
@@ -29,11 +29,11 @@ export function Help({ close }: { close(): void }) {
           type="checkbox"
           checked={isOn}
           onChange={({ currentTarget }) => {
-            setKeysOn(currentTarget.checked);
+            setShortcutsEnabled(currentTarget.checked);
             setOn(currentTarget.checked);
           }}
         />
-        Use these keys in this browser
+        Enable shortcuts in this browser
       </label>
       <button type="button" class="button" onClick={() => dialog.current!.close()}>Close</button>
     </dialog>

@@ -1,14 +1,16 @@
-/** What each key does. None changes anything: `c` opens a panel, and its button is not a key. */
-export const keys: readonly (readonly [key: string, does: string])[] = [
-  ["/", "find a service, host, port, address or pid"],
-  ["h", "home"],
-  ["j", "next"],
-  ["k", "previous"],
-  ["Enter", "open"],
-  ["c", "change this service"],
-  ["l", "its log over the whole width"],
-  ["Escape", "back"],
-  ["?", "these keys"],
+/**
+ * The keyboard shortcuts. No shortcut changes the cluster: `c` only opens a panel, whose apply button has no shortcut.
+ */
+export const shortcuts: readonly (readonly [key: string, does: string])[] = [
+  ["/", "Search by name, port, address or PID"],
+  ["h", "Go to the home page"],
+  ["j", "Next item"],
+  ["k", "Previous item"],
+  ["Enter", "Open the item"],
+  ["c", "Change this service"],
+  ["l", "Open the logs"],
+  ["Escape", "Close or go back"],
+  ["?", "Show keyboard shortcuts"],
 ];
 
 export interface KeyActions {
@@ -17,30 +19,33 @@ export interface KeyActions {
   help(): void;
 }
 
-const name = "khutulun-keys";
+const storageKey = "khutulun-keys";
 
-/** Single letters can be turned off: who speaks to the machine would press them by accident. `?` always works. */
-export function areKeysOn(): boolean {
-  return localStorage.getItem(name) !== "off";
+/**
+ * Shortcuts can be disabled, because users of speech input would trigger single-letter shortcuts by accident. `?`
+ * always works.
+ */
+export function areShortcutsEnabled(): boolean {
+  return localStorage.getItem(storageKey) !== "off";
 }
 
-export function setKeysOn(isOn: boolean): void {
-  localStorage.setItem(name, isOn ? "on" : "off");
+export function setShortcutsEnabled(isOn: boolean): void {
+  localStorage.setItem(storageKey, isOn ? "on" : "off");
 }
 
 /**
- * Does what a key says. Buttons name their own in `data-hotkey`, so that a key works where its button is; `j` and `k` go over what has
- * `data-stop`.
+ * Handles a keyboard shortcut. A button declares its shortcut in `data-hotkey`, so the shortcut works only while the
+ * button is shown. `j` and `k` move the focus between elements with `data-stop`.
  */
-export function pressKey(event: KeyboardEvent, actions: KeyActions): void {
+export function handleShortcut(event: KeyboardEvent, actions: KeyActions): void {
   const { key } = event;
   if (event.ctrlKey || event.metaKey || event.altKey) return;
   if (document.querySelector("dialog[open]")) return;
-  if (key !== "Escape" && (isTyping(event) || !areKeysOn() && key !== "?")) return;
+  if (key !== "Escape" && (isTyping(event) || !areShortcutsEnabled() && key !== "?")) return;
   if (key === "/") actions.find();
   else if (key === "?") actions.help();
   else if (key === "h") actions.home();
-  else if (key === "j" || key === "k") step(key === "j" ? 1 : -1);
+  else if (key === "j" || key === "k") moveFocus(key === "j" ? 1 : -1);
   else {
     const button = [...document.querySelectorAll<HTMLElement>("[data-hotkey]")]
       .findLast((each) => each.dataset.hotkey === key);
@@ -51,12 +56,12 @@ export function pressKey(event: KeyboardEvent, actions: KeyActions): void {
   event.preventDefault();
 }
 
-/** Whether a key belongs to what has the focus. */
+/** Whether the key was pressed in a form field. */
 function isTyping({ target }: KeyboardEvent): boolean {
   return target instanceof Element && target.matches("input, textarea, select");
 }
 
-function step(by: 1 | -1): void {
+function moveFocus(by: 1 | -1): void {
   const stops = [...document.querySelectorAll<HTMLElement>("[data-stop]")];
   const at = stops.indexOf(document.activeElement as HTMLElement);
   const next = at < 0 && by < 0 ? stops.length - 1 : at + by;

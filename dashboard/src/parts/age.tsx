@@ -1,15 +1,15 @@
 import { useEffect, useState } from "preact/hooks";
 import { agentNowMs } from "../agent/agent_clock.ts";
-import { fullTime, span } from "../words/times.ts";
+import { formatDateTime, formatDuration } from "../words/times.ts";
 
 const tickMs = 10_000;
 
-/** How long ago something was, which grows while the page is open. */
+/** Shows the time elapsed since `at`, and keeps it up to date. */
 export function Age({ at }: { at: string }) {
   const [, setTick] = useState(0);
   useEffect(() => {
     const timer = setInterval(() => setTick((known) => known + 1), tickMs);
     return () => clearInterval(timer);
   }, []);
-  return <time dateTime={at} title={fullTime(at)}>{span(agentNowMs() - Date.parse(at))}</time>;
+  return <time dateTime={at} title={formatDateTime(at)}>{formatDuration(agentNowMs() - Date.parse(at))}</time>;
 }

@@ -1,25 +1,28 @@
 import type { ComponentChildren } from "preact";
 import { useContext } from "preact/hooks";
-import { FrameContext } from "../frame.ts";
+import { AppContext } from "../frame.ts";
 
-/** A button that leads to a change: readers have none, and while the agent is away or isolated it cannot be pressed. */
-export function ActButton({ isOn, isQuiet, hotkey, press, children }: {
-  isOn?: boolean;
+/**
+ * A button that opens a change panel. It is hidden from read-only users, and disabled while the agent is unreachable or
+ * isolated.
+ */
+export function ActionButton({ isActive, isQuiet, hotkey, press, children }: {
+  isActive?: boolean;
   isQuiet?: boolean;
-  /** The key that presses it, see `keys.ts`. */
+  /** The button's keyboard shortcut; see `shortcuts.ts`. */
   hotkey?: string;
   press(): void;
   children: ComponentChildren;
 }) {
-  const { canAct, hasButtons } = useContext(FrameContext);
+  const { canAct, hasButtons } = useContext(AppContext);
   if (!hasButtons) return null;
   return (
     <button
       type="button"
-      class={`button ${isQuiet ? "quiet" : ""} ${isOn ? "on" : ""}`}
+      class={`button ${isQuiet ? "quiet" : ""} ${isActive ? "on" : ""}`}
       disabled={!canAct}
       data-hotkey={hotkey}
-      {...isOn !== undefined && { "aria-pressed": isOn }}
+      {...isActive !== undefined && { "aria-pressed": isActive }}
       onClick={press}
     >
       {children}

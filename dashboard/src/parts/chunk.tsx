@@ -1,12 +1,15 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 
-/** How far outside of the window rows are made, so that they are there before they are seen. */
+/** Rows within this distance of the viewport are rendered, so that they are ready before they scroll into view. */
 const marginPx = 800;
 
-/** Rows of a long list: they are there while they are near the window, and else their height is. */
-export function Chunk({ heightPx, rows, isTable = false }: {
-  /** Until they were seen. */
+/**
+ * List virtualisation: renders a group of rows while it is near the viewport, and a placeholder of the same height
+ * otherwise.
+ */
+export function VirtualChunk({ heightPx, rows, isTable = false }: {
+  /** The estimated height, used until the rows have been rendered. */
   heightPx: number;
   rows(): ComponentChildren;
   isTable?: boolean;
@@ -36,8 +39,8 @@ export function Chunk({ heightPx, rows, isTable = false }: {
     : <div ref={frame as never} style={style}>{!style && rows()}</div>;
 }
 
-/** Cuts a list into pieces of `size`. */
-export function pieces<T>(all: readonly T[], size: number): (readonly T[])[] {
+/** Splits a list into chunks of `size` items. */
+export function chunksOf<T>(all: readonly T[], size: number): (readonly T[])[] {
   return Array.from(
     { length: Math.ceil(all.length / size) },
     (_, at) => all.slice(at * size, (at + 1) * size),

@@ -3,8 +3,8 @@ import { CopyIcon, DoneIcon } from "./icons.tsx";
 
 const doneMs = 1_200;
 
-/** A command to continue with by hand. Where a page may not write to the clipboard, the text is selected for the keyboard. */
-export function Copy({ text }: { text: string }) {
+/** A CLI command with a copy button. If the clipboard is unavailable, a click selects the text instead. */
+export function CopyCommand({ text }: { text: string }) {
   const [isDone, setDone] = useState(false);
   const code = useRef<HTMLElement>(null);
   useEffect(() => {
@@ -24,7 +24,7 @@ export function Copy({ text }: { text: string }) {
     <button type="button" class="copy" title={`Copy: ${text}`} onClick={copy}>
       <code ref={code}>{text}</code>
       {isDone ? <DoneIcon /> : <CopyIcon />}
-      <span class="unseen" aria-live="polite">{isDone ? "Copied" : ""}</span>
+      <span class="visually-hidden" aria-live="polite">{isDone ? "Copied" : ""}</span>
     </button>
   );
 }

@@ -13,8 +13,11 @@ const shapes = {
   moved: <path d="M2 6h7M6.5 3 9.5 6l-3 3" class="ring" />,
 };
 
-/** How a thing is, as a shape and a colour: either alone suffices. Without a name where words beside it say it. */
-export function Mark({ state, size = 12, isNamed = true }: {
+/**
+ * A status icon. Shape and colour each identify the state. Set `isNamed` to false if adjacent text already names the
+ * state.
+ */
+export function StatusIcon({ state, size = 12, isNamed = true }: {
   state: State;
   size?: number;
   isNamed?: boolean;

@@ -1,28 +1,28 @@
-import type { Refused } from "../agent/ask.ts";
-import { begun } from "../words/lists.ts";
+import type { ApiError } from "../agent/ask.ts";
+import { capitalize } from "../words/lists.ts";
 import { Problems } from "./said.tsx";
 
-/** What a page says whose subject is not there, or was deleted meanwhile. */
-export function Missing({ what, name, wasThere = false, of }: {
+/** The error page for a service, host or page that does not exist, was deleted or cannot be loaded. */
+export function ErrorPage({ what, name, wasThere = false, error }: {
   what: string;
   name: string;
   wasThere?: boolean;
-  of?: Refused;
+  error?: ApiError;
 }) {
-  const isUnknown = of === undefined || of.status === 404;
+  const isUnknown = error === undefined || error.status === 404;
   return (
     <div class="page empty">
       <h1 tabIndex={-1}>
         {!isUnknown
-          ? `This ${what} cannot be shown`
+          ? `Cannot load this ${what}`
           : wasThere
-          ? `${begun(what)} ${name} is gone`
-          : `No ${what} is called ${name}`}
+          ? `${capitalize(what)} ${name} no longer exists`
+          : `${capitalize(what)} ${name} not found`}
       </h1>
-      {isUnknown && !wasThere && <p>It may have been deleted, or its name is spelled otherwise.</p>}
-      {!isUnknown && <Problems of={of.problems} />}
+      {isUnknown && !wasThere && <p>It may have been deleted, or the name may be misspelled.</p>}
+      {!isUnknown && <Problems problems={error.problems} />}
       <p>
-        <a class="button" href="/">See all services</a>
+        <a class="button" href="/">View all services</a>
       </p>
     </div>
   );

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 
-/** What is rarely wanted, behind one button. It closes when something else is pressed, and with Escape. */
-export function More({ children }: { children: ComponentChildren }) {
+/** An overflow menu for rarely used actions. It closes on Escape and on any click outside its toggle. */
+export function OverflowMenu({ children }: { children: ComponentChildren }) {
   const frame = useRef<HTMLDetailsElement>(null);
   useEffect(() => {
     const close = () => frame.current?.removeAttribute("open");
@@ -20,8 +20,8 @@ export function More({ children }: { children: ComponentChildren }) {
     frame.current.querySelector("summary")!.focus();
   };
   return (
-    <details class="more-acts" ref={frame} onKeyDown={escape}>
-      <summary class="button quiet" aria-label="More" title="More">⋯</summary>
+    <details class="overflow-menu" ref={frame} onKeyDown={escape}>
+      <summary class="button quiet" aria-label="More actions" title="More actions">⋯</summary>
       <div>{children}</div>
     </details>
   );

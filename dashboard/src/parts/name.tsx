@@ -1,7 +1,7 @@
 import type { ServiceRef } from "../forms.ts";
 
-/** A service's name; its namespace is said where it is not the one that is meant anyway. */
-export function ServiceName({ of: { namespace, service } }: { of: ServiceRef }) {
+/** A service's name, prefixed with its namespace unless the namespace is `default`. */
+export function ServiceName({ serviceRef: { namespace, service } }: { serviceRef: ServiceRef }) {
   return (
     <>
       {namespace !== "default" && <span class="namespace">{namespace}/</span>}

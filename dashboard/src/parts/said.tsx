@@ -1,11 +1,11 @@
-import type { Said } from "../agent/ask.ts";
+import type { ProblemText } from "../agent/ask.ts";
 import { sentence } from "../words/lists.ts";
 
-/** What went wrong, why, and what to do. */
-export function Problems({ of }: { of: readonly Said[] }) {
+/** Shows problems, each with its reason and fix. */
+export function Problems({ problems }: { problems: readonly ProblemText[] }) {
   return (
-    <div class="said" role="alert">
-      {of.map(({ what, why, fix }, at) => (
+    <div class="problems" role="alert">
+      {problems.map(({ what, why, fix }, at) => (
         <p key={at}>
           <b>{sentence(what)}</b> {why && sentence(why)} {fix && <span>{sentence(fix)}</span>}
         </p>

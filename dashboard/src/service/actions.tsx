@@ -1,32 +1,32 @@
 import { useContext } from "preact/hooks";
-import { FrameContext } from "../frame.ts";
-import { ActButton } from "../parts/button.tsx";
-import { More } from "../parts/more.tsx";
+import { AppContext } from "../frame.ts";
+import { ActionButton } from "../parts/button.tsx";
+import { OverflowMenu } from "../parts/more.tsx";
 
-/** What can be done with a service: each opens its plan first. */
+/** The action buttons of the service page. Each button opens a panel that shows the plan first. */
 export function ServiceActions({ isStopped }: { isStopped: boolean }) {
-  const { place, choose, hasButtons } = useContext(FrameContext);
-  const open = place.query.get("do");
+  const { route, setParams, hasButtons } = useContext(AppContext);
+  const open = route.query.get("do");
   const act = (action: string, text: string, hotkey?: string) => (
-    <ActButton
+    <ActionButton
       isQuiet={action !== "change"}
-      isOn={open === action}
+      isActive={open === action}
       hotkey={hotkey}
-      press={() => choose({ do: open === action ? undefined : action, one: undefined })}
+      press={() => setParams({ do: open === action ? undefined : action, one: undefined })}
     >
       {text}
-    </ActButton>
+    </ActionButton>
   );
   if (!hasButtons) return null;
   return (
-    <div class="acts">
+    <div class="actions">
       {act("change", "Change…", "c")}
       {isStopped ? act("start", "Start…") : act("restart", "Restart…")}
-      {act("back", "Go back to…")}
-      <More>
+      {act("back", "Roll back…")}
+      <OverflowMenu>
         {!isStopped && act("stop", "Stop…")}
         {act("delete", "Delete…")}
-      </More>
+      </OverflowMenu>
     </div>
   );
 }

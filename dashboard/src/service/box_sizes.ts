@@ -1,14 +1,14 @@
 import type { Box } from "./boxes.ts";
 
-/** So many copies have a row each; of more the worst are shown. */
+/** The maximum number of instance rows in a box. If a node has more instances, those in the worst state are shown. */
 export const rowsMax = 6;
 
 const headPx = 40;
 const rowPx = 28;
 const bottomPx = 8;
-const foldedPx = 38;
+const collapsedPx = 38;
 
-/** Room for a few boxes … */
+/** Spacing for a graph with few boxes. */
 export const roomy = {
   boxGap: 36,
   laneHeight: 12,
@@ -17,11 +17,11 @@ export const roomy = {
   gapAfter: () => 76,
 };
 
-/** … and for many. */
+/** Spacing for a graph with many boxes. */
 export const dense = { ...roomy, boxGap: 18, widthOf: () => 168, gapAfter: () => 52 };
 
-/** As tall as the style sheet makes it: a picture is laid out before it is drawn. */
-export function boxHeight({ copies, holds }: Box, isFolded: boolean): number {
-  if (isFolded) return foldedPx;
-  return headPx + (Math.min(copies.length, rowsMax) + holds.length) * rowPx + bottomPx;
+/** Returns a box's height. It must match the style sheet, because the graph is laid out before it is rendered. */
+export function boxHeight({ instances, resources }: Box, isCollapsed: boolean): number {
+  if (isCollapsed) return collapsedPx;
+  return headPx + (Math.min(instances.length, rowsMax) + resources.length) * rowPx + bottomPx;
 }

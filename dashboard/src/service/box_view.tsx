@@ -1,100 +1,100 @@
 import type { InstanceView } from "../forms.ts";
 import { FolderIcon } from "../parts/icons.tsx";
-import { Mark } from "../parts/mark.tsx";
-import { isWanted } from "../states.ts";
-import { listed } from "../words/lists.ts";
-import { counted, number } from "../words/numbers.ts";
+import { StatusIcon } from "../parts/mark.tsx";
+import { shouldRun } from "../states.ts";
+import { formatList } from "../words/lists.ts";
+import { formatCount, formatNumber } from "../words/numbers.ts";
 import type { Box } from "./boxes.ts";
-import { copyNumber, isWell } from "./boxes.ts";
+import { instanceSuffix, isHealthy } from "./boxes.ts";
 import { rowsMax } from "./box_sizes.ts";
 import type { GraphProps } from "./graph.tsx";
 
-interface BoxProps extends Pick<GraphProps, "chosen" | "touched" | "choose"> {
-  readonly of: Box;
-  readonly isFolded: boolean;
-  /** Whom it asks though they are not ready. */
-  readonly lacks: readonly string[];
+interface BoxProps extends Pick<GraphProps, "selected" | "affected" | "onSelect"> {
+  readonly box: Box;
+  readonly isCollapsed: boolean;
+  /** The node's dependencies that are not ready. */
+  readonly unreadyDependencies: readonly string[];
   readonly ports: ReadonlyMap<string, string>;
 }
 
-/** One node with its copies, or a line where all of them are well and there is no room. */
+/** Renders one node of the graph with its instances, or as a single line if the box is collapsed. */
 export function BoxView(props: BoxProps) {
-  const { of, isFolded, lacks, chosen, choose } = props;
-  const { id, copies, holds, edges, nodes } = of;
-  if (isFolded) {
+  const { box, isCollapsed, unreadyDependencies, selected, onSelect } = props;
+  const { id, instances, resources, edges, nodes } = box;
+  if (isCollapsed) {
     return (
       <button
         type="button"
         data-stop
-        class="box folded"
+        class="box collapsed"
         title={id}
-        onClick={() => choose(copies[0])}
+        onClick={() => onSelect(instances[0])}
       >
-        <Mark state={isWell(of) ? "ready" : "failed"} />
+        <StatusIcon state={isHealthy(box) ? "ready" : "failed"} />
         <span class="node">{id}</span>
-        <small>{nodes ? counted(nodes, "node") : copies.length > 1 && number(copies.length)}</small>
+        <small>{nodes ? formatCount(nodes, "node") : instances.length > 1 && formatNumber(instances.length)}</small>
       </button>
     );
   }
-  const isBad = copies.some(({ state }) => state === "failed");
-  const isOn = chosen !== undefined && copies.includes(chosen);
-  const isCut = copies.length > rowsMax;
-  const shown = copies.slice(0, isCut ? rowsMax - 1 : rowsMax);
-  const isWaiting = copies.some(({ state }) => state === "waits");
+  const hasFailed = instances.some(({ state }) => state === "failed");
+  const isActive = selected !== undefined && instances.includes(selected);
+  const isTruncated = instances.length > rowsMax;
+  const shown = instances.slice(0, isTruncated ? rowsMax - 1 : rowsMax);
+  const isWaiting = instances.some(({ state }) => state === "waits");
   return (
-    <section class={`box ${isBad ? "bad" : ""} ${isOn ? "on" : ""}`} aria-label={id}>
+    <section class={`box ${hasFailed ? "bad" : ""} ${isActive ? "on" : ""}`} aria-label={id}>
       <h2 title={id}>
         <span class="node">{id}</span>
-        <small>{headNote(of)}</small>
+        <small>{headerText(box)}</small>
       </h2>
-      {shown.map((copy) => <CopyRow key={`${copy.id} ${copy.host}`} copy={copy} {...props} />)}
-      {isCut && <p class="more">and {counted(copies.length - shown.length, "more", "more")}</p>}
-      {holds.map((held) => (
+      {shown.map((instance) => <InstanceRow key={`${instance.id} ${instance.host}`} instance={instance} {...props} />)}
+      {isTruncated && <p class="more">and {formatCount(instances.length - shown.length, "more", "more")}</p>}
+      {resources.map((held) => (
         <p key={held} class="held" title={held}>
           <FolderIcon />
           <span class="node">{held}</span>
         </p>
       ))}
       {edges.length > 0 && (
-        <p class="asks">
-          {isWaiting && lacks.length > 0
-            ? `waits for ${listed(lacks)}`
-            : `asks ${listed(edges.map(({ target }) => target))}`}
+        <p class="dependencies">
+          {isWaiting && unreadyDependencies.length > 0
+            ? `waiting for ${formatList(unreadyDependencies)}`
+            : `depends on ${formatList(edges.map(({ target }) => target))}`}
         </p>
       )}
     </section>
   );
 }
 
-function headNote({ copies, type }: Box): string {
-  const wanted = copies.filter(isWanted);
-  if (copies.length === 1) return type === "Process" ? "" : type;
-  return `${number(wanted.filter(({ state }) => state === "ready").length)} of ${
-    number(wanted.length)
+function headerText({ instances, type }: Box): string {
+  const wanted = instances.filter(shouldRun);
+  if (instances.length === 1) return type === "Process" ? "" : type;
+  return `${formatNumber(wanted.filter(({ state }) => state === "ready").length)} of ${
+    formatNumber(wanted.length)
   }`;
 }
 
-function CopyRow({ copy, of, ports, chosen, touched, choose }: BoxProps & { copy: InstanceView }) {
-  const isOn = chosen === copy;
-  const isTouched = touched.has(copy.id);
+function InstanceRow({ instance, box, ports, selected, affected, onSelect }: BoxProps & { instance: InstanceView }) {
+  const isActive = selected === instance;
+  const isAffected = affected.has(instance.id);
   return (
     <button
       type="button"
       data-stop
-      class={`copy-row ${isOn ? "on" : ""} ${isTouched ? "touched" : ""}`}
-      aria-pressed={isOn}
-      title={`${copy.id} on ${copy.host}`}
-      onClick={() => choose(copy)}
+      class={`instance-row ${isActive ? "on" : ""} ${isAffected ? "affected" : ""}`}
+      aria-pressed={isActive}
+      title={`${instance.id} on ${instance.host}`}
+      onClick={() => onSelect(instance)}
     >
-      {isTouched
-        ? <i class="will" role="img" aria-label="changes">~</i>
-        : <Mark state={copy.state} />}
+      {isAffected
+        ? <i class="will" role="img" aria-label="will change">~</i>
+        : <StatusIcon state={instance.state} />}
       <span class="node">
-        <i class="unseen">{copy.id} on</i>
-        {of.copies.length > 1 && <small aria-hidden="true">{copyNumber(copy)}</small>}
-        {copy.host || "no host yet"}
+        <i class="visually-hidden">{instance.id} on</i>
+        {box.instances.length > 1 && <small aria-hidden="true">{instanceSuffix(instance)}</small>}
+        {instance.host || "not placed"}
       </span>
-      <code>{ports.get(copy.id)}</code>
+      <code>{ports.get(instance.id)}</code>
     </button>
   );
 }

@@ -1,91 +1,96 @@
 import type { ConnectionView, InstanceView } from "../forms.ts";
-import { byState, isWanted } from "../states.ts";
+import { byState, shouldRun } from "../states.ts";
 
-/** A node of a service: its copies, what they hold, and whom they ask. */
+/** A node in the service's graph, with its instances, resources and dependencies. */
 export interface Box {
   readonly id: string;
   readonly type: string;
-  /** Worst first. */
-  readonly copies: readonly InstanceView[];
-  /** Directories and what else it has to itself, but for ports: those stand beside the copy. */
-  readonly holds: readonly string[];
+  /** The node's instances, worst state first. */
+  readonly instances: readonly InstanceView[];
+  /**
+   * The directories and other resources that the node uses. Ports are excluded, because they are shown next to each
+   * instance.
+   */
+  readonly resources: readonly string[];
   readonly edges: readonly { readonly target: string }[];
-  /** Of a service with too many nodes: how many nodes of one type this stands for. */
+  /**
+   * The number of nodes of one type that this box represents, if the service has too many nodes to show individually.
+   */
   readonly nodes?: number;
 }
 
-/** A picture of more boxes cannot be read. */
+/** Above this number of boxes the graph is unreadable, so healthy nodes are grouped by type. */
 const boxesMax = 60;
 
 export function nodeOf({ node, id }: Pick<InstanceView, "node" | "id">): string {
   return node ?? id;
 }
 
-/** Which of a node's copies it is: nothing where the node has one name for it. */
-export function copyNumber({ id, node }: Pick<InstanceView, "node" | "id">): string {
+/** Returns the index suffix of an instance id (`12` for `web-12`), or an empty string if the id has no suffix. */
+export function instanceSuffix({ id, node }: Pick<InstanceView, "node" | "id">): string {
   return node !== undefined && id.startsWith(`${node}-`) ? id.slice(node.length + 1) : "";
 }
 
-/** What runs: ports, directories and files are held by it. */
+/** Returns the instances that run a program, as opposed to resources such as ports, directories and files. */
 export function programsOf(instances: readonly InstanceView[]): readonly InstanceView[] {
   return instances.filter(({ runs }) => runs);
 }
 
-/** One box for each node; what is held stands in the box of its holder. */
+/** Builds one box per node that runs a program. A resource is listed in the box of the node that uses it. */
 export function boxesOf(
   instances: readonly InstanceView[],
   connections: readonly ConnectionView[],
 ): ReadonlyMap<string, Box> {
   const byId = new Map(instances.map((each) => [each.id, each]));
   const programs = Map.groupBy(programsOf(instances), nodeOf);
-  const asked = new Map<string, Set<string>>();
+  const dependencies = new Map<string, Set<string>>();
   const held = new Map<string, Set<string>>();
   const add = (to: Map<string, Set<string>>, node: string, other: string) =>
     to.set(node, (to.get(node) ?? new Set()).add(other));
   for (const { source, target } of connections) {
     const [from, to] = [byId.get(source), byId.get(target)];
     if (!from?.runs || !to) continue;
-    if (to.runs) add(asked, nodeOf(from), nodeOf(to));
+    if (to.runs) add(dependencies, nodeOf(from), nodeOf(to));
     else if (to.attributes.port === undefined) add(held, nodeOf(from), nodeOf(to));
   }
-  const boxes = [...programs].map(([id, copies]): Box => ({
+  const boxes = [...programs].map(([id, instances]): Box => ({
     id,
-    type: copies[0].type,
-    copies: copies.toSorted((a, b) => byState(a.state, b.state)),
-    holds: [...held.get(id) ?? []],
-    edges: [...asked.get(id) ?? []].map((target) => ({ target })),
+    type: instances[0].type,
+    instances: instances.toSorted((a, b) => byState(a.state, b.state)),
+    resources: [...held.get(id) ?? []],
+    edges: [...dependencies.get(id) ?? []].map((target) => ({ target })),
   }));
   return new Map((boxes.length > boxesMax ? grouped(boxes) : boxes).map((each) => [each.id, each]));
 }
 
-/** Whether all of it is as wanted: then one line tells that. */
-export function isWell({ copies }: Box): boolean {
-  return copies.every((copy) => !isWanted(copy) || copy.state === "ready");
+/** Whether every instance of the box that should run is ready. */
+export function isHealthy({ instances }: Box): boolean {
+  return instances.every((instance) => !shouldRun(instance) || instance.state === "ready");
 }
 
-/** Whether copies of one wait, and those of the other are what is waited for. */
-export function isHeldUp(box: Box, target: Box): boolean {
-  return box.copies.some(({ state }) => state === "waits") && !isWell(target);
+/** Whether `box` has waiting instances and its dependency `target` is unhealthy. */
+export function isBlockedBy(box: Box, target: Box): boolean {
+  return box.instances.some(({ state }) => state === "waits") && !isHealthy(target);
 }
 
-/** Puts nodes that are well into one box for each type; what is in trouble keeps its own. */
+/** Merges healthy nodes into one box per type. Unhealthy nodes keep their own boxes. */
 function grouped(boxes: readonly Box[]): readonly Box[] {
-  const groupOf = new Map(boxes.map((box) => [box.id, isWell(box) ? `${box.type} …` : box.id]));
-  return [...Map.groupBy(boxes, ({ id }) => groupOf.get(id)!)].map(([id, own]): Box => {
-    if (own.length === 1) return { ...own[0], id, edges: targets(own) };
+  const groupOf = new Map(boxes.map((box) => [box.id, isHealthy(box) ? `${box.type} …` : box.id]));
+  return [...Map.groupBy(boxes, ({ id }) => groupOf.get(id)!)].map(([id, members]): Box => {
+    if (members.length === 1) return { ...members[0], id, edges: targets(members) };
     return {
       id,
-      type: own[0].type,
-      copies: own.flatMap(({ copies }) => copies),
-      holds: [],
-      edges: targets(own),
-      nodes: own.length,
+      type: members[0].type,
+      instances: members.flatMap(({ instances }) => instances),
+      resources: [],
+      edges: targets(members),
+      nodes: members.length,
     };
   });
 
-  function targets(own: readonly Box[]) {
+  function targets(members: readonly Box[]) {
     const found = new Set(
-      own.flatMap(({ edges }) => edges.map(({ target }) => groupOf.get(target)!)),
+      members.flatMap(({ edges }) => edges.map(({ target }) => groupOf.get(target)!)),
     );
     return [...found].map((target) => ({ target }));
   }

@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { ConnectionView, InstanceView, State } from "../forms.ts";
-import { boxesOf, copyNumber, isHeldUp, isWell } from "./boxes.ts";
+import { boxesOf, instanceSuffix, isBlockedBy, isHealthy } from "./boxes.ts";
 import { portsOf } from "./ports.ts";
 
 const ref = { namespace: "default", service: "shop" };
@@ -38,22 +38,22 @@ const connections = [
   connection("api-0", "stock/db-0"),
 ];
 
-Deno.test("boxesOf() makes a box for each node, with what it holds and whom it asks", () => {
+Deno.test("boxesOf() builds one box per node, with the node's resources and dependencies", () => {
   const boxes = boxesOf(instances, connections);
   deepEqual([...boxes.keys()], ["web", "api"]);
   const [web, api] = boxes.values();
-  deepEqual(web.copies.map(({ id }) => id), ["web-1", "web-0"]);
+  deepEqual(web.instances.map(({ id }) => id), ["web-1", "web-0"]);
   deepEqual(web.edges, [{ target: "api" }]);
-  deepEqual([web.holds, api.holds], [[], ["tables"]]);
-  equal(isHeldUp(web, api), true);
-  equal(isHeldUp(api, web), false);
+  deepEqual([web.resources, api.resources], [[], ["tables"]]);
+  equal(isBlockedBy(web, api), true);
+  equal(isBlockedBy(api, web), false);
 });
 
-Deno.test("boxesOf() puts many nodes that are well into one box for each type", () => {
+Deno.test("boxesOf() merges the healthy nodes of a large service into one box per type", () => {
   const many = Array.from({ length: 70 }, (_, at) => instance(`n${at}-0`));
-  const asks = many.slice(1).map(({ id }) => connection("n0-0", id));
+  const dependencies = many.slice(1).map(({ id }) => connection("n0-0", id));
   const bad = instance("bad-0", { state: "failed" });
-  const boxes = boxesOf([...many, bad], [...asks, connection("n3-0", "bad-0")]);
+  const boxes = boxesOf([...many, bad], [...dependencies, connection("n3-0", "bad-0")]);
   deepEqual([...boxes.values()].map(({ id, nodes }) => [id, nodes]), [
     ["Process …", 70],
     ["bad", undefined],
@@ -61,16 +61,16 @@ Deno.test("boxesOf() puts many nodes that are well into one box for each type", 
   deepEqual(boxes.get("Process …")!.edges, [{ target: "Process …" }, { target: "bad" }]);
 });
 
-Deno.test("isWell() takes what was stopped for no trouble", () => {
+Deno.test("isHealthy() treats a stopped instance as healthy", () => {
   const [box] = boxesOf([instance("a-0", { state: "stopped" })], []).values();
-  equal(isWell(box), true);
+  equal(isHealthy(box), true);
 });
 
-Deno.test("portsOf() finds the port that a copy holds", () => {
+Deno.test("portsOf() finds the port that an instance has reserved", () => {
   deepEqual([...portsOf(instances, connections)], [["web-1", ":8080"]]);
 });
 
-Deno.test("copyNumber() is what the name of a copy has more than that of its node", () => {
-  equal(copyNumber(instance("web-12")), "12");
-  equal(copyNumber({ id: "web", node: "web" }), "");
+Deno.test("instanceSuffix() returns the part of an instance id that follows the node name", () => {
+  equal(instanceSuffix(instance("web-12")), "12");
+  equal(instanceSuffix({ id: "web", node: "web" }), "");
 });

@@ -1,6 +1,6 @@
 import { equal } from "node:assert/strict";
 import type { InstanceView } from "../forms.ts";
-import { chosenOf } from "./chosen.ts";
+import { selectedInstance } from "./chosen.ts";
 
 const programs = [
   { id: "web-0", node: "web", host: "alpha", state: "moved" },
@@ -8,15 +8,15 @@ const programs = [
   { id: "api-0", node: "api", host: "bravo", state: "waits" },
 ] as InstanceView[];
 
-Deno.test("chosenOf() tells the copy that runs from the one that has moved away", () => {
-  const chosen = (query: string) => {
-    const { id, host } = chosenOf(programs, new URLSearchParams(query))!;
+Deno.test("selectedInstance() prefers the running instance to its leftover on the previous host", () => {
+  const selected = (query: string) => {
+    const { id, host } = selectedInstance(programs, new URLSearchParams(query))!;
     return `${id} on ${host}`;
   };
-  equal(chosen("at=web-0"), "web-0 on bravo");
-  equal(chosen("at=web-0&on=alpha"), "web-0 on alpha");
-  equal(chosen("at=web-0&on=charlie"), "web-0 on bravo", "it has moved since the address was made");
-  equal(chosen("node=web&on=alpha"), "web-0 on alpha");
-  equal(chosen("node=web"), "web-0 on bravo");
-  equal(chosen(""), "api-0 on bravo", "what needs a look comes first");
+  equal(selected("at=web-0"), "web-0 on bravo");
+  equal(selected("at=web-0&on=alpha"), "web-0 on alpha");
+  equal(selected("at=web-0&on=charlie"), "web-0 on bravo", "the instance moved after the URL was created");
+  equal(selected("node=web&on=alpha"), "web-0 on alpha");
+  equal(selected("node=web"), "web-0 on bravo");
+  equal(selected(""), "api-0 on bravo", "the instance in the worst state is the default");
 });

@@ -1,21 +1,24 @@
 import type { Layers, Route } from "../../../core/layout/mod.ts";
-import { type Box, isHeldUp } from "./boxes.ts";
+import { type Box, isBlockedBy } from "./boxes.ts";
 
-/** Those that matter are drawn last, over the others. */
-const kinds = ["", "on", "held-up"] as const;
+/** Edge styles in drawing order, so that highlighted edges are on top. */
+const kinds = ["", "on", "blocked"] as const;
 type Kind = typeof kinds[number];
 
-/** Who asks whom. An edge on which a copy waits is dashed: follow the dashes, and you stand before the cause. */
-export function Edges({ of, boxes, chosen }: {
-  of: Layers<Box>;
+/**
+ * Draws the dependencies between nodes. An edge that blocks an instance is dashed, so the dashes lead to the root
+ * cause.
+ */
+export function Edges({ layers, boxes, selected }: {
+  layers: Layers<Box>;
   boxes: ReadonlyMap<string, Box>;
-  chosen: string | undefined;
+  selected: string | undefined;
 }) {
-  const { routes, width, height } = of;
+  const { routes, width, height } = layers;
   const kindOf = ({ spots }: Route<Box>): Kind => {
     const [from, to] = [spots[0].key, spots.at(-1)!.key];
-    if (isHeldUp(boxes.get(from)!, boxes.get(to)!)) return "held-up";
-    return from === chosen || to === chosen ? "on" : "";
+    if (isBlockedBy(boxes.get(from)!, boxes.get(to)!)) return "blocked";
+    return from === selected || to === selected ? "on" : "";
   };
   return (
     <svg viewBox={`0 0 ${width} ${height}`} width={width} height={height} aria-hidden="true">
@@ -39,7 +42,7 @@ export function Edges({ of, boxes, chosen }: {
         routes.filter((route) => kindOf(route) === kind).map((route) => (
           <Edge
             key={`${route.spots[0].key} ${route.spots.at(-1)!.key}`}
-            of={route}
+            route={route}
             kind={kind}
           />
         ))
@@ -48,7 +51,7 @@ export function Edges({ of, boxes, chosen }: {
   );
 }
 
-function Edge({ of: { spots }, kind }: { of: Route<Box>; kind: Kind }) {
+function Edge({ route: { spots }, kind }: { route: Route<Box>; kind: Kind }) {
   const [from, next] = spots;
   const isBack = next.column <= from.column;
   const right = from.x + from.width;
@@ -59,13 +62,13 @@ function Edge({ of: { spots }, kind }: { of: Route<Box>; kind: Kind }) {
         class={`edge ${kind}`}
         marker-end={`url(#tip-${kind})`}
       />
-      {kind === "held-up" && (
+      {kind === "blocked" && (
         <text
           x={isBack ? Math.max(right, next.x + next.width) + bend : (right + next.x) / 2}
           y={(from.y + next.y) / 2 - 8}
-          class="held-up"
+          class="blocked"
         >
-          waits
+          waiting
         </text>
       )}
     </>
@@ -74,7 +77,7 @@ function Edge({ of: { spots }, kind }: { of: Route<Box>; kind: Kind }) {
 
 type Spots = Route<Box>["spots"];
 
-/** How far an edge of a circle goes round. */
+/** How far an edge that closes a cycle curves outwards, in pixels. */
 const bend = 28;
 
 function forwardPath([first, ...rest]: Spots): string {
@@ -89,7 +92,7 @@ function forwardPath([first, ...rest]: Spots): string {
   return path;
 }
 
-/** An edge that closes a circle leaves and arrives on the right. */
+/** Returns the path of an edge that closes a cycle. The edge starts and ends on the right side of the boxes. */
 function backPath(from: Spots[number], to: Spots[number]): string {
   const [x, end] = [from.x + from.width, to.x + to.width];
   const far = Math.max(x, end) + bend * 1.4;

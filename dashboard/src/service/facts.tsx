@@ -1,25 +1,25 @@
 import type { ComponentChildren } from "preact";
 import type { ConnectionView, InstanceView } from "../forms.ts";
 
-/** Those that people ask for first. */
-const first = ["unit", "container", "image", "pid"];
-/** What is said elsewhere on the page. */
-const elsewhere = new Set(["address", "host", "port", "restarts", "exitCode", "exit_code"]);
+/** The attributes that are listed first. */
+const leadingAttributes = ["unit", "container", "image", "pid"];
+/** The attributes that are omitted because the page shows them in another place. */
+const hiddenAttributes = new Set(["address", "host", "port", "restarts", "exitCode", "exit_code"]);
 const factsMax = 8;
 
-/** Where a copy is reached, what its host calls it, and whom it asks at which address. */
-export function Facts({ of: { attributes, phase }, port = "", asks }: {
-  of: InstanceView;
+/** Lists an instance's address, its runtime attributes such as unit and pid, and its connections. */
+export function InstanceFacts({ instance: { attributes, phase }, port = "", dependencies }: {
+  instance: InstanceView;
   port: string | undefined;
-  asks: readonly ConnectionView[];
+  dependencies: readonly ConnectionView[];
 }) {
   const { address } = attributes;
-  const rank = (name: string) => (first.indexOf(name) + 1) || first.length + 1;
-  // Another program may have the pid of one that has ended.
-  const hasEnded = phase === "failed" || phase === "stopped";
-  const isTold = (name: string) => !elsewhere.has(name) && (name !== "pid" || !hasEnded);
+  const rank = (name: string) => (leadingAttributes.indexOf(name) + 1) || leadingAttributes.length + 1;
+  // Hide the pid of an exited process, because another process may have reused the pid.
+  const hasExited = phase === "failed" || phase === "stopped";
+  const isShown = (name: string) => !hiddenAttributes.has(name) && (name !== "pid" || !hasExited);
   const others = Object.entries(attributes)
-    .filter(([name, value]) => isTold(name) && value !== null && typeof value !== "object")
+    .filter(([name, value]) => isShown(name) && value !== null && typeof value !== "object")
     .toSorted(([a], [b]) => rank(a) - rank(b));
   return (
     <dl class="facts">
@@ -27,8 +27,8 @@ export function Facts({ of: { attributes, phase }, port = "", asks }: {
       {others.slice(0, factsMax).map(([name, value]) => (
         <Fact key={name} name={name}>{String(value)}</Fact>
       ))}
-      {asks.map(({ id, target, phase, attributes: { address, port } }) => (
-        <Fact key={id} name="asks">
+      {dependencies.map(({ id, target, phase, attributes: { address, port } }) => (
+        <Fact key={id} name="uses">
           {target}
           {port !== undefined && ` at ${address}:${port}`}
           {phase !== "ready" && <span class="not">, not ready</span>}

@@ -2,40 +2,40 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { layOut } from "../../../core/layout/mod.ts";
 import type { ConnectionView, InstanceView } from "../forms.ts";
 import { BoxView } from "./box_view.tsx";
-import { type Box, boxesOf, isWell } from "./boxes.ts";
+import { type Box, boxesOf, isHealthy } from "./boxes.ts";
 import { boxHeight, dense, roomy } from "./box_sizes.ts";
 import { Edges } from "./edges.tsx";
 import { portsOf } from "./ports.ts";
 
-/** From here on boxes that are well fold to a line. */
-const openMax = 9;
-/** Smaller than this it cannot be read: then it scrolls. */
-const leastZoom = 0.72;
-/** So much is seen beside the chosen box. */
+/** With more boxes than this, healthy boxes collapse to a single line. */
+const expandedMax = 9;
+/** The minimum readable zoom. A graph that still does not fit scrolls. */
+const minZoom = 0.72;
+/** The margin that stays visible next to the selected box after scrolling. */
 const marginPx = 40;
 
 export interface GraphProps {
   readonly instances: readonly InstanceView[];
   readonly connections: readonly ConnectionView[];
-  readonly chosen: InstanceView | undefined;
-  /** What a plan changes. */
-  readonly touched: ReadonlySet<string>;
-  choose(instance: InstanceView): void;
+  readonly selected: InstanceView | undefined;
+  /** The ids of the instances that the displayed plan affects. */
+  readonly affected: ReadonlySet<string>;
+  onSelect(instance: InstanceView): void;
 }
 
-/** The nodes of a service, and who asks whom. */
-export function Graph({ instances, connections, chosen, touched, choose }: GraphProps) {
+/** The dependency graph of a service. */
+export function Graph({ instances, connections, selected, affected, onSelect }: GraphProps) {
   const boxes = useMemo(() => boxesOf(instances, connections), [instances, connections]);
   const ports = useMemo(() => portsOf(instances, connections), [instances, connections]);
-  const at = chosen && [...boxes.values()].find(({ copies }) => copies.includes(chosen))?.id;
-  const isDense = boxes.size > openMax;
-  const isFolded = (box: Box) =>
+  const at = selected && [...boxes.values()].find(({ instances }) => instances.includes(selected))?.id;
+  const isDense = boxes.size > expandedMax;
+  const isCollapsed = (box: Box) =>
     box.nodes !== undefined ||
-    isDense && box.id !== at && isWell(box) && !box.copies.some(({ id }) => touched.has(id));
+    isDense && box.id !== at && isHealthy(box) && !box.instances.some(({ id }) => affected.has(id));
   const sizes = isDense ? dense : roomy;
   const layers = layOut(boxes, {
     ...sizes,
-    heightOf: (box) => boxHeight(box, isFolded(box)),
+    heightOf: (box) => boxHeight(box, isCollapsed(box)),
   });
   const { frame, zoom } = useZoom(layers.width, at);
   const spots = layers.spots.filter(({ box }) => box)
@@ -47,7 +47,7 @@ export function Graph({ instances, connections, chosen, touched, choose }: Graph
   };
   return (
     <div class="graph" ref={frame} style={style}>
-      <Edges of={layers} boxes={boxes} chosen={at} />
+      <Edges layers={layers} boxes={boxes} selected={at} />
       {spots.map(({ key, x, y, width, height, box }) => (
         <div
           key={key}
@@ -61,11 +61,11 @@ export function Graph({ instances, connections, chosen, touched, choose }: Graph
           }}
         >
           <BoxView
-            of={box!}
-            isFolded={isFolded(box!)}
-            lacks={box!.edges.filter(({ target }) => !isWell(boxes.get(target)!))
+            box={box!}
+            isCollapsed={isCollapsed(box!)}
+            unreadyDependencies={box!.edges.filter(({ target }) => !isHealthy(boxes.get(target)!))
               .map(({ target }) => target)}
-            {...{ ports, chosen, touched, choose }}
+            {...{ ports, selected, affected, onSelect }}
           />
         </div>
       ))}
@@ -73,13 +73,13 @@ export function Graph({ instances, connections, chosen, touched, choose }: Graph
   );
 }
 
-/** Makes the picture fit its frame, as far as it can be read then; what is chosen is scrolled to once. */
-function useZoom(width: number, chosen: string | undefined) {
+/** Scales the graph to fit its container, down to the minimum zoom, and scrolls the selected box into view. */
+function useZoom(width: number, selected: string | undefined) {
   const frame = useRef<HTMLDivElement>(null);
   const [zoom, setZoom] = useState(1);
   useLayoutEffect(() => {
     const fit = new ResizeObserver(([{ contentRect }]) => {
-      setZoom(Math.max(leastZoom, Math.min(1, contentRect.width / width)));
+      setZoom(Math.max(minZoom, Math.min(1, contentRect.width / width)));
     });
     fit.observe(frame.current!.parentElement!);
     return () => fit.disconnect();
@@ -88,15 +88,16 @@ function useZoom(width: number, chosen: string | undefined) {
   useLayoutEffect(() => {
     const stage = frame.current!.parentElement!;
     const spot = [...frame.current!.querySelectorAll<HTMLElement>("[data-node]")]
-      .find((each) => each.dataset.node === chosen);
+      .find((each) => each.dataset.node === selected);
     if (!spot || stage.scrollWidth <= stage.clientWidth) return;
     const [box, sides] = [spot.getBoundingClientRect(), stage.getBoundingClientRect()];
-    const isSeen = box.left >= sides.left && box.right <= sides.right;
-    // What a person has clicked stays under the mouse; a picture of another size begins at its left.
-    if (isSeen && fitted.current === zoom) return;
+    const isVisible = box.left >= sides.left && box.right <= sides.right;
+    // Do not scroll if the selected box is visible, so that it stays under the pointer. After a zoom change, scroll
+    // from the left.
+    if (isVisible && fitted.current === zoom) return;
     fitted.current = zoom;
     const right = box.right - sides.left + stage.scrollLeft + marginPx;
     stage.scrollLeft = Math.max(0, right - stage.clientWidth);
-  }, [zoom, chosen]);
+  }, [zoom, selected]);
   return { frame, zoom };
 }

@@ -1,28 +1,28 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { exactClock, fullTime } from "../words/times.ts";
+import { formatTimeWithSeconds, formatDateTime } from "../words/times.ts";
 import type { LoggedLine } from "./log_tail.ts";
 import { logText } from "./log_text.ts";
 
-/** Who is so close to the end reads the end. */
+/** Within this distance of the bottom, the log view counts as scrolled to the end. */
 const endPx = 24;
 
-/** Lines of a log. It stays at its end while that is seen, and where a person has scrolled to else. */
-export function LogLines({ of, isWide = false, hasNames = false, none }: {
-  of: readonly LoggedLine[];
-  /** With the time of each line. */
+/** A log view. It follows new lines while scrolled to the end, and otherwise keeps the scroll position. */
+export function LogLines({ lines, isWide = false, hasNames = false, none }: {
+  lines: readonly LoggedLine[];
+  /** Whether to use the full-width layout, which shows timestamps. */
   isWide?: boolean;
-  /** Whose each line is. */
+  /** Whether to prefix each line with its instance id. */
   hasNames?: boolean;
-  /** What is said where there are none. */
+  /** The text to show if there are no lines. */
   none: string;
 }) {
   const frame = useRef<HTMLDivElement>(null);
   const isAtEnd = useRef(true);
-  const last = of.at(-1)?.key;
+  const last = lines.at(-1)?.key;
   useLayoutEffect(() => {
     if (isAtEnd.current) frame.current?.scrollTo(0, frame.current.scrollHeight);
   }, [last]);
-  const note = ({ currentTarget }: Event) => {
+  const trackScroll = ({ currentTarget }: Event) => {
     const { scrollHeight, scrollTop, clientHeight } = currentTarget as HTMLElement;
     isAtEnd.current = scrollHeight - scrollTop - clientHeight < endPx;
   };
@@ -30,16 +30,16 @@ export function LogLines({ of, isWide = false, hasNames = false, none }: {
     <div
       class={`log ${isWide ? "wide" : ""}`}
       role="log"
-      aria-label="Log"
+      aria-label="Logs"
       aria-live="off"
       tabIndex={0}
       ref={frame}
-      onScroll={note}
+      onScroll={trackScroll}
     >
-      {of.length === 0 && <p class="none">{none}</p>}
-      {of.map(({ key, text, at, instance }) => (
+      {lines.length === 0 && <p class="none">{none}</p>}
+      {lines.map(({ key, text, at, instance }) => (
         <div key={key}>
-          {isWide && at && <time dateTime={at} title={fullTime(at)}>{exactClock(at)}</time>}
+          {isWide && at && <time dateTime={at} title={formatDateTime(at)}>{formatTimeWithSeconds(at)}</time>}
           {hasNames && <b>{instance}</b>}
           <span>{logText(text)}</span>
         </div>

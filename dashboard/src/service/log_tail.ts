@@ -1,23 +1,26 @@
-import { follow } from "../agent/follow.ts";
+import { subscribe } from "../agent/follow.ts";
 import type { LogLine, ServiceRef } from "../forms.ts";
-import { apiAddress } from "../change/wish.ts";
+import { serviceApiUrl } from "../change/wish.ts";
 
-/** A page keeps so many lines: older ones are for the command line. */
+/** The number of log lines that the page keeps. Older lines are available through the CLI. */
 export const linesMax = 1_000;
 
-/** A program may write thousands of lines a second: the page is drawn again at most this often. */
-const gatherMs = 100;
+/** The minimum interval between renders, because a program can log thousands of lines per second. */
+const throttleMs = 100;
 
 export interface LoggedLine extends LogLine {
-  /** Different for each line of a page. */
+  /** A unique key for rendering. */
   readonly key: number;
 }
 
-/** Follows the log of a service, or of one instance; tells all known lines whenever some are new. Returns what ends that. */
+/**
+ * Follows the log of a service or of one instance, and calls `onLines` with all buffered lines when new lines arrive.
+ * Returns a function that stops following.
+ */
 export function tailLog(
-  of: ServiceRef,
+  serviceRef: ServiceRef,
   instance: string | undefined,
-  tell: (lines: readonly LoggedLine[]) => void,
+  onLines: (lines: readonly LoggedLine[]) => void,
 ): () => void {
   let lines: LoggedLine[] = [];
   let count = 0;
@@ -27,20 +30,20 @@ export function tailLog(
     follow: "true",
     ...instance !== undefined && { instance },
   });
-  const close = follow<LogLine>(() => {
-    // A stream that is opened again, and not resumed, begins with the last lines again.
+  const close = subscribe<LogLine>(() => {
+    // A reopened stream sends the most recent lines a second time, so clear the buffer.
     lines = [];
-    return apiAddress(of, `/logs?${query}`);
+    return serviceApiUrl(serviceRef, `/logs?${query}`);
   }, {
-    hear(line) {
+    onMessage(line) {
       lines.push({ ...line, key: count++ });
       timer ??= setTimeout(() => {
         timer = undefined;
         lines = lines.slice(-linesMax);
-        tell(lines);
-      }, gatherMs);
+        onLines(lines);
+      }, throttleMs);
     },
-    ended() {},
+    onEnd() {},
   });
   return () => {
     clearTimeout(timer);

@@ -1,10 +1,10 @@
 import { visibleText } from "../../../core/base/mod.ts";
 
-/** Colours of a terminal. A page has its own. */
-// deno-lint-ignore no-control-regex -- that is how they begin
+/** Matches ANSI colour codes, which the dashboard strips. */
+// deno-lint-ignore no-control-regex -- ANSI codes start with the escape character
 const colours = /\x1b\[[\d;]*m/g;
 
-/** A line as a page shows it: what a terminal or a browser would obey is written out. */
+/** Prepares a log line for display: strips colour codes and escapes control characters. */
 export function logText(text: string): string {
   return visibleText(text.replaceAll(colours, ""));
 }

@@ -1,62 +1,62 @@
 import { useContext } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
 import type { ConnectionView, InstanceView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
+import { AppContext } from "../frame.ts";
 import { Age } from "../parts/age.tsx";
-import { Copy } from "../parts/copy.tsx";
-import { Mark } from "../parts/mark.tsx";
-import { hostAddress } from "../places.ts";
+import { CopyCommand } from "../parts/copy.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
+import { hostUrl } from "../places.ts";
 import { command } from "../words/commands.ts";
-import { Facts } from "./facts.tsx";
+import { InstanceFacts } from "./facts.tsx";
 import { LogLines } from "./log_lines.tsx";
 import { useLog } from "./use_log.ts";
-import { Why } from "./why.tsx";
+import { StatusExplanation } from "./why.tsx";
 
-/** So many lines stand beside the picture; `l` shows all that the page has. */
+/** The number of log lines in the sidebar. The full-width log view shows all buffered lines. */
 const linesShown = 200;
 
-/** The chosen copy: how it is and why, what it says, where it is, and the commands to continue with. */
-export function Look({ of, port, asks, isFirst }: {
-  of: InstanceView;
+/** The sidebar for the selected instance: its status, logs, attributes and related CLI commands. */
+export function InstanceDetails({ instance, port, dependencies, isFirst }: {
+  instance: InstanceView;
   port: string | undefined;
-  asks: readonly ConnectionView[];
-  /** On a phone it stands before the picture: it was chosen, or is in trouble. */
+  dependencies: readonly ConnectionView[];
+  /** Whether the sidebar comes before the graph on a phone, because the instance was selected or is unhealthy. */
   isFirst: boolean;
 }) {
-  const { hasButtons } = useContext(FrameContext);
-  const name = formatServiceRef(of.ref);
-  // Whom it asks, its port and its log are those of the copy that runs now.
-  const hasMoved = of.state === "moved";
+  const { hasButtons } = useContext(AppContext);
+  const name = formatServiceRef(instance.ref);
+  // Connections, port and logs belong to the instance on its new host, so hide them for the leftover on the old host.
+  const hasMoved = instance.state === "moved";
   return (
-    <aside class={`look ${isFirst ? "first" : ""}`} aria-label={of.id}>
+    <aside class={`details ${isFirst ? "first" : ""}`} aria-label={instance.id}>
       <h2>
-        <Mark state={of.state} size={16} />
-        <span class="node" title={of.id}>{of.id}</span>
+        <StatusIcon state={instance.state} size={16} />
+        <span class="node" title={instance.id}>{instance.id}</span>
         <small>
-          {of.state === "ready" ? "ready" : of.phase} {of.since && (
+          {instance.state === "ready" ? "ready" : instance.phase} {instance.since && (
             <>
-              for <Age at={of.since} />
+              for <Age at={instance.since} />
             </>
           )}
         </small>
       </h2>
-      <Why of={of} port={port} asks={asks} />
-      {!hasMoved && <LogEnd of={of} />}
-      {of.host && (
+      <StatusExplanation instance={instance} port={port} dependencies={dependencies} />
+      {!hasMoved && <RecentLogs instance={instance} />}
+      {instance.host && (
         <>
           <h3>
-            On <a href={hostAddress(of.host)}>{of.host}</a>
+            Details on host <a href={hostUrl(instance.host)}>{instance.host}</a>
           </h3>
-          <Facts of={of} port={hasMoved ? undefined : port} asks={hasMoved ? [] : asks} />
+          <InstanceFacts instance={instance} port={hasMoved ? undefined : port} dependencies={hasMoved ? [] : dependencies} />
         </>
       )}
       {!hasMoved && (
         <>
-          <h3>By hand</h3>
-          <div class="hand">
-            <Copy text={command("service", "logs", name, of.id, "-f")} />
+          <h3>CLI commands</h3>
+          <div class="commands">
+            <CopyCommand text={command("service", "logs", name, instance.id, "-f")} />
             {hasButtons && (
-              <Copy text={command("service", "exec", "-it", name, of.id, "--", "sh")} />
+              <CopyCommand text={command("service", "exec", "-it", name, instance.id, "--", "sh")} />
             )}
           </div>
         </>
@@ -65,23 +65,23 @@ export function Look({ of, port, asks, isFirst }: {
   );
 }
 
-function LogEnd({ of }: { of: InstanceView }) {
-  const { choose } = useContext(FrameContext);
-  const lines = useLog(of.ref, of.id);
+function RecentLogs({ instance }: { instance: InstanceView }) {
+  const { setParams } = useContext(AppContext);
+  const lines = useLog(instance.ref, instance.id);
   return (
     <>
       <h3>
-        What it said
+        Logs
         <button
           type="button"
           class="link"
           data-hotkey="l"
-          onClick={() => choose({ log: "one", at: of.id })}
+          onClick={() => setParams({ log: "one", at: instance.id })}
         >
-          all of it
+          Expand
         </button>
       </h3>
-      <LogLines of={lines.slice(-linesShown)} none="It has said nothing yet." />
+      <LogLines lines={lines.slice(-linesShown)} none="No logs yet." />
     </>
   );
 }

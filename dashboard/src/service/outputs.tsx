@@ -1,8 +1,8 @@
 import type { ServiceDetail } from "../forms.ts";
 import { linkOf, linkText } from "../words/links.ts";
 
-/** What a service gives to people: web addresses can be followed. */
-export function Outputs({ of: { outputs, waitingOutputs = {} } }: { of: ServiceDetail }) {
+/** Shows a service's outputs. HTTP and HTTPS URLs become links. */
+export function Outputs({ service: { outputs, waitingOutputs = {} } }: { service: ServiceDetail }) {
   return (
     <>
       {Object.entries(outputs).map(([name, value]) => {
@@ -19,7 +19,7 @@ export function Outputs({ of: { outputs, waitingOutputs = {} } }: { of: ServiceD
         return <span key={name} dir="auto" class="output" title={text}>{name}: {text}</span>;
       })}
       {Object.entries(waitingOutputs).map(([name, why]) => (
-        <span key={name} class="output" title={why}>{name}: not yet</span>
+        <span key={name} class="output" title={why}>{name}: pending</span>
       ))}
     </>
   );

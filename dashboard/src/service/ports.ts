@@ -1,6 +1,6 @@
 import type { ConnectionView, InstanceView } from "../forms.ts";
 
-/** Returns the port that each instance listens on, by its id. */
+/** Maps each instance id to the port that the instance listens on. */
 export function portsOf(
   instances: readonly InstanceView[],
   connections: readonly ConnectionView[],

@@ -1,92 +1,92 @@
 import { useCallback, useContext, useEffect, useMemo, useState } from "preact/hooks";
-import { isAbout } from "../agent/news.ts";
-import { useAnswer } from "../agent/use_answer.ts";
-import { apiAddress } from "../change/wish.ts";
-import { touchedBy } from "../change/plan_sum.ts";
+import { affectsService } from "../agent/news.ts";
+import { useQuery } from "../agent/use_answer.ts";
+import { serviceApiUrl } from "../change/wish.ts";
+import { affectedInstances } from "../change/plan_sum.ts";
 import { serviceActions, ServicePanel } from "../change/service_panel.tsx";
 import type { InstanceView, PlanView, ServiceDetail, ServiceRef, StoryView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
+import { AppContext } from "../frame.ts";
 import { withHostNames } from "../host_names.ts";
 import { Age } from "../parts/age.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { StatusIcon } from "../parts/mark.tsx";
 import { ServiceName } from "../parts/name.tsx";
-import { Missing } from "../parts/missing.tsx";
-import { isWanted, worstOf } from "../states.ts";
-import { Stories } from "../stories/stories.tsx";
-import { runText } from "../words/numbers.ts";
+import { ErrorPage } from "../parts/missing.tsx";
+import { shouldRun, worstOf } from "../states.ts";
+import { EventList } from "../stories/stories.tsx";
+import { formatProcessCount } from "../words/numbers.ts";
 import { ServiceActions } from "./actions.tsx";
 import { programsOf } from "./boxes.ts";
-import { chosenOf } from "./chosen.ts";
+import { selectedInstance } from "./chosen.ts";
 import { Graph } from "./graph.tsx";
 import { LogPage } from "./log_page.tsx";
-import { Look } from "./look.tsx";
+import { InstanceDetails } from "./look.tsx";
 import { Outputs } from "./outputs.tsx";
 import { portsOf } from "./ports.ts";
 
-/** One service: its nodes and who asks whom, the copy that needs a look, and what has happened to it. */
-export function ServicePage({ of }: { of: ServiceRef }) {
-  const { value: service, refused } = useAnswer<ServiceDetail>(apiAddress(of), {
-    concerns: isAbout(of),
+/** The service page: the dependency graph, the details of the selected instance, and the service's events. */
+export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
+  const { value: service, error } = useQuery<ServiceDetail>(serviceApiUrl(serviceRef), {
+    refetchOn: affectsService(serviceRef),
   });
-  if (refused && (refused.isAnswer || !service)) {
+  if (error && (error.isRejection || !service)) {
     return (
-      <Missing what="service" name={of.service} wasThere={service !== undefined} of={refused} />
+      <ErrorPage what="service" name={serviceRef.service} wasThere={service !== undefined} error={error} />
     );
   }
-  return service ? <Known of={service} /> : <div class="page" aria-busy="true" />;
+  return service ? <LoadedService service={service} /> : <div class="page" aria-busy="true" />;
 }
 
 const none: ReadonlySet<string> = new Set();
 
-function Known({ of }: { of: ServiceDetail }) {
-  const { ref, connections } = of;
-  const { board, place: { query }, choose } = useContext(FrameContext);
-  const instances = useMemo(() => withHostNames(board, of.instances), [board?.hosts, of]);
-  const [touched, setTouched] = useState(none);
+function LoadedService({ service }: { service: ServiceDetail }) {
+  const { ref, connections } = service;
+  const { board, route: { query }, setParams } = useContext(AppContext);
+  const instances = useMemo(() => withHostNames(board, service.instances), [board?.hosts, service]);
+  const [affected, setAffected] = useState(none);
   const programs = programsOf(instances);
-  const chosen = chosenOf(programs, query);
+  const selected = selectedInstance(programs, query);
   const action = query.get("do") ?? "";
   const isChanging = serviceActions.includes(action);
-  const show = useCallback((plans: readonly PlanView[]) => setTouched(touchedBy(plans)), []);
-  useEffect(() => isChanging ? undefined : setTouched(none), [isChanging]);
-  const choice = (copy: InstanceView) =>
-    choose({ at: copy.id, on: copy.host, node: undefined, do: undefined, one: undefined });
+  const onPlans = useCallback((plans: readonly PlanView[]) => setAffected(affectedInstances(plans)), []);
+  useEffect(() => isChanging ? undefined : setAffected(none), [isChanging]);
+  const select = (instance: InstanceView) =>
+    setParams({ at: instance.id, on: instance.host, node: undefined, do: undefined, one: undefined });
   return (
     <div class="page service">
-      <Head of={of} programs={programs} />
+      <Header service={service} programs={programs} />
       {query.has("log")
-        ? <LogPage of={ref} programs={programs} chosen={chosen} />
+        ? <LogPage serviceRef={ref} programs={programs} selected={selected} />
         : (
           <div class="columns">
             <div class="main">
               <div class="stage">
                 <Graph
-                  {...{ instances, connections, touched }}
-                  chosen={isChanging ? undefined : chosen}
-                  choose={choice}
+                  {...{ instances, connections, affected }}
+                  selected={isChanging ? undefined : selected}
+                  onSelect={select}
                 />
               </div>
-              <Past of={ref} />
+              <ServiceEvents serviceRef={ref} />
             </div>
             {isChanging
               ? (
                 <ServicePanel
                   key={`${action} ${query.get("one")}`}
                   action={action}
-                  of={ref}
+                  serviceRef={ref}
                   one={query.get("one") ?? undefined}
-                  show={show}
+                  onPlans={onPlans}
                 />
               )
-              : chosen && (
-                <Look
-                  of={chosen}
-                  port={portsOf(instances, connections).get(chosen.id)}
-                  asks={connections.filter(({ source, target }) =>
-                    source === chosen.id &&
+              : selected && (
+                <InstanceDetails
+                  instance={selected}
+                  port={portsOf(instances, connections).get(selected.id)}
+                  dependencies={connections.filter(({ source, target }) =>
+                    source === selected.id &&
                     !instances.some(({ id, runs }) => id === target && !runs)
                   )}
-                  isFirst={chosen.state !== "ready" || query.has("at")}
+                  isFirst={selected.state !== "ready" || query.has("at")}
                 />
               )}
           </div>
@@ -95,25 +95,25 @@ function Known({ of }: { of: ServiceDetail }) {
   );
 }
 
-function Head({ of, programs }: { of: ServiceDetail; programs: readonly InstanceView[] }) {
-  const wanted = programs.filter(isWanted);
+function Header({ service, programs }: { service: ServiceDetail; programs: readonly InstanceView[] }) {
+  const wanted = programs.filter(shouldRun);
   const ready = wanted.filter(({ state }) => state === "ready").length;
   const isStopped = wanted.length === 0 && programs.length > 0;
   return (
     <header class="head">
       <div>
         <h1 tabIndex={-1}>
-          <ServiceName of={of.ref} />
+          <ServiceName serviceRef={service.ref} />
         </h1>
         <p class="summary">
           <span>
-            <Mark state={worstOf(programs.map(({ state }) => state))} isNamed={false} />
-            {isStopped ? "stopped" : runText(ready, wanted.length)}
+            <StatusIcon state={worstOf(programs.map(({ state }) => state))} isNamed={false} />
+            {isStopped ? "stopped" : formatProcessCount(ready, wanted.length)}
           </span>
-          <Outputs of={of} />
-          {of.changed && (
+          <Outputs service={service} />
+          {service.changed && (
             <span>
-              changed <Age at={of.changed} /> ago
+              changed <Age at={service.changed} /> ago
             </span>
           )}
         </p>
@@ -123,18 +123,18 @@ function Head({ of, programs }: { of: ServiceDetail; programs: readonly Instance
   );
 }
 
-const storiesMax = 12;
+const eventsMax = 12;
 
-function Past({ of }: { of: ServiceRef }) {
-  const query = new URLSearchParams({ ...of, limit: String(storiesMax) });
-  const { value = [] } = useAnswer<StoryView[]>(`/v1/story?${query}`, {
-    concerns: isAbout(of),
+function ServiceEvents({ serviceRef }: { serviceRef: ServiceRef }) {
+  const query = new URLSearchParams({ ...serviceRef, limit: String(eventsMax) });
+  const { value = [] } = useQuery<StoryView[]>(`/v1/story?${query}`, {
+    refetchOn: affectsService(serviceRef),
   });
   if (value.length === 0) return null;
   return (
-    <section class="past">
-      <h2>What happened</h2>
-      <Stories of={value} />
+    <section class="section">
+      <h2>Events</h2>
+      <EventList summaries={value} />
     </section>
   );
 }

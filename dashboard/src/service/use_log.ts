@@ -1,14 +1,17 @@
 import { useEffect, useState } from "preact/hooks";
-import { whileSeen } from "../agent/while_seen.ts";
+import { whileVisible } from "../agent/while_seen.ts";
 import type { ServiceRef } from "../forms.ts";
 import { type LoggedLine, tailLog } from "./log_tail.ts";
 
-/** The log of an instance, or of all, while the tab is seen: a stream holds one of a browser's few connections. */
-export function useLog(of: ServiceRef, instance: string | undefined): readonly LoggedLine[] {
+/**
+ * Streams the log of one instance or all instances. Streams only while the tab is visible, because a browser has few
+ * connections.
+ */
+export function useLog(serviceRef: ServiceRef, instance: string | undefined): readonly LoggedLine[] {
   const [lines, setLines] = useState<readonly LoggedLine[]>([]);
   useEffect(() => {
     setLines([]);
-    return whileSeen(() => tailLog(of, instance, setLines));
-  }, [of.namespace, of.service, instance]);
+    return whileVisible(() => tailLog(serviceRef, instance, setLines));
+  }, [serviceRef.namespace, serviceRef.service, instance]);
   return lines;
 }

@@ -1,67 +1,67 @@
 import { useContext } from "preact/hooks";
 import type { ConnectionView, InstanceView } from "../forms.ts";
-import { FrameContext } from "../frame.ts";
-import { ActButton } from "../parts/button.tsx";
-import { begun, sentence } from "../words/lists.ts";
-import { counted } from "../words/numbers.ts";
-import { hostAddress } from "../places.ts";
+import { AppContext } from "../frame.ts";
+import { ActionButton } from "../parts/button.tsx";
+import { capitalize, sentence } from "../words/lists.ts";
+import { formatCount } from "../words/numbers.ts";
+import { hostUrl } from "../places.ts";
 
-/** Why a copy is as it is, in a sentence or two, and what to do about it. */
-export function Why({ of, port, asks }: {
-  of: InstanceView;
+/** Explains an instance's state in one or two sentences, and offers a fix or an action. */
+export function StatusExplanation({ instance, port, dependencies }: {
+  instance: InstanceView;
   port: string | undefined;
-  asks: readonly ConnectionView[];
+  dependencies: readonly ConnectionView[];
 }) {
-  const { choose } = useContext(FrameContext);
-  const { state, host, reason, why, fix, restarts = 0 } = of;
+  const { setParams } = useContext(AppContext);
+  const { state, host, reason, why, fix, restarts = 0 } = instance;
   if (state === "ready") {
     return (
       <p class="why">
-        It runs as wanted on <a href={hostAddress(host)}>{host}</a>
+        Running on <a href={hostUrl(host)}>{host}</a>
         {port && (
           <>
-            , and listens on <code>{port}</code>
+            , listening on <code>{port}</code>
           </>
         )}.
-        {restarts > 0 && ` It was started again ${counted(restarts, "time")}.`}
+        {restarts > 0 && ` Restarted ${formatCount(restarts, "time")}.`}
       </p>
     );
   }
-  const said = reason ?? why;
+  const explanation = reason ?? why;
   if (state !== "failed") {
-    const cause = asks.find(({ phase }) => phase !== "ready")?.target;
+    const cause = dependencies.find(({ phase }) => phase !== "ready")?.target;
     return (
-      <div class={`why ${state === "waits" ? "held-up" : ""}`}>
+      <div class={`why ${state === "waits" ? "blocked" : ""}`}>
         {state === "moved" && <p>{fallback.moved}</p>}
-        {(said || state !== "moved") && (
-          <p dir="auto">{said ? sentence(begun(said)) : fallback[state]}</p>
+        {(explanation || state !== "moved") && (
+          <p dir="auto">{explanation ? sentence(capitalize(explanation)) : fallback[state]}</p>
         )}
         {state === "waits" && cause && (
           <button
             type="button"
             class="link"
-            onClick={() => choose({ at: cause })}
+            onClick={() => setParams({ at: cause })}
           >
-            See {cause}
+            View {cause}
           </button>
         )}
         {state === "stopped" && (
-          <ActButton press={() => choose({ do: "start", one: of.id })}>Start {of.id}…</ActButton>
+          <ActionButton press={() => setParams({ do: "start", one: instance.id })}>Start {instance.id}…</ActionButton>
         )}
       </div>
     );
   }
   return (
     <div class="why bad">
-      <p dir="auto">{said ? sentence(begun(said)) : "It has failed, and has not said why."}</p>
+      <p dir="auto">{explanation ? sentence(capitalize(explanation)) : "The instance failed without reporting a reason."}</p>
       {fix && <p dir="auto">{sentence(fix)}</p>}
-      <ActButton press={() => choose({ do: "restart", one: of.id })}>Restart {of.id}…</ActButton>
+      <ActionButton press={() => setParams({ do: "restart", one: instance.id })}>Restart {instance.id}…</ActionButton>
     </div>
   );
 }
 
 const fallback = {
-  waits: "It waits for its turn.",
-  stopped: "It was stopped.",
-  moved: "It runs on another host now; what is left here is removed.",
+  waits: "The instance is waiting to start.",
+  stopped: "The instance was stopped.",
+  moved: "The instance has moved to another host. Its leftovers on this host will be removed.",
 };

@@ -1,14 +1,14 @@
 import type { StoryView } from "../forms.ts";
-import { day } from "../words/times.ts";
+import { formatDay } from "../words/times.ts";
 
-/** Stories of one day, with what to call it; today needs no name. */
+/** The events of one day. `name` is empty for today. */
 export interface Day {
   readonly name: string;
   readonly stories: readonly StoryView[];
 }
 
-/** Cuts stories, newest first, where a day ends: a time alone would not say which it is of. */
-export function daysOf(stories: readonly StoryView[], nowMs: number): readonly Day[] {
-  const days = Map.groupBy(stories, ({ at }) => day(at, nowMs));
-  return [...days].map(([name, own]) => ({ name: name === "today" ? "" : name, stories: own }));
+/** Groups events, newest first, by day, because each event shows only its time of day. */
+export function groupByDay(stories: readonly StoryView[], nowMs: number): readonly Day[] {
+  const days = Map.groupBy(stories, ({ at }) => formatDay(at, nowMs));
+  return [...days].map(([name, group]) => ({ name: name === "today" ? "" : name, stories: group }));
 }

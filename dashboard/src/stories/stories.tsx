@@ -1,43 +1,43 @@
 import { Fragment } from "preact";
 import { agentNowMs } from "../agent/agent_clock.ts";
 import type { StoryView } from "../forms.ts";
-import { Mark } from "../parts/mark.tsx";
-import { hostAddress, serviceAddress } from "../places.ts";
-import { askerText } from "../words/askers.ts";
-import { clock, fullTime } from "../words/times.ts";
-import { daysOf } from "./days.ts";
+import { StatusIcon } from "../parts/mark.tsx";
+import { hostUrl, serviceUrl } from "../places.ts";
+import { formatAuthor } from "../words/askers.ts";
+import { formatTime, formatDateTime } from "../words/times.ts";
+import { groupByDay } from "./days.ts";
 
-/** What has happened, newest first. */
-export function Stories({ of }: { of: readonly StoryView[] }) {
+/** The list of event summaries, newest first. */
+export function EventList({ summaries }: { summaries: readonly StoryView[] }) {
   return (
-    <ol class="stories">
-      {daysOf(of, agentNowMs()).map(({ name, stories }) => (
+    <ol class="events">
+      {groupByDay(summaries, agentNowMs()).map(({ name, stories }) => (
         <Fragment key={name}>
           {name && <li class="day">{name}</li>}
-          {stories.map((story) => <Story key={story.id} of={story} />)}
+          {stories.map((story) => <EventItem key={story.id} summary={story} />)}
         </Fragment>
       ))}
     </ol>
   );
 }
 
-function Story({ of }: { of: StoryView }) {
-  const to = addressOf(of);
-  const asker = askerText(of.by).trim();
+function EventItem({ summary }: { summary: StoryView }) {
+  const to = addressOf(summary);
+  const author = formatAuthor(summary.by).trim();
   return (
-    <li class="story">
-      <time dateTime={of.at} title={fullTime(of.at)}>{clock(of.at)}</time>
-      <Mark state={of.state} />
+    <li class="event">
+      <time dateTime={summary.at} title={formatDateTime(summary.at)}>{formatTime(summary.at)}</time>
+      <StatusIcon state={summary.state} />
       <div>
-        <b>{to ? <a href={to}>{of.title}</a> : of.title}</b>
-        {of.more.map((more, at) => <p key={at} dir="auto">{more}</p>)}
-        {asker && <p class="by">{asker}</p>}
+        <b>{to ? <a href={to}>{summary.title}</a> : summary.title}</b>
+        {summary.more.map((more, at) => <p key={at} dir="auto">{more}</p>)}
+        {author && <p class="by">{author}</p>}
       </div>
     </li>
   );
 }
 
 function addressOf({ ref, item, host }: StoryView): string | undefined {
-  if (ref) return serviceAddress(ref, { at: item });
-  return host === undefined ? undefined : hostAddress(host);
+  if (ref) return serviceUrl(ref, { at: item });
+  return host === undefined ? undefined : hostUrl(host);
 }

@@ -1,11 +1,11 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { StoryView } from "../forms.ts";
-import { daysOf } from "./days.ts";
+import { groupByDay } from "./days.ts";
 import { visitAt } from "./visits.ts";
 
 const minute = 60_000;
 
-Deno.test("visitAt() begins another visit after half an hour, and remembers when the last one ended", () => {
+Deno.test("visitAt() starts a new visit after 30 minutes of absence, and records when the previous visit ended", () => {
   const first = visitAt(0, undefined);
   deepEqual(first, { lastMs: 0 });
   const still = visitAt(10 * minute, first);
@@ -15,13 +15,13 @@ Deno.test("visitAt() begins another visit after half an hour, and remembers when
   equal(visitAt(101 * minute, next).sinceMs, 10 * minute);
 });
 
-Deno.test("daysOf() cuts stories where a day ends", () => {
+Deno.test("groupByDay() groups events by calendar day", () => {
   const now = new Date(2026, 5, 10, 9).getTime();
   const story = (hoursAgo: number): StoryView => ({
     ...{ id: String(hoursAgo), state: "ready", title: "", more: [] },
     at: new Date(now - hoursAgo * 60 * minute).toISOString(),
   });
-  const days = daysOf([story(1), story(2), story(12), story(40)], now);
+  const days = groupByDay([story(1), story(2), story(12), story(40)], now);
   deepEqual(days.map(({ stories }) => stories.length), [2, 1, 1]);
   deepEqual(days.slice(0, 2).map(({ name }) => name), ["", "yesterday"]);
 });

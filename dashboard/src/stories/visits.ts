@@ -1,37 +1,43 @@
-/** Who comes back within this time was not away. */
-const awayMs = 30 * 60_000;
+/** An absence shorter than this does not start a new visit. */
+const absenceMs = 30 * 60_000;
 const key = "khutulun-visit";
 
-/** When a person looked: kept by the browser, for no agent knows. */
+/**
+ * The times of the user's visits. They are kept in the browser's local storage, because the agent does not track
+ * visits.
+ */
 export interface Visit {
   readonly lastMs: number;
-  /** The end of the visit before this one. */
+  /** When the previous visit ended. */
   readonly sinceMs?: number;
 }
 
-/** Returns the visit that continues or begins now. */
+/** Returns the visit record at `nowMs`: continues the current visit, or starts a new visit after an absence. */
 export function visitAt(nowMs: number, before: Visit | undefined): Visit {
   if (before === undefined) return { lastMs: nowMs };
-  const isBack = nowMs - before.lastMs > awayMs;
+  const isBack = nowMs - before.lastMs > absenceMs;
   const sinceMs = isBack ? before.lastMs : before.sinceMs;
   return { lastMs: nowMs, ...(sinceMs !== undefined && { sinceMs }) };
 }
 
-/** Notes that a person looks now, and returns until when they did the last time; by the clock that events have. */
-export function noteVisit(nowMs: number): number | undefined {
+/**
+ * Records a visit at `nowMs`, and returns when the previous visit ended. Both times use the agent's clock, as events
+ * do.
+ */
+export function recordVisit(nowMs: number): number | undefined {
   const visit = visitAt(nowMs, read());
   try {
     localStorage.setItem(key, JSON.stringify(visit));
   } catch {
-    // A browser may keep nothing: then each visit is the first.
+    // Local storage may be disabled. Every visit then counts as the first visit.
   }
   return visit.sinceMs;
 }
 
 function read(): Visit | undefined {
   try {
-    const known = JSON.parse(localStorage.getItem(key) ?? "");
-    return typeof known?.lastMs === "number" ? known : undefined;
+    const stored = JSON.parse(localStorage.getItem(key) ?? "");
+    return typeof stored?.lastMs === "number" ? stored : undefined;
   } catch {
     return undefined;
   }

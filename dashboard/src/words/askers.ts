@@ -1,8 +1,8 @@
 /**
- * Who has asked for something, after what was asked: " by laptop". Of a command on a host that names no user only the host is known, and
- * nothing where that goes without saying.
+ * Formats the author of a change as a suffix, such as " by laptop", or " on alpha" if only the host is known. Returns
+ * an empty string for the local administrator.
  */
-export function askerText(by: string | undefined): string {
+export function formatAuthor(by: string | undefined): string {
   if (!by || by === "admin:local") return "";
   const [role, ...name] = by.split(":");
   return name.length === 0 ? ` on ${by}` : ` by ${role === "admin" ? name.join(":") : by}`;

@@ -1,6 +1,6 @@
 import { shellQuote } from "../../../core/base/mod.ts";
 
-/** A command that can be pasted into a shell. */
+/** Returns a `khutulun` command line, quoted for a shell. */
 export function command(...words: readonly string[]): string {
   return ["khutulun", ...words].map(shellQuote).join(" ");
 }

@@ -1,31 +1,31 @@
-/** As the browser's owner writes numbers, in digits that the rest of the page has too. */
+/** Formats numbers in the browser's locale, but with Latin digits to match the rest of the page. */
 const plain = new Intl.NumberFormat(undefined, { numberingSystem: "latn" });
 
 const first = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
-/** `6,912` */
-export function number(value: number): string {
+/** Formats a number with thousands separators: `6,912`. */
+export function formatNumber(value: number): string {
   return plain.format(value);
 }
 
-/** `One`, `Nine`, `10`: at the beginning of a sentence. */
-export function spelled(value: number): string {
-  return first[value] ?? number(value);
+/** Spells out a number below ten for the start of a sentence: `One`, `Nine`, `10`. */
+export function spellNumber(value: number): string {
+  return first[value] ?? formatNumber(value);
 }
 
-/** `1 host`, `300 hosts` */
-export function counted(value: number, one: string, many = `${one}s`): string {
-  return `${number(value)} ${value === 1 ? one : many}`;
+/** Formats a count with a singular or plural noun: `1 host`, `300 hosts`. */
+export function formatCount(value: number, one: string, many = `${one}s`): string {
+  return `${formatNumber(value)} ${value === 1 ? one : many}`;
 }
 
-/** `91 %` */
-export function percent(part: number): string {
+/** Formats a fraction as a percentage: `91 %`. */
+export function formatPercent(part: number): string {
   return `${Math.round(part * 100)}\u202f%`;
 }
 
-/** `7 of 9 processes run`, `9 processes run` */
-export function runText(ready: number, wanted: number): string {
-  const many = counted(wanted, "process", "processes");
-  if (ready < wanted) return `${number(ready)} of ${many} run`;
-  return `${many} ${wanted === 1 ? "runs" : "run"}`;
+/** Formats a process count: `7 of 9 processes running`, or `9 processes running` if all are ready. */
+export function formatProcessCount(ready: number, wanted: number): string {
+  const many = formatCount(wanted, "process", "processes");
+  if (ready < wanted) return `${formatNumber(ready)} of ${many} running`;
+  return `${many} running`;
 }

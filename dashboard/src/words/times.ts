@@ -1,6 +1,6 @@
 /**
- * Times are those of the browser's place, and the day is cut into 24 hours as in logs and on the command line: what stands in a column
- * below each other can be compared, and no half of a day is left out.
+ * Times use the browser's time zone and the 24-hour clock, like logs and the CLI, so that they are unambiguous and easy
+ * to compare.
  */
 const shared = { numberingSystem: "latn", hourCycle: "h23" } as const;
 const minutes = new Intl.DateTimeFormat(undefined, {
@@ -21,23 +21,23 @@ const whole = new Intl.DateTimeFormat(undefined, {
 
 type Time = number | string;
 
-/** `01:55` */
-export function clock(at: Time): string {
+/** Formats a time as hours and minutes: `01:55`. */
+export function formatTime(at: Time): string {
   return minutes.format(new Date(at));
 }
 
-/** `01:55:07` */
-export function exactClock(at: Time): string {
+/** Formats a time with seconds: `01:55:07`. */
+export function formatTimeWithSeconds(at: Time): string {
   return seconds.format(new Date(at));
 }
 
-/** With its date and zone, for those who ask. */
-export function fullTime(at: Time): string {
+/** Formats a time with its date and time zone, for tooltips. */
+export function formatDateTime(at: Time): string {
   return whole.format(new Date(at));
 }
 
-/** `today`, `yesterday`, `24 Dec` */
-export function day(at: Time, nowMs: number): string {
+/** Formats a date as `today`, `yesterday` or `24 Dec`. */
+export function formatDay(at: Time, nowMs: number): string {
   const midnight = new Date(nowMs).setHours(0, 0, 0, 0);
   const atMs = new Date(at).getTime();
   if (atMs >= midnight) return "today";
@@ -53,8 +53,8 @@ const steps = [
   [Infinity, "d", 86_400],
 ] as const;
 
-/** `26 min`: how long ago something was, or how long it took. What seems to lie ahead is now. */
-export function span(ms: number): string {
+/** Formats a duration in a single unit: `26 min`. A negative duration counts as zero. */
+export function formatDuration(ms: number): string {
   const past = Math.max(0, ms / 1000);
   const [, unit, size] = steps.find(([end, , each]) => Math.round(past / each) * each < end)!;
   return `${Math.round(past / size)} ${unit}`;

@@ -1,10 +1,10 @@
-/** What a browser loads: only the pages, and nothing of the agent that a careless import would bring along. */
+/** Size limit of the compressed dashboard. It catches an accidental import of agent code. */
 import { equal, ok } from "node:assert/strict";
 import { buildDashboard } from "../../../scripts/build_dashboard.ts";
 
 const bytesMax = 45_000;
 
-Deno.test("the pages are small, and make no HTML of texts", async () => {
+Deno.test("the dashboard bundle stays within its size limit, and its source never inserts text as HTML", async () => {
   const folder = await Deno.makeTempDir({ prefix: "khutulun-pages-" });
   try {
     await buildDashboard(folder);

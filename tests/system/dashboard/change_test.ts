@@ -1,4 +1,4 @@
-/** All changes go through one panel: it shows the plan, has that very plan made, and follows the work. */
+/** Tests the change panel, which shows a plan, applies exactly that plan and reports progress. */
 import { deepEqual, equal } from "node:assert/strict";
 import { problem, ProblemError } from "../../../core/base/mod.ts";
 import type { DeployRequest } from "../../../core/api/mod.ts";
@@ -9,8 +9,8 @@ import { serveScene } from "./support/served_scene.ts";
 
 const shop = "/service/default/shop";
 
-testInBrowser("changes are planned, made as planned and followed", {
-  async "other inputs are planned as they are typed, and the shown plan is sent back"(browser) {
+testInBrowser("the change panel plans a change, applies the plan and shows progress", {
+  async "editing an input shows a plan, and applying sends exactly that plan to the agent"(browser) {
     const sent: unknown[] = [];
     await using served = await serveScene(office, {
       answers: {
@@ -29,8 +29,8 @@ testInBrowser("changes are planned, made as planned and followed", {
     await page.getByText("3 of 18 instances").waitFor();
     await page.getByText("CURRENCY=CHF").first().waitFor();
     await page.getByText("khutulun service deploy shop --input greeting=Hello").waitFor();
-    equal(await page.locator(".copy-row.touched").count(), 4);
-    await page.getByRole("button", { name: "Make these 7 steps" }).click();
+    equal(await page.locator(".instance-row.affected").count(), 4);
+    await page.getByRole("button", { name: "Apply 7 steps" }).click();
     await page.getByText("Everything is ready").waitFor();
     equal(await page.locator(".steps .done").count(), 7);
     const ref = { namespace: "default", service: "shop" };
@@ -39,7 +39,7 @@ testInBrowser("changes are planned, made as planned and followed", {
     deepEqual(open.console, []);
   },
 
-  async "a stale plan is made again, and a refusal stands where the button was"(browser) {
+  async "a stale plan is replaced by a new plan, and a rejection is shown in the panel"(browser) {
     const refusals = [
       problem("AGENT_STALE_PLAN", { what: "The state has changed since the plan was saved" }),
       problem("AGENT_ISOLATED", { what: "Cannot restart shop", why: "The state is away" }),
@@ -61,16 +61,16 @@ testInBrowser("changes are planned, made as planned and followed", {
       },
     });
     await using open = await openPage(browser, `${served.address}${shop}?do=restart`);
-    await open.page.getByRole("button", { name: "Make these 9 steps" }).click();
-    await open.page.getByText("This is the plan now").waitFor();
-    const button = open.page.getByRole("button", { name: "Make these 2 steps" });
+    await open.page.getByRole("button", { name: "Apply 9 steps" }).click();
+    await open.page.getByText("Review the updated plan").waitFor();
+    const button = open.page.getByRole("button", { name: "Apply 2 steps" });
     await button.click();
     await open.page.getByText("Cannot restart shop").waitFor();
     await open.page.getByText("The state is away").waitFor();
     equal(await button.isDisabled(), false);
   },
 
-  async "a plan that is stale, but the same to who reads it, is made"(browser) {
+  async "a stale plan is retried automatically if the new plan looks identical"(browser) {
     const stale = problem("AGENT_STALE_PLAN", { what: "The state has changed" });
     const plan = planChange(office, office.services[0], "restart");
     let sent = 0;
@@ -85,35 +85,35 @@ testInBrowser("changes are planned, made as planned and followed", {
       },
     });
     await using open = await openPage(browser, `${served.address}${shop}?do=restart`);
-    await open.page.getByRole("button", { name: "Make these 9 steps" }).click();
+    await open.page.getByRole("button", { name: "Apply 9 steps" }).click();
     await open.page.getByText("Everything is ready").waitFor();
     equal(sent, 3);
   },
 
-  async "what cannot be taken back asks for the name"(browser) {
+  async "deleting a service requires typing its name"(browser) {
     await using served = await serveScene(office);
     await using open = await openPage(browser, `${served.address}${shop}?do=delete`);
     const button = open.page.locator(".panel .first");
-    await open.page.getByText("Make these").waitFor();
+    await open.page.getByText(/^Apply \d+ steps$/).waitFor();
     equal(await button.isDisabled(), true);
     await open.page.getByLabel("to confirm").fill("shop");
     equal(await button.isDisabled(), false);
   },
 
-  async "what failed for one cause is restarted from home"(browser) {
+  async "instances that failed for the same cause can be restarted from the home page"(browser) {
     await using served = await serveScene(office);
     await using open = await openPage(browser, served.address);
     await open.page.getByRole("button", { name: "Restart…" }).click();
     await open.page.getByText("khutulun service restart shop mailer-0").waitFor();
-    await open.page.getByRole("button", { name: "Make this step" }).click();
-    served.show({ ...office, causes: [] });
-    served.tell({ namespace: "default", service: "shop" });
-    await open.page.getByRole("heading", { name: "All is well" }).waitFor();
+    await open.page.getByRole("button", { name: "Apply 1 step" }).click();
+    served.setScene({ ...office, causes: [] });
+    served.emit({ namespace: "default", service: "shop" });
+    await open.page.getByRole("heading", { name: "Everything is healthy" }).waitFor();
     await open.page.getByRole("button", { name: "Close", exact: true }).last().click();
-    await open.page.getByRole("heading", { name: "What happened" }).waitFor();
+    await open.page.getByRole("heading", { name: "Events", exact: true }).waitFor();
   },
 
-  async "readers see no buttons, and an isolated agent changes nothing"(browser) {
+  async "action buttons are hidden from readers, and disabled while the agent is isolated"(browser) {
     const caller = { role: "reader", name: "wall", from: "10.0.7.40" } as const;
     await using forReaders = await serveScene(office, { caller });
     await using reader = await openPage(browser, forReaders.address + shop);
@@ -122,7 +122,7 @@ testInBrowser("changes are planned, made as planned and followed", {
     const isolated = problem("STATE_UNREACHABLE", { what: "The shared state does not answer" });
     await using alone = await serveScene({ ...office, isolated });
     await using open = await openPage(browser, alone.address + shop);
-    await open.page.getByText("nothing can be changed").waitFor();
+    await open.page.getByText("changes are disabled").waitFor();
     equal(await open.page.getByRole("button", { name: "Restart…" }).isDisabled(), true);
   },
 });

@@ -1,4 +1,4 @@
-/** Pages follow what happens, with few questions and one stream for all tabs of a browser. */
+/** Tests live updates, which use few requests and one event stream for all tabs of a browser. */
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { hide, openPage, testInBrowser } from "./support/browser.ts";
@@ -11,43 +11,43 @@ const deployed: Scene = {
   services: [...office.services, { name: "news", nodes: { web: { on: ["charlie"] } } }],
 };
 
-testInBrowser("pages are live", {
-  async "a deploy appears in two tabs, without a reload and with few questions"(browser) {
+testInBrowser("the dashboard updates live", {
+  async "a deploy appears in two tabs, without a reload and with few requests"(browser) {
     await using served = await serveScene(office);
     await using first = await openPage(browser, served.address);
-    await using second = await openPage(browser, served.address, { beside: first.page });
+    await using second = await openPage(browser, served.address, { sameContextAs: first.page });
     await first.page.evaluate("window.isSame = true");
     await eventually(() => served.listeners() === 1);
-    served.asked();
-    served.show(deployed);
-    for (let at = 0; at < 20; at++) served.tell({ namespace: "default", service: "news" });
+    served.takeRequests();
+    served.setScene(deployed);
+    for (let at = 0; at < 20; at++) served.emit({ namespace: "default", service: "news" });
     for (const { page } of [first, second]) {
       await page.bringToFront();
       await page.getByRole("link", { name: "news" }).waitFor();
     }
     equal(await first.page.evaluate("window.isSame"), true);
-    const asked = served.asked();
+    const asked = served.takeRequests();
     ok(asked.length <= 4, asked.join());
   },
 
-  async "another tab listens once the first is closed"(browser) {
+  async "another tab takes over the event stream when the first tab closes"(browser) {
     await using served = await serveScene(office);
     const first = await openPage(browser, served.address);
-    await using second = await openPage(browser, served.address, { beside: first.page });
+    await using second = await openPage(browser, served.address, { sameContextAs: first.page });
     await eventually(() => served.listeners() === 1);
     await first.page.close();
     await eventually(() => served.listeners() === 1);
-    served.show(deployed);
-    served.tell({ namespace: "default", service: "news" });
+    served.setScene(deployed);
+    served.emit({ namespace: "default", service: "news" });
     await second.page.getByRole("link", { name: "news" }).waitFor();
   },
 
-  async "twelve tabs work: only the one that is seen follows a log"(browser) {
+  async "twelve tabs can be open, because only the visible tab streams logs"(browser) {
     await using served = await serveScene(office);
     await using first = await openPage(browser, served.address);
     for (let tab = 0; tab < 11; tab++) {
       const { page } = await openPage(browser, `${served.address}/service/default/shop`, {
-        beside: first.page,
+        sameContextAs: first.page,
       });
       await page.getByText("no such host").first().waitFor();
       await hide(page);
@@ -55,39 +55,39 @@ testInBrowser("pages are live", {
     equal(served.listeners(), 1);
   },
 
-  async "a page says when its agent is away, keeps what it shows, and continues"(browser) {
+  async "a page reports an unreachable agent, keeps its data and recovers"(browser) {
     await using served = await serveScene(office);
     await using open = await openPage(browser, `${served.address}/service/default/shop`);
     const { page } = open;
     await eventually(() => served.listeners() === 1);
-    served.beAway(true);
-    await page.getByText("The agent does not answer").waitFor();
+    served.setUnreachable(true);
+    await page.getByText("The agent is unreachable").waitFor();
     equal(await page.getByRole("button", { name: "Change…" }).isDisabled(), true);
     equal(await page.getByRole("heading", { name: "mailer", exact: true }).isVisible(), true);
-    served.beAway(false);
-    await page.getByText("The agent does not answer").waitFor({ state: "detached" });
+    served.setUnreachable(false);
+    await page.getByText("The agent is unreachable").waitFor({ state: "detached" });
     equal(await page.getByRole("button", { name: "Change…" }).isDisabled(), false);
   },
 
-  async "a page says when the command that serves it has ended"(browser) {
+  async "a page reports that the dashboard server has stopped"(browser) {
     const served = await serveScene(office);
     await using open = await openPage(browser, served.address);
     await served[Symbol.asyncDispose]();
-    await open.page.getByText("Nothing answers at this address").waitFor();
+    await open.page.getByText("The dashboard server is unreachable").waitFor();
   },
 
-  async "a page of another version loads itself again, but not while something is typed"(browser) {
+  async "a page reloads after an agent upgrade, but not while a change panel is open"(browser) {
     await using served = await serveScene(office);
     await using open = await openPage(browser, `${served.address}/service/default/shop?do=delete`);
     const { page } = open;
     await eventually(() => served.listeners() === 1);
     await page.evaluate("window.isSame = true");
-    served.update("0.2.0");
-    served.asked();
-    served.tell({});
-    await eventually(() => served.asked().includes("/v1/board"));
+    served.setVersion("0.2.0");
+    served.takeRequests();
+    served.emit({});
+    await eventually(() => served.takeRequests().includes("/v1/board"));
     equal(await page.evaluate("window.isSame"), true);
-    await page.getByRole("button", { name: "Leave it" }).click();
+    await page.getByRole("button", { name: "Cancel" }).click();
     await eventually(async () => await page.evaluate("window.isSame").catch(() => 0) === undefined);
     deepEqual(open.console, []);
   },

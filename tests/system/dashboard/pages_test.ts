@@ -1,6 +1,9 @@
-/** What every page keeps: it says nothing in the console, anybody can use it, and it fits a phone. Pictures of all are left in `build/pictures/`. */
+/**
+ * Checks every page for console output, accessibility violations and horizontal overflow. Saves screenshots in
+ * `build/pictures/`.
+ */
 import { deepEqual, equal } from "node:assert/strict";
-import { accessibilityFaults, openPage, sidewaysPx, testInBrowser } from "./support/browser.ts";
+import { accessibilityViolations, openPage, horizontalOverflowPx, testInBrowser } from "./support/browser.ts";
 import { factory } from "./support/factory.ts";
 import { mall } from "./support/mall.ts";
 import { odd } from "./support/odd.ts";
@@ -19,11 +22,11 @@ const pages: Readonly<Record<string, readonly [Scene, string]>> = {
   "hundreds of hosts": [small, "/"],
   "22 nodes": [mall, "/service/default/mall"],
   "long names": [odd, "/"],
-  "other ways to write": [odd, "/service/staging/shop"],
+  "right-to-left text": [odd, "/service/staging/shop"],
 };
 
 testInBrowser(
-  "every page can be used by anybody, light on a desk and dark on a phone",
+  "every page is accessible and fits the screen, on a desktop in light mode and on a phone in dark mode",
   Object.fromEntries(
     Object.entries(pages).map(([name, [scene, path]]) => [name, async (browser) => {
       await using served = await serveScene(scene);
@@ -33,11 +36,11 @@ testInBrowser(
         viewport: { width: 390, height: 844 },
       });
       for (const { page, console } of [desk, phone]) {
-        if (path.includes("do=")) await page.getByText("Make these").waitFor();
+        if (path.includes("do=")) await page.getByText(/^Apply \d+ steps$/).waitFor();
         const { width } = page.viewportSize()!;
         await page.screenshot({ path: `${pictures}${name.replaceAll(" ", "-")}-${width}.png` });
-        equal((await accessibilityFaults(page)).join("\n\n"), "");
-        equal(await sidewaysPx(page), 0);
+        equal((await accessibilityViolations(page)).join("\n\n"), "");
+        equal(await horizontalOverflowPx(page), 0);
         deepEqual(console, []);
       }
     }]),

@@ -1,7 +1,7 @@
 /**
- * Takes pictures of all pages, to be looked at: light and dark, wide and on a phone.
+ * Takes screenshots of all pages for visual review, in light and dark mode, at desktop and phone widths.
  *
- *     deno run -A tests/system/dashboard/pictures.ts FOLDER [NAME…]
+ *     deno run -A tests/system/dashboard/screenshots.ts FOLDER [NAME…]
  */
 import type { Page } from "playwright-core";
 import { openPage, withBrowser } from "./support/browser.ts";
@@ -13,12 +13,12 @@ import { office } from "./support/office.ts";
 import { type SceneOptions, type ServedScene, serveScene } from "./support/served_scene.ts";
 import type { Scene } from "./support/scene.ts";
 
-interface Picture {
+interface Screenshot {
   readonly name: string;
   readonly scene: Scene;
   readonly path: string;
   readonly options?: SceneOptions;
-  /** What a person does before. */
+  /** User actions to perform before the screenshot. */
   readonly act?: (page: Page, served: ServedScene) => Promise<unknown>;
 }
 
@@ -28,13 +28,13 @@ const isolated = problem("STATE_UNREACHABLE", {
 });
 const reader = { role: "reader", name: "wall", from: "10.0.7.40" } as const;
 
-/** As one man in twenty sees it. */
-async function seeLikeSome(page: Page): Promise<void> {
+/** Emulates deuteranopia (red-green colour blindness). */
+async function emulateColourBlindness(page: Page): Promise<void> {
   const session = await page.context().newCDPSession(page);
   await session.send("Emulation.setEmulatedVisionDeficiency", { type: "deuteranopia" });
 }
 
-/** Columns so narrow that names give way to marks. */
+/** A cluster of twelve hosts, whose table columns are so narrow that status icons replace names. */
 const dozen: Scene = {
   ...office,
   hosts: [
@@ -47,7 +47,7 @@ const dozen: Scene = {
   ],
 };
 
-const pictures: readonly Picture[] = [
+const screenshots: readonly Screenshot[] = [
   { name: "home", scene: office, path: "/" },
   { name: "wall", scene: office, path: "/wall" },
   { name: "service", scene: office, path: "/service/default/shop" },
@@ -59,7 +59,7 @@ const pictures: readonly Picture[] = [
     path: "/service/default/shop?do=change",
     async act(page) {
       await page.getByLabel("greeting").selectOption("Hello");
-      await page.getByText("Make these").waitFor();
+      await page.getByText(/^Apply \d+ steps$/).waitFor();
     },
   },
   {
@@ -67,7 +67,7 @@ const pictures: readonly Picture[] = [
     scene: office,
     path: "/service/default/shop?do=restart",
     async act(page) {
-      await page.getByRole("button", { name: "Make these" }).click();
+      await page.getByRole("button", { name: /^Apply \d+ steps$/ }).click();
       await page.getByText("Everything is ready").waitFor();
     },
   },
@@ -75,7 +75,7 @@ const pictures: readonly Picture[] = [
     name: "find",
     scene: office,
     path: "/",
-    act: (page) => page.getByRole("combobox", { name: "Find" }).fill("229"),
+    act: (page) => page.getByRole("combobox", { name: "Search" }).fill("229"),
   },
   { name: "keys", scene: office, path: "/", act: (page) => page.keyboard.press("?") },
   {
@@ -83,14 +83,14 @@ const pictures: readonly Picture[] = [
     scene: office,
     path: "/",
     async act(page, served) {
-      served.beAway(true);
-      await page.getByText("does not answer").waitFor();
+      served.setUnreachable(true);
+      await page.getByText("is unreachable").waitFor();
     },
   },
   { name: "restart", scene: office, path: "/?do=restart&cause=instances-1" },
   { name: "host", scene: office, path: "/host/bravo" },
-  { name: "vision", scene: office, path: "/", act: seeLikeSome },
-  { name: "colours", scene: office, path: "/service/default/shop", act: seeLikeSome },
+  { name: "vision", scene: office, path: "/", act: emulateColourBlindness },
+  { name: "colours", scene: office, path: "/service/default/shop", act: emulateColourBlindness },
   { name: "dozen", scene: dozen, path: "/" },
   { name: "mall", scene: mall, path: "/service/default/mall" },
   { name: "factory", scene: factory(), path: "/" },
@@ -115,8 +115,8 @@ const pictures: readonly Picture[] = [
 const [folder, ...names] = Deno.args;
 await Deno.mkdir(folder, { recursive: true });
 await withBrowser(async (browser) => {
-  for (const picture of pictures) {
-    const { name, scene, path, options } = picture;
+  for (const screenshot of screenshots) {
+    const { name, scene, path, options } = screenshot;
     const shots = (["light", "dark"] as const).flatMap((colorScheme) =>
       [1440, 390].map((width) => ({ colorScheme, width, name: `${name}-${colorScheme}-${width}` }))
     ).filter((each) => names.length === 0 || names.some((start) => each.name.startsWith(start)));
@@ -128,13 +128,13 @@ await withBrowser(async (browser) => {
           colorScheme,
           viewport: { width, height: width === 390 ? 844 : 900 },
         });
-        await picture.act?.(open.page, served);
+        await screenshot.act?.(open.page, served);
         await open.page.waitForTimeout(400);
         await open.page.screenshot({
           path: `${folder}/${name}.png`,
           fullPage: width === 390,
         });
-        for (const said of open.console) console.log(name, said);
+        for (const message of open.console) console.log(name, message);
       }
     }
   }

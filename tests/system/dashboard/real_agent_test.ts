@@ -1,4 +1,4 @@
-/** The dashboard as a person uses it: the command, a real agent, and a browser that opens the printed address. */
+/** End-to-end test: runs `khutulun dashboard` against a real agent, and opens the printed URL in a browser. */
 import { equal, match } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -17,7 +17,7 @@ service_template:
         environment: { GREETING: { $get_input: greeting } }
 `;
 
-/** Runs `khutulun dashboard` while `work` uses the address that it prints. */
+/** Runs `khutulun dashboard`, and calls `work` with the URL that the command prints. */
 async function withDashboard(
   agent: RealAgent,
   work: (address: string) => Promise<void>,
@@ -31,27 +31,27 @@ async function withDashboard(
   });
 }
 
-testInBrowser("khutulun dashboard shows and changes what a real agent runs", {
-  async "from the printed address to a change, past a restart of the agent"(browser) {
+testInBrowser("khutulun dashboard displays and changes the services of a real agent", {
+  async "a user opens the printed URL and changes a service, and the page survives an agent restart"(browser) {
     await RealAgent.with(async (agent) => {
       await agent.start(["--name", "office"]);
       const path = await agent.write("clock.yaml", template);
       await withDashboard(agent, async (address) => {
         await using open = await openPage(browser, address);
         const { page } = open;
-        await page.getByRole("heading", { name: "Nothing runs here yet" }).waitFor();
+        await page.getByRole("heading", { name: "No services yet" }).waitFor();
         await using late = await openPage(browser, address);
         match(await late.page.innerText("body"), /used already/);
 
         await page.evaluate("window.isSame = true");
         equal((await agent.run(["service", "deploy", "clock", path])).code, 0);
         await page.getByRole("link", { name: "clock" }).first().click();
-        await page.getByText("It runs as wanted").waitFor();
-        equal(await page.evaluate("window.isSame"), true, "it appears without a reload");
+        await page.getByText("Running on").waitFor();
+        equal(await page.evaluate("window.isSame"), true, "the service appears without a reload");
 
         await page.getByRole("button", { name: "Change…" }).click();
         await page.getByLabel("greeting").fill("<b>good</b> morning");
-        const button = page.getByRole("button", { name: /^Make these/ });
+        const button = page.getByRole("button", { name: /^Apply \d+ steps$/ });
         await button.waitFor();
         const steps = await page.locator(".steps li .what").allInnerTexts();
         await button.click();
@@ -60,14 +60,14 @@ testInBrowser("khutulun dashboard shows and changes what a real agent runs", {
         const [, { inputs }] = await agent.ask("service", "history", "clock");
         equal(inputs.greeting, "<b>good</b> morning");
         await page.getByRole("button", { name: "Close", exact: true }).last().click();
-        await page.locator(".look").getByText("<b>good</b> morning").waitFor();
+        await page.locator(".details").getByText("<b>good</b> morning").waitFor();
 
         await agent.stop();
-        await page.getByText("This is how it was at").waitFor();
+        await page.getByText("Showing data from").waitFor();
         await agent.start();
-        await page.getByText("This is how it was at").waitFor({ state: "detached" });
+        await page.getByText("Showing data from").waitFor({ state: "detached" });
         equal((await agent.run(["service", "delete", "clock"])).code, 0);
-        await page.getByText("Service clock is gone").waitFor();
+        await page.getByText("Service clock no longer exists").waitFor();
       });
     });
   },

@@ -1,4 +1,4 @@
-/** What a person does: keys, search, a large cluster, and texts that look like markup. */
+/** Tests keyboard shortcuts, search, large clusters and text that looks like HTML. */
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { openPage, testInBrowser } from "./support/browser.ts";
 import { factory } from "./support/factory.ts";
@@ -6,8 +6,8 @@ import { markup, odd } from "./support/odd.ts";
 import { office } from "./support/office.ts";
 import { serveScene } from "./support/served_scene.ts";
 
-testInBrowser("pages can be used", {
-  async "every key does what the help says"(browser) {
+testInBrowser("the dashboard handles shortcuts, large clusters, untrusted text and unknown names", {
+  async "every keyboard shortcut works as documented"(browser) {
     await using served = await serveScene(office);
     await using open = await openPage(browser, served.address);
     const { page } = open;
@@ -35,14 +35,14 @@ testInBrowser("pages can be used", {
     await page.getByLabel("Filter").blur();
     await page.keyboard.press("Escape");
     await page.keyboard.press("?");
-    await page.getByText("Use these keys").waitFor();
+    await page.getByText("Enable shortcuts").waitFor();
     await page.keyboard.press("Escape");
-    await page.getByText("Use these keys").waitFor({ state: "detached" });
+    await page.getByText("Enable shortcuts").waitFor({ state: "detached" });
     await page.keyboard.press("h");
     equal(await path(), "/");
     await page.keyboard.press("/");
     await page.keyboard.type("22958");
-    await page.getByText("held by clock/clock-0 on bravo").waitFor();
+    await page.getByText("reserved by clock/clock-0 on bravo").waitFor();
     await page.keyboard.press("Enter");
     equal(await path(), "/service/default/clock?at=clock-0");
     await page.keyboard.press("Escape");
@@ -50,7 +50,7 @@ testInBrowser("pages can be used", {
     deepEqual(open.console, []);
   },
 
-  async "a thousand services on 300 hosts make few elements, all of them too"(browser) {
+  async "1,000 services on 300 hosts render few DOM elements, even with the list expanded"(browser) {
     const scene = factory();
     await using served = await serveScene(scene);
     await using open = await openPage(browser, served.address);
@@ -58,17 +58,17 @@ testInBrowser("pages can be used", {
     const count = () => page.evaluate<number>("document.querySelectorAll('*').length");
     ok(await count() < 1_000, `${await count()} elements`);
     await page.getByRole("button", { name: "982 more" }).click();
-    await page.locator(".weave .line").nth(30).waitFor();
+    await page.locator(".heatmap .line").nth(30).waitFor();
     ok(await count() < 2_000, `${await count()} elements`);
     await page.evaluate("scrollTo(0, document.body.scrollHeight)");
     await page.getByRole("link", { name: scene.services.at(-1)!.name }).waitFor();
     ok(await count() < 2_000, `${await count()} elements`);
   },
 
-  async "the first view of a thousand services on 300 hosts takes 100 KB at most"(browser) {
+  async "the first load of 1,000 services on 300 hosts transfers at most 100 KB"(browser) {
     await using served = await serveScene(factory());
     await using open = await openPage(browser, served.address);
-    await open.page.locator(".weave").first().waitFor();
+    await open.page.locator(".heatmap").first().waitFor();
     const loaded = await open.page.evaluate<{ name: string; transferSize: number }[]>(
       "performance.getEntries().filter((each) => each.transferSize).map((each) => each.toJSON())",
     );
@@ -77,7 +77,7 @@ testInBrowser("pages can be used", {
     ok(bytes <= 100_000, `${bytes} bytes`);
   },
 
-  async "text of users is never markup, and a link is only what is one"(browser) {
+  async "user text is never rendered as HTML, and javascript: URLs never become links"(browser) {
     await using served = await serveScene(odd);
     for (const path of ["/", "/service/staging/shop", "/service/staging/shop?log=one"]) {
       await using open = await openPage(browser, served.address + path);
@@ -90,13 +90,13 @@ testInBrowser("pages can be used", {
     }
   },
 
-  async "what is not there is said, and leads home"(browser) {
+  async "an unknown service or host shows an error page that links to the home page"(browser) {
     await using served = await serveScene(office);
     for (const path of ["/service/default/nothing", "/host/nothing"]) {
       await using open = await openPage(browser, served.address + path);
-      await open.page.getByRole("heading", { name: "is called" }).waitFor();
-      await open.page.getByRole("link", { name: "See all services" }).click();
-      await open.page.getByRole("heading", { name: "One thing needs you" }).waitFor();
+      await open.page.getByRole("heading", { name: "nothing not found" }).waitFor();
+      await open.page.getByRole("link", { name: "View all services" }).click();
+      await open.page.getByRole("heading", { name: "1 problem needs attention" }).waitFor();
     }
   },
 });

@@ -1,20 +1,20 @@
-/** A real browser for the tests of pages: Debian's, driven by playwright-core, which brings none itself. */
+/** Browser support for dashboard tests. Drives Debian's Chromium, because playwright-core includes no browser. */
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import axe from "axe-core";
 import { chromiumPath, testWith } from "../../../support/needs.ts";
 
-/** A page, with all that it said in the console. A page that is well says nothing. */
+/** An open page and its console messages. A correct page logs no messages. */
 export interface OpenPage extends AsyncDisposable {
   readonly page: Page;
   readonly console: readonly string[];
 }
 
 export interface PageOptions extends BrowserContextOptions {
-  /** In the same window as another page, with what that has stored and its connections. */
-  readonly beside?: Page;
+  /** Opens the page in the same browser context as this page, so that both share storage and connections. */
+  readonly sameContextAs?: Page;
 }
 
-/** Tests by one browser for all steps: it takes a second to start, and more on a busy machine. */
+/** Registers a test whose steps share one browser, because starting a browser takes a second or more. */
 export function testInBrowser(
   name: string,
   steps: Readonly<Record<string, (browser: Browser) => Promise<void>>>,
@@ -25,7 +25,7 @@ export function testInBrowser(
     }));
 }
 
-/** Starts a browser, closes it after `use`, however that ends. */
+/** Starts a browser, calls `use`, and closes the browser even if `use` throws. */
 export async function withBrowser(use: (browser: Browser) => Promise<void>): Promise<void> {
   const browser = await chromium.launch({ executablePath: chromiumPath, args: ["--no-sandbox"] });
   try {
@@ -35,35 +35,35 @@ export async function withBrowser(use: (browser: Browser) => Promise<void>): Pro
   }
 }
 
-/** Opens a page and waits until it has something to say. */
+/** Opens a page and waits until its heading has rendered. */
 export async function openPage(
   browser: Browser,
   address: string,
-  { beside, ...options }: PageOptions = {},
+  { sameContextAs, ...options }: PageOptions = {},
 ): Promise<OpenPage> {
-  const context = beside?.context() ?? await browser.newContext({
+  const context = sameContextAs?.context() ?? await browser.newContext({
     viewport: { width: 1440, height: 900 },
     locale: "en-GB",
     timezoneId: "Europe/Zurich",
     ...options,
   });
   const page = await context.newPage();
-  const said: string[] = [];
-  page.on("console", (message) => said.push(`${message.type()}: ${message.text()}`));
-  page.on("pageerror", (error) => said.push(`error: ${error.stack}`));
+  const messages: string[] = [];
+  page.on("console", (message) => messages.push(`${message.type()}: ${message.text()}`));
+  page.on("pageerror", (error) => messages.push(`error: ${error.stack}`));
   await page.goto(address);
   await page.waitForSelector("h1");
   return {
     page,
-    console: said,
+    console: messages,
     async [Symbol.asyncDispose]() {
-      await (beside ? page : context).close();
+      await (sameContextAs ? page : context).close();
     },
   };
 }
 
-/** Returns what keeps people from using a page, as axe-core finds it: a rule and where it is broken. */
-export async function accessibilityFaults(page: Page): Promise<string[]> {
+/** Returns the accessibility violations that axe-core finds, each with its rule and element. */
+export async function accessibilityViolations(page: Page): Promise<string[]> {
   await page.evaluate(axe.source);
   const found = await page.evaluate(async () => {
     const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run();
@@ -74,12 +74,12 @@ export async function accessibilityFaults(page: Page): Promise<string[]> {
   return found;
 }
 
-/** Returns by how many pixels a page can be scrolled sideways. */
-export function sidewaysPx(page: Page): Promise<number> {
+/** Returns the page's horizontal overflow in pixels. */
+export function horizontalOverflowPx(page: Page): Promise<number> {
   return page.evaluate("document.documentElement.scrollWidth - innerWidth");
 }
 
-/** Does to a page what another tab in front of it does: a browser without a window has all its pages in sight. */
+/** Simulates moving a tab to the background, because a headless browser treats all pages as visible. */
 export async function hide(page: Page): Promise<void> {
   await page.evaluate(`
     Object.defineProperty(document, "hidden", { value: true });

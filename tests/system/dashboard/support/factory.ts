@@ -1,4 +1,7 @@
-/** 300 hosts in twelve racks, 1,000 services and some 7,000 processes, the same ones for a seed. */
+/**
+ * Fixture of a large cluster: 300 hosts in twelve racks, 1,000 services and about 7,000 processes, generated from a
+ * seed.
+ */
 import type { BoardHost, CauseView, StoryView } from "../../../../core/api/mod.ts";
 import { minutesAgo, type Scene, type SceneNode, type SceneService } from "./scene.ts";
 
@@ -14,7 +17,7 @@ export interface FactorySizes {
   readonly services?: number;
 }
 
-/** Mulberry32: small, and the same everywhere. */
+/** Returns a seeded random number generator (Mulberry32). */
 function randomOf(seed: number): () => number {
   let state = seed;
   return () => {
@@ -41,12 +44,12 @@ export function factory({ seed = 7, services = wanted }: FactorySizes = {}): Sce
     };
   });
   const alive = hosts.filter(({ liveness }) => !liveness);
-  const made = Array.from({ length: services }, (_, at): SceneService => {
+  const generated = Array.from({ length: services }, (_, at): SceneService => {
     const thing = things[at % things.length];
     const part = parts[Math.floor(at / things.length) % parts.length];
     const round = Math.floor(at / things.length / parts.length);
     const count = [1, 2, 3, 4, 6, 12, 30][Math.floor(random() ** 2 * 7)];
-    // Most services keep to a few racks.
+    // Most services are confined to a few racks.
     const from = Math.floor(random() * alive.length);
     const spread = random() < 0.3 ? alive.length : 60;
     const on = Array.from(
@@ -55,15 +58,15 @@ export function factory({ seed = 7, services = wanted }: FactorySizes = {}): Sce
     );
     const node: SceneNode = {
       on,
-      ...at < 2 && { copies: Object.fromEntries(on.slice(0, 2).map((_, index) => [index, full])) },
-      ...at > 1 && at < 24 && { copies: { 0: { state: "waits", phase: "starting" } } },
+      ...at < 2 && { overrides: Object.fromEntries(on.slice(0, 2).map((_, index) => [index, full])) },
+      ...at > 1 && at < 24 && { overrides: { 0: { state: "waits", phase: "starting" } } },
     };
     return { name: `${thing}-${part}${round ? `-${round + 1}` : ""}`, nodes: { [part]: node } };
   });
-  return { cluster: "factory", hosts, services: made, causes: causesOf(made), stories };
+  return { cluster: "factory", hosts, services: generated, causes: causesOf(generated), stories };
 }
 
-const said = "cannot open the index: No space left on device";
+const logLine = "cannot open the index: No space left on device";
 const full = {
   state: "failed",
   since: minutesAgo(26),
@@ -72,9 +75,9 @@ const full = {
 
 function causesOf(services: readonly SceneService[]): CauseView[] {
   const failed = services.flatMap(({ name, nodes }) =>
-    Object.entries(nodes).flatMap(([node, { on, copies = {} }]) =>
+    Object.entries(nodes).flatMap(([node, { on, overrides = {} }]) =>
       on.flatMap((host, index) =>
-        copies[index]?.state === "failed"
+        overrides[index]?.state === "failed"
           ? [{ ref: { namespace: "default", service: name }, id: `${node}-${index}`, host }]
           : []
       )
@@ -89,7 +92,7 @@ function causesOf(services: readonly SceneService[]): CauseView[] {
       } and others have failed on ${failed.length} hosts`,
       since: minutesAgo(26),
       reason: "Each ended with exit code 1",
-      log: [said],
+      log: [logLine],
       failed,
       count: failed.length,
       waiting: [],
@@ -118,7 +121,7 @@ const stories: readonly StoryView[] = [
     at: minutesAgo(26),
     state: "failed",
     title: "index of search-index failed",
-    more: [said],
+    more: [logLine],
   },
   {
     id: "1",

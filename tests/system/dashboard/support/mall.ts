@@ -1,11 +1,11 @@
-/** One service of 22 nodes and some 200 processes, three of them in trouble. */
+/** Fixture of a large service: 22 nodes and about 200 processes, three of which are unhealthy. */
 import { minutesAgo, type Scene, type SceneNode } from "./scene.ts";
 import { office } from "./office.ts";
 
 const hosts = office.hosts.map(({ name }) => name);
 const on = (count: number) => Array.from({ length: count }, (_, at) => hosts[at * 7 % 3]);
 
-/** `node count > asked asked` */
+/** One line per node, in the format `node count > dependency dependency`. */
 const nodes = `
 edge 1 > admin cart
 web 8 > cart price
@@ -30,11 +30,11 @@ disk 12
 report 20 > ledger
 cron 1 > report
 `.trim().split("\n").map((line): [string, SceneNode] => {
-  const [[name, count], asks = []] = line.split(" > ").map((part) => part.split(" "));
-  return [name, { on: on(Number(count)), asks }];
+  const [[name, count], dependsOn = []] = line.split(" > ").map((part) => part.split(" "));
+  return [name, { on: on(Number(count)), dependsOn }];
 });
 
-const troubles: Readonly<Record<string, SceneNode["copies"]>> = {
+const failures: Readonly<Record<string, SceneNode["overrides"]>> = {
   stock: {
     1: {
       state: "failed",
@@ -55,7 +55,7 @@ export const mall: Scene = {
     nodes: Object.fromEntries(
       nodes.map((
         [name, node],
-      ) => [name, { ...node, ...troubles[name] && { copies: troubles[name] } }]),
+      ) => [name, { ...node, ...failures[name] && { overrides: failures[name] } }]),
     ),
   }],
   causes: [],

@@ -1,4 +1,7 @@
-/** Names and texts that people really have: very long ones, markup, other ways to write, and two services of one name. */
+/**
+ * Fixture of awkward names and texts: very long names, HTML markup, right-to-left text, and two services with the same
+ * name.
+ */
 import { minutesAgo, type Scene } from "./scene.ts";
 
 const long = "a-service-with-a-name-that-its-owner-has-thought-about-for-long";
@@ -30,13 +33,13 @@ export const odd: Scene = {
       nodes: {
         "a-node-with-a-long-name-of-its-own": {
           on: ["storage-node-in-the-cellar-017.office.example", "b"],
-          asks: ["שרת"],
-          copies: { 1: { state: "failed", reason: markup, log: [markup], since: minutesAgo(1) } },
+          dependsOn: ["שרת"],
+          overrides: { 1: { state: "failed", reason: markup, log: [markup], since: minutesAgo(1) } },
         },
-        "שרת": { on: ["b"], asks: ["a-node-with-a-long-name-of-its-own"], holds: ["נתונים"] },
+        "שרת": { on: ["b"], dependsOn: ["a-node-with-a-long-name-of-its-own"], directories: ["נתונים"] },
         "nowhere": {
           on: [""],
-          copies: { 0: { state: "waits", phase: "pending", why: "no host has room for it" } },
+          overrides: { 0: { state: "waits", phase: "pending", why: "no host has room for it" } },
         },
       },
     },
@@ -47,7 +50,7 @@ export const odd: Scene = {
       nodes: {
         web: {
           on: ["b"],
-          copies: { 0: { state: "stopped", phase: "stopped", why: "it was stopped by jane" } },
+          overrides: { 0: { state: "stopped", phase: "stopped", why: "it was stopped by jane" } },
         },
       },
     },

@@ -1,4 +1,4 @@
-/** Three hosts and five services: one process has failed, another waits for it. */
+/** Fixture of a small cluster: three hosts and five services. One process has failed and blocks another process. */
 import { minutesAgo, type Scene } from "./scene.ts";
 
 const shop = { namespace: "default", service: "shop" };
@@ -28,15 +28,15 @@ export const office: Scene = {
       changed: minutesAgo(74),
       outputs: { url: "http://10.0.7.11:22960/" },
       nodes: {
-        web: { on: ["alpha", "bravo", "alpha"], ports: [22960, 28147, 22252], asks: ["api"] },
-        api: { on: ["bravo", "alpha"], ports: [20150, 22101], asks: ["database", "queue"] },
-        database: { on: ["bravo"], ports: [29604], holds: ["tables"] },
+        web: { on: ["alpha", "bravo", "alpha"], ports: [22960, 28147, 22252], dependsOn: ["api"] },
+        api: { on: ["bravo", "alpha"], ports: [20150, 22101], dependsOn: ["database", "queue"] },
+        database: { on: ["bravo"], ports: [29604], directories: ["tables"] },
         queue: { on: ["alpha"], ports: [20658] },
         mailer: {
           on: ["bravo"],
           ports: [26887],
-          asks: ["queue"],
-          copies: {
+          dependsOn: ["queue"],
+          overrides: {
             0: {
               state: "failed",
               since: minutesAgo(127),
@@ -50,8 +50,8 @@ export const office: Scene = {
         },
         letters: {
           on: ["charlie"],
-          asks: ["mailer"],
-          copies: {
+          dependsOn: ["mailer"],
+          overrides: {
             0: { state: "waits", phase: "waiting", why: "it waits for mailer-0, which has failed" },
           },
         },
@@ -60,13 +60,13 @@ export const office: Scene = {
     { name: "clock", nodes: { clock: { on: ["bravo"], ports: [22958] } } },
     {
       name: "hello",
-      nodes: { web: { on: ["bravo"], ports: [24001] }, visitor: { on: ["alpha"], asks: ["web"] } },
+      nodes: { web: { on: ["bravo"], ports: [24001] }, visitor: { on: ["alpha"], dependsOn: ["web"] } },
     },
     {
       name: "metrics",
       nodes: { metrics: { on: ["alpha", "bravo", "charlie"], ports: [9100, 9100, 9100] } },
     },
-    { name: "wiki", nodes: { wiki: { on: ["alpha", "bravo"], holds: ["pages"] } } },
+    { name: "wiki", nodes: { wiki: { on: ["alpha", "bravo"], directories: ["pages"] } } },
   ],
   causes: [{
     id: "instances-1",

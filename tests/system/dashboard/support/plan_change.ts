@@ -1,16 +1,19 @@
-/** A plan as an agent makes it, for any wish: the service's first node gets a changed file, and what has failed is tried again. */
+/**
+ * Builds a fake plan for any operation: the service's first node gets a changed unit file, and failed instances are
+ * retried.
+ */
 import type { PlanView } from "../../../../core/api/mod.ts";
 import type { Scene, SceneService } from "./scene.ts";
 import { instancesOf, refOf } from "./scene_views.ts";
 
 type Step = PlanView["hosts"][number]["steps"][number];
 
-export function planChange(scene: Scene, service: SceneService, wish: string): PlanView {
+export function planChange(scene: Scene, service: SceneService, operation: string): PlanView {
   const ref = refOf(service);
   const instances = instancesOf(scene, service);
   const programs = instances.filter(({ runs }) => runs);
-  const isRestart = wish.startsWith("restart");
-  const named = wish.split(" ").slice(1).filter(Boolean);
+  const isRestart = operation.startsWith("restart");
+  const named = operation.split(" ").slice(1).filter(Boolean);
   const first = programs[0]?.node;
   const changed = programs.filter(({ id, node }) =>
     named.length > 0 ? named.includes(id) : isRestart || node === first
@@ -46,7 +49,7 @@ export function planChange(scene: Scene, service: SceneService, wish: string): P
       problems: [],
     })),
     problems: [],
-    saved: { ref, baseGeneration: 3, request: { ref }, digest: `sha256:${wish.length}` },
+    saved: { ref, baseGeneration: 3, request: { ref }, digest: `sha256:${operation.length}` },
   };
 }
 
@@ -55,7 +58,7 @@ function stepsOf(service: string, item: string, isWritten: boolean): Step[] {
   const path = `/run/systemd/system/${unit}`;
   const text = (currency: string) =>
     `[Service]\nEnvironment=ASKS=10.0.7.12:20150 CURRENCY=${currency}\nExecStart=python3 /srv/${service}/${item}.py\nRestart=no\n`;
-  const step = (key: string, why: string, told: string, effect: Step["do"], more = {}): Step => ({
+  const step = (key: string, why: string, command: string, effect: Step["do"], more = {}): Step => ({
     key: `${key}:${item}`,
     item,
     why,
@@ -63,7 +66,7 @@ function stepsOf(service: string, item: string, isWritten: boolean): Step[] {
     owns: [],
     timeoutMs: 30_000,
     do: effect,
-    text: told,
+    text: command,
     ...more,
   });
   const exec = (...argv: string[]) => ({ exec: { argv } });

@@ -1,4 +1,4 @@
-/** A cluster as pages show it, said in few words: what an agent answers about it is made of these (`scene_agent.ts`). */
+/** A scene is a compact description of a cluster. `scene_agent.ts` derives the agent's API responses from a scene. */
 import type {
   BoardHost,
   CauseView,
@@ -9,25 +9,25 @@ import type {
 import type { DoctorFinding } from "../../../../core/api/mod.ts";
 import type { Json, Problem } from "../../../../core/base/mod.ts";
 
-/** When the story takes place: pages count ages by the clock of the agent that answers. */
+/** The fixed current time of all scenes. The dashboard computes ages from the agent's clock. */
 export const now = Date.parse("2026-12-24T03:07:12Z");
 
-/** So many minutes before that. */
+/** Returns the timestamp that lies `minutes` before the scenes' current time. */
 export function minutesAgo(minutes: number): string {
   return new Date(now - minutes * 60_000).toISOString();
 }
 
 export interface SceneNode {
-  /** The host of each copy. */
+  /** The host of each instance. */
   readonly on: readonly string[];
-  readonly asks?: readonly string[];
-  /** Of each copy; none where it listens on none. */
+  readonly dependsOn?: readonly string[];
+  /** The port of each instance. Omit it if the node does not listen. */
   readonly ports?: readonly number[];
-  /** Directories that each copy has. */
-  readonly holds?: readonly string[];
+  /** The directories that each instance uses. */
+  readonly directories?: readonly string[];
   readonly type?: string;
-  /** What is special about some copies, by their number. */
-  readonly copies?: Readonly<Record<number, Partial<InstanceView>>>;
+  /** Overrides for individual instances, by index. */
+  readonly overrides?: Readonly<Record<number, Partial<InstanceView>>>;
 }
 
 export interface SceneService {
@@ -45,15 +45,15 @@ export interface Scene {
   readonly services: readonly SceneService[];
   readonly causes: readonly CauseView[];
   readonly stories: readonly StoryView[];
-  /** What instances say, by `service/instance`. */
+  /** Log lines, keyed by `service/instance`. */
   readonly logs?: Readonly<Record<string, readonly string[]>>;
   readonly doctor?: readonly DoctorFinding[];
-  /** Why the agent does not reach the shared state. */
+  /** The problem to report if the agent cannot reach shared storage. */
   readonly isolated?: Problem;
 }
 
-/** How a copy is where nothing else is said. */
-export const wellSince = minutesAgo(130);
+/** The default time at which an instance entered its state. */
+export const defaultSince = minutesAgo(130);
 
 export const phases: Readonly<Record<State, string>> = {
   ready: "ready",

@@ -1,4 +1,4 @@
-/** An agent that answers from a scene, by the real API: forms that it does not have are refused there. */
+/** A fake agent that serves a scene through the real API server, which validates requests and responses. */
 import type { UseCases } from "../../../../core/agent/mod.ts";
 import type { BoardHost, HostDetail } from "../../../../core/api/mod.ts";
 import { fail, type ServiceRef } from "../../../../core/base/mod.ts";
@@ -9,11 +9,11 @@ import { boardService, connectionsOf, instancesOf, serviceDetail } from "./scene
 
 export type Event = Awaited<ReturnType<UseCases["events"]>>[number];
 
-/** What a test tells of while pages look. */
+/** The fake agent's mutable state, which a test changes while pages are open. */
 export interface SceneStage {
   scene: Scene;
   version: string;
-  /** Each listener gets the events that are told after it came. */
+  /** The event subscribers. Each subscriber receives the events that are emitted after it subscribed. */
   readonly listeners: Set<(event: Event) => void>;
 }
 
@@ -22,8 +22,8 @@ export function sceneAgent(stage: SceneStage, overrides: FakeAnswers = {}) {
     stage.scene.services.find((each) =>
       each.name === ref.service && (each.namespace ?? "default") === ref.namespace
     ) ?? fail("AGENT_SERVICE_UNKNOWN", { what: `There is no service "${ref.service}"` });
-  const change = (ref: ServiceRef, wish: string) => {
-    const plan = planChange(stage.scene, find(ref), wish);
+  const change = (ref: ServiceRef, operation: string) => {
+    const plan = planChange(stage.scene, find(ref), operation);
     return Promise.resolve({ generation: 4, changed: true, plan, problems: [] });
   };
   const { services, hosts, ...rest } = overrides;
@@ -46,11 +46,11 @@ export function sceneAgent(stage: SceneStage, overrides: FakeAnswers = {}) {
     async *watchEvents(_filter, signal) {
       const waiting: Event[] = [];
       let wake = Promise.withResolvers<void>();
-      const hear = (event: Event) => {
+      const listener = (event: Event) => {
         waiting.push(event);
         wake.resolve();
       };
-      stage.listeners.add(hear);
+      stage.listeners.add(listener);
       signal.addEventListener("abort", () => wake.resolve(), { once: true });
       try {
         while (!signal.aborted) {
@@ -59,7 +59,7 @@ export function sceneAgent(stage: SceneStage, overrides: FakeAnswers = {}) {
           wake = Promise.withResolvers();
         }
       } finally {
-        stage.listeners.delete(hear);
+        stage.listeners.delete(listener);
       }
     },
     ...rest,

@@ -1,4 +1,4 @@
-/** What an agent says of a service of a scene: its instances, with the ports and directories that they hold, and who asks whom. */
+/** Derives the API views of a scene's service: its instances, their ports and directories, and their connections. */
 import type {
   BoardHost,
   BoardService,
@@ -8,7 +8,7 @@ import type {
   State,
 } from "../../../../core/api/mod.ts";
 import type { ServiceRef } from "../../../../core/base/mod.ts";
-import { phases, type Scene, type SceneNode, type SceneService, wellSince } from "./scene.ts";
+import { phases, type Scene, type SceneNode, type SceneService, defaultSince } from "./scene.ts";
 
 export function refOf({ namespace = "default", name }: SceneService): ServiceRef {
   return { namespace, service: name };
@@ -23,15 +23,15 @@ export function instancesOf(scene: Scene, service: SceneService): InstanceView[]
   );
 }
 
-interface Copy {
+interface Replica {
   readonly node: string;
   readonly spec: SceneNode;
   readonly index: number;
   readonly host: string;
 }
 
-function program(scene: Scene, service: SceneService, { node, spec, index, host }: Copy) {
-  const own = spec.copies?.[index] ?? {};
+function program(scene: Scene, service: SceneService, { node, spec, index, host }: Replica) {
+  const own = spec.overrides?.[index] ?? {};
   const state = own.state ?? "ready";
   const id = `${node}-${index}`;
   const view: InstanceView = {
@@ -44,7 +44,7 @@ function program(scene: Scene, service: SceneService, { node, spec, index, host 
     want: state === "stopped" ? "stopped" : "running",
     phase: phases[state],
     state,
-    since: wellSince,
+    since: defaultSince,
     plugin: "systemd",
     claims: [],
     owned: [`unit:khutulun.${service.name}.${id}.service`],
@@ -58,7 +58,7 @@ function program(scene: Scene, service: SceneService, { node, spec, index, host 
   return view;
 }
 
-function heldBy(service: SceneService, { node, spec, index, host }: Copy): InstanceView[] {
+function heldBy(service: SceneService, { node, spec, index, host }: Replica): InstanceView[] {
   const held = (id: string, type: string, attributes: InstanceView["attributes"]) => ({
     ref: refOf(service),
     id: `${id}-${index}`,
@@ -68,7 +68,7 @@ function heldBy(service: SceneService, { node, spec, index, host }: Copy): Insta
     want: "running",
     phase: "ready",
     state: "ready" as const,
-    since: wellSince,
+    since: defaultSince,
     plugin: "tcp",
     claims: [],
     owned: [],
@@ -77,7 +77,7 @@ function heldBy(service: SceneService, { node, spec, index, host }: Copy): Insta
   const port = spec.ports?.[index];
   return [
     ...port === undefined ? [] : [held(`${node}-port`, "Port", { port })],
-    ...(spec.holds ?? []).map((name) => held(name, "Directory", { path: `/srv/${name}` })),
+    ...(spec.directories ?? []).map((name) => held(name, "Directory", { path: `/srv/${name}` })),
   ];
 }
 
@@ -100,13 +100,13 @@ export function connectionsOf(scene: Scene, service: SceneService): ConnectionVi
         ...spec.ports?.[index] === undefined
           ? []
           : [view(source, `${node}-port-${index}`, "Reserves")],
-        ...(spec.holds ?? []).map((name) => view(source, `${name}-${index}`, "Uses")),
-        ...(spec.asks ?? []).map((asked) => {
-          const target = service.nodes[asked];
+        ...(spec.directories ?? []).map((name) => view(source, `${name}-${index}`, "Uses")),
+        ...(spec.dependsOn ?? []).map((dependency) => {
+          const target = service.nodes[dependency];
           const at = index % target.on.length;
           const address = scene.hosts.find(({ name }) => name === target.on[at])?.address;
-          return view(source, `${asked}-${at}`, "Connection", {
-            phase: phases[target.copies?.[at]?.state ?? "ready"],
+          return view(source, `${dependency}-${at}`, "Connection", {
+            phase: phases[target.overrides?.[at]?.state ?? "ready"],
             attributes: {
               ...address && { address },
               ...target.ports && { port: target.ports[at] },
@@ -121,9 +121,9 @@ export function connectionsOf(scene: Scene, service: SceneService): ConnectionVi
 export function boardService(hosts: readonly BoardHost[], service: SceneService): BoardService {
   const places = new Map(hosts.map(({ name }, place) => [name, place]));
   const states: Partial<Record<State, Record<string, number[]>>> = {};
-  for (const [node, { on, copies = {} }] of Object.entries(service.nodes)) {
+  for (const [node, { on, overrides = {} }] of Object.entries(service.nodes)) {
     for (const [index, host] of on.entries()) {
-      const own = states[copies[index]?.state ?? "ready"] ??= {};
+      const own = states[overrides[index]?.state ?? "ready"] ??= {};
       (own[node] ??= []).push(places.get(host) ?? -1);
     }
   }
@@ -152,7 +152,7 @@ export function serviceDetail(scene: Scene, service: SceneService): ServiceDetai
     phase: boardService(scene.hosts, service).phase ?? "ready",
     ready: programs.filter(({ state }) => state === "ready").length,
     wanted: programs.length,
-    changed: service.changed ?? wellSince,
+    changed: service.changed ?? defaultSince,
     inputs: service.inputs ?? {},
     outputs: service.outputs ?? {},
     instances,

@@ -1,4 +1,4 @@
-/** Serves pages as an agent does, on loopback, with a scene in place of a cluster. */
+/** Serves the dashboard and the API on loopback, backed by a scene instead of a cluster. */
 import { ApiServer, type Caller, localCaller } from "../../../../core/api/server/mod.ts";
 import type { AttachedProcess } from "../../../../core/ports/mod.ts";
 import { buildDashboard } from "../../../../scripts/build_dashboard.ts";
@@ -7,20 +7,20 @@ import { now, type Scene } from "./scene.ts";
 import { type Event, sceneAgent, type SceneStage } from "./scene_agent.ts";
 
 export interface ServedScene extends AsyncDisposable {
-  /** `http://127.0.0.1:41234` */
+  /** The server's base URL, such as `http://127.0.0.1:41234`. */
   readonly address: string;
-  /** Shows another scene from now on; pages ask for it once something is told. */
-  show(scene: Scene): void;
-  /** Tells all pages that something has happened. */
-  tell(event: Partial<Event>): void;
-  /** While away it answers as the command does whose agent has stopped. */
-  beAway(isAway: boolean): void;
-  /** From now on it is an agent of another version. */
-  update(version: string): void;
-  /** How many pages listen to events. */
+  /** Replaces the scene. Open pages fetch the new scene after the next event. */
+  setScene(scene: Scene): void;
+  /** Sends an event to all subscribed pages. */
+  emit(event: Partial<Event>): void;
+  /** Simulates a stopped agent: every request gets status 503, as from `khutulun dashboard`. */
+  setUnreachable(isUnreachable: boolean): void;
+  /** Changes the version that the agent reports. */
+  setVersion(version: string): void;
+  /** Returns the number of open event streams. */
   listeners(): number;
-  /** The paths that were asked for since the last call. */
-  asked(): string[];
+  /** Returns the paths that were requested since the last call. */
+  takeRequests(): string[];
 }
 
 export interface SceneOptions {
@@ -30,7 +30,7 @@ export interface SceneOptions {
 
 let pages: Promise<string> | undefined;
 
-/** Bundles the pages once for all tests of a file; a page of an older checkout would test nothing. */
+/** Bundles the dashboard once per test file, so that tests never run against a stale build. */
 function builtPages(): Promise<string> {
   return pages ??= (async () => {
     const folder = await Deno.makeTempDir({ prefix: "khutulun-pages-" });
@@ -54,31 +54,31 @@ export async function serveScene(scene: Scene, options: SceneOptions = {}): Prom
       logger: silent,
     });
   let api: ApiServer | undefined = open();
-  let asked: string[] = [];
+  let requests: string[] = [];
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {
     const { pathname } = new URL(request.url);
-    if (!pathname.includes(".")) asked.push(pathname);
+    if (!pathname.includes(".")) requests.push(pathname);
     return api?.fetch(request, options.caller ?? localCaller) ??
-      Response.json({ problems: [{ what: "The agent does not answer" }] }, { status: 503 });
+      Response.json({ problems: [{ what: "The agent is unreachable" }] }, { status: 503 });
   });
   let count = 0;
   return {
     address: `http://127.0.0.1:${server.addr.port}`,
-    show: (scene) => void (stage.scene = scene),
-    tell(event) {
+    setScene: (scene) => void (stage.scene = scene),
+    emit(event) {
       const at = new Date(now).toISOString();
       const whole = { id: `e-${++count}`, at, host: "alpha", type: "ready", message: "", ...event };
-      for (const hear of stage.listeners) hear(whole);
+      for (const listener of stage.listeners) listener(whole);
     },
-    beAway(isAway) {
+    setUnreachable(isAway) {
       if (isAway) api?.close();
       api = isAway ? undefined : api ?? open();
     },
-    update: (version) => void (stage.version = version),
+    setVersion: (version) => void (stage.version = version),
     listeners: () => stage.listeners.size,
-    asked() {
-      const before = asked;
-      asked = [];
+    takeRequests() {
+      const before = requests;
+      requests = [];
       return before;
     },
     async [Symbol.asyncDispose]() {
@@ -88,7 +88,7 @@ export async function serveScene(scene: Scene, options: SceneOptions = {}): Prom
   };
 }
 
-/** A command that prints a log with its times and waits for more. */
+/** Returns a fake log command that prints timestamped lines and then keeps running. */
 function logOf(lines: readonly string[]): AttachedProcess {
   const ended = Promise.withResolvers<number>();
   const text = lines.map((line, at) =>
