@@ -34,7 +34,8 @@ export function allocationProblem(seed: number): SourceFiles {
     for (let at = 0; at < count; at++) {
       // Add the capacity to a machine in the required zone, so that the problem is solvable until capacity is reduced
       // below.
-      const machine = room[machineInZone((first + at) % machines, hasZones ? zone : undefined, machines)];
+      const machine =
+        room[machineInZone((first + at) % machines, hasZones ? zone : undefined, machines)];
       machine.slots += need.slots;
       machine.memory += need.memory;
     }

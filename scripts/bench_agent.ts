@@ -179,7 +179,9 @@ export async function until(
 ): Promise<void> {
   const deadline = performance.now() + waitMsMax;
   while (!await condition()) {
-    if (performance.now() > deadline) throw new Error(`Timed out after two minutes waiting until ${what}`);
+    if (performance.now() > deadline) {
+      throw new Error(`Timed out after two minutes waiting until ${what}`);
+    }
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }

@@ -127,7 +127,9 @@ export class LabCluster {
 
   /** Returns the resource usage of each host's agent, including the agent's child processes. */
   async agentUsage(): Promise<UnitUsage[]> {
-    return await Promise.all([...this.#hosts.values()].map((host) => usageOf(host.unitGroup(unit))));
+    return await Promise.all(
+      [...this.#hosts.values()].map((host) => usageOf(host.unitGroup(unit))),
+    );
   }
 
   async #join(log: (line: string) => void): Promise<void> {
@@ -159,7 +161,11 @@ export class LabCluster {
   async #run(name: string, line: string): Promise<void> {
     const { exit, stderr } = await this.#hosts.get(name)!.exec(["sh", "-c", line]);
     if (exit === 0) return;
-    throw new Error(`${name}: "${line}" failed (${exit === undefined ? "timed out" : `exit code ${exit}`}): ${stderr.trim()}`);
+    throw new Error(
+      `${name}: "${line}" failed (${
+        exit === undefined ? "timed out" : `exit code ${exit}`
+      }): ${stderr.trim()}`,
+    );
   }
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Workload, timeLifecycle } from "./bench_life.ts";
+import { timeLifecycle, type Workload } from "./bench_life.ts";
 
 function recordingWorkload(log: string[], fault?: string): Workload {
   const record = (what: string) => {

@@ -45,7 +45,9 @@ export async function untilQuiet(
     if (cpuMs(pid) - before <= quietCpuMsMax) return;
   }
   const waitedMs = quietWaitsMax * quietMs;
-  throw new Error(`Cannot measure: process ${pid} did not become idle within ${waitedMs / 1_000} s`);
+  throw new Error(
+    `Cannot measure: process ${pid} did not become idle within ${waitedMs / 1_000} s`,
+  );
 }
 
 export function sleep(durationMs: number): Promise<void> {

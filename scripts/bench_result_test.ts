@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { formatFigure, formatResults, runBenchmark, quantile } from "./bench_result.ts";
+import { formatFigure, formatResults, quantile, runBenchmark } from "./bench_result.ts";
 import type { BenchRow, BenchTarget } from "./bench_row.ts";
-import { undoable, runAllCleanups } from "./bench_undos.ts";
+import { runAllCleanups, undoable } from "./bench_undos.ts";
 
 function rowOf(target: BenchTarget | undefined, sample: number, floor?: number): BenchRow {
   return {
@@ -70,7 +70,10 @@ Deno.test("runBenchmark() reports why a benchmark was skipped or failed", async 
 });
 
 Deno.test("formatFigure() prints the median, and the baseline if there is one", async () => {
-  assert.equal(formatFigure(await runBenchmark(rowOf(undefined, 20, 4))), "20.0 ms vs. floor 4.00 ms");
+  assert.equal(
+    formatFigure(await runBenchmark(rowOf(undefined, 20, 4))),
+    "20.0 ms vs. floor 4.00 ms",
+  );
   assert.equal(formatFigure(await runBenchmark(rowOf(undefined, 200))), "200 ms");
   assert.equal(formatFigure({ name: "x", unit: "ms", verdict: "failed" }), "");
 });

@@ -1,4 +1,10 @@
-import { type BenchResult, formatFigure, formatResults, lineOf, runBenchmark } from "./bench_result.ts";
+import {
+  type BenchResult,
+  formatFigure,
+  formatResults,
+  lineOf,
+  runBenchmark,
+} from "./bench_result.ts";
 import type { BenchRow } from "./bench_row.ts";
 import { runAllCleanups, withTimeout } from "./bench_undos.ts";
 import { readArguments, refuse, type Usage } from "./read_arguments.ts";
@@ -77,7 +83,9 @@ export function slowSkipReason(
   { optInFilter }: Pick<BenchRow, "optInFilter">,
   filters: readonly string[],
 ): string | undefined {
-  if (optInFilter === undefined || filters.some((filter) => filter.includes(optInFilter))) return undefined;
+  if (optInFilter === undefined || filters.some((filter) => filter.includes(optInFilter))) {
+    return undefined;
+  }
   return `it takes minutes; to run it: deno task bench "${optInFilter}"`;
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { isNamed, loadModules, readWishes, unknownFilter, slowSkipReason } from "./bench_run.ts";
+import { isNamed, loadModules, readWishes, slowSkipReason, unknownFilter } from "./bench_run.ts";
 
 Deno.test("loadBenchRun() treats positional arguments as name filters", async () => {
   const about = { task: "deno task bench", about: "Measures." };

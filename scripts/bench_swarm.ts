@@ -61,7 +61,18 @@ export class Swarm {
     const group = path.slice(path.lastIndexOf("/") + 1);
     const namespaces = ["--mount", "--net", "--pid", "--fork", "--mount-proc", "--kill-child=KILL"];
     const process = new Deno.Command("setpriv", {
-      args: ["--pdeathsig", "KILL", "unshare", ...namespaces, "sh", "-c", startIsolatedDocker, "sh", path, group],
+      args: [
+        "--pdeathsig",
+        "KILL",
+        "unshare",
+        ...namespaces,
+        "sh",
+        "-c",
+        startIsolatedDocker,
+        "sh",
+        path,
+        group,
+      ],
       stdin: "null",
       stdout: "null",
       stderr: "null",
@@ -127,7 +138,14 @@ export class Swarm {
         await untilMarked(marks, count);
       },
       update: async (marks) => {
-        await this.#docker(["service", "update", "--detach", "--env-add", markVariable(marks), name]);
+        await this.#docker([
+          "service",
+          "update",
+          "--detach",
+          "--env-add",
+          markVariable(marks),
+          name,
+        ]);
         await untilMarked(marks, count);
       },
       delete: async () => {

@@ -151,7 +151,9 @@ async function bundle(folder: string): Promise<void> {
     addRequireShim(`${folder}/${script}`);
     rejectNonAscii(folder, script);
   }
-  for (const script of staticImportsOf("main.js", folder)) hideDynamicImports(`${folder}/${script}`);
+  for (const script of staticImportsOf("main.js", folder)) {
+    hideDynamicImports(`${folder}/${script}`);
+  }
 }
 
 /**
@@ -161,7 +163,10 @@ async function bundle(folder: string): Promise<void> {
 async function stage(): Promise<string> {
   const { stdout } = await new Deno.Command(Deno.execPath(), { args: ["info", "--json"] }).output();
   const { denoDir } = JSON.parse(new TextDecoder().decode(stdout)) as { denoDir: string };
-  const folder = await Deno.makeTempDir({ dir: await ensureFolder(denoDir), prefix: "khutulun-build-" });
+  const folder = await Deno.makeTempDir({
+    dir: await ensureFolder(denoDir),
+    prefix: "khutulun-build-",
+  });
   for (const path of walkFiles(root, sources, "")) {
     if (path.endsWith("_test.ts")) continue;
     await ensureFolder(`${folder}/${path}`.replace(/\/[^/]*$/, ""));
@@ -195,7 +200,9 @@ function rewriteWorkerUrl(worker: string, folder: string, scripts: readonly stri
     const up = "../".repeat(script.split("/").length - 1) || "./";
     const changed = text.replace(pattern, () => `new URL("${up}${bundled}",`);
     if (changed.includes(name)) {
-      throw new Error(`"${script}" refers to the worker "${name}" in a form that the build cannot rewrite`);
+      throw new Error(
+        `"${script}" refers to the worker "${name}" in a form that the build cannot rewrite`,
+      );
     }
     if (changed !== text) Deno.writeTextFileSync(`${folder}/${script}`, changed);
   }
@@ -220,7 +227,9 @@ function addRequireShim(path: string): void {
  */
 function rejectNonAscii(folder: string, script: string): void {
   const bytes = Deno.readFileSync(`${folder}/${script}`);
-  if (bytes.some((byte) => byte > 0x7f)) throw new Error(`"${script}" contains non-ASCII characters`);
+  if (bytes.some((byte) => byte > 0x7f)) {
+    throw new Error(`"${script}" contains non-ASCII characters`);
+  }
 }
 
 /** Returns a script and its transitive static imports. All chunks are at the top level of the folder. */

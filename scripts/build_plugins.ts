@@ -6,7 +6,6 @@
  * A plugin is recompiled only if its sources, the kit, the compiler or the compiler's flags differ from the digest in
  * its `.digest` file. Concurrent builds are safe, because files are replaced atomically.
  */
-import type { CompileRequest } from "./build_plugins_worker.ts";
 import { walkFiles } from "./walk.ts";
 
 const root = new URL("..", import.meta.url).pathname;
@@ -24,6 +23,12 @@ export interface BuiltPlugin {
 
 /** Each compiler thread needs several hundred megabytes and seconds to warm up, so more threads gain little. */
 const threadsMax = 4;
+
+/** The message that asks a worker thread to compile one plugin. */
+export interface CompileRequest {
+  readonly entry: string;
+  readonly sources: ReadonlyMap<string, string>;
+}
 
 interface OutdatedPlugin {
   readonly name: string;

@@ -1,10 +1,5 @@
 /** Worker thread of `buildPlugins()`: compiles one plugin per message, and replies with the module or the compiler's error. */
-import { compilePlugin } from "./build_plugins.ts";
-
-export interface CompileRequest {
-  readonly entry: string;
-  readonly sources: ReadonlyMap<string, string>;
-}
+import { compilePlugin, type CompileRequest } from "./build_plugins.ts";
 
 const scope = self as unknown as Pick<Worker, "onmessage" | "postMessage">;
 

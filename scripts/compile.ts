@@ -153,7 +153,10 @@ async function compressedRuntime(runtime: RuntimePackage): Promise<CompressedRun
   const { parts, ...about } = made;
   await Deno.mkdir(cacheFolder, { recursive: true });
   await Promise.all(parts.map((bytes, at) => Deno.writeFile(`${cacheFolder}/${at}.gz`, bytes)));
-  await Deno.writeTextFile(`${cacheFolder}/about.json`, JSON.stringify({ ...about, parts: parts.length }));
+  await Deno.writeTextFile(
+    `${cacheFolder}/about.json`,
+    JSON.stringify({ ...about, parts: parts.length }),
+  );
   return made;
 }
 

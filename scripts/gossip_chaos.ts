@@ -44,7 +44,8 @@ export function runSeeds(
 if (import.meta.main) {
   const { values } = readArguments({
     task: "deno run -A scripts/gossip_chaos.ts",
-    about: "Runs the gossip simulator with random faults for a range of seeds, and prints the failures.",
+    about:
+      "Runs the gossip simulator with random faults for a range of seeds, and prints the failures.",
     options: {
       seed: { value: "S", about: "the first seed (0)", range: [0, 1_000_000_000] },
       seeds: { value: "N", about: "the number of seeds (1000)", range: [1, 1_000_000_000] },

@@ -102,7 +102,9 @@ export async function timePropagation(
       if (isIt && waiting.delete(event.observer)) times.push(event.atMs - startMs);
     }
     if (waiting.size === 0) return { firstMs: Math.min(...times), lastMs: Math.max(...times) };
-    if (performance.now() > guard) throw new Error(`${waiting.size} members did not see the event about "${name}"`);
+    if (performance.now() > guard) {
+      throw new Error(`${waiting.size} members did not see the event about "${name}"`);
+    }
     await pause(10);
   }
 }
@@ -190,7 +192,9 @@ export class OurCluster implements GossipCluster {
 
   #record(observer: string, notification: Notification): void {
     if (!("member" in notification)) return;
-    const kind = notification.kind === "failed" || notification.kind === "left" ? "gone" : notification.kind;
+    const kind = notification.kind === "failed" || notification.kind === "left"
+      ? "gone"
+      : notification.kind;
     if (kind !== "gone" && kind !== "joined" && kind !== "updated") return;
     this.events.push({ atMs: performance.now(), observer, kind, name: notification.member.name });
   }

@@ -111,7 +111,11 @@ export class SideBySide {
     const enter = () => cluster.add(name, cluster.names[0]);
     const join = await timePropagation(cluster, { kind: "joined", name }, enter);
     await pause(quietMs);
-    const goodbye = await timePropagation(cluster, { kind: "gone", name }, () => cluster.leave(name));
+    const goodbye = await timePropagation(
+      cluster,
+      { kind: "gone", name },
+      () => cluster.leave(name),
+    );
     await pause(quietMs);
     await cluster.stopMember(name);
     return { joinMs: join.lastMs, goodbyeMs: goodbye.lastMs };

@@ -71,7 +71,9 @@ async function main(): Promise<void> {
   if (repository === undefined) return;
   const packages = made.filter((path) => path.endsWith(".deb"));
   const sources = await addToRepository(repository, packages, key);
-  console.log(`\nTo use the repository, put this into /etc/apt/sources.list.d/khutulun.sources on each host:\n\n${sources}`);
+  console.log(
+    `\nTo use the repository, put this into /etc/apt/sources.list.d/khutulun.sources on each host:\n\n${sources}`,
+  );
 }
 
 /** Splits the requested formats into formats that can be built and formats whose tool is not installed. */

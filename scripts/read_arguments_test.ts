@@ -8,7 +8,12 @@ const usage = {
     loud: { about: "prints in capitals" },
     from: { value: "NAME", about: "names the sender" },
     count: { value: "N", range: [1, 9], about: "sets the number" },
-    pause: { value: "S", range: [0, Infinity], requires: "count", about: "waits between greetings" },
+    pause: {
+      value: "S",
+      range: [0, Infinity],
+      requires: "count",
+      about: "waits between greetings",
+    },
     brief: { about: "prints one word", conflictsWith: ["loud"] },
   },
   words: { name: "PART", about: "a part of a name", max: 2 },

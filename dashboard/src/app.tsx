@@ -4,7 +4,7 @@ import { ClusterEvents } from "./agent/news.ts";
 import { type Query, useQuery } from "./agent/use_answer.ts";
 import { StatusBanners } from "./bars.tsx";
 import type { BoardView } from "./forms.ts";
-import { type AppState, AppContext } from "./frame.ts";
+import { AppContext, type AppState } from "./frame.ts";
 import { HomePage } from "./home/home.tsx";
 import { HostPage } from "./host/host_page.tsx";
 import { ShortcutsDialog } from "./keys/help.tsx";

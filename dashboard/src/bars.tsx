@@ -4,13 +4,16 @@ import { sentence } from "./words/lists.ts";
 import { formatTimeWithSeconds } from "./words/times.ts";
 
 /** Banners that warn if the dashboard is disconnected, or if the agent cannot reach shared storage. */
-export function StatusBanners({ connection, isolated }: { connection: Connection; isolated: Problem | undefined }) {
+export function StatusBanners(
+  { connection, isolated }: { connection: Connection; isolated: Problem | undefined },
+) {
   return (
     <div role="status" class="bars">
       {!connection.isLive && (
         <p class="bar">
           <b>{sentence(connection.why?.what ?? "")}</b> Showing data from{" "}
-          {formatTimeWithSeconds(connection.lastContactMs)}. Services keep running. {connection.why?.fix && sentence(connection.why.fix)}
+          {formatTimeWithSeconds(connection.lastContactMs)}. Services keep running.{" "}
+          {connection.why?.fix && sentence(connection.why.fix)}
         </p>
       )}
       {connection.isLive && isolated && (

@@ -18,7 +18,9 @@ export function Nav({ searchInput }: { searchInput: RefObject<HTMLInputElement |
       {(route.ref || route.host) && (
         <>
           <span class="separator" aria-hidden="true">/</span>
-          <span class="here">{route.ref ? <ServiceName serviceRef={route.ref} /> : route.host}</span>
+          <span class="here">
+            {route.ref ? <ServiceName serviceRef={route.ref} /> : route.host}
+          </span>
         </>
       )}
       {isWall ? <Clock /> : <SearchBox box={searchInput} />}

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { request, ApiError, type ProblemText } from "./agent/ask.ts";
+import { ApiError, type ProblemText, request } from "./agent/ask.ts";
 import type { ClusterEvents } from "./agent/news.ts";
 
 /**
@@ -52,7 +52,9 @@ export function useConnection(events: ClusterEvents): Connection {
       }
       clearTimeout(timer);
       timer = lostMs = undefined;
-      setLive((previous) => previous.isLive ? previous : { isLive: true, lastContactMs: Date.now() });
+      setLive((previous) =>
+        previous.isLive ? previous : { isLive: true, lastContactMs: Date.now() }
+      );
     });
     return () => {
       clearTimeout(timer);

@@ -10,7 +10,9 @@ export function useRouter(): Pick<AppState, "route" | "navigate" | "setParams"> 
     const click = (event: MouseEvent) => {
       const link = event.target instanceof Element && event.target.closest("a");
       const isInternal = link && link.origin === location.origin && link.target === "";
-      if (!isInternal || event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) return;
+      if (!isInternal || event.ctrlKey || event.metaKey || event.shiftKey || event.button !== 0) {
+        return;
+      }
       event.preventDefault();
       navigate(link.pathname + link.search);
     };

@@ -103,7 +103,9 @@ async function untilAllAgree({ clock, hosts }: SimulatedCluster): Promise<number
     hosts.every(({ name }) => life.agent!.membership.liveness(name) === "alive");
   for (const host of hosts) {
     while (!agrees(host)) {
-      if (clock.monotonicMs() - startMs > 300_000) throw new Error(`${host.name} did not see all hosts as alive in time`);
+      if (clock.monotonicMs() - startMs > 300_000) {
+        throw new Error(`${host.name} did not see all hosts as alive in time`);
+      }
       await clock.advance(100);
     }
   }
@@ -131,7 +133,9 @@ async function failOver(cluster: SimulatedCluster): Promise<Failover> {
     await clock.advance(100);
     if (detectedMs === Infinity && isDetected()) detectedMs = clock.monotonicMs() - startMs;
   }
-  if (running() < before) throw new Error(`the instances of ${victim.name} did not start on other hosts`);
+  if (running() < before) {
+    throw new Error(`the instances of ${victim.name} did not start on other hosts`);
+  }
   const startedMs = clock.monotonicMs() - startMs;
   victim.powerOn();
   return { detectedMs: Math.min(detectedMs, startedMs), startedMs };

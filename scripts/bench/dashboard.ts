@@ -36,7 +36,11 @@ export const rows: readonly BenchRow[] = [{
       const page = await context.newPage();
       return await timeMs(() => page.goto(address + path).then(() => page.waitForSelector(shown)));
     };
-    return { sample: () => loadMs("/", ".heatmap"), floor: () => loadMs("/mark.svg", "svg"), close };
+    return {
+      sample: () => loadMs("/", ".heatmap"),
+      floor: () => loadMs("/mark.svg", "svg"),
+      close,
+    };
   },
 }, {
   name: "dashboard: 19 of 20 frames, while all of them are scrolled through",

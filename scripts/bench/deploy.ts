@@ -1,6 +1,5 @@
 import { BenchAgent, replaceableTemplate } from "../bench_agent.ts";
-import { manualWorkload, type Systemd } from "../bench_by_hand.ts";
-import { AgentWorkload } from "../bench_deployed.ts";
+import { AgentWorkload, manualWorkload, type Systemd } from "../bench_by_hand.ts";
 import { type LifecycleStep, timeLifecycle } from "../bench_life.ts";
 import { type BenchRow, type BenchTarget, replaySamples } from "../bench_row.ts";
 

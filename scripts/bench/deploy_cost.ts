@@ -1,6 +1,6 @@
 import { BenchAgent, inParallel, sleepersTemplate } from "../bench_agent.ts";
 import { cpuMsOf, untilQuiet } from "../bench_process.ts";
-import { type BenchRow, replaySamples, type PreparedBench } from "../bench_row.ts";
+import { type BenchRow, type PreparedBench, replaySamples } from "../bench_row.ts";
 
 const many = 100;
 const manyShort = 20;
@@ -42,7 +42,9 @@ async function prepare(isShort: boolean): Promise<PreparedBench> {
   return {
     sample: deployCost,
     floor: replaySamples(floors),
-    floorName: `the same without services${isShort ? `; only ${manyShort} instead of ${many}` : ""}`,
+    floorName: `the same without services${
+      isShort ? `; only ${manyShort} instead of ${many}` : ""
+    }`,
     close: () => agent.close(),
   };
 }

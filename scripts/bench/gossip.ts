@@ -1,7 +1,7 @@
 import { gossipProfiles } from "../../core/gossip/mod.ts";
 import { disagreement, GossipSimulator, partition, toldAtMs } from "../../core/sim/gossip/mod.ts";
 import { lackingPeer } from "../../tests/release/interop/memberlist_peer.ts";
-import { type BenchRow, replaySamples, type PreparedBench } from "../bench_row.ts";
+import { type BenchRow, type PreparedBench, replaySamples } from "../bench_row.ts";
 import { undoable } from "../bench_undos.ts";
 import {
   type GossipCluster,

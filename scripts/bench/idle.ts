@@ -1,5 +1,5 @@
 import { whyNoExecutable } from "../bench_executable.ts";
-import { type IdleUsage, measureIdleExecutable, measureIdle } from "../bench_idle.ts";
+import { type IdleUsage, measureIdle, measureIdleExecutable } from "../bench_idle.ts";
 import type { BenchRow } from "../bench_row.ts";
 
 /** Returns the measurements of one idle agent, which several benchmarks share. */
@@ -33,7 +33,11 @@ export const rows: readonly BenchRow[] = [
   ...memoryRows("executable begun with seed, ", seeded, whyNoExecutable),
 ];
 
-function memoryRows(prefix: string, measure: Measure, skipReason?: BenchRow["skipReason"]): BenchRow[] {
+function memoryRows(
+  prefix: string,
+  measure: Measure,
+  skipReason?: BenchRow["skipReason"],
+): BenchRow[] {
   const resident = idleRow(
     `${prefix}resident memory`,
     measure,

@@ -85,7 +85,9 @@ function row(
     skipReason: whyNoLab,
     prepare: async (isShort) => {
       const measures =
-        await (shared ??= LabCluster.form(log).then((cluster) => new Measurements(cluster, isShort)));
+        await (shared ??= LabCluster.form(log).then((cluster) =>
+          new Measurements(cluster, isShort)
+        ));
       return { sample: replaySamples(await take(measures)) };
     },
   };
@@ -159,7 +161,9 @@ class Measurements {
       const victim = await mostLoaded(cluster, service);
       const result = await loseHost(cluster, service, victim);
       log(
-        `  ${victim}: reported dead after ${seconds(result.detectedMs)}, instances running on other hosts after ` +
+        `  ${victim}: reported dead after ${
+          seconds(result.detectedMs)
+        }, instances running on other hosts after ` +
           `${seconds(result.runningMs)}, ready after ${seconds(result.readyMs)}`,
       );
       const backMs = await timeMs(() => bringBack(cluster, service, victim));

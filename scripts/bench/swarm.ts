@@ -1,6 +1,6 @@
 import { BenchAgent, replaceableTemplate } from "../bench_agent.ts";
-import { AgentWorkload } from "../bench_deployed.ts";
-import { type LifecycleStep, type Workload, timeLifecycle } from "../bench_life.ts";
+import { AgentWorkload } from "../bench_by_hand.ts";
+import { type LifecycleStep, timeLifecycle, type Workload } from "../bench_life.ts";
 import { cpuMsOf, residentMBOf, sleep } from "../bench_process.ts";
 import { lineOf } from "../bench_result.ts";
 import { type BenchRow, replaySamples } from "../bench_row.ts";
@@ -108,10 +108,20 @@ async function measureAlternately(count: number, isShort: boolean): Promise<Both
     for (let round = 0; round < (count === 1 ? rounds + 1 : 1); round++) {
       const name = `s${round}`;
       ours.push(
-        await measureWorkload(new AgentWorkload(agent, name, wanted), () => agent.newMarks(), useOfAgent, window),
+        await measureWorkload(
+          new AgentWorkload(agent, name, wanted),
+          () => agent.newMarks(),
+          useOfAgent,
+          window,
+        ),
       );
       theirs.push(
-        await measureWorkload(other.workload(name, wanted), () => other.newMarks(), () => other.usage(), window),
+        await measureWorkload(
+          other.workload(name, wanted),
+          () => other.newMarks(),
+          () => other.usage(),
+          window,
+        ),
       );
     }
     return { ours, theirs };

@@ -19,7 +19,11 @@ Deno.test("every file that reads the wall clock is listed with a reason in scrip
     [],
     "these files read the wall clock: use a monotonic clock, or list them with a reason",
   );
-  assert.deepEqual(without(named, found), [], "these files are listed, but do not read the wall clock");
+  assert.deepEqual(
+    without(named, found),
+    [],
+    "these files are listed, but do not read the wall clock",
+  );
 });
 
 Deno.test("readsWallTime() detects wall clocks and dates, and ignores monotonic clocks", () => {

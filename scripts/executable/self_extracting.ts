@@ -86,7 +86,9 @@ async function stubOf(values: Readonly<Record<string, string>>): Promise<Uint8Ar
   const template = await Deno.readTextFile(new URL("./stub.sh", import.meta.url));
   const text = template.replace(/@([A-Z]+)@/g, (whole, name) => values[name] ?? whole);
   const bytes = new TextEncoder().encode(text);
-  if (bytes.length > stubBytes) throw new Error(`The stub has ${bytes.length} bytes, but the limit is ${stubBytes}`);
+  if (bytes.length > stubBytes) {
+    throw new Error(`The stub has ${bytes.length} bytes, but the limit is ${stubBytes}`);
+  }
   const stub = new Uint8Array(stubBytes).fill("\n".charCodeAt(0));
   stub.set(bytes);
   return stub;

@@ -26,7 +26,9 @@ export async function runRehearsals(
     console.error(`replay: deno task sim --rehearse ${change} --seed ${seed}`);
   }
   console.log(
-    `${seeds.length} rehearsals (${change}) from seed ${seeds[0]}, ${failed} differed from the preview: ` +
+    `${seeds.length} rehearsals (${change}) from seed ${
+      seeds[0]
+    }, ${failed} differed from the preview: ` +
       `of ${certain + unsure} instances, ${unsure} had several possible hosts`,
   );
   return failed;

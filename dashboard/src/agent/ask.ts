@@ -42,9 +42,11 @@ export async function request<T>(address: string, options: RequestOptions = {}):
   const json = parse(text);
   if (response.ok && json !== undefined) return json as T;
   const { problems } = (json ?? {}) as { problems?: readonly ProblemText[] };
-  throw new ApiError(response.status, problems?.length ? problems : [unexpectedStatus(response.status)]);
+  throw new ApiError(
+    response.status,
+    problems?.length ? problems : [unexpectedStatus(response.status)],
+  );
 }
-
 
 const unreachable: ProblemText = {
   what: "The agent is unreachable",

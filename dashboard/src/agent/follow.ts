@@ -51,7 +51,9 @@ export function subscribe<T>(
     for (const name of ["end", "problem"]) {
       source.addEventListener(name, ({ data }: MessageEvent<string>) => {
         close();
-        handlers.onEnd?.((JSON.parse(data) as { problems?: readonly ProblemText[] }).problems ?? []);
+        handlers.onEnd?.(
+          (JSON.parse(data) as { problems?: readonly ProblemText[] }).problems ?? [],
+        );
       });
     }
   };

@@ -72,7 +72,8 @@ export class ClusterEvents {
     subscribe<ClusterEvent>(
       (after) => `/v1/event/watch${after && `?after=${encodeURIComponent(after)}`}`,
       {
-        onMessage: ({ host, namespace, service, type }) => publish({ host, namespace, service, type }),
+        onMessage: ({ host, namespace, service, type }) =>
+          publish({ host, namespace, service, type }),
         onConnect: () => publish("live"),
         onDisconnect: () => publish("lost"),
       },

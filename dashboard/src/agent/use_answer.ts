@@ -1,6 +1,6 @@
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import { AppContext } from "../frame.ts";
-import { request, ApiError } from "./ask.ts";
+import { ApiError, request } from "./ask.ts";
 import type { ClusterEvent } from "./news.ts";
 import { Refetcher } from "./renewal.ts";
 import { whileVisible } from "./while_seen.ts";
@@ -52,7 +52,9 @@ export function useQuery<T>(address: string | undefined, options: QueryOptions =
     const stopPolling = whileVisible(() => {
       current.setVisible(true);
       const { pollMs } = latest.current;
-      const timer = pollMs === undefined ? undefined : setInterval(() => current.schedule(), pollMs);
+      const timer = pollMs === undefined
+        ? undefined
+        : setInterval(() => current.schedule(), pollMs);
       return () => {
         current.setVisible(false);
         clearInterval(timer);

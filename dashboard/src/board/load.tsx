@@ -12,10 +12,16 @@ export function UsageBars({ usage }: { usage: Usage }) {
   return (
     <dl class="load">
       {names.map((name) => (
-        <div key={name} class={levelOf(name, usage[name])} title={`${name} ${formatPercent(usage[name])}`}>
+        <div
+          key={name}
+          class={levelOf(name, usage[name])}
+          title={`${name} ${formatPercent(usage[name])}`}
+        >
           <dt>
             {name}
-            <span class={levelOf(name, usage[name]) ? "" : "visually-hidden"}>{formatPercent(usage[name])}</span>
+            <span class={levelOf(name, usage[name]) ? "" : "visually-hidden"}>
+              {formatPercent(usage[name])}
+            </span>
           </dt>
           <dd aria-hidden="true">
             <i style={{ width: `${Math.min(1, usage[name]) * 100}%` }} />

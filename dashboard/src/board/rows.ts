@@ -74,7 +74,10 @@ export function chipsOf(service: BoardService): ReadonlyMap<number, readonly Chi
 }
 
 /** Summarises the services that the overview hides: `980 more, all healthy`. */
-export function hiddenRowsText(services: readonly BoardService[], count: (value: number) => string) {
+export function hiddenRowsText(
+  services: readonly BoardService[],
+  count: (value: number) => string,
+) {
   const unhealthy = services.filter(({ phase = "ready" }) =>
     phase !== "ready" && phase !== "stopped"
   );

@@ -13,7 +13,8 @@ const shop: BoardService = {
 Deno.test("summarizeService() counts ready and desired instances, and reports the worst state", () => {
   const ref = { namespace: "default", service: "shop" };
   deepEqual(summarizeService(shop), { ref, state: "failed", ready: 4, wanted: 7 });
-  const state = (service: Partial<BoardService>) => summarizeService({ name: "x", ...service }).state;
+  const state = (service: Partial<BoardService>) =>
+    summarizeService({ name: "x", ...service }).state;
   equal(state({ ready: { web: [0] } }), "ready");
   equal(state({ ready: { web: [0] }, waits: { web: [0] } }), "waits");
   equal(state({ phase: "stopped", stopped: { web: [0] } }), "stopped");
@@ -41,6 +42,9 @@ Deno.test("sortRows() puts unhealthy services first and sorts a short list by na
 
 Deno.test("hiddenRowsText() reports how many hidden services are unhealthy", () => {
   const well = { name: "a" };
-  equal(hiddenRowsText([well, well, { name: "b", phase: "stopped" }], String), "3 more, all healthy");
+  equal(
+    hiddenRowsText([well, well, { name: "b", phase: "stopped" }], String),
+    "3 more, all healthy",
+  );
   equal(hiddenRowsText([well, shop], String), "2 more, 1 unhealthy");
 });

@@ -1,6 +1,6 @@
 import { livenessText } from "../../../core/base/mod.ts";
 import type { BoardHost, BoardService } from "../forms.ts";
-import { VirtualChunk, chunksOf } from "../parts/chunk.tsx";
+import { chunksOf, VirtualChunk } from "../parts/chunk.tsx";
 import { StatusIcon } from "../parts/mark.tsx";
 import { hostUrl, serviceUrl } from "../places.ts";
 import { worstOf } from "../states.ts";

@@ -1,7 +1,7 @@
 import { useMemo, useRef } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
 import type { BoardHost, BoardService, State } from "../forms.ts";
-import { VirtualChunk, chunksOf } from "../parts/chunk.tsx";
+import { chunksOf, VirtualChunk } from "../parts/chunk.tsx";
 import { StatusIcon } from "../parts/mark.tsx";
 import { ServiceName } from "../parts/name.tsx";
 import { serviceUrl } from "../places.ts";
@@ -10,9 +10,9 @@ import { nearlyFull } from "./load.tsx";
 import { HostTooltip } from "./pointed.tsx";
 import { summarizeService } from "./rows.ts";
 import { ReadyCount } from "./service_head.tsx";
-import { type Strip, type CellKind, createStrip, stripWidth } from "./strip.ts";
+import { type CellKind, createStrip, type Strip, stripWidth } from "./strip.ts";
 import type { OverviewProps } from "./table.tsx";
-import { type HostColumns, arrangeHosts } from "./threads.ts";
+import { arrangeHosts, type HostColumns } from "./threads.ts";
 
 const chunkRows = 20;
 const rowPx = 28;
@@ -26,7 +26,10 @@ export function Heatmap({ hosts, services, total }: OverviewProps) {
   const frame = useRef<HTMLDivElement>(null);
   const gone = strip.draw(columnsWhere(columns, ({ liveness }) => liveness === "dead"), "gone");
   const row = (service: BoardService) => (
-    <HeatmapRow key={`${service.namespace} ${service.name}`} {...{ service, columns, strip, gone }} />
+    <HeatmapRow
+      key={`${service.namespace} ${service.name}`}
+      {...{ service, columns, strip, gone }}
+    />
   );
   return (
     <div class="heatmap" ref={frame}>

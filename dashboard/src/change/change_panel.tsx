@@ -4,8 +4,7 @@ import { affectsService } from "../agent/news.ts";
 import { useQuery } from "../agent/use_answer.ts";
 import type { PlanView, ServiceOptions, ServiceRef } from "../forms.ts";
 import { Problems } from "../parts/said.tsx";
-import { ReplicaField } from "./count_field.tsx";
-import { InputField, textOf } from "./input_field.tsx";
+import { InputField, ReplicaField, textOf } from "./input_field.tsx";
 import { Panel } from "./panel.tsx";
 import { serviceApiUrl, updateOperation } from "./wish.ts";
 
@@ -19,9 +18,12 @@ export function ChangePanel({ serviceRef, onPlans }: {
   serviceRef: ServiceRef;
   onPlans(plans: readonly PlanView[]): void;
 }) {
-  const { value: options, error } = useQuery<ServiceOptions>(serviceApiUrl(serviceRef, "/options"), {
-    refetchOn: affectsService(serviceRef),
-  });
+  const { value: options, error } = useQuery<ServiceOptions>(
+    serviceApiUrl(serviceRef, "/options"),
+    {
+      refetchOn: affectsService(serviceRef),
+    },
+  );
   const [texts, setTexts] = useState<Edits<string>>({});
   const [counts, setCounts] = useState<Edits<number>>({});
   const inputs = changedValues(

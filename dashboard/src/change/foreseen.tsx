@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import { request, ApiError } from "../agent/ask.ts";
+import { ApiError, request } from "../agent/ask.ts";
 import type { RehearsalView } from "../forms.ts";
 import { Problems } from "../parts/said.tsx";
 import { formatList, sentence } from "../words/lists.ts";

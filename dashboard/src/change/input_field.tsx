@@ -16,7 +16,8 @@ export function InputField({ input, text, change }: {
   change(text: string): void;
 }) {
   const { name, type, description, constraints = [], required } = input;
-  const allowed = input.allowed?.map(textOf) ?? (type === "boolean" ? ["true", "false"] : undefined);
+  const allowed = input.allowed?.map(textOf) ??
+    (type === "boolean" ? ["true", "false"] : undefined);
   // A drop-down list already shows the allowed values, so the hint omits the constraints.
   const hint = [description, ...allowed ? [] : constraints].filter((each) => each !== undefined);
   return (
@@ -46,6 +47,32 @@ export function InputField({ input, text, change }: {
       {hint.length > 0 && (
         <small dir="auto">{hint.map((each) => sentence(capitalize(each))).join(" ")}</small>
       )}
+    </label>
+  );
+}
+
+export type Scalable = ServiceOptions["scalable"][number];
+
+/** The form field for a node's replica count. */
+export function ReplicaField({ scalable: { node, count, min = 0, why }, value, change }: {
+  scalable: Scalable;
+  value: number;
+  change(value: number): void;
+}) {
+  return (
+    <label class="field">
+      <span class="label">{node}</span>
+      <input
+        type="number"
+        min={min}
+        value={value}
+        disabled={why !== undefined}
+        onInput={({ currentTarget }) => {
+          const wanted = currentTarget.valueAsNumber;
+          change(Number.isInteger(wanted) && wanted >= min ? wanted : count);
+        }}
+      />
+      {why !== undefined && <small>{sentence(why)}</small>}
     </label>
   );
 }

@@ -14,12 +14,18 @@ const pairsMax = 250_000;
 export function diffLines(before: string, after: string): readonly LineChange[] {
   const [oldLines, newLines] = [linesOf(before), linesOf(after)];
   let start = 0;
-  while (start < Math.min(oldLines.length, newLines.length) && oldLines[start] === newLines[start]) start++;
+  while (
+    start < Math.min(oldLines.length, newLines.length) && oldLines[start] === newLines[start]
+  ) start++;
   let end = 0;
   while (
-    end < Math.min(oldLines.length, newLines.length) - start && oldLines.at(-1 - end) === newLines.at(-1 - end)
+    end < Math.min(oldLines.length, newLines.length) - start &&
+    oldLines.at(-1 - end) === newLines.at(-1 - end)
   ) end++;
-  return compare(oldLines.slice(start, oldLines.length - end), newLines.slice(start, newLines.length - end));
+  return compare(
+    oldLines.slice(start, oldLines.length - end),
+    newLines.slice(start, newLines.length - end),
+  );
 }
 
 function linesOf(text: string): string[] {
@@ -47,7 +53,8 @@ function compare(oldLines: readonly string[], newLines: readonly string[]): Line
       i++;
       j++;
     } else if (
-      j === newLines.length || i < oldLines.length && common[(i + 1) * width + j] >= common[i * width + j + 1]
+      j === newLines.length ||
+      i < oldLines.length && common[(i + 1) * width + j] >= common[i * width + j + 1]
     ) changes.push(removed[i++]);
     else changes.push(added[j++]);
   }

@@ -28,7 +28,8 @@ interface PanelProps {
 
 /** The panel that every change uses: shows the form and the plan, applies the plan, and then shows progress. */
 export function Panel(
-  { title, operation: requested, idleLabel = "No changes", confirmName, children, onPlans }: PanelProps,
+  { title, operation: requested, idleLabel = "No changes", confirmName, children, onPlans }:
+    PanelProps,
 ) {
   const { canAct, setParams } = useContext(AppContext);
   const { progress, isSending, problems, isStale, apply } = useApply();

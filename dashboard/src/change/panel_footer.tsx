@@ -49,7 +49,11 @@ export function ApplyButtons(
           disabled={!operation || !isReady || confirmName !== undefined && name !== confirmName}
           onClick={() => apply(operation!, plans)}
         >
-          {isSending ? "Applying…" : operation ? buttonText(operation, summarizePlans(plans).steps) : idleLabel}
+          {isSending
+            ? "Applying…"
+            : operation
+            ? buttonText(operation, summarizePlans(plans).steps)
+            : idleLabel}
         </button>
         <button type="button" class="button quiet" onClick={close}>Cancel</button>
       </div>

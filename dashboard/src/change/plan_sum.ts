@@ -43,7 +43,10 @@ export function affectedInstances(plans: readonly PlanView[]): ReadonlySet<strin
  * Whether two plans display identically. The agent also rejects a plan as stale if a process has merely restarted since
  * planning.
  */
-export function displayIdentically(some: readonly PlanView[], others: readonly PlanView[]): boolean {
+export function displayIdentically(
+  some: readonly PlanView[],
+  others: readonly PlanView[],
+): boolean {
   const shown = (plans: readonly PlanView[]) =>
     JSON.stringify(plans.map(({ service, hosts, problems }) => [
       service.changes.map(({ id, change, host, reasons }) => [id, change, host, reasons]),

@@ -17,20 +17,24 @@ export function PlanSummaryText({ plans }: { plans: readonly PlanView[] }) {
     <>
       {!(isEmpty && hasErrors(problems)) && (
         <p class="sum">
-          {isEmpty ? plans.length === 0 ? "No services will change." : "No instances will change." : (
-            <>
-              <b>{formatNumber(changed.length)} of {formatCount(instances, "instance")}</b>{" "}
-              will change
-              {retried.length > 0 &&
-                `, and ${formatList(retried)} will be retried`}.
-              {changed.length < instances && steps > 0 && " The other instances keep running."}
-            </>
-          )}
+          {isEmpty
+            ? plans.length === 0 ? "No services will change." : "No instances will change."
+            : (
+              <>
+                <b>{formatNumber(changed.length)} of {formatCount(instances, "instance")}</b>{" "}
+                will change
+                {retried.length > 0 &&
+                  `, and ${formatList(retried)} will be retried`}.
+                {changed.length < instances && steps > 0 && " The other instances keep running."}
+              </>
+            )}
         </p>
       )}
       {reasons.slice(0, reasonsMax).map(({ why, ids }) => (
         <p key={why} class="reason" dir="auto">
-          {reasons.length > 1 ? `${formatList(ids, 2)}: ${sentence(why)}` : sentence(capitalize(why))}
+          {reasons.length > 1
+            ? `${formatList(ids, 2)}: ${sentence(why)}`
+            : sentence(capitalize(why))}
         </p>
       ))}
       {reasons.length > reasonsMax && (

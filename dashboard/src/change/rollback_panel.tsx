@@ -2,11 +2,10 @@ import { useState } from "preact/hooks";
 import { useQuery } from "../agent/use_answer.ts";
 import type { GenerationView, PlanView, ServiceRef } from "../forms.ts";
 import { agentNowMs } from "../agent/agent_clock.ts";
-import { formatAuthor } from "../words/askers.ts";
-import { formatList } from "../words/lists.ts";
-import { formatTime, formatDay, formatDateTime } from "../words/times.ts";
+import { formatAuthor, formatList } from "../words/lists.ts";
+import { formatDateTime, formatDay, formatTime } from "../words/times.ts";
 import { Panel } from "./panel.tsx";
-import { serviceApiUrl, rollbackOperation } from "./wish.ts";
+import { rollbackOperation, serviceApiUrl } from "./wish.ts";
 
 const shownMax = 20;
 
@@ -15,9 +14,12 @@ export function RollbackPanel({ serviceRef, onPlans }: {
   serviceRef: ServiceRef;
   onPlans(plans: readonly PlanView[]): void;
 }) {
-  const { value: history = [] } = useQuery<GenerationView[]>(serviceApiUrl(serviceRef, "/history"), {
-    refetchOn: () => false,
-  });
+  const { value: history = [] } = useQuery<GenerationView[]>(
+    serviceApiUrl(serviceRef, "/history"),
+    {
+      refetchOn: () => false,
+    },
+  );
   const [to, setTo] = useState<number>();
   const earlier = history.filter(({ isCurrent, deleting }) => !isCurrent && !deleting)
     .toReversed().slice(0, shownMax);
@@ -48,7 +50,9 @@ export function RollbackPanel({ serviceRef, onPlans }: {
                   (generation === 1 ? "Initial deployment" : `Generation ${generation}`)}
               </b>
               <small>
-                <time dateTime={at} title={formatDateTime(at)}>{formatDay(at, agentNowMs())}, {formatTime(at)}</time>
+                <time dateTime={at} title={formatDateTime(at)}>
+                  {formatDay(at, agentNowMs())}, {formatTime(at)}
+                </time>
                 {formatAuthor(by)}
               </small>
             </span>

@@ -21,10 +21,19 @@ export function ServicePanel({ action, serviceRef, one, onPlans }: {
   const name = formatServiceRef(serviceRef);
   if (action === "back") return <RollbackPanel serviceRef={serviceRef} onPlans={onPlans} />;
   if (action === "delete") {
-    return <Panel title={`Delete ${name}`} operation={deleteOperation(serviceRef)} confirmName={name} onPlans={onPlans} />;
+    return (
+      <Panel
+        title={`Delete ${name}`}
+        operation={deleteOperation(serviceRef)}
+        confirmName={name}
+        onPlans={onPlans}
+      />
+    );
   }
   const verb = verbs.find((each) => each === action);
   if (verb === undefined) return <ChangePanel serviceRef={serviceRef} onPlans={onPlans} />;
   const operation = lifecycleOperation(verb, serviceRef, one === undefined ? undefined : [one]);
-  return <Panel title={capitalize(`${verb} ${one ?? name}`)} operation={operation} onPlans={onPlans} />;
+  return (
+    <Panel title={capitalize(`${verb} ${one ?? name}`)} operation={operation} onPlans={onPlans} />
+  );
 }

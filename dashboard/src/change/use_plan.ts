@@ -14,7 +14,9 @@ export interface PlanState {
 }
 
 /** Fetches the plan of an operation, and refetches when the operation changes or `refetch` is called. */
-export function usePlan(operation: Operation | undefined): { readonly state: PlanState; refetch(): void } {
+export function usePlan(
+  operation: Operation | undefined,
+): { readonly state: PlanState; refetch(): void } {
   const [state, setState] = useState<PlanState>({});
   const [round, setRound] = useState(0);
   useEffect(() => {

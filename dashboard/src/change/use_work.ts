@@ -18,14 +18,18 @@ export interface ApplyState {
 
 /** Applies an operation and tracks the progress of its rollout. */
 export function useApply(): ApplyState {
-  const [state, setState] = useState<Omit<ApplyState, "apply">>({ isSending: false, isStale: false });
+  const [state, setState] = useState<Omit<ApplyState, "apply">>({
+    isSending: false,
+    isStale: false,
+  });
   const close = useRef(() => {});
   useEffect(() => () => close.current(), []);
   const apply = async (operation: Operation, shown: readonly PlanView[]) => {
     setState({ isSending: true, isStale: false });
     try {
       const { plans, rollouts } = await applyAsShown(operation, shown);
-      const report = (progress: RolloutProgress) => setState({ progress, isSending: false, isStale: false });
+      const report = (progress: RolloutProgress) =>
+        setState({ progress, isSending: false, isStale: false });
       report(initialProgress);
       close.current = followRollouts(plans, rollouts, report);
     } catch (error) {
@@ -52,7 +56,9 @@ async function applyAsShown(operation: Operation, shown: readonly PlanView[]) {
     try {
       return { plans, rollouts: await operation.apply(plans) };
     } catch (error) {
-      if (!(error instanceof ApiError) || !isStalePlanError(error) || attempt === attemptsMax) throw error;
+      if (!(error instanceof ApiError) || !isStalePlanError(error) || attempt === attemptsMax) {
+        throw error;
+      }
       plans = await operation.plan(new AbortController().signal);
       if (!displayIdentically(shown, plans)) throw error;
     }

@@ -1,6 +1,6 @@
 import { request } from "../agent/ask.ts";
 import type { DeployAnswer, PlanView, SavedPlan, ServiceRef } from "../forms.ts";
-import { command } from "../words/commands.ts";
+import { command } from "../words/lists.ts";
 import { formatServiceRef } from "../../../core/base/mod.ts";
 
 /** A change that the user requests. It is first planned, and then applied exactly as planned. */
@@ -59,11 +59,18 @@ export function updateOperation(ref: ServiceRef, update: ServiceUpdate): Operati
     ],
     async plan(signal) {
       return [
-        await request<PlanView>(serviceApiUrl(ref, "/plan"), { method: "POST", body: update, signal }),
+        await request<PlanView>(serviceApiUrl(ref, "/plan"), {
+          method: "POST",
+          body: update,
+          signal,
+        }),
       ];
     },
     async apply([{ saved }]) {
-      return rolloutsOf(ref, await request(serviceApiUrl(ref), { method: "PUT", body: { plan: saved } }));
+      return rolloutsOf(
+        ref,
+        await request(serviceApiUrl(ref), { method: "PUT", body: { plan: saved } }),
+      );
     },
   };
 }

@@ -1,7 +1,7 @@
 import type { ProblemText } from "../agent/ask.ts";
 import { subscribe } from "../agent/follow.ts";
 import type { PlanView, Progress } from "../forms.ts";
-import { serviceApiUrl, type Rollout } from "./wish.ts";
+import { type Rollout, serviceApiUrl } from "./wish.ts";
 
 /** The progress of an operation across all hosts. */
 export interface RolloutProgress {
@@ -20,10 +20,19 @@ export function stepId(host: PlanView["hosts"][number], step: Step): string {
   return JSON.stringify([host.ref.namespace, host.ref.service, host.host, step.key]);
 }
 
-export const initialProgress: RolloutProgress = { done: new Set(), problems: [], isFinished: false };
+export const initialProgress: RolloutProgress = {
+  done: new Set(),
+  problems: [],
+  isFinished: false,
+};
 
 /** Returns the progress after applying one progress event of the service `ref`. */
-export function advance(progress: RolloutProgress, plans: readonly PlanView[], ref: Rollout["ref"], event: Progress) {
+export function advance(
+  progress: RolloutProgress,
+  plans: readonly PlanView[],
+  ref: Rollout["ref"],
+  event: Progress,
+) {
   const { kind, item, message, problem, phase } = event;
   const hosts = plans.flatMap((plan) => plan.hosts).filter((each) =>
     each.ref.namespace === ref.namespace && each.ref.service === ref.service

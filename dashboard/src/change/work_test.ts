@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { PlanView, Progress } from "../forms.ts";
-import { summarizePlans, affectedInstances } from "./plan_sum.ts";
+import { affectedInstances, summarizePlans } from "./plan_sum.ts";
 import { advance, initialProgress, stepId } from "./work.ts";
 
 const ref = { namespace: "default", service: "shop" };
@@ -50,14 +50,29 @@ Deno.test("summarizePlans() distinguishes changed instances from retried instanc
 
 Deno.test("advance() marks a reported step as done, and all steps once the rollout has settled", () => {
   const [host] = plan.hosts;
-  const first = advance(initialProgress, [plan], ref, progressEvent({ item: "web-0", step: "stop web-0" }));
+  const first = advance(
+    initialProgress,
+    [plan],
+    ref,
+    progressEvent({ item: "web-0", step: "stop web-0" }),
+  );
   deepEqual([...first.done], [stepId(host, host.steps[0])]);
   const problem = { code: "AGENT_STEP_FAILED", severity: "error", what: "no" } as const;
-  const failed = advance(first, [plan], ref, progressEvent({ item: "web-0", message: "no", problem }));
+  const failed = advance(
+    first,
+    [plan],
+    ref,
+    progressEvent({ item: "web-0", message: "no", problem }),
+  );
   equal(failed.done.size, 1);
   const elsewhere = progressEvent({ kind: "phase", item: "web-0", phase: "ready" });
   equal(advance(first, [plan], ref, elsewhere).done.size, 2);
-  const other = advance(first, [plan], { ...ref, service: "x" }, progressEvent({ kind: "settled" }));
+  const other = advance(
+    first,
+    [plan],
+    { ...ref, service: "x" },
+    progressEvent({ kind: "settled" }),
+  );
   equal(other.done.size, 1);
   equal(advance(first, [plan], ref, progressEvent({ kind: "settled" })).done.size, 3);
 });

@@ -5,7 +5,7 @@ import type { ConnectionView, InstanceView } from "../forms.ts";
 import { AppContext } from "../frame.ts";
 import { withHostNames } from "../host_names.ts";
 import { SearchIcon } from "../parts/icons.tsx";
-import { search, type SearchResult, type SearchIndex } from "./hits.ts";
+import { search, type SearchIndex, type SearchResult } from "./hits.ts";
 
 /** How long the fetched instances and connections are cached for further searches. */
 const cacheMs = 20_000;
@@ -32,7 +32,10 @@ export function SearchBox({ box }: { box: RefObject<HTMLInputElement | null> }) 
   const loadIndex = () => {
     if (performance.now() - fetchedMs.current < cacheMs) return;
     fetchedMs.current = performance.now();
-    Promise.all([request<InstanceView[]>("/v1/instance"), request<ConnectionView[]>("/v1/connection")])
+    Promise.all([
+      request<InstanceView[]>("/v1/instance"),
+      request<ConnectionView[]>("/v1/connection"),
+    ])
       .then(([instances, connections]) => setMore({ instances, connections }))
       // The connection banner reports an unreachable agent, and the search keeps its cached data.
       .catch(() => {});
@@ -88,7 +91,13 @@ export function SearchBox({ box }: { box: RefObject<HTMLInputElement | null> }) 
   );
 }
 
-function SearchResults({ results, at, open }: { results: readonly SearchResult[]; at: number; open(hit: SearchResult): void }) {
+function SearchResults(
+  { results, at, open }: {
+    results: readonly SearchResult[];
+    at: number;
+    open(hit: SearchResult): void;
+  },
+) {
   if (results.length === 0) {
     return (
       <p id="hits" class="hits nothing" role="status">

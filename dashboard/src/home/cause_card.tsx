@@ -34,7 +34,8 @@ export function CauseCard({ cause }: { cause: CauseView }) {
           {waits.length > 0 && (
             <>
               {" "}
-              <b>{formatList(waits)}</b> {waits.length === 1 ? "is" : "are"} blocked by this problem.
+              <b>{formatList(waits)}</b> {waits.length === 1 ? "is" : "are"}{" "}
+              blocked by this problem.
             </>
           )}
         </p>
@@ -45,10 +46,15 @@ export function CauseCard({ cause }: { cause: CauseView }) {
             <ActionButton
               isActive={isOpen}
               press={() =>
-                setParams({ do: isOpen ? undefined : "restart", cause: isOpen ? undefined : cause.id })}
+                setParams({
+                  do: isOpen ? undefined : "restart",
+                  cause: isOpen ? undefined : cause.id,
+                })}
             >
               Restart{count > 1 &&
-                ` ${count > failed.length ? "the first " : ""}${formatCount(failed.length, "instance")}`}…
+                ` ${count > failed.length ? "the first " : ""}${
+                  formatCount(failed.length, "instance")
+                }`}…
             </ActionButton>
           )}
           {to && (

@@ -9,7 +9,8 @@ export function EmptyCluster({ hosts }: { hosts: BoardView["hosts"] }) {
     <div class="page empty">
       <h1>No services yet</h1>
       <p>
-        {spellNumber(hosts.length)} {isOne ? "host is" : "hosts are"} ready. Deploy your first service:
+        {spellNumber(hosts.length)} {isOne ? "host is" : "hosts are"}{" "}
+        ready. Deploy your first service:
       </p>
       <CopyCommand text="khutulun service deploy hello examples/hello-world" />
       <p>Or create a join token to add a host:</p>

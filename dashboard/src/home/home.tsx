@@ -8,7 +8,7 @@ import { AppContext } from "../frame.ts";
 import { EventList } from "../stories/stories.tsx";
 import { recordVisit } from "../stories/visits.ts";
 import { formatNumber } from "../words/numbers.ts";
-import { formatTime, formatDay } from "../words/times.ts";
+import { formatDay, formatTime } from "../words/times.ts";
 import { CauseCard } from "./cause_card.tsx";
 import { EmptyCluster } from "./empty.tsx";
 import { headline, summary } from "./headline.ts";

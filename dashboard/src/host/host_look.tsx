@@ -6,8 +6,7 @@ import type { DoctorFinding, HostDetail } from "../forms.ts";
 import { AppContext } from "../frame.ts";
 import { CopyCommand } from "../parts/copy.tsx";
 import { StatusIcon } from "../parts/mark.tsx";
-import { command } from "../words/commands.ts";
-import { sentence } from "../words/lists.ts";
+import { command, sentence } from "../words/lists.ts";
 import { Facts } from "./host_facts.tsx";
 
 /** The sidebar of the host page: resource usage, system information, labels and the results of `khutulun doctor`. */
@@ -39,7 +38,9 @@ export function HostDetails({ host }: { host: HostDetail }) {
       <h3>Diagnostics</h3>
       {isConnectedHost ? <Doctor /> : (
         <p class="why">
-          {host.liveness === "alive" ? "Run khutulun doctor on this host to see its diagnostics." : "This host's agent is unreachable."}
+          {host.liveness === "alive"
+            ? "Run khutulun doctor on this host to see its diagnostics."
+            : "This host's agent is unreachable."}
         </p>
       )}
       <h3>CLI commands</h3>

@@ -80,7 +80,9 @@ function hostState({ liveness, lost, drained, cordoned, restarting }: HostDetail
   return drained ? "alive, drained" : cordoned ? "alive, cordoned" : "alive";
 }
 
-function Actions({ host: { cordoned, drained, liveness, lost, restarting } }: { host: HostDetail }) {
+function Actions(
+  { host: { cordoned, drained, liveness, lost, restarting } }: { host: HostDetail },
+) {
   const { route, setParams, hasButtons } = useContext(AppContext);
   if (!hasButtons) return null;
   const open = route.query.get("do");

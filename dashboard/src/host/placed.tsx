@@ -13,7 +13,9 @@ export function ProcessTable({ placed }: { placed: readonly InstanceView[] }) {
   ]
     .map(([name, instances]) => ({
       name,
-      instances: instances.toSorted((a, b) => byState(a.state, b.state) || a.id.localeCompare(b.id)),
+      instances: instances.toSorted((a, b) =>
+        byState(a.state, b.state) || a.id.localeCompare(b.id)
+      ),
     }))
     .toSorted((a, b) =>
       byState(a.instances[0].state, b.instances[0].state) || a.name.localeCompare(b.name)

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { areShortcutsEnabled, shortcuts, setShortcutsEnabled } from "./keys.ts";
+import { areShortcutsEnabled, setShortcutsEnabled, shortcuts } from "./keys.ts";
 
 /** The dialog that lists the keyboard shortcuts and lets the user disable them. */
 export function ShortcutsDialog({ close }: { close(): void }) {

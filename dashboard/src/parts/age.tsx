@@ -11,5 +11,9 @@ export function Age({ at }: { at: string }) {
     const timer = setInterval(() => setTick((known) => known + 1), tickMs);
     return () => clearInterval(timer);
   }, []);
-  return <time dateTime={at} title={formatDateTime(at)}>{formatDuration(agentNowMs() - Date.parse(at))}</time>;
+  return (
+    <time dateTime={at} title={formatDateTime(at)}>
+      {formatDuration(agentNowMs() - Date.parse(at))}
+    </time>
+  );
 }

@@ -7,9 +7,15 @@ import { formatCount, formatNumber } from "../words/numbers.ts";
 import type { Box } from "./boxes.ts";
 import { instanceSuffix, isHealthy } from "./boxes.ts";
 import { rowsMax } from "./box_sizes.ts";
-import type { GraphProps } from "./graph.tsx";
 
-interface BoxProps extends Pick<GraphProps, "selected" | "affected" | "onSelect"> {
+export interface SelectionProps {
+  readonly selected: InstanceView | undefined;
+  /** The ids of the instances that the displayed plan affects. */
+  readonly affected: ReadonlySet<string>;
+  onSelect(instance: InstanceView): void;
+}
+
+interface BoxProps extends SelectionProps {
   readonly box: Box;
   readonly isCollapsed: boolean;
   /** The node's dependencies that are not ready. */
@@ -32,7 +38,11 @@ export function BoxView(props: BoxProps) {
       >
         <StatusIcon state={isHealthy(box) ? "ready" : "failed"} />
         <span class="node">{id}</span>
-        <small>{nodes ? formatCount(nodes, "node") : instances.length > 1 && formatNumber(instances.length)}</small>
+        <small>
+          {nodes
+            ? formatCount(nodes, "node")
+            : instances.length > 1 && formatNumber(instances.length)}
+        </small>
       </button>
     );
   }
@@ -47,8 +57,12 @@ export function BoxView(props: BoxProps) {
         <span class="node">{id}</span>
         <small>{headerText(box)}</small>
       </h2>
-      {shown.map((instance) => <InstanceRow key={`${instance.id} ${instance.host}`} instance={instance} {...props} />)}
-      {isTruncated && <p class="more">and {formatCount(instances.length - shown.length, "more", "more")}</p>}
+      {shown.map((instance) => (
+        <InstanceRow key={`${instance.id} ${instance.host}`} instance={instance} {...props} />
+      ))}
+      {isTruncated && (
+        <p class="more">and {formatCount(instances.length - shown.length, "more", "more")}</p>
+      )}
       {resources.map((held) => (
         <p key={held} class="held" title={held}>
           <FolderIcon />
@@ -74,7 +88,9 @@ function headerText({ instances, type }: Box): string {
   }`;
 }
 
-function InstanceRow({ instance, box, ports, selected, affected, onSelect }: BoxProps & { instance: InstanceView }) {
+function InstanceRow(
+  { instance, box, ports, selected, affected, onSelect }: BoxProps & { instance: InstanceView },
+) {
   const isActive = selected === instance;
   const isAffected = affected.has(instance.id);
   return (

@@ -1,7 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { ConnectionView, InstanceView, State } from "../forms.ts";
-import { boxesOf, instanceSuffix, isBlockedBy, isHealthy } from "./boxes.ts";
-import { portsOf } from "./ports.ts";
+import { boxesOf, instanceSuffix, isBlockedBy, isHealthy, portsOf } from "./boxes.ts";
 
 const ref = { namespace: "default", service: "shop" };
 

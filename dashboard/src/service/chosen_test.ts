@@ -15,7 +15,11 @@ Deno.test("selectedInstance() prefers the running instance to its leftover on th
   };
   equal(selected("at=web-0"), "web-0 on bravo");
   equal(selected("at=web-0&on=alpha"), "web-0 on alpha");
-  equal(selected("at=web-0&on=charlie"), "web-0 on bravo", "the instance moved after the URL was created");
+  equal(
+    selected("at=web-0&on=charlie"),
+    "web-0 on bravo",
+    "the instance moved after the URL was created",
+  );
   equal(selected("node=web&on=alpha"), "web-0 on alpha");
   equal(selected("node=web"), "web-0 on bravo");
   equal(selected(""), "api-0 on bravo", "the instance in the worst state is the default");

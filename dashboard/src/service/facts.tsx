@@ -14,7 +14,8 @@ export function InstanceFacts({ instance: { attributes, phase }, port = "", depe
   dependencies: readonly ConnectionView[];
 }) {
   const { address } = attributes;
-  const rank = (name: string) => (leadingAttributes.indexOf(name) + 1) || leadingAttributes.length + 1;
+  const rank = (name: string) =>
+    (leadingAttributes.indexOf(name) + 1) || leadingAttributes.length + 1;
   // Hide the pid of an exited process, because another process may have reused the pid.
   const hasExited = phase === "failed" || phase === "stopped";
   const isShown = (name: string) => !hiddenAttributes.has(name) && (name !== "pid" || !hasExited);

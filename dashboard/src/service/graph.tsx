@@ -1,11 +1,10 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { layOut } from "../../../core/layout/mod.ts";
 import type { ConnectionView, InstanceView } from "../forms.ts";
-import { BoxView } from "./box_view.tsx";
-import { type Box, boxesOf, isHealthy } from "./boxes.ts";
+import { BoxView, type SelectionProps } from "./box_view.tsx";
+import { type Box, boxesOf, isHealthy, portsOf } from "./boxes.ts";
 import { boxHeight, dense, roomy } from "./box_sizes.ts";
 import { Edges } from "./edges.tsx";
-import { portsOf } from "./ports.ts";
 
 /** With more boxes than this, healthy boxes collapse to a single line. */
 const expandedMax = 9;
@@ -14,20 +13,17 @@ const minZoom = 0.72;
 /** The margin that stays visible next to the selected box after scrolling. */
 const marginPx = 40;
 
-export interface GraphProps {
+interface GraphProps extends SelectionProps {
   readonly instances: readonly InstanceView[];
   readonly connections: readonly ConnectionView[];
-  readonly selected: InstanceView | undefined;
-  /** The ids of the instances that the displayed plan affects. */
-  readonly affected: ReadonlySet<string>;
-  onSelect(instance: InstanceView): void;
 }
 
 /** The dependency graph of a service. */
 export function Graph({ instances, connections, selected, affected, onSelect }: GraphProps) {
   const boxes = useMemo(() => boxesOf(instances, connections), [instances, connections]);
   const ports = useMemo(() => portsOf(instances, connections), [instances, connections]);
-  const at = selected && [...boxes.values()].find(({ instances }) => instances.includes(selected))?.id;
+  const at = selected &&
+    [...boxes.values()].find(({ instances }) => instances.includes(selected))?.id;
   const isDense = boxes.size > expandedMax;
   const isCollapsed = (box: Box) =>
     box.nodes !== undefined ||

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { formatTimeWithSeconds, formatDateTime } from "../words/times.ts";
-import type { LoggedLine } from "./log_tail.ts";
-import { logText } from "./log_text.ts";
+import { formatDateTime, formatTimeWithSeconds } from "../words/times.ts";
+import type { LoggedLine } from "./use_log.ts";
+import { visibleText } from "../../../core/base/mod.ts";
 
 /** Within this distance of the bottom, the log view counts as scrolled to the end. */
 const endPx = 24;
@@ -39,11 +39,22 @@ export function LogLines({ lines, isWide = false, hasNames = false, none }: {
       {lines.length === 0 && <p class="none">{none}</p>}
       {lines.map(({ key, text, at, instance }) => (
         <div key={key}>
-          {isWide && at && <time dateTime={at} title={formatDateTime(at)}>{formatTimeWithSeconds(at)}</time>}
+          {isWide && at && (
+            <time dateTime={at} title={formatDateTime(at)}>{formatTimeWithSeconds(at)}</time>
+          )}
           {hasNames && <b>{instance}</b>}
           <span>{logText(text)}</span>
         </div>
       ))}
     </div>
   );
+}
+
+/** Matches ANSI colour codes, which the dashboard strips. */
+// deno-lint-ignore no-control-regex -- ANSI codes start with the escape character
+const colours = /\x1b\[[\d;]*m/g;
+
+/** Prepares a log line for display: strips colour codes and escapes control characters. */
+function logText(text: string): string {
+  return visibleText(text.replaceAll(colours, ""));
 }

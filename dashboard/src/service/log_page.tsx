@@ -3,8 +3,7 @@ import type { InstanceView, ServiceRef } from "../forms.ts";
 import { AppContext } from "../frame.ts";
 import { formatCount, formatNumber } from "../words/numbers.ts";
 import { LogLines } from "./log_lines.tsx";
-import { linesMax } from "./log_tail.ts";
-import { useLog } from "./use_log.ts";
+import { linesMax, useLog } from "./use_log.ts";
 
 /** The full-width log view for one instance or all instances, with a text filter. */
 export function LogPage({ serviceRef, programs, selected }: {

@@ -6,7 +6,7 @@ import { Age } from "../parts/age.tsx";
 import { CopyCommand } from "../parts/copy.tsx";
 import { StatusIcon } from "../parts/mark.tsx";
 import { hostUrl } from "../places.ts";
-import { command } from "../words/commands.ts";
+import { command } from "../words/lists.ts";
 import { InstanceFacts } from "./facts.tsx";
 import { LogLines } from "./log_lines.tsx";
 import { useLog } from "./use_log.ts";
@@ -47,7 +47,11 @@ export function InstanceDetails({ instance, port, dependencies, isFirst }: {
           <h3>
             Details on host <a href={hostUrl(instance.host)}>{instance.host}</a>
           </h3>
-          <InstanceFacts instance={instance} port={hasMoved ? undefined : port} dependencies={hasMoved ? [] : dependencies} />
+          <InstanceFacts
+            instance={instance}
+            port={hasMoved ? undefined : port}
+            dependencies={hasMoved ? [] : dependencies}
+          />
         </>
       )}
       {!hasMoved && (
@@ -56,7 +60,9 @@ export function InstanceDetails({ instance, port, dependencies, isFirst }: {
           <div class="commands">
             <CopyCommand text={command("service", "logs", name, instance.id, "-f")} />
             {hasButtons && (
-              <CopyCommand text={command("service", "exec", "-it", name, instance.id, "--", "sh")} />
+              <CopyCommand
+                text={command("service", "exec", "-it", name, instance.id, "--", "sh")}
+              />
             )}
           </div>
         </>

@@ -15,13 +15,12 @@ import { shouldRun, worstOf } from "../states.ts";
 import { EventList } from "../stories/stories.tsx";
 import { formatProcessCount } from "../words/numbers.ts";
 import { ServiceActions } from "./actions.tsx";
-import { programsOf } from "./boxes.ts";
+import { portsOf, programsOf } from "./boxes.ts";
 import { selectedInstance } from "./chosen.ts";
 import { Graph } from "./graph.tsx";
 import { LogPage } from "./log_page.tsx";
 import { InstanceDetails } from "./look.tsx";
 import { Outputs } from "./outputs.tsx";
-import { portsOf } from "./ports.ts";
 
 /** The service page: the dependency graph, the details of the selected instance, and the service's events. */
 export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
@@ -30,7 +29,12 @@ export function ServicePage({ serviceRef }: { serviceRef: ServiceRef }) {
   });
   if (error && (error.isRejection || !service)) {
     return (
-      <ErrorPage what="service" name={serviceRef.service} wasThere={service !== undefined} error={error} />
+      <ErrorPage
+        what="service"
+        name={serviceRef.service}
+        wasThere={service !== undefined}
+        error={error}
+      />
     );
   }
   return service ? <LoadedService service={service} /> : <div class="page" aria-busy="true" />;
@@ -47,10 +51,19 @@ function LoadedService({ service }: { service: ServiceDetail }) {
   const selected = selectedInstance(programs, query);
   const action = query.get("do") ?? "";
   const isChanging = serviceActions.includes(action);
-  const onPlans = useCallback((plans: readonly PlanView[]) => setAffected(affectedInstances(plans)), []);
+  const onPlans = useCallback(
+    (plans: readonly PlanView[]) => setAffected(affectedInstances(plans)),
+    [],
+  );
   useEffect(() => isChanging ? undefined : setAffected(none), [isChanging]);
   const select = (instance: InstanceView) =>
-    setParams({ at: instance.id, on: instance.host, node: undefined, do: undefined, one: undefined });
+    setParams({
+      at: instance.id,
+      on: instance.host,
+      node: undefined,
+      do: undefined,
+      one: undefined,
+    });
   return (
     <div class="page service">
       <Header service={service} programs={programs} />
@@ -95,7 +108,9 @@ function LoadedService({ service }: { service: ServiceDetail }) {
   );
 }
 
-function Header({ service, programs }: { service: ServiceDetail; programs: readonly InstanceView[] }) {
+function Header(
+  { service, programs }: { service: ServiceDetail; programs: readonly InstanceView[] },
+) {
   const wanted = programs.filter(shouldRun);
   const ready = wanted.filter(({ state }) => state === "ready").length;
   const isStopped = wanted.length === 0 && programs.length > 0;

@@ -46,16 +46,24 @@ export function StatusExplanation({ instance, port, dependencies }: {
           </button>
         )}
         {state === "stopped" && (
-          <ActionButton press={() => setParams({ do: "start", one: instance.id })}>Start {instance.id}…</ActionButton>
+          <ActionButton press={() => setParams({ do: "start", one: instance.id })}>
+            Start {instance.id}…
+          </ActionButton>
         )}
       </div>
     );
   }
   return (
     <div class="why bad">
-      <p dir="auto">{explanation ? sentence(capitalize(explanation)) : "The instance failed without reporting a reason."}</p>
+      <p dir="auto">
+        {explanation
+          ? sentence(capitalize(explanation))
+          : "The instance failed without reporting a reason."}
+      </p>
       {fix && <p dir="auto">{sentence(fix)}</p>}
-      <ActionButton press={() => setParams({ do: "restart", one: instance.id })}>Restart {instance.id}…</ActionButton>
+      <ActionButton press={() => setParams({ do: "restart", one: instance.id })}>
+        Restart {instance.id}…
+      </ActionButton>
     </div>
   );
 }

@@ -3,8 +3,8 @@ import { agentNowMs } from "../agent/agent_clock.ts";
 import type { StoryView } from "../forms.ts";
 import { StatusIcon } from "../parts/mark.tsx";
 import { hostUrl, serviceUrl } from "../places.ts";
-import { formatAuthor } from "../words/askers.ts";
-import { formatTime, formatDateTime } from "../words/times.ts";
+import { formatAuthor } from "../words/lists.ts";
+import { formatDateTime, formatTime } from "../words/times.ts";
 import { groupByDay } from "./days.ts";
 
 /** The list of event summaries, newest first. */

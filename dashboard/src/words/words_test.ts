@@ -1,7 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { formatAuthor } from "./askers.ts";
+import { formatAuthor, formatList, sentence } from "./lists.ts";
 import { linkOf, linkText } from "./links.ts";
-import { formatList, sentence } from "./lists.ts";
 import { formatCount, formatProcessCount, spellNumber } from "./numbers.ts";
 import { formatDay, formatDuration } from "./times.ts";
 

@@ -10,7 +10,9 @@ import { serveScene } from "./support/served_scene.ts";
 const shop = "/service/default/shop";
 
 testInBrowser("the change panel plans a change, applies the plan and shows progress", {
-  async "editing an input shows a plan, and applying sends exactly that plan to the agent"(browser) {
+  async "editing an input shows a plan, and applying sends exactly that plan to the agent"(
+    browser,
+  ) {
     const sent: unknown[] = [];
     await using served = await serveScene(office, {
       answers: {
@@ -113,7 +115,9 @@ testInBrowser("the change panel plans a change, applies the plan and shows progr
     await open.page.getByRole("heading", { name: "Events", exact: true }).waitFor();
   },
 
-  async "action buttons are hidden from readers, and disabled while the agent is isolated"(browser) {
+  async "action buttons are hidden from readers, and disabled while the agent is isolated"(
+    browser,
+  ) {
     const caller = { role: "reader", name: "wall", from: "10.0.7.40" } as const;
     await using forReaders = await serveScene(office, { caller });
     await using reader = await openPage(browser, forReaders.address + shop);

@@ -3,7 +3,12 @@
  * `build/pictures/`.
  */
 import { deepEqual, equal } from "node:assert/strict";
-import { accessibilityViolations, openPage, horizontalOverflowPx, testInBrowser } from "./support/browser.ts";
+import {
+  accessibilityViolations,
+  horizontalOverflowPx,
+  openPage,
+  testInBrowser,
+} from "./support/browser.ts";
 import { factory } from "./support/factory.ts";
 import { mall } from "./support/mall.ts";
 import { odd } from "./support/odd.ts";

@@ -32,7 +32,9 @@ async function withDashboard(
 }
 
 testInBrowser("khutulun dashboard displays and changes the services of a real agent", {
-  async "a user opens the printed URL and changes a service, and the page survives an agent restart"(browser) {
+  async "a user opens the printed URL and changes a service, and the page survives an agent restart"(
+    browser,
+  ) {
     await RealAgent.with(async (agent) => {
       await agent.start(["--name", "office"]);
       const path = await agent.write("clock.yaml", template);

@@ -50,7 +50,9 @@ testInBrowser("the dashboard handles shortcuts, large clusters, untrusted text a
     deepEqual(open.console, []);
   },
 
-  async "1,000 services on 300 hosts render few DOM elements, even with the list expanded"(browser) {
+  async "1,000 services on 300 hosts render few DOM elements, even with the list expanded"(
+    browser,
+  ) {
     const scene = factory();
     await using served = await serveScene(scene);
     await using open = await openPage(browser, served.address);

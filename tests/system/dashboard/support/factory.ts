@@ -58,7 +58,8 @@ export function factory({ seed = 7, services = wanted }: FactorySizes = {}): Sce
     );
     const node: SceneNode = {
       on,
-      ...at < 2 && { overrides: Object.fromEntries(on.slice(0, 2).map((_, index) => [index, full])) },
+      ...at < 2 &&
+        { overrides: Object.fromEntries(on.slice(0, 2).map((_, index) => [index, full])) },
       ...at > 1 && at < 24 && { overrides: { 0: { state: "waits", phase: "starting" } } },
     };
     return { name: `${thing}-${part}${round ? `-${round + 1}` : ""}`, nodes: { [part]: node } };

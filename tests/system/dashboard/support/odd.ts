@@ -34,9 +34,15 @@ export const odd: Scene = {
         "a-node-with-a-long-name-of-its-own": {
           on: ["storage-node-in-the-cellar-017.office.example", "b"],
           dependsOn: ["שרת"],
-          overrides: { 1: { state: "failed", reason: markup, log: [markup], since: minutesAgo(1) } },
+          overrides: {
+            1: { state: "failed", reason: markup, log: [markup], since: minutesAgo(1) },
+          },
         },
-        "שרת": { on: ["b"], dependsOn: ["a-node-with-a-long-name-of-its-own"], directories: ["נתונים"] },
+        "שרת": {
+          on: ["b"],
+          dependsOn: ["a-node-with-a-long-name-of-its-own"],
+          directories: ["נתונים"],
+        },
         "nowhere": {
           on: [""],
           overrides: { 0: { state: "waits", phase: "pending", why: "no host has room for it" } },

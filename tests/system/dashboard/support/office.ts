@@ -60,7 +60,10 @@ export const office: Scene = {
     { name: "clock", nodes: { clock: { on: ["bravo"], ports: [22958] } } },
     {
       name: "hello",
-      nodes: { web: { on: ["bravo"], ports: [24001] }, visitor: { on: ["alpha"], dependsOn: ["web"] } },
+      nodes: {
+        web: { on: ["bravo"], ports: [24001] },
+        visitor: { on: ["alpha"], dependsOn: ["web"] },
+      },
     },
     {
       name: "metrics",

@@ -58,7 +58,13 @@ function stepsOf(service: string, item: string, isWritten: boolean): Step[] {
   const path = `/run/systemd/system/${unit}`;
   const text = (currency: string) =>
     `[Service]\nEnvironment=ASKS=10.0.7.12:20150 CURRENCY=${currency}\nExecStart=python3 /srv/${service}/${item}.py\nRestart=no\n`;
-  const step = (key: string, why: string, command: string, effect: Step["do"], more = {}): Step => ({
+  const step = (
+    key: string,
+    why: string,
+    command: string,
+    effect: Step["do"],
+    more = {},
+  ): Step => ({
     key: `${key}:${item}`,
     item,
     why,

@@ -8,7 +8,7 @@ import type {
   State,
 } from "../../../../core/api/mod.ts";
 import type { ServiceRef } from "../../../../core/base/mod.ts";
-import { phases, type Scene, type SceneNode, type SceneService, defaultSince } from "./scene.ts";
+import { defaultSince, phases, type Scene, type SceneNode, type SceneService } from "./scene.ts";
 
 export function refOf({ namespace = "default", name }: SceneService): ServiceRef {
   return { namespace, service: name };
