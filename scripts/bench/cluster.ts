@@ -59,19 +59,19 @@ function rowsOf({ hosts, rounds, optInFilter }: (typeof sizes)[number]): BenchRo
     },
   });
   return [
-    row("start to all agreeing", { rounds: 1 }, ({ agreedMs }) => [agreedMs]),
+    row("from start until membership converges", { rounds: 1 }, ({ agreedMs }) => [agreedMs]),
     row(
-      "a host's death to gossip telling of it",
+      "from a host failure until gossip reports it",
       {},
       ({ failovers }) => failovers.map(({ detectedMs }) => detectedMs),
     ),
     row(
-      "a host's death to what it ran started elsewhere",
+      "from a host failure until its instances start on other hosts",
       {},
       ({ failovers }) => failovers.map(({ startedMs }) => startedMs),
     ),
     row(
-      "of that, after gossip first told",
+      "from gossip's report until the instances start",
       { target: { atMost: 5_000 } },
       ({ failovers }) => failovers.map(({ startedMs, detectedMs }) => startedMs - detectedMs),
     ),

@@ -43,7 +43,7 @@ export const rows: readonly BenchRow[] = [{
     };
   },
 }, {
-  name: "dashboard: 19 of 20 frames, while all of them are scrolled through",
+  name: "dashboard: 95th percentile frame time while scrolling through all services",
   unit: "ms",
   rounds: 3,
   // Two frames at 60 Hz.

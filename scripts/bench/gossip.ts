@@ -37,21 +37,26 @@ export const rows: readonly BenchRow[] = [
       rounds,
       samples: async (pair) => (await pair.guests()).joins,
     }),
-    versusMemberlist(`gossip: a goodbye known to all ${members}`, "ms", members, {
+    versusMemberlist(`gossip: a graceful leave known to all ${members}`, "ms", members, {
       rounds,
       samples: async (pair) => (await pair.guests()).goodbyes,
     }),
-    versusMemberlist(`gossip: a crash first told among ${members} ${lossy}`, "ms", members, {
+    versusMemberlist(`gossip: a crash first detected among ${members} ${lossy}`, "ms", members, {
       rounds: crashRounds * victimsAtOnce,
       samples: async (pair) => (await pair.losses()).first,
     }),
-    versusMemberlist(`gossip: a crash told by all ${members} ${lossy}`, "ms", members, {
+    versusMemberlist(`gossip: a crash detected by all ${members} ${lossy}`, "ms", members, {
       rounds: crashRounds * victimsAtOnce,
       samples: async (pair) => (await pair.losses()).all,
     }),
-    versusMemberlist(`gossip: false deaths meanwhile, of ${members}`, "times", members, {
-      samples: async (pair) => (await pair.losses()).falseDeaths,
-    }),
+    versusMemberlist(
+      `gossip: false failure detections under that packet loss, among ${members}`,
+      "times",
+      members,
+      {
+        samples: async (pair) => (await pair.losses()).falseDeaths,
+      },
+    ),
   ]),
   {
     name: "gossip: 64 join at once through one seed, worst of 20",
@@ -75,10 +80,10 @@ export const rows: readonly BenchRow[] = [
     target: { atMost: 60_000 },
     sample: (round) => healMs(64, 1, round),
   }),
-  simulated("gossip: a crash told by all of 100 (simulated)", {
+  simulated("gossip: a crash detected by all of 100 (simulated)", {
     sample: (round) => crashMs(100, round),
   }),
-  simulated("gossip: a crash told by all of 1,000 (simulated)", {
+  simulated("gossip: a crash detected by all of 1,000 (simulated)", {
     rounds: 1,
     sample: (round) => crashMs(1_000, round),
   }),

@@ -40,18 +40,25 @@ interface Idle extends UnitUsage {
  * counterpart.
  */
 export const rows: readonly BenchRow[] = [
-  row("join to all agreeing", { rounds: hosts - 1 }, ({ cluster }) => cluster.joinsMs),
-  row("start to all agreeing", { rounds: starts }, (measures) => measures.starts()),
-  failoverRow("a host's power loss to a host list telling of it", ({ detectedMs }) => detectedMs),
-  failoverRow("a host's power loss to what it ran running elsewhere", (each) => each.runningMs),
+  row(
+    "from a join until membership converges",
+    { rounds: hosts - 1 },
+    ({ cluster }) => cluster.joinsMs,
+  ),
+  row("from start until membership converges", { rounds: starts }, (measures) => measures.starts()),
+  failoverRow("from a power loss until host list reports it", ({ detectedMs }) => detectedMs),
+  failoverRow("from a power loss until the instances run on other hosts", (each) => each.runningMs),
   {
     ...failoverRow(
-      "of that, after a host list first told",
+      "from the report in host list until the instances run",
       ({ detectedMs, runningMs }) => runningMs - detectedMs,
     ),
     target: { atMost: 5_000 },
   },
-  failoverRow("a host's power loss to what it ran ready elsewhere", ({ readyMs }) => readyMs),
+  failoverRow(
+    "from a power loss until the instances are ready on other hosts",
+    ({ readyMs }) => readyMs,
+  ),
   idleRow("processor of an idle agent, of one core,", ({ cpuPercent }) => cpuPercent, {
     unit: "%",
     target: { atMost: 0.2 },

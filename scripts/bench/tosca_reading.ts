@@ -127,7 +127,7 @@ export const rows: readonly BenchRow[] = [
     },
   },
   {
-    name: "tosca: the slowest of 300 drawn problems of up to 50 nodes",
+    name: "tosca: the slowest of 300 random allocation problems of up to 50 nodes",
     unit: "ms",
     rounds: 3,
     target: { atMost: 100 },

@@ -50,13 +50,6 @@ export class ClusterEvents {
     else lead();
   }
 
-  /**
-   * Whether the event stream is connected. True before the first message, so that a page does not open with a warning.
-   */
-  get isLive(): boolean {
-    return this.#state !== "lost";
-  }
-
   /** Calls `listener` for each event and connection change. Returns a function that unsubscribes. */
   listen(listener: Listener): () => void {
     this.#listeners.add(listener);
