@@ -10,12 +10,12 @@
  * `build/bundle.digest` records the inputs of the last build. If the inputs are unchanged, the build is skipped.
  */
 import { existsSync } from "node:fs";
-import { buildDashboard } from "./build_dashboard.ts";
-import { digestOfInputs } from "./build_digest.ts";
+import { buildDashboard } from "./build/dashboard.ts";
+import { digestOfInputs } from "./build/input_digest.ts";
 import { buildKits, kitInputs } from "./build_kits.ts";
 import { buildPlugins, kitSources } from "./build_plugins.ts";
 import { embeddedFiles } from "./embedded_files.ts";
-import { collectLicences } from "./licences/collect.ts";
+import { collectLicences } from "./build/licences.ts";
 import { readArguments } from "./read_arguments.ts";
 import { walkFiles } from "./walk.ts";
 

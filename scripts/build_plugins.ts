@@ -63,7 +63,7 @@ export function includedNames(): string[] {
 
 /** Compiles plugins in one worker thread until the queue, which all threads share, is empty. */
 async function compileQueued(queue: OutdatedPlugin[], target: string): Promise<void> {
-  const worker = new Worker(new URL("./build_plugins_worker.ts", import.meta.url), {
+  const worker = new Worker(new URL("./build/plugins_worker.ts", import.meta.url), {
     type: "module",
   });
   try {

@@ -8,7 +8,7 @@
  * a smoke test. Otherwise builds a self-extracting file around the Deno runtime from npm (see `scripts/executable/`).
  */
 import { build, builtFiles, lockBuild } from "./build.ts";
-import { tryEngine } from "./build_engine.ts";
+import { tryEngine } from "./build/engine.ts";
 import { fetchRuntime, type RuntimePackage, runtimePackages } from "./executable/runtime.ts";
 import {
   type CompressedRuntime,

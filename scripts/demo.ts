@@ -5,7 +5,7 @@
  *
  * `--keep` leaves the cluster running, and prints its location and commands to try.
  */
-import { buildDashboard } from "./build_dashboard.ts";
+import { buildDashboard } from "./build/dashboard.ts";
 import { buildPlugins } from "./build_plugins.ts";
 import { playDemo } from "../core/demo/play_demo.ts";
 import { say } from "../core/demo/say.ts";

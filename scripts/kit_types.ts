@@ -5,7 +5,13 @@
  *
  * A test checks that the generated files are up to date.
  */
-import { contractTypes, type Field, hostFunctions, pascal, type Shape } from "./contract_types.ts";
+import {
+  contractTypes,
+  type Field,
+  hostFunctions,
+  pascal,
+  type Shape,
+} from "./codegen/contract_types.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 const note = "Written by scripts/kit_types.ts from plugin-pdk/contract/schema.json.";

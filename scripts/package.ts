@@ -7,7 +7,7 @@
  *
  * Uses `dpkg-deb` and `rpmbuild`. If a tool is not installed, its format is skipped with a message.
  */
-import { tryEngine } from "./build_engine.ts";
+import { tryEngine } from "./build/engine.ts";
 import { compile, formatBuiltFile, measure } from "./compile.ts";
 import { runtimePackages } from "./executable/runtime.ts";
 import { makeDeb } from "./package/deb.ts";

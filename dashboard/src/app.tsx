@@ -1,21 +1,21 @@
 import { useContext, useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { setAgentClock } from "./agent/agent_clock.ts";
-import { ClusterEvents } from "./agent/news.ts";
-import { type Query, useQuery } from "./agent/use_answer.ts";
-import { StatusBanners } from "./bars.tsx";
-import type { BoardView } from "./forms.ts";
-import { AppContext, type AppState } from "./frame.ts";
-import { HomePage } from "./home/home.tsx";
+import { setAgentClock } from "./api/agent_clock.ts";
+import { ClusterEvents } from "./api/cluster_events.ts";
+import { type Query, useQuery } from "./api/use_query.ts";
+import { StatusBanners } from "./status_banners.tsx";
+import type { BoardView } from "./api/types.ts";
+import { AppContext, type AppState } from "./app_context.ts";
+import { HomePage } from "./home/home_page.tsx";
 import { HostPage } from "./host/host_page.tsx";
-import { ShortcutsDialog } from "./keys/help.tsx";
-import { handleShortcut } from "./keys/keys.ts";
+import { ShortcutsDialog } from "./shortcuts/shortcuts_dialog.tsx";
+import { handleShortcut } from "./shortcuts/shortcuts.ts";
 import { Nav } from "./nav.tsx";
-import { ErrorPage } from "./parts/missing.tsx";
-import { Problems } from "./parts/said.tsx";
+import { ErrorPage } from "./components/error_page.tsx";
+import { Problems } from "./components/problems.tsx";
 import { ServicePage } from "./service/service_page.tsx";
 import { titleOf } from "./title.ts";
-import { useConnection } from "./use_live.ts";
-import { useRouter } from "./use_place.ts";
+import { useConnection } from "./api/use_connection.ts";
+import { useRouter } from "./use_router.ts";
 
 /** Polling interval for host load, which changes without an event. */
 const pollIntervalMs = 30_000;

@@ -1,4 +1,4 @@
-import type { BoardView, InstanceView } from "./forms.ts";
+import type { BoardView, InstanceView } from "./api/types.ts";
 
 type Hosts = Pick<BoardView, "hosts"> | undefined;
 

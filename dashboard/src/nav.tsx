@@ -1,9 +1,9 @@
 import type { RefObject } from "preact";
 import { useContext, useEffect, useState } from "preact/hooks";
-import { SearchBox } from "./find/find.tsx";
-import { AppContext } from "./frame.ts";
-import { ServiceName } from "./parts/name.tsx";
-import { formatTimeWithSeconds } from "./words/times.ts";
+import { SearchBox } from "./search/search_box.tsx";
+import { AppContext } from "./app_context.ts";
+import { ServiceName } from "./components/service_name.tsx";
+import { formatTimeWithSeconds } from "./format/times.ts";
 
 /** The navigation bar: breadcrumb, search box and connection status. */
 export function Nav({ searchInput }: { searchInput: RefObject<HTMLInputElement | null> }) {

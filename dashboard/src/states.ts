@@ -1,4 +1,4 @@
-import type { InstanceView, State } from "./forms.ts";
+import type { InstanceView, State } from "./api/types.ts";
 
 /** The instance states, worst first. */
 export const states: readonly State[] = ["failed", "waits", "stopped", "moved", "ready"];

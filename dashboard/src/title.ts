@@ -1,6 +1,6 @@
 import { formatServiceRef } from "../../core/base/mod.ts";
-import type { BoardView } from "./forms.ts";
-import type { Route } from "./places.ts";
+import type { BoardView } from "./api/types.ts";
+import type { Route } from "./routes.ts";
 
 /** Returns the tab's title. The number of problems comes first, because narrow tabs truncate the title. */
 export function titleOf({ ref, host }: Route, board: BoardView | undefined): string {

@@ -1,5 +1,5 @@
-import { BenchAgent } from "../bench_agent.ts";
-import { executable, isFile, whyNoExecutable } from "../bench_executable.ts";
+import { BenchAgent } from "./support/agent.ts";
+import { executable, isFile, whyNoExecutable } from "./support/executable.ts";
 import { type BenchRow, type PreparedBench, timeMs } from "../bench_row.ts";
 import { temporaryDirectory } from "../bench_undos.ts";
 

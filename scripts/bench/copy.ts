@@ -50,7 +50,7 @@ class Bench {
       if (at % 1_000 === 0) await Deno.mkdir(`${from}/${at / 1_000}`, { recursive: true });
       await Deno.writeFile(`${from}/${Math.floor(at / 1_000)}/${at}`, randomBytes(bytes));
     }
-    const program = new URL("../bench_copy_source.ts", import.meta.url).pathname;
+    const program = new URL("./support/copy_source.ts", import.meta.url).pathname;
     const source = new Deno.Command(Deno.execPath(), {
       args: ["run", "-A", program, from],
       stdout: "piped",

@@ -1,6 +1,6 @@
-import { BenchAgent, replaceableTemplate } from "../bench_agent.ts";
-import { AgentWorkload, manualWorkload, type Systemd } from "../bench_by_hand.ts";
-import { type LifecycleStep, timeLifecycle } from "../bench_life.ts";
+import { BenchAgent, replaceableTemplate } from "./support/agent.ts";
+import { AgentWorkload, manualWorkload, type Systemd } from "./support/workloads.ts";
+import { type LifecycleStep, timeLifecycle } from "./support/lifecycle.ts";
 import { type BenchRow, type BenchTarget, replaySamples } from "../bench_row.ts";
 
 const many = 100;

@@ -1,5 +1,5 @@
-import { BenchAgent, inParallel, sleepersTemplate } from "../bench_agent.ts";
-import { cpuMsOf, untilQuiet } from "../bench_process.ts";
+import { BenchAgent, inParallel, sleepersTemplate } from "./support/agent.ts";
+import { cpuMsOf, untilQuiet } from "./support/process_stats.ts";
 import { type BenchRow, type PreparedBench, replaySamples } from "../bench_row.ts";
 
 const many = 100;

@@ -8,8 +8,13 @@ import {
   MemberlistCluster,
   OurCluster,
   startCluster,
-} from "../gossip_clusters.ts";
-import { crashRounds, type Samples, SideBySide, victimsAtOnce } from "../gossip_side_by_side.ts";
+} from "./support/gossip_clusters.ts";
+import {
+  crashRounds,
+  type Samples,
+  SideBySide,
+  victimsAtOnce,
+} from "./support/gossip_side_by_side.ts";
 
 const memberlist = "memberlist";
 const noWorse = { ratioAtMost: 1.25 } as const;

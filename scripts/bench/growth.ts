@@ -1,7 +1,7 @@
 import { type BenchRow, timeMs } from "../bench_row.ts";
-import { BenchAgent } from "../bench_agent.ts";
-import { untilQuiet } from "../bench_process.ts";
-import { copyService } from "../copy_service.ts";
+import { BenchAgent } from "./support/agent.ts";
+import { untilQuiet } from "./support/process_stats.ts";
+import { copyService } from "./support/copy_service.ts";
 
 const few = 10;
 const many = 10_000;

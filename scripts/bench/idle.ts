@@ -1,5 +1,5 @@
-import { whyNoExecutable } from "../bench_executable.ts";
-import { type IdleUsage, measureIdle, measureIdleExecutable } from "../bench_idle.ts";
+import { whyNoExecutable } from "./support/executable.ts";
+import { type IdleUsage, measureIdle, measureIdleExecutable } from "./support/idle_usage.ts";
 import type { BenchRow } from "../bench_row.ts";
 
 /** Returns the measurements of one idle agent, which several benchmarks share. */

@@ -3,7 +3,7 @@ import { kitExample, lackingKit } from "../../tests/release/plugin/kit_examples.
 import { type CompiledLanguage, toolchains } from "../../tests/release/plugin/toolchains.ts";
 import { lacking } from "../../tests/support/needs.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
-import { moduleOf, PluginBench } from "../bench_plugin.ts";
+import { moduleOf, PluginBench } from "./support/plugin_runtime.ts";
 import type { BenchRow, BenchTarget } from "../bench_row.ts";
 
 interface Example {

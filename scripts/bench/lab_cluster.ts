@@ -1,7 +1,7 @@
 import { whyNoLab } from "../../tests/lab/machine.ts";
-import { inParallel, sleepersTemplate, until } from "../bench_agent.ts";
-import { LabCluster, type UnitUsage } from "../bench_lab_cluster.ts";
-import { sleep } from "../bench_process.ts";
+import { inParallel, sleepersTemplate, until } from "./support/agent.ts";
+import { LabCluster, type UnitUsage } from "./support/lab_hosts.ts";
+import { sleep } from "./support/process_stats.ts";
 import { type BenchRow, replaySamples, timeMs } from "../bench_row.ts";
 
 const starts = 5;

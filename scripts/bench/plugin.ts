@@ -1,6 +1,6 @@
 import type { PluginModule } from "../../core/ports/mod.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
-import { callsPerSample, moduleOf, PluginBench } from "../bench_plugin.ts";
+import { callsPerSample, moduleOf, PluginBench } from "./support/plugin_runtime.ts";
 import type { BenchRow } from "../bench_row.ts";
 import { buildPlugins, compilePlugin, kitSources } from "../build_plugins.ts";
 

@@ -1,10 +1,10 @@
-import { BenchAgent, replaceableTemplate } from "../bench_agent.ts";
-import { AgentWorkload } from "../bench_by_hand.ts";
-import { type LifecycleStep, timeLifecycle, type Workload } from "../bench_life.ts";
-import { cpuMsOf, residentMBOf, sleep } from "../bench_process.ts";
+import { BenchAgent, replaceableTemplate } from "./support/agent.ts";
+import { AgentWorkload } from "./support/workloads.ts";
+import { type LifecycleStep, timeLifecycle, type Workload } from "./support/lifecycle.ts";
+import { cpuMsOf, residentMBOf, sleep } from "./support/process_stats.ts";
 import { lineOf } from "../bench_result.ts";
 import { type BenchRow, replaySamples } from "../bench_row.ts";
-import { Swarm, whyNoSwarm } from "../bench_swarm.ts";
+import { Swarm, whyNoSwarm } from "./support/docker_swarm.ts";
 
 const peer = "Docker Swarm";
 const many = 100;

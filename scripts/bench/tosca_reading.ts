@@ -8,7 +8,7 @@ import {
 import { corpusPath } from "../../tests/support/needs.ts";
 import { readTree } from "../../tests/tosca/files.ts";
 import { type BenchRow, type PreparedBench, timeMs } from "../bench_row.ts";
-import { allocationProblem } from "../allocation_problems.ts";
+import { allocationProblem } from "./support/allocation_problems.ts";
 
 const closure = `${corpusPath()}/tc-scale-redfish`;
 const closureEntry = "ServiceRoot.yaml";
@@ -282,7 +282,7 @@ export function openService(nodes: number): SourceFiles {
 /** Processes a service in a child process, and returns the child's peak resident memory. */
 async function residentMB(service: "named" | "open"): Promise<number> {
   const { stdout, success } = await new Deno.Command(Deno.execPath(), {
-    args: ["run", "-A", new URL("../measure_compile.ts", import.meta.url).pathname, service],
+    args: ["run", "-A", new URL("./support/measure_compile.ts", import.meta.url).pathname, service],
     stderr: "inherit",
   }).output();
   if (!success) throw new Error("the child process that compiles the service failed");

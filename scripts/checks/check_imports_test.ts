@@ -61,7 +61,7 @@ Deno.test("checkFile() rejects private files of other folders, and packages of o
 Deno.test("checkFile() allows only main.ts to import core/wiring/", () => {
   check("main.ts", "./core/wiring/tls.ts");
   check("core/wiring/tls.ts", "./contexts.ts");
-  check("scripts/dev.ts", "../core/wiring/tls.ts", /only main\.ts/);
+  check("scripts/dev/dev.ts", "../../core/wiring/tls.ts", /only main\.ts/);
 });
 
 Deno.test("checkFile() rejects an import of a test file, and does not check test files", () => {

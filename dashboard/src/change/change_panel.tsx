@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import { affectsService } from "../agent/news.ts";
-import { useQuery } from "../agent/use_answer.ts";
-import type { PlanView, ServiceOptions, ServiceRef } from "../forms.ts";
-import { Problems } from "../parts/said.tsx";
-import { InputField, ReplicaField, textOf } from "./input_field.tsx";
+import { affectsService } from "../api/cluster_events.ts";
+import { useQuery } from "../api/use_query.ts";
+import type { PlanView, ServiceOptions, ServiceRef } from "../api/types.ts";
+import { Problems } from "../components/problems.tsx";
+import { InputField, ReplicaField, textOf } from "./fields.tsx";
 import { Panel } from "./panel.tsx";
-import { serviceApiUrl, updateOperation } from "./wish.ts";
+import { serviceApiUrl, updateOperation } from "./operations.ts";
 
 /**
  * The user's edits, by field name. They are stored apart from the agent's values, so a refetch does not overwrite them.

@@ -1,6 +1,6 @@
-import { HostLossPreview } from "./foreseen.tsx";
+import { HostLossPreview } from "./host_loss_preview.tsx";
 import { Panel } from "./panel.tsx";
-import { hostOperation, markLostOperation } from "./wish.ts";
+import { hostOperation, markLostOperation } from "./operations.ts";
 
 /** The values of the `do` query parameter that open a panel on the host page. */
 export const hostActions: readonly string[] = ["cordon", "uncordon", "drain", "lost"];

@@ -1,16 +1,16 @@
 import type { ComponentChildren } from "preact";
 import { useContext, useEffect, useRef } from "preact/hooks";
 import { hasErrors } from "../../../core/base/mod.ts";
-import type { PlanView } from "../forms.ts";
-import { AppContext } from "../frame.ts";
-import { CloseIcon } from "../parts/icons.tsx";
-import { Problems } from "../parts/said.tsx";
+import type { PlanView } from "../api/types.ts";
+import { AppContext } from "../app_context.ts";
+import { CloseIcon } from "../components/icons.tsx";
+import { Problems } from "../components/problems.tsx";
 import { ApplyButtons, RolloutStatus } from "./panel_footer.tsx";
 import { PlanSummaryText } from "./plan_text.tsx";
 import { Steps } from "./steps.tsx";
 import { usePlan } from "./use_plan.ts";
-import { useApply } from "./use_work.ts";
-import type { Operation } from "./wish.ts";
+import { useApply } from "./use_apply.ts";
+import type { Operation } from "./operations.ts";
 
 interface PanelProps {
   readonly title: string;

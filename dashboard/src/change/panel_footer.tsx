@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import type { ProblemText } from "../agent/ask.ts";
-import type { PlanView } from "../forms.ts";
-import { CopyCommand } from "../parts/copy.tsx";
-import { Problems } from "../parts/said.tsx";
-import { formatCount } from "../words/numbers.ts";
-import { summarizePlans } from "./plan_sum.ts";
-import type { Operation } from "./wish.ts";
-import type { RolloutProgress } from "./work.ts";
+import type { ProblemText } from "../api/request.ts";
+import type { PlanView } from "../api/types.ts";
+import { CopyCommand } from "../components/copy_command.tsx";
+import { Problems } from "../components/problems.tsx";
+import { formatCount } from "../format/numbers.ts";
+import { summarizePlans } from "./plan_summary.ts";
+import type { Operation } from "./operations.ts";
+import type { RolloutProgress } from "./progress.ts";
 
 /** The panel's apply and cancel buttons, and the equivalent CLI command. */
 export function ApplyButtons(

@@ -1,9 +1,9 @@
 import { hasErrors } from "../../../core/base/mod.ts";
-import type { PlanView } from "../forms.ts";
-import { Problems } from "../parts/said.tsx";
-import { capitalize, formatList, sentence } from "../words/lists.ts";
-import { formatCount, formatNumber } from "../words/numbers.ts";
-import { summarizePlans } from "./plan_sum.ts";
+import type { PlanView } from "../api/types.ts";
+import { Problems } from "../components/problems.tsx";
+import { capitalize, formatList, sentence } from "../format/text.ts";
+import { formatCount, formatNumber } from "../format/numbers.ts";
+import { summarizePlans } from "./plan_summary.ts";
 
 const reasonsMax = 4;
 

@@ -1,11 +1,11 @@
 import { useState } from "preact/hooks";
-import { useQuery } from "../agent/use_answer.ts";
-import type { GenerationView, PlanView, ServiceRef } from "../forms.ts";
-import { agentNowMs } from "../agent/agent_clock.ts";
-import { formatAuthor, formatList } from "../words/lists.ts";
-import { formatDateTime, formatDay, formatTime } from "../words/times.ts";
+import { useQuery } from "../api/use_query.ts";
+import type { GenerationView, PlanView, ServiceRef } from "../api/types.ts";
+import { agentNowMs } from "../api/agent_clock.ts";
+import { formatAuthor, formatList } from "../format/text.ts";
+import { formatDateTime, formatDay, formatTime } from "../format/times.ts";
 import { Panel } from "./panel.tsx";
-import { rollbackOperation, serviceApiUrl } from "./wish.ts";
+import { rollbackOperation, serviceApiUrl } from "./operations.ts";
 
 const shownMax = 20;
 

@@ -1,10 +1,10 @@
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import type { PlanView, ServiceRef } from "../forms.ts";
-import { capitalize } from "../words/lists.ts";
+import type { PlanView, ServiceRef } from "../api/types.ts";
+import { capitalize } from "../format/text.ts";
 import { ChangePanel } from "./change_panel.tsx";
 import { Panel } from "./panel.tsx";
 import { RollbackPanel } from "./rollback_panel.tsx";
-import { deleteOperation, lifecycleOperation } from "./wish.ts";
+import { deleteOperation, lifecycleOperation } from "./operations.ts";
 
 const verbs = ["restart", "stop", "start"] as const;
 

@@ -1,12 +1,12 @@
 import { useContext } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import type { PlanView } from "../forms.ts";
-import { AppContext } from "../frame.ts";
+import type { PlanView } from "../api/types.ts";
+import { AppContext } from "../app_context.ts";
 import { hostName } from "../host_names.ts";
-import { DoneIcon } from "../parts/icons.tsx";
-import { sentence } from "../words/lists.ts";
-import { diffLines } from "./line_changes.ts";
-import { type Step, stepId } from "./work.ts";
+import { DoneIcon } from "../components/icons.tsx";
+import { sentence } from "../format/text.ts";
+import { diffLines } from "./diff_lines.ts";
+import { type Step, stepId } from "./progress.ts";
 
 /** Lists a plan's steps by host, each with its command or the diff of the file that it writes. */
 export function Steps({ plans, done }: {

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import { ApiError } from "../agent/ask.ts";
-import type { PlanView } from "../forms.ts";
-import type { Operation } from "./wish.ts";
+import { ApiError } from "../api/request.ts";
+import type { PlanView } from "../api/types.ts";
+import type { Operation } from "./operations.ts";
 
 /** Debounce delay, so that a plan is not requested for every keystroke. */
 const debounceMs = 300;

@@ -1,14 +1,14 @@
 import { useContext } from "preact/hooks";
-import type { CauseView } from "../forms.ts";
-import { AppContext } from "../frame.ts";
-import { Age } from "../parts/age.tsx";
-import { ActionButton } from "../parts/button.tsx";
-import { CopyCommand } from "../parts/copy.tsx";
-import { StatusIcon } from "../parts/mark.tsx";
-import { ServiceName } from "../parts/name.tsx";
-import { hostUrl, serviceUrl } from "../places.ts";
-import { formatList, sentence } from "../words/lists.ts";
-import { formatCount } from "../words/numbers.ts";
+import type { CauseView } from "../api/types.ts";
+import { AppContext } from "../app_context.ts";
+import { Age } from "../components/age.tsx";
+import { ActionButton } from "../components/action_button.tsx";
+import { CopyCommand } from "../components/copy_command.tsx";
+import { StatusIcon } from "../components/status_icon.tsx";
+import { ServiceName } from "../components/service_name.tsx";
+import { hostUrl, serviceUrl } from "../routes.ts";
+import { formatList, sentence } from "../format/text.ts";
+import { formatCount } from "../format/numbers.ts";
 
 /** The card for one problem: its location, age and reason, and the nodes that it blocks. */
 export function CauseCard({ cause }: { cause: CauseView }) {

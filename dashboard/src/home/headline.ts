@@ -1,6 +1,6 @@
 import { livenessText } from "../../../core/base/mod.ts";
-import type { BoardView } from "../forms.ts";
-import { formatCount, formatNumber, formatProcessCount } from "../words/numbers.ts";
+import type { BoardView } from "../api/types.ts";
+import { formatCount, formatNumber, formatProcessCount } from "../format/numbers.ts";
 
 /** Returns the home page's heading. Counts root causes, not the individual failures that they produce. */
 export function headline({ causes }: Pick<BoardView, "causes">): string {

@@ -1,5 +1,5 @@
-import type { HostDetail } from "../forms.ts";
-import { formatCount } from "../words/numbers.ts";
+import type { HostDetail } from "../api/types.ts";
+import { formatCount } from "../format/numbers.ts";
 
 const shownMax = 12;
 

@@ -1,19 +1,19 @@
 import { useContext } from "preact/hooks";
 import { livenessText } from "../../../core/base/mod.ts";
-import { useQuery } from "../agent/use_answer.ts";
+import { useQuery } from "../api/use_query.ts";
 import { hostActions, HostPanel } from "../change/host_panel.tsx";
-import type { HostDetail, StoryView } from "../forms.ts";
-import { AppContext } from "../frame.ts";
-import { ActionButton } from "../parts/button.tsx";
-import { StatusIcon } from "../parts/mark.tsx";
-import { ErrorPage } from "../parts/missing.tsx";
-import { OverflowMenu } from "../parts/more.tsx";
+import type { HostDetail, StoryView } from "../api/types.ts";
+import { AppContext } from "../app_context.ts";
+import { ActionButton } from "../components/action_button.tsx";
+import { StatusIcon } from "../components/status_icon.tsx";
+import { ErrorPage } from "../components/error_page.tsx";
+import { OverflowMenu } from "../components/overflow_menu.tsx";
 import { shouldRun } from "../states.ts";
-import { EventList } from "../stories/stories.tsx";
-import { formatProcessCount } from "../words/numbers.ts";
+import { EventList } from "../events/event_list.tsx";
+import { formatProcessCount } from "../format/numbers.ts";
 import { Claims } from "./claims.tsx";
-import { HostDetails } from "./host_look.tsx";
-import { ProcessTable } from "./placed.tsx";
+import { HostDetails } from "./host_details.tsx";
+import { ProcessTable } from "./process_table.tsx";
 
 /** Polling interval for host load, which changes without an event. */
 const pollIntervalMs = 30_000;

@@ -1,7 +1,7 @@
 import { useContext } from "preact/hooks";
-import { AppContext } from "../frame.ts";
-import { ActionButton } from "../parts/button.tsx";
-import { OverflowMenu } from "../parts/more.tsx";
+import { AppContext } from "../app_context.ts";
+import { ActionButton } from "../components/action_button.tsx";
+import { OverflowMenu } from "../components/overflow_menu.tsx";
 
 /** The action buttons of the service page. Each button opens a panel that shows the plan first. */
 export function ServiceActions({ isStopped }: { isStopped: boolean }) {

@@ -1,9 +1,9 @@
-import type { InstanceView } from "../forms.ts";
-import { FolderIcon } from "../parts/icons.tsx";
-import { StatusIcon } from "../parts/mark.tsx";
+import type { InstanceView } from "../api/types.ts";
+import { FolderIcon } from "../components/icons.tsx";
+import { StatusIcon } from "../components/status_icon.tsx";
 import { shouldRun } from "../states.ts";
-import { formatList } from "../words/lists.ts";
-import { formatCount, formatNumber } from "../words/numbers.ts";
+import { formatList } from "../format/text.ts";
+import { formatCount, formatNumber } from "../format/numbers.ts";
 import type { Box } from "./boxes.ts";
 import { instanceSuffix, isHealthy } from "./boxes.ts";
 import { rowsMax } from "./box_sizes.ts";

@@ -1,4 +1,4 @@
-import type { ConnectionView, InstanceView } from "../forms.ts";
+import type { ConnectionView, InstanceView } from "../api/types.ts";
 import { byState, shouldRun } from "../states.ts";
 
 /** A node in the service's graph, with its instances, resources and dependencies. */

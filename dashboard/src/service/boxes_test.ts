@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import type { ConnectionView, InstanceView, State } from "../forms.ts";
+import type { ConnectionView, InstanceView, State } from "../api/types.ts";
 import { boxesOf, instanceSuffix, isBlockedBy, isHealthy, portsOf } from "./boxes.ts";
 
 const ref = { namespace: "default", service: "shop" };

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import type { ConnectionView, InstanceView } from "../forms.ts";
+import type { ConnectionView, InstanceView } from "../api/types.ts";
 
 /** The attributes that are listed first. */
 const leadingAttributes = ["unit", "container", "image", "pid"];

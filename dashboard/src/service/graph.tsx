@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { layOut } from "../../../core/layout/mod.ts";
-import type { ConnectionView, InstanceView } from "../forms.ts";
+import type { ConnectionView, InstanceView } from "../api/types.ts";
 import { BoxView, type SelectionProps } from "./box_view.tsx";
 import { type Box, boxesOf, isHealthy, portsOf } from "./boxes.ts";
 import { boxHeight, dense, roomy } from "./box_sizes.ts";

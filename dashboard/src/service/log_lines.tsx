@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { formatDateTime, formatTimeWithSeconds } from "../words/times.ts";
+import { formatDateTime, formatTimeWithSeconds } from "../format/times.ts";
 import type { LoggedLine } from "./use_log.ts";
 import { visibleText } from "../../../core/base/mod.ts";
 

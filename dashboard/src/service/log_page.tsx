@@ -1,7 +1,7 @@
 import { useContext, useMemo } from "preact/hooks";
-import type { InstanceView, ServiceRef } from "../forms.ts";
-import { AppContext } from "../frame.ts";
-import { formatCount, formatNumber } from "../words/numbers.ts";
+import type { InstanceView, ServiceRef } from "../api/types.ts";
+import { AppContext } from "../app_context.ts";
+import { formatCount, formatNumber } from "../format/numbers.ts";
 import { LogLines } from "./log_lines.tsx";
 import { linesMax, useLog } from "./use_log.ts";
 

@@ -1,5 +1,5 @@
-import type { ServiceDetail } from "../forms.ts";
-import { linkOf, linkText } from "../words/links.ts";
+import type { ServiceDetail } from "../api/types.ts";
+import { linkOf, linkText } from "../format/links.ts";
 
 /** Shows a service's outputs. HTTP and HTTPS URLs become links. */
 export function Outputs({ service: { outputs, waitingOutputs = {} } }: { service: ServiceDetail }) {

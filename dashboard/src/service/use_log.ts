@@ -1,8 +1,8 @@
 import { useEffect, useState } from "preact/hooks";
-import { whileVisible } from "../agent/while_seen.ts";
-import type { LogLine, ServiceRef } from "../forms.ts";
-import { subscribe } from "../agent/follow.ts";
-import { serviceApiUrl } from "../change/wish.ts";
+import { whileVisible } from "../api/while_visible.ts";
+import type { LogLine, ServiceRef } from "../api/types.ts";
+import { subscribe } from "../api/event_stream.ts";
+import { serviceApiUrl } from "../change/operations.ts";
 
 /** The number of log lines that the page keeps. Older lines are available through the CLI. */
 export const linesMax = 1_000;

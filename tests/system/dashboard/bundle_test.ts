@@ -1,6 +1,6 @@
 /** Size limit of the compressed dashboard. It catches an accidental import of agent code. */
 import { equal, ok } from "node:assert/strict";
-import { buildDashboard } from "../../../scripts/build_dashboard.ts";
+import { buildDashboard } from "../../../scripts/build/dashboard.ts";
 
 const bytesMax = 45_000;
 

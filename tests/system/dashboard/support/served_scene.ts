@@ -1,7 +1,7 @@
 /** Serves the dashboard and the API on loopback, backed by a scene instead of a cluster. */
 import { ApiServer, type Caller, localCaller } from "../../../../core/api/server/mod.ts";
 import type { AttachedProcess } from "../../../../core/ports/mod.ts";
-import { buildDashboard } from "../../../../scripts/build_dashboard.ts";
+import { buildDashboard } from "../../../../scripts/build/dashboard.ts";
 import { type FakeAnswers, silent } from "../../../support/fake_agent.ts";
 import { now, type Scene } from "./scene.ts";
 import { type Event, sceneAgent, type SceneStage } from "./scene_agent.ts";

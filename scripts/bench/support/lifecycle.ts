@@ -1,0 +1,48 @@
+import { timeMs } from "../../bench_row.ts";
+import { undoable } from "../../bench_undos.ts";
+
+/** The lifecycle steps of a workload that are timed. */
+export type LifecycleStep = "run" | "ready" | "update" | "delete";
+
+/** A set of processes under any manager. Each process creates a marker file in the directory `marks` when it starts. */
+export interface Workload {
+  /** Starts the processes and waits until they run. */
+  create(marks: string): Promise<void>;
+  /** Waits until the processes are ready and can be updated. */
+  settle?(): Promise<void>;
+  /** Changes the environment of all processes, and waits until their replacements run. */
+  update(marks: string): Promise<void>;
+  /** Removes the processes and their units or containers, and waits until all are gone. */
+  delete(): Promise<void>;
+}
+
+export interface LifecycleOptions {
+  /** Whether to include the update step. Defaults to false. */
+  readonly hasUpdate?: boolean;
+  /** Called while all processes are ready, before they are deleted. */
+  readonly whileReady?: () => Promise<void>;
+}
+
+/** Runs a workload through its lifecycle once, and returns the duration of each step in milliseconds. */
+export async function timeLifecycle(
+  workload: Workload,
+  newMarks: () => Promise<string>,
+  { hasUpdate = false, whileReady }: LifecycleOptions = {},
+): Promise<Readonly<Record<LifecycleStep, number>>> {
+  const end = undoable(() => workload.delete());
+  try {
+    const marks = await newMarks();
+    const run = await timeMs(() => workload.create(marks));
+    const ready = run + await timeMs(() => workload.settle?.());
+    let update = NaN;
+    if (hasUpdate) {
+      const others = await newMarks();
+      update = await timeMs(() => workload.update(others));
+      await workload.settle?.();
+    }
+    await whileReady?.();
+    return { run, ready, update, delete: await timeMs(end) };
+  } finally {
+    await end();
+  }
+}
