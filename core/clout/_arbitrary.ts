@@ -1,4 +1,4 @@
-/** Graphs for property tests: any that the model allows, small. */
+/** Generators of small, arbitrary Clouts for property tests. */
 import fc from "fast-check";
 import { Float } from "../base/mod.ts";
 import type { Clout, Edge, Vertex } from "./model.ts";
@@ -15,11 +15,11 @@ const types = fc.array(name.map((each) => `org.khutulun:1.0::${each}`), {
   maxLength: 2,
 });
 
-/** Records as object literals make them. */
+/** Like `fc.record`, but the generated objects always have the prototype of an object literal. */
 const record: typeof fc.record = (model: object, options: object = {}) =>
   fc.record(model as never, { ...options, noNullPrototype: true } as never) as never;
 
-/** Any value, calls included. */
+/** Generates any Clout value, including function calls. */
 export function arbitraryValue(): fc.Arbitrary<Value> {
   const { value } = fc.letrec<{ value: Value }>((tie) => ({
     value: fc.oneof(
@@ -42,7 +42,7 @@ export function arbitraryValue(): fc.Arbitrary<Value> {
   return value;
 }
 
-/** Any graph: edges lead to vertexes that are there. */
+/** Generates a Clout in which every edge targets an existing vertex. */
 export function arbitraryClout(): fc.Arbitrary<Clout> {
   return fc.uniqueArray(name, { maxLength: 4 }).chain((names) =>
     record({
@@ -130,7 +130,7 @@ function activity() {
   });
 }
 
-/** A condition is boolean: a call, or what a call would give. */
+/** Generates a condition: a boolean or a function call. */
 function condition(): fc.Arbitrary<Value> {
   return fc.oneof(
     fc.boolean(),
@@ -238,7 +238,7 @@ function interfaces() {
   return mapOf(record({ types, operations: mapOf(operation) }));
 }
 
-/** A map that is absent where it is empty. */
+/** Generates a non-empty map, for fields that are omitted if empty. */
 function filled<T>(value: fc.Arbitrary<T>): fc.Arbitrary<ReadonlyMap<string, T>> {
   return mapOf(value).filter(({ size }) => size > 0);
 }

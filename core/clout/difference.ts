@@ -4,39 +4,35 @@ import { edgeKey } from "./query.ts";
 import { jsonToClout, jsonToVertex } from "./read.ts";
 import { cloutToJson, vertexToJson } from "./write.ts";
 
-/**
- * What makes one graph into another.
- *
- * Where in a template things come from is no part of it, and maps are equal whatever the order of their keys.
- */
+/** The diff between two Clouts. Source positions and the order of map keys are ignored. */
 export interface CloutDifference {
-  /** Changes of inputs, outputs, groups, policies, metadata and description. */
+  /** Changes to the inputs, outputs, groups, policies, metadata and description. */
   readonly service: readonly Change[];
   readonly added: readonly Vertex[];
   readonly removed: readonly string[];
   readonly changed: readonly VertexDifference[];
-  /** All vertex ids as they come after, where that order is not told by the rest. */
+  /** The new order of all vertex ids. Present only if the additions and removals do not imply that order. */
   readonly order?: readonly string[];
 }
 
 export interface VertexDifference {
   readonly id: string;
-  /** Whether it is of another type now: not the same thing any more, though it has the same name. */
+  /** Whether the node type changed. The vertex then counts as a different node with the same name. */
   readonly isReplaced: boolean;
   readonly changes: readonly Change[];
-  /** All edge keys as they come after, where that order is not told by the changes. */
+  /** The new order of all edge keys. Present only if the changes do not imply that order. */
   readonly edgeOrder?: readonly string[];
 }
 
-/** One part that is new (no `from`), gone (no `to`) or other. Values are as `valueToJson` writes them. */
+/** One added (no `from`), removed (no `to`) or modified field. Values are in the format of `valueToJson`. */
 export interface Change {
-  /** `["properties", "port"]`, `["edges", "connection.0", "target"]` */
+  /** The path of the changed field, such as `["properties", "port"]` or `["edges", "connection.0", "target"]`. */
   readonly path: readonly string[];
   readonly from?: Json;
   readonly to?: Json;
 }
 
-/** Returns what makes `before` into `after`. */
+/** Computes the diff that turns `before` into `after`. */
 export function difference(before: Clout, after: Clout): CloutDifference {
   const added = [...after.vertexes.values()].filter(({ id }) => !before.vertexes.has(id));
   const removed = [...before.vertexes.keys()].filter((id) => !after.vertexes.has(id));
@@ -58,13 +54,12 @@ export function difference(before: Clout, after: Clout): CloutDifference {
   };
 }
 
-/** Whether a difference is none. */
 export function isEmptyDifference(it: CloutDifference): boolean {
   return it.order === undefined &&
     [it.service, it.added, it.removed, it.changed].every((each) => each.length === 0);
 }
 
-/** Returns the graph that `difference(before, after)` was made for: `after`. */
+/** Applies a diff: `apply(difference(before, after), before)` equals `after`. */
 export function apply({ service, ...it }: CloutDifference, before: Clout): Clout {
   const removed = new Set(it.removed);
   const changed = new Map(it.changed.map((each) => [each.id, each]));
@@ -116,7 +111,7 @@ function serviceTree(clout: Clout): JsonObject {
   return cloutToJson({ ...clout, vertexes: new Map() }, { withoutSources: true });
 }
 
-/** A vertex as a tree in which edges have names, so that they can be compared one by one. */
+/** Converts a vertex to a JSON tree with the edges keyed by name, so that edges are compared individually. */
 function vertexTree(vertex: Vertex): JsonObject {
   const json = vertexToJson(vertex, { withoutSources: true });
   const edges = (json.edges ?? []) as readonly JsonObject[];
@@ -153,7 +148,7 @@ function withChange(json: JsonObject, path: readonly string[], to: Json | undefi
   return { ...json, [key]: withChange(own(json, key) as JsonObject, rest, to) };
 }
 
-/** A tagged value (`{"$.float": …}`, a call) is one leaf: half of it means nothing. */
+/** Whether the diff descends into a JSON value. A tagged value (`{"$.float": …}` or a call) is compared as a whole. */
 function isBranch(json: Json | undefined): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json) &&
     !Object.keys(json).some((key) => /^\$(?!\$)/.test(key));

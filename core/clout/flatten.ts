@@ -1,12 +1,14 @@
 import type { Clout, Edge, Group, Policy, Vertex, Workflow } from "./model.ts";
 
 /**
- * Returns a graph in which the nodes of inner services are among the others, as deep as they nest.
+ * Inlines all substituting services, recursively, so that the Clout has a single level of vertexes.
  *
- * What is substituted stays, with its values and edges, as what others speak of; it is realised by the nodes that come
- * after it. Edges to its capabilities lead to the inner capabilities that they are mapped to. Inner names get the name
- * of the node in front (`machine.disk`; `machine-1.disk` for the second of several), so that templates, groups and
- * policies stay apart; a policy or group that names a substituted node means the nodes that stand in for it.
+ * - A substituted node stays in the graph with its values and edges, because other nodes refer to it. The inner nodes
+ *   that implement it follow it.
+ * - An edge to a mapped capability is redirected to the inner capability.
+ * - Inner names are prefixed with the substituted node's name (`machine.disk`, or `machine-1.disk` for the second of
+ *   several nodes), so that templates, groups and policies do not collide.
+ * - A policy or group that names a substituted node applies to the inner nodes instead.
  */
 export function flatten(clout: Clout): Clout {
   if (![...clout.vertexes.values()].some((each) => each.substitution?.service)) return clout;
@@ -64,7 +66,7 @@ export function flatten(clout: Clout): Clout {
   };
 }
 
-/** What a workflow names are names of its own service. */
+/** Prefixes a workflow's name, step targets and inlined workflows, which all refer to names in the inner service. */
 function withPrefix(workflow: Workflow, prefix: string): Workflow {
   if (prefix === "") return workflow;
   return {
@@ -80,7 +82,7 @@ function withPrefix(workflow: Workflow, prefix: string): Workflow {
   };
 }
 
-/** An edge to a mapped capability leads to the inner one, which may be mapped in turn. */
+/** Redirects an edge from a mapped capability to the inner capability, following nested mappings. */
 function leadOn(edge: Edge, vertexes: ReadonlyMap<string, Vertex>): Edge {
   let { target, capability } = edge;
   const seen = new Set<string>();

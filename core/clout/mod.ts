@@ -1,7 +1,9 @@
 /**
- * The graph of a service: its model, its values, and what can be done with a graph alone.
+ * The Clout is the compiled graph of a service: a `Vertex` for each node, an `Edge` for each relationship, and their
+ * `Value`s.
  *
- * It knows nothing of hosts and runs nothing.
+ * This module defines the model and the operations that need only the graph: serialisation, diffing, flattening and
+ * queries (`CloutIndex`). It has no knowledge of hosts and performs no I/O.
  */
 export type {
   Activity,

@@ -2,23 +2,23 @@ import type { SourcePosition } from "../base/mod.ts";
 import type { Value, ValueMap } from "./value.ts";
 
 /**
- * A service as a graph: what a TOSCA service template compiles to.
+ * The graph that a TOSCA service template compiles to.
  *
- * It is design, not placement: one vertex per node (a template with `count: 3` gives three), with values as far as they
- * are known. Which host runs what is the business of `plan/`.
+ * Each node is one vertex (a template with `count: 3` produces three), with the values that are known at compile time.
+ * Placement on hosts is not part of the Clout; `plan/` decides placement.
  */
 export interface Clout {
   readonly service: ServiceFacts;
-  /** By id, in template order, then index order. */
+  /** The vertexes by id, ordered by node template and then by index. */
   readonly vertexes: ReadonlyMap<string, Vertex>;
 }
 
-/** What belongs to the service as a whole. */
+/** The service-level parts of a Clout: everything except the vertexes. */
 export interface ServiceFacts {
   readonly description?: string;
   readonly metadata: ValueMap;
   readonly inputs: ValueMap;
-  /** Outputs may hold calls: they are evaluated anew as attributes arrive. */
+  /** Outputs may contain calls, which are re-evaluated when attributes change. */
   readonly outputs: ValueMap;
   readonly groups: readonly Group[];
   readonly policies: readonly Policy[];
@@ -27,80 +27,88 @@ export interface ServiceFacts {
 
 /** A TOSCA node. */
 export interface Vertex {
-  /** Stable: the template's name for a `count` of 1 (`web`), else with the index (`web[2]`). */
+  /** A stable id: the template name if `count` is 1 (`web`), otherwise the name with the index (`web[2]`). */
   readonly id: string;
   /** The node template's name. */
   readonly name: string;
   readonly index: number;
-  /** How many nodes the template makes. */
+  /** The number of nodes created from the same node template. */
   readonly count: number;
   /** The node's type and its ancestors, nearest first, as `profile::Name` (`org.khutulun:1.0::Process`). */
   readonly types: readonly string[];
-  /** Metadata of the node's types (ancestors first) and of its template, later ones winning. */
+  /**
+   * The merged metadata of the node's ancestor types, its type and its template. Later entries override earlier
+   * entries.
+   */
   readonly metadata: ValueMap;
   readonly properties: ValueMap;
-  /** First values: attributes declared or mirrored from properties. What is observed lives in the state. */
+  /**
+   * Initial attribute values, either declared or mirrored from properties. Observed values are kept in shared storage.
+   */
   readonly attributes: ValueMap;
   readonly own?: OwnValues;
   readonly capabilities: ReadonlyMap<string, Capability>;
   readonly artifacts: ReadonlyMap<string, Artifact>;
   readonly interfaces: ReadonlyMap<string, Interface>;
-  /** Outgoing, in the order of the type's requirements, then of the template's assignments. */
+  /** Outgoing edges, ordered by the type's requirement definitions and then by the template's assignments. */
   readonly edges: readonly Edge[];
   readonly substitution?: Substitution;
   readonly source?: SourcePosition;
 }
 
 /**
- * Values that are not among the others, as their names are those of something else there: a type of the template's own has a
- * property `cpu_limit`, say, with a meaning from before the profile had one. So the two are never mixed up.
+ * User-defined values whose names collide with names that the profile added later. For example, a user's type may have
+ * defined `cpu_limit` before the profile did. Storing such values separately prevents the orchestrator from giving them
+ * the profile's meaning.
  */
 export interface OwnValues {
   readonly properties: ValueMap;
   readonly attributes: ValueMap;
 }
 
-/** What stands in for a node: such a node is realised by others and not by itself. */
+/** The substitution of a node: the node is implemented by the nodes of an inner service. */
 export interface Substitution {
-  /** The template that the inner service was made from. */
+  /** The file of the substituting service template. */
   readonly template: string;
   /**
-   * The inner service. The ids of its vertexes begin with the node's id and a dot (`machine.disk`), so that they are
-   * unique in the whole graph; its edges may lead to vertexes outside. Absent once its vertexes are among the others
-   * (see `flatten`).
+   * The inner service. Its vertex ids start with the substituted node's id and a dot (`machine.disk`), so ids are
+   * unique in the whole graph. Its edges may target outer vertexes. Absent after `flatten` has inlined the service.
    */
   readonly service?: Clout;
-  /** Which inner capability each mapped capability of the node is. */
+  /** Maps each capability name of the substituted node to an inner capability. */
   readonly capabilities: ReadonlyMap<
     string,
     { readonly vertex: string; readonly capability: string }
   >;
 }
 
-/** A TOSCA relationship: from the vertex that holds it to `target`. */
+/** A TOSCA relationship from the vertex that contains the edge to the vertex `target`. */
 export interface Edge {
   /** The requirement's name. */
   readonly name: string;
-  /** Among the relationships of this requirement. */
+  /** The position of the edge among the relationships of the same requirement. */
   readonly index: number;
-  /** The relationship's type and its ancestors, as in `Vertex`. */
+  /** The relationship type and its ancestors, in the same format as `Vertex.types`. */
   readonly types: readonly string[];
   readonly metadata: ValueMap;
-  /** A vertex id. */
+  /** The id of the target vertex. */
   readonly target: string;
-  /** Of a relationship that leads to all nodes of a template: this one of them is named, by its index, and meant alone. */
+  /**
+   * Set if the requirement selects one node by index, although its relationship type normally covers all nodes of the
+   * target template.
+   */
   readonly isExact?: true;
-  /** The target's capability. */
+  /** The name of the target's capability. */
   readonly capability: string;
   readonly properties: ValueMap;
   readonly attributes: ValueMap;
   readonly own?: OwnValues;
   readonly interfaces: ReadonlyMap<string, Interface>;
-  /** What the relationship takes of the capability's properties (TOSCA 2.0, section 8.5.5). */
+  /** The amount of each capability property that the relationship allocates (TOSCA 2.0, section 8.5.5). */
   readonly allocation: ValueMap;
   /**
-   * The node filter that chose the target, where it needs what is known only at run time: an expression that is to be
-   * true. It is evaluated anew as attributes arrive.
+   * The node filter that selected the target, if the filter depends on runtime values. This boolean expression is
+   * re-evaluated when attributes change.
    */
   readonly filter?: Value;
   readonly source?: SourcePosition;
@@ -110,11 +118,11 @@ export interface Capability {
   readonly types: readonly string[];
   readonly properties: ValueMap;
   readonly attributes: ValueMap;
-  /** Nodes of other services may connect to it. */
+  /** Set if nodes of other services may connect to the capability. */
   readonly isExternal?: true;
 }
 
-/** A file that came with the template. */
+/** A TOSCA artifact: a file that is shipped with the template or referenced by URL. */
 export interface Artifact {
   readonly types: readonly string[];
   /** Path inside the package, or a URL. */
@@ -129,20 +137,20 @@ export interface Interface {
 }
 
 export interface Operation {
-  /** Artifact names or package paths: what runs, then what it needs. */
+  /** The primary artifact to run and its dependencies, each as an artifact name or a path in the package. */
   readonly implementation?: { readonly primary?: string; readonly dependencies: readonly string[] };
   readonly inputs: ValueMap;
-  /** Those of its outputs that the template maps to attributes. */
+  /** The names of the operation outputs that the template maps to attributes. */
   readonly mapped?: readonly string[];
-  /** Of these, those that set an attribute of the very node, by output. */
+  /** The mapped outputs that set an attribute of the operation's own node, keyed by output name. */
   readonly sets?: ReadonlyMap<string, OutputTarget>;
 }
 
-/** The attribute that an output of a script becomes. */
+/** The attribute that stores an output of an operation. */
 export interface OutputTarget {
-  /** The attribute, then the keys that lead into it. */
+  /** The attribute name, followed by the keys of the nested field, if any. */
   readonly path: readonly string[];
-  /** What the attribute holds, as TOSCA names it: `integer`. */
+  /** The TOSCA type of the attribute, such as `integer`. */
   readonly type: string;
 }
 
@@ -150,7 +158,7 @@ export interface Group {
   readonly name: string;
   readonly types: readonly string[];
   readonly properties: ValueMap;
-  /** Node template names. */
+  /** The names of the member node templates. */
   readonly members: readonly string[];
 }
 
@@ -159,37 +167,37 @@ export interface Policy {
   readonly types: readonly string[];
   readonly properties: ValueMap;
   readonly own?: OwnValues;
-  /** Node template or group names. */
+  /** The names of the target node templates or groups. */
   readonly targets: readonly string[];
   readonly triggers?: readonly Trigger[];
   readonly source?: SourcePosition;
 }
 
 /**
- * A workflow (TOSCA 2.0, section 13). Calls in it are as they were written: they are evaluated when it runs, with the
- * target of the step as `SELF`.
+ * A workflow (TOSCA 2.0, section 13). Its function calls are stored unevaluated. They are evaluated when the workflow
+ * runs, with the step's target as `SELF`.
  */
 export interface Workflow {
   readonly name: string;
   readonly description?: string;
-  /** Values of its inputs where nothing else is given; null where there is none. */
+  /** The default value of each workflow input, or null if the input has no default. */
   readonly inputs: ValueMap;
   readonly precondition?: Value;
   readonly steps: readonly WorkflowStep[];
-  /** An artifact's name or a package path, where it is done from outside and not by steps. */
+  /** The artifact name or package path of a workflow that is implemented by an artifact instead of steps. */
   readonly implementation?: string;
-  /** The types of its inputs, as the template names them. */
+  /** The declared type name of each workflow input. */
   readonly inputTypes?: ReadonlyMap<string, string>;
-  /** The names of its outputs. */
+  /** The names of the workflow's outputs. */
   readonly outputs?: readonly string[];
   readonly source?: SourcePosition;
 }
 
 export interface WorkflowStep {
   readonly name: string;
-  /** A node template or a group. */
+  /** The name of the node template or group that the step applies to. */
   readonly target: string;
-  /** The target's requirement whose relationships are meant. */
+  /** If set, the step applies to the relationships of this requirement of the target. */
   readonly requirement?: string;
   readonly filter?: Value;
   readonly activities: readonly Activity[];
@@ -198,19 +206,22 @@ export interface WorkflowStep {
   readonly source?: SourcePosition;
 }
 
-/** One thing that a workflow does; `name` is that of a workflow, a state, or `interface.operation`. */
+/** One activity of a workflow step. Depending on `kind`, `name` is a workflow, a state or `interface.operation`. */
 export interface Activity {
   readonly kind: "delegate" | "inline" | "set_state" | "call_operation";
   readonly name: string;
   readonly inputs: ValueMap;
 }
 
-/** What a policy does at an event. */
+/** A policy trigger: the activities to run when an event occurs. */
 export interface Trigger {
   readonly name: string;
   readonly event: string;
   readonly condition?: Value;
   readonly action: readonly Activity[];
-  /** Absent in graphs of versions that ran no triggers: such a trigger begins to act with the next deploy. */
+  /**
+   * Absent in Clouts compiled by versions that did not run triggers. Such a trigger stays inactive until the next
+   * deploy.
+   */
   readonly source?: SourcePosition;
 }

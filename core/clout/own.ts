@@ -9,12 +9,12 @@ interface Holder {
 
 const none: ValueMap = new Map();
 
-/** Returns the names of what is a template's own (see `OwnValues`). */
+/** Returns the names of the user-defined values that are stored separately (see `OwnValues`). */
 export function ownNames({ own }: Pick<Holder, "own">): ReadonlySet<string> {
   return new Set([...own?.properties.keys() ?? [], ...own?.attributes.keys() ?? []]);
 }
 
-/** Puts values of these names apart as the template's own. */
+/** Moves the named properties and attributes into `own` (see `OwnValues`). */
 export function withOwn<T extends Holder>(it: T, names: readonly string[]): T {
   if (names.length === 0) return it;
   const [properties, ownProperties] = split(it.properties, names);
@@ -28,7 +28,7 @@ export function withOwn<T extends Holder>(it: T, names: readonly string[]): T {
   };
 }
 
-/** Returns something with all of its values, as its template has them: for who reads them by names that the template gives. */
+/** Merges `own` back into the properties and attributes, for callers that look up values by the template's names. */
 export function whole<T extends Holder>(it: T): T {
   const { own } = it;
   if (own === undefined) return it;
@@ -51,8 +51,8 @@ function split(values: ValueMap, names: readonly string[]): [ValueMap, ValueMap]
 const profile = "org.khutulun:1.0::";
 
 /**
- * The properties and attributes that types of that profile had at its release. Whatever else a graph of that time has is its
- * template's own.
+ * The property and attribute names in the first release of the built-in profile. In a Clout compiled with that release,
+ * every other name is user-defined.
  */
 export const firstNames: ReadonlySet<string> = new Set(
   [
@@ -64,8 +64,9 @@ export const firstNames: ReadonlySet<string> = new Set(
 );
 
 /**
- * Returns a graph that was made with the profile of the release, with what is its template's own apart. Such services run on for
- * years without another deploy, and hosts that are not upgraded yet make more of them.
+ * Moves the user-defined values into `own` in a Clout that was compiled with the first release of the profile. This is
+ * needed because such services can run for years without a deploy, and hosts that are not upgraded still compile such
+ * Clouts.
  */
 export function withFirstNames(clout: Clout): Clout {
   const apart = <T extends Vertex | Edge | Policy>(it: T): T => {

@@ -2,13 +2,11 @@ import { assert } from "../base/mod.ts";
 import { Call, type Value } from "./value.ts";
 
 /**
- * A place in a graph from which a property, attribute or artifact is read: a vertex, one of its capabilities, or an
- * edge that leaves it.
+ * The vertex, capability or outgoing edge from which a graph function reads a property, attribute or artifact.
  *
- * It is absolute: what was written as `[SELF, RELATIONSHIP, port, TARGET, port]` names the target's vertex here.
+ * The path is absolute: `[SELF, RELATIONSHIP, port, TARGET, port]` in the template becomes the id of the target vertex.
  */
 export interface GraphPath {
-  /** A vertex id. */
   readonly vertex: string;
   readonly capability?: string;
   readonly edge?: { readonly name: string; readonly index: number };
@@ -21,14 +19,14 @@ export type GraphFunction = "get_attribute" | "get_artifact" | "get_property";
 export interface GraphCall {
   readonly function: GraphFunction;
   readonly path: GraphPath;
-  /** The property, attribute or artifact. */
+  /** The name of the property, attribute or artifact to read. */
   readonly name: string;
-  /** Keys and indexes that lead into the value. */
+  /** The keys and indexes that select a nested part of the value. */
   readonly nested: readonly Value[];
 }
 
 /**
- * Returns the call of a graph function, of the form `Call(function, [path, name, …nested])`.
+ * Encodes a graph call as `Call(function, [path, name, …nested])`.
  *
  * The path is a list: `[vertex]`, `[vertex, "CAPABILITY", name]` or `[vertex, "RELATIONSHIP", name, index]`.
  */
@@ -39,7 +37,7 @@ export function graphCall({ function: name, path, name: what, nested }: GraphCal
   return new Call(name, [parts, what, ...nested]);
 }
 
-/** Returns what a graph call reads; nothing for calls of other functions. */
+/** Decodes a call of a graph function. Returns `undefined` for calls of other functions. */
 export function readGraphCall(call: Call): GraphCall | undefined {
   if (!isGraphFunction(call.name)) return undefined;
   const [path, name, ...nested] = call.args;

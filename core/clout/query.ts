@@ -1,24 +1,22 @@
 import type { Clout, Edge, Policy, Vertex } from "./model.ts";
 
-/** An edge with the vertex that it comes from. */
+/** An edge together with its source vertex. */
 export interface IncomingEdge {
   readonly source: Vertex;
   readonly edge: Edge;
 }
 
-/** Whether something is of a type, or of one derived from it. */
+/** Whether a vertex, edge or other entity has the given type or a type derived from it. */
 export function hasType(it: { readonly types: readonly string[] }, type: string): boolean {
   return it.types.includes(type);
 }
 
-/** Names one edge of a vertex: `port.0`. */
+/** Returns the key that identifies an edge within its source vertex, such as `port.0`. */
 export function edgeKey(edge: Pick<Edge, "name" | "index">): string {
   return `${edge.name}.${edge.index}`;
 }
 
-/**
- * A graph with its indexes: made once, asked often. It is as old as the graph that it was made from.
- */
+/** Lookup tables for repeated queries on a Clout. The tables are built once, in the constructor. */
 export class CloutIndex {
   readonly #incoming = new Map<string, IncomingEdge[]>();
   readonly #byName = new Map<string, Vertex[]>();
@@ -30,17 +28,17 @@ export class CloutIndex {
     }
   }
 
-  /** Edges that lead to a vertex, in the order of their sources. */
+  /** Returns the edges that target a vertex, in the order of their source vertexes. */
   incoming(vertexId: string): readonly IncomingEdge[] {
     return this.#incoming.get(vertexId) ?? [];
   }
 
-  /** The vertexes that a node template makes, in index order. */
+  /** Returns the vertexes of a node template, in index order. */
   ofTemplate(name: string): readonly Vertex[] {
     return this.#byName.get(name) ?? [];
   }
 
-  /** The names of all node templates, in the order of the graph. */
+  /** Returns the names of all node templates, in vertex order. */
   templates(): string[] {
     return [...this.#byName.keys()];
   }
@@ -49,7 +47,7 @@ export class CloutIndex {
     return [...this.clout.vertexes.values()].filter((vertex) => hasType(vertex, type));
   }
 
-  /** The node templates that a policy is for: its targets, with groups replaced by their members, each once. */
+  /** Returns the distinct node templates that a policy targets, with groups expanded to their members. */
   templatesOf(policy: Policy): string[] {
     const { groups } = this.clout.service;
     const names = policy.targets.flatMap((target) =>

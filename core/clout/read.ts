@@ -26,9 +26,8 @@ import { Call, Scalar, type Value, type ValueMap } from "./value.ts";
 import { cloutFormat } from "./write.ts";
 
 /**
- * Returns the graph that `cloutToJson` wrote.
- *
- * Throws `CLOUT_FORMAT`, with the path of the part that is wrong, for anything else.
+ * Deserialises the output of `cloutToJson`. Throws `CLOUT_FORMAT`, with the path of the invalid field, for any other
+ * input.
  */
 export function jsonToClout(json: Json): Clout {
   const it = new Part(json, "");
@@ -36,7 +35,10 @@ export function jsonToClout(json: Json): Clout {
   return it.has("tellsOwn") || hasLaterTypes(clout) ? clout : withFirstNames(clout);
 }
 
-/** Whether a graph that an agent of the release has made is of a later profile, which it found in its cluster. */
+/**
+ * Whether the Clout uses a newer profile. An agent of the first release compiles such a Clout if its cluster has that
+ * profile.
+ */
 function hasLaterTypes({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some((each) => hasType(each, "org.khutulun:1.0::Workload"));
 }
@@ -64,7 +66,7 @@ function readGraph(it: Part): Clout {
   };
 }
 
-/** Returns the graph in a text that `writeClout` wrote; throws `CLOUT_FORMAT` for anything else. */
+/** Parses the output of `writeClout`. Throws `CLOUT_FORMAT` for any other input. */
 export function readClout(text: string): Clout {
   let json: Json;
   try {
@@ -78,12 +80,12 @@ export function readClout(text: string): Clout {
   return jsonToClout(json);
 }
 
-/** Returns the value that `valueToJson` wrote. */
+/** Deserialises the output of `valueToJson`. */
 export function jsonToValue(json: Json): Value {
   return readValue(json, "");
 }
 
-/** Returns the vertex that `vertexToJson` wrote. */
+/** Deserialises the output of `vertexToJson`. */
 export function jsonToVertex(json: Json): Vertex {
   return readVertex(new Part(json, ""));
 }
@@ -255,7 +257,10 @@ function readActivity(it: Part): Activity {
   return { kind: kind as Activity["kind"], name: it.text("name"), inputs: it.values("inputs") };
 }
 
-/** One object of the JSON, which knows its path. Absent lists and maps are empty ones. */
+/**
+ * Typed access to the fields of a JSON object, with the object's path for error messages. Missing lists and maps read
+ * as empty.
+ */
 class Part {
   readonly #json: JsonObject;
 

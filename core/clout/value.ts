@@ -1,18 +1,16 @@
 import type { Float } from "../base/mod.ts";
 
 /**
- * One value of a graph: TOSCA's values after reading (TOSCA 2.0, section 9), or a `Call` that waits for what is
- * known only at run time.
+ * A value in a Clout: a parsed TOSCA value (TOSCA 2.0, section 9), or a `Call` that can only be evaluated at run time.
  *
- * Integers are `bigint`, floats are `Float`, maps keep the order in which they were written. Timestamps, versions and
- * bytes are their canonical strings; their types are known to whoever compiled the graph.
+ * Integers are `bigint`, floats are `Float`, and maps keep their source order. Timestamps, versions and bytes are
+ * stored as canonical strings; only the compiler knows their types.
  */
 export type Value = null | boolean | bigint | Float | string | Scalar | Call | ValueList | ValueMap;
 
-/** A list of values. */
 export type ValueList = readonly Value[];
 
-/** A map of values, in written order. */
+/** A map of values, in source order. */
 export type ValueMap = ReadonlyMap<string, Value>;
 
 /** A number with its unit, in the canonical unit of its type: `2 GiB` is `{number: 2147483648n, unit: "B"}`. */
@@ -25,20 +23,20 @@ export class Scalar {
 }
 
 /**
- * A function call whose result is not known yet: its arguments need an attribute or a placement.
+ * A deferred function call, whose arguments depend on a runtime attribute or on placement.
  *
- * Its paths are resolved already: a `$get_attribute` that was written from `SELF` starts at a vertex or edge id here,
- * so that a call means the same wherever it stands (see `GraphPath`).
+ * Paths are already resolved: a `$get_attribute` written relative to `SELF` starts at a vertex id (see `GraphPath`), so
+ * the call has the same meaning anywhere in the graph.
  */
 export class Call {
   constructor(
-    /** The function's name without `$`, with its namespace where it has one. */
+    /** The function name without `$`, including the namespace, if any. */
     readonly name: string,
     readonly args: readonly Value[],
   ) {}
 }
 
-/** Whether a value holds a call anywhere inside. */
+/** Whether a value is a call or contains a call at any depth. */
 export function isDeferred(value: Value): boolean {
   if (value instanceof Call) return true;
   if (Array.isArray(value)) return value.some(isDeferred);

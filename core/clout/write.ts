@@ -16,29 +16,30 @@ import type {
 import { ownNames, whole } from "./own.ts";
 import { Call, Scalar, type Value, type ValueMap } from "./value.ts";
 
-/** The format of a written graph. */
+/** The version number of the serialised Clout format. */
 export const cloutFormat = 1;
 
 export interface CloutWriteOptions {
-  /** Leaves out where in the template each part comes from. */
+  /** Omits the source position of each element. */
   readonly withoutSources?: boolean;
 }
 
 /**
- * Returns a graph as JSON; `jsonToClout` gives back an equal one.
+ * Serialises a Clout to JSON. `jsonToClout` is the inverse.
  *
- * What is empty is left out. What JSON cannot say is an object with one `$` key, and a map's own key that begins with
- * `$` gets another `$` in front (as in TOSCA 2.0, section 10.1):
+ * Empty fields are omitted. A value that JSON cannot represent becomes an object with a single `$` key. A map key that
+ * starts with `$` is escaped with a second `$` (as in TOSCA 2.0, section 10.1):
  *
- *     1                                the integer 1 (a number without fraction is an integer)
- *     1.5                              a float
- *     {"$.float": "1.0"}               a float that JSON would take for an integer, or none at all
- *     {"$.integer": "9007199254740993"}  an integer beyond 2^53
- *     {"$.scalar": [10, "s"]}          a number with its unit
+ *     1                                   an integer (any number without a fraction)
+ *     1.5                                 a float
+ *     {"$.float": "1.0"}                  a whole or non-finite float
+ *     {"$.integer": "9007199254740993"}   an integer beyond 2^53
+ *     {"$.scalar": [10, "s"]}             a number with its unit
  *     {"$get_attribute": ["web", "pid"]}  a call
- *     {"$.map": [["2", …], ["10", …]]} a map whose order an object would not keep
+ *     {"$.map": [["2", …], ["10", …]]}    a map whose key order an object would not preserve
  *
- * `tellsOwn` says that each part names what is its template's own (`own`): graphs of the release do not.
+ * `tellsOwn` marks a Clout in which each element lists its user-defined values under `own`. Clouts of the first release
+ * lack this marker.
  */
 export function cloutToJson(clout: Clout, options: CloutWriteOptions = {}): JsonObject {
   const { service } = clout;
@@ -56,12 +57,12 @@ export function cloutToJson(clout: Clout, options: CloutWriteOptions = {}): Json
   });
 }
 
-/** Returns a graph as text, the same bytes for equal graphs. It is JSON, and so YAML too. */
+/** Serialises a Clout to JSON text, which is also valid YAML. Equal Clouts produce identical bytes. */
 export function writeClout(clout: Clout, options: CloutWriteOptions = {}): string {
   return `${JSON.stringify(cloutToJson(clout, options), undefined, 2)}\n`;
 }
 
-/** Returns one value as JSON, in the form that `cloutToJson` describes. */
+/** Serialises a value in the format that `cloutToJson` describes. */
 export function valueToJson(value: Value): Json {
   if (typeof value === "bigint") return integerToJson(value);
   if (value instanceof Float) return floatToJson(value);
@@ -74,12 +75,12 @@ export function valueToJson(value: Value): Json {
   return value as null | boolean | string;
 }
 
-/** Returns a map of values as JSON, in the form that `cloutToJson` describes. */
+/** Serialises a map of values in the format that `cloutToJson` describes. */
 export function valueMapToJson(map: ValueMap): JsonObject {
   return mapToJson(map, valueToJson);
 }
 
-/** Returns one vertex with its edges as JSON. */
+/** Serialises a vertex and its edges. */
 export function vertexToJson(it: Vertex, options: CloutWriteOptions = {}): JsonObject {
   const vertex = whole(it);
   return compact({
@@ -154,7 +155,7 @@ function interfaceToJson(it: Interface): JsonObject {
   });
 }
 
-/** An implementation that says nothing is still one: it stays, empty. */
+/** An empty implementation differs from a missing implementation, so it is written as `{}` instead of being omitted. */
 function operationToJson({ implementation, inputs, mapped, sets }: Operation): JsonObject {
   const rest = compact({
     inputs: valueMapToJson(inputs),
@@ -236,7 +237,10 @@ function floatToJson(float: Float): Json {
     : { "$.float": float.toString() };
 }
 
-/** Objects put keys that look like array indexes first, whatever order they were written in. */
+/**
+ * Uses the `$.map` form if a key is numeric or `__proto__`, because a JavaScript object would reorder or drop such
+ * keys.
+ */
 function mapToJson<T>(map: ReadonlyMap<string, T>, toJson: (value: T) => Json): JsonObject {
   const keys = [...map.keys()];
   if (keys.some((key) => /^\d+$/.test(key) || key === "__proto__")) {
@@ -247,7 +251,7 @@ function mapToJson<T>(map: ReadonlyMap<string, T>, toJson: (value: T) => Json): 
   );
 }
 
-/** Leaves out what says nothing: absent values, empty lists and maps. */
+/** Omits fields that are `undefined`, an empty list or an empty map. */
 function compact(parts: Record<string, Json | undefined>): JsonObject {
   return Object.fromEntries(
     Object.entries(parts).filter((entry): entry is [string, Json] => !isEmpty(entry[1])),

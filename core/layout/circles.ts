@@ -1,8 +1,8 @@
 import type { Drawn } from "./layers.ts";
 
 /**
- * Returns for each box what it leads to, without the edges that close a circle: with those, nothing in it would stand left of
- * all the others. A circle is cut where it is first entered, so that whatever leads into it stays left of it.
+ * Returns the adjacency lists without back edges, because column assignment needs an acyclic graph. The depth-first
+ * search breaks each cycle at its entry point, so boxes that lead into a cycle stay to its left.
  */
 export function withoutCircles(
   boxes: ReadonlyMap<string, Drawn>,
@@ -17,7 +17,7 @@ export function withoutCircles(
   const under = new Set<string>();
   for (const start of [...first, ...boxes.keys()]) {
     if (kept.has(start)) continue;
-    // A stack of our own: a chain may be longer than what calls may nest.
+    // Use an explicit stack, because a long chain would overflow the call stack.
     const stack = [open(start)];
     while (stack.length > 0) {
       const { id, rest } = stack.at(-1)!;

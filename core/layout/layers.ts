@@ -1,36 +1,36 @@
 import { withoutCircles } from "./circles.ts";
 
-/** A box of the picture, as far as its place depends on it. */
+/** A graph node to draw as a box. The layout depends only on its id and outgoing edges. */
 export interface Drawn {
   readonly id: string;
   readonly edges: readonly { readonly target: string }[];
 }
 
-/** How much room things take in the picture. */
+/** The dimensions of boxes, lanes and gaps in the drawing. */
 export interface LayerSizes<Box extends Drawn> {
   readonly boxGap: number;
   readonly laneHeight: number;
   readonly margin: number;
   widthOf(box: Box): number;
   heightOf(box: Box): number;
-  /** Between columns; wider where edges with long names leave. */
+  /** Returns the gap after a column, which is wider if outgoing edges have long labels. */
   gapAfter(boxes: readonly Box[]): number;
 }
 
-/** Where a box is, or where edges to a box pass a column between others. */
+/** A position in a column, occupied by a box or by a lane through which edges cross the column. */
 export interface Spot<Box extends Drawn = Drawn> {
   readonly key: string;
   readonly column: number;
-  /** Nothing for a lane. */
+  /** `undefined` if the slot is a lane. */
   readonly box?: Box;
   readonly height: number;
   x: number;
-  /** The middle. */
+  /** The vertical centre of the slot. */
   y: number;
   width: number;
 }
 
-/** An edge with the spots that it passes, from its source to its target. */
+/** An edge and the slots that it passes through, from source to target. */
 export interface Route<Box extends Drawn = Drawn> {
   readonly edge: Box["edges"][number];
   readonly spots: readonly Spot<Box>[];
@@ -44,8 +44,8 @@ export interface Layers<Box extends Drawn = Drawn> {
 }
 
 /**
- * Lays a graph out in columns: what depends on others stands left of them. Edges over several columns get lanes between
- * the boxes, one for each target, so that no edge runs behind a box.
+ * Layered (Sugiyama-style) graph layout: each box is placed to the left of its dependencies. Edges that span several
+ * columns are routed through lanes, one per target, so that no edge passes behind a box.
  */
 export function layOut<Box extends Drawn>(
   boxes: ReadonlyMap<string, Box>,
@@ -82,7 +82,10 @@ export function layOut<Box extends Drawn>(
   };
 }
 
-/** Puts each box right of all that depend on it, and what nothing depends on close to what it needs. */
+/**
+ * Assigns each box a column to the right of all its dependants. A box without dependants is placed next to its nearest
+ * dependency.
+ */
 function assignColumns(boxes: ReadonlyMap<string, Drawn>): ReadonlyMap<string, number> {
   const targetsOf = withoutCircles(boxes);
   const columns = new Map([...boxes.keys()].map((id) => [id, 0]));
@@ -186,7 +189,9 @@ function sortByMiddle(
   stack([column], boxGap);
 }
 
-/** Moves the spots of a column towards the middle of their neighbours, as far as their order lets them. */
+/**
+ * Moves each slot of a column towards the average height of its neighbours, without changing the order of the slots.
+ */
 function straighten(
   column: readonly Spot[],
   neighbours: ReadonlyMap<Spot, readonly Spot[]>,

@@ -1,7 +1,8 @@
 /**
- * Where the boxes and edges of a picture go: what depends on others stands left of them.
+ * Layered graph layout: `layOut` computes the positions of boxes and the routes of edges, with dependencies to the
+ * right.
  *
- * It knows ids and edges alone, so that `tosca graph` and the dashboard draw alike.
+ * The layout uses only ids and edges, so `tosca graph` and the dashboard can share it.
  */
 export {
   type Drawn,

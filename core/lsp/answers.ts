@@ -5,10 +5,13 @@ import type { OpenDocument } from "./document.ts";
 import type { OpenFiles } from "./open_files.ts";
 import type { Position, Range } from "./protocol.ts";
 
-/** Most menus show no more. */
+/** The maximum number of quick fixes per request. Most editor menus show no more. */
 const fixesMax = 20;
 
-/** What an editor asks of one text. */
+/**
+ * Handles the LSP requests for a single document: completion, hover, definition, references, rename, symbols and quick
+ * fixes.
+ */
 export class Answers {
   readonly #files: OpenFiles;
   readonly #lookers = new WeakMap<OpenDocument, Looker>();
@@ -33,7 +36,7 @@ export class Answers {
     return uri ? { uri, range: rangeOf(found!.at!) } : null;
   }
 
-  /** Returns where the file has a name that it defines, `null` where it defines none there. */
+  /** Returns the references to the name at a position, or `null` if this file does not define that name. */
   async references(
     document: OpenDocument,
     position: Position,
@@ -46,7 +49,7 @@ export class Answers {
     })) ?? null;
   }
 
-  /** Returns the name that would be replaced; `null` where nothing can be renamed. */
+  /** Returns the range of the name to rename, or `null` if the position has no name that can be renamed. */
   async renamed(document: OpenDocument, position: Position): Promise<Range | null> {
     const offset = document.offsetAt(position);
     const uses = await this.#uses(document, position);
@@ -82,7 +85,7 @@ export class Answers {
     return symbolsOf(document, outlineOf(document.text));
   }
 
-  /** Returns changes that solve problems of a range. */
+  /** Returns quick fixes for the problems within a range. */
   async fixes(
     document: OpenDocument,
     range: Range,

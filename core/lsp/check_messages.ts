@@ -1,32 +1,32 @@
 import type { Problem } from "../base/mod.ts";
 import type { ProfileFiles } from "./world.ts";
 
-/** What the thread that checks whole files is told. */
+/** A message from the language server to the validation worker. */
 export type CheckCommand =
   | { readonly kind: "profiles"; readonly profiles: ProfileFiles }
   | { readonly kind: "check"; readonly id: number; readonly path: string }
-  /** An answer to `read`. */
+  /** The reply to the worker's `read` request. */
   | {
     readonly kind: "file";
     readonly read: number;
-    /** Empty for an artifact that is there. */
+    /** The file content. Empty for an artifact that exists, because only its existence is checked. */
     readonly bytes: Uint8Array | undefined;
     readonly failure: string | undefined;
   };
 
-/** What it says. */
+/** A message from the validation worker to the language server. */
 export type CheckAnswer =
   | {
     readonly kind: "read";
     readonly read: number;
     readonly path: string;
-    /** Whether all that is asked is if there is such a file: it may be of any size. */
+    /** If true, the worker only needs to know whether the file exists, because artifacts can be very large. */
     readonly isArtifact: boolean;
   }
   | {
     readonly kind: "checked";
     readonly id: number;
     readonly problems: readonly Problem[];
-    /** The files that it has read, by path. */
+    /** The paths of all files that the validation read. */
     readonly files: readonly string[];
   };

@@ -3,12 +3,13 @@ import { findProfiles, type ProfileSource, ToscaFileCache, validate } from "../t
 import type { CheckAnswer, CheckCommand } from "./check_messages.ts";
 import type { ProfileFiles } from "./world.ts";
 
-/** How many bytes of files are remembered between checks: a text of 10,000 nodes has two million. */
+/** The size limit of the file cache between validations. A template with 10,000 nodes has about 2 MB. */
 const cacheBytesMax = 16 << 20;
 
 /**
- * Checks whole files as `tosca validate` does. It runs in a thread of its own, for a long template takes a second, and asks
- * the other side for each file: some are open in the editor, and not saved.
+ * Creates the message handler of the validation worker, which validates whole files like `tosca validate`. Validation
+ * runs in a worker because a long template takes about a second. The worker requests each file from the server, because
+ * open files may have unsaved changes.
  */
 export function answerChecks(say: (answer: CheckAnswer) => void): (command: CheckCommand) => void {
   const cache = new ToscaFileCache({ bytesMax: cacheBytesMax });
@@ -48,7 +49,7 @@ export function answerChecks(say: (answer: CheckAnswer) => void): (command: Chec
   };
 }
 
-/** Returns what templates import by name, with labels that tell the profile. */
+/** Returns the importable profiles. Each file is labelled with its profile's name as a prefix. */
 export function profilesIn(files: ProfileFiles): ProfileSource[] {
   return [...files].flatMap(([name, each]) => findProfiles(each, { prefix: `${name}/` }));
 }

@@ -1,4 +1,4 @@
-/** The thread that checks whole files while its user types. */
+/** Entry point of the worker thread that validates whole files while the user types. */
 import type { CheckCommand } from "./check_messages.ts";
 import { answerChecks } from "./check_thread.ts";
 

@@ -6,9 +6,9 @@ import { type OpenFiles, pathFor } from "./open_files.ts";
 import { between, shifted } from "./problem_lines.ts";
 import type { EditorWorld, Thread } from "./world.ts";
 
-/** What the last check of an open file has found. */
+/** The result of the last validation of an open file. */
 interface Checked {
-  /** By file: its own problems, and those of files that it imports. */
+  /** The problems in the validated file and its imports, keyed by file. */
   readonly problems: Map<string, readonly Problem[]>;
   readonly files: ReadonlySet<string>;
 }
@@ -18,10 +18,13 @@ interface Change {
   readonly lines: ChangedLines;
 }
 
-/** A longer text is checked around the changed line at once, and as a whole beside the typing. */
+/**
+ * In a document of at least this length, the region around a change is checked immediately, before the full background
+ * validation.
+ */
 const quickLengthMin = 50_000;
 
-/** Keeps the problems of all open files, and of what they import, as they are now. */
+/** Schedules validation and keeps the diagnostics of all open files and their imports up to date. */
 export class Checks {
   readonly #world: EditorWorld;
   readonly #files: OpenFiles;
@@ -29,7 +32,7 @@ export class Checks {
   readonly #checked = new Map<string, Checked>();
   readonly #wanted = new Set<string>();
   #thread: Thread | undefined;
-  /** The file that is being checked, and what has changed since that began. */
+  /** The running validation, and the edits made since it started. */
   #current: { readonly id: number; readonly path: string; readonly changes: Change[] } | undefined;
   #count = 0;
 
@@ -39,7 +42,10 @@ export class Checks {
     this.#publish = publish;
   }
 
-  /** Returns what is known to be wrong in a file: by itself if it is open, else by those that import it, each problem once. */
+  /**
+   * Returns a file's known problems. An open file uses its own validation; a closed file uses the deduplicated results
+   * of its importers.
+   */
   problemsOf(path: string): readonly Problem[] {
     const own = this.#checked.get(path);
     if (own) return own.problems.get(path) ?? [];
@@ -53,7 +59,7 @@ export class Checks {
     return [...found.values()];
   }
 
-  /** Moves problems with the lines that they are on. */
+  /** Shifts the positions of known problems after lines were inserted or deleted. */
   move(document: OpenDocument, lines: ChangedLines): void {
     const path = pathFor(document.uri);
     this.#current?.changes.push({ path, lines });
@@ -63,7 +69,10 @@ export class Checks {
     }
   }
 
-  /** Looks at a changed file: at once around the changed line if it is long, and at all of it as soon as possible. */
+  /**
+   * Queues a changed file and its importers for validation. In a long file, the region around the changed line is
+   * checked first.
+   */
   async check(document: OpenDocument, line?: number): Promise<void> {
     const path = pathFor(document.uri);
     if (line !== undefined && document.text.length >= quickLengthMin && document.isTosca) {
@@ -79,7 +88,7 @@ export class Checks {
     this.#next();
   }
 
-  /** Checks all open files again. */
+  /** Queues all open files for validation. */
   checkAll(): void {
     for (const { uri } of this.#files.documents) this.#wanted.add(pathFor(uri));
     this.#next();
@@ -168,7 +177,7 @@ export class Checks {
     if (!this.#files.get(this.#files.uriFor(path) ?? path)) return;
     const problems = new Map<string, Problem[]>();
     for (const each of answer.problems) {
-      // What is of no place in particular is shown at the beginning.
+      // A problem without a position is shown at the start of the file.
       const position = each.where?.position ?? { file: path, line: 1, column: 1 };
       const placed = { ...each, where: { ...each.where, position } };
       const known = problems.get(position.file);
@@ -183,7 +192,7 @@ export class Checks {
     for (const file of this.#replace(path, checked)) this.#publish(file);
   }
 
-  /** Returns the files whose problems may be others now. */
+  /** Replaces a file's validation result and returns the files whose diagnostics may have changed. */
   #replace(path: string, checked: Checked | undefined): ReadonlySet<string> {
     const before = this.#checked.get(path);
     if (checked) this.#checked.set(path, checked);

@@ -3,7 +3,7 @@ import type { CandidateKind, Completion, Explained, OutlineEntry } from "../tosc
 import type { OpenDocument } from "./document.ts";
 import type { Diagnostic, Range } from "./protocol.ts";
 
-/** Returns a place as the protocol has it; one without an end is a character long. */
+/** Converts a source position to an LSP range. A position without an end becomes one character long. */
 export function rangeOf({ line, column, endLine, endColumn }: SourcePosition): Range {
   return {
     start: { line: line - 1, character: column - 1 },
@@ -18,12 +18,12 @@ export function diagnosticOf(problem: Problem): Diagnostic {
     severity: severity === "error" ? 1 : 2,
     code,
     source: "khutulun",
-    // Many editors show the first line or two.
+    // Put the fix before the reason, because many editors show only the first one or two lines.
     message: [what, fix, why].filter(Boolean).join("\n"),
   };
 }
 
-/** Kinds of the protocol, which knows those of programming languages. */
+/** Maps TOSCA candidate kinds to the closest LSP `CompletionItemKind`. */
 const itemKinds: Readonly<Record<CandidateKind, number>> = {
   keyname: 14,
   type: 7,
@@ -75,7 +75,7 @@ function markdown(value: string): object {
   return { kind: "markdown", value };
 }
 
-/** Kinds of symbols by the section that defines them. */
+/** Maps each template section to the LSP `SymbolKind` of its entries. */
 const symbolKinds: Readonly<Record<string, number>> = {
   node_templates: 19,
   inputs: 13,

@@ -1,17 +1,17 @@
 import { changeNodeBlocks, findNodeBlocks, type NodeBlocks } from "../tosca/mod.ts";
 import type { ContentChange, Position, Range } from "./protocol.ts";
 
-/** Lines that were replaced by others, counted from 0. */
+/** The zero-based range of lines that an edit replaced. */
 export interface ChangedLines {
   readonly first: number;
   readonly last: number;
-  /** How many lines there are more behind them. */
+  /** The change in the document's line count; negative if lines were removed. */
   readonly added: number;
 }
 
 /**
- * A text that is open in an editor. Whatever ends its lines there, here it is a line feed: lines and characters are the same,
- * and the processor reads such texts fastest.
+ * A document that is open in the editor. Line endings are normalised to LF, which preserves line and character
+ * positions and lets the fast YAML parser read the text.
  */
 export class OpenDocument {
   #text: string;
@@ -30,13 +30,13 @@ export class OpenDocument {
     return this.#blocks ??= findNodeBlocks(this.#text);
   }
 
-  /** Whether it is a template or a file of types, or is to become one: editors send other YAML as well. */
+  /** Whether the document looks like a TOSCA file, even an unfinished one. Editors also send unrelated YAML files. */
   get isTosca(): boolean {
     return /^(?:tosca_|service_template|topology_template|(?:node|data|capability|relationship|policy|group|interface|artifact)_types)\w*[ \t]*:/m
       .test(this.#text);
   }
 
-  /** Changes the text and returns which lines are others now. */
+  /** Applies an edit and returns the range of changed lines. */
   change({ range, text }: ContentChange): ChangedLines {
     const put = withLineFeeds(text);
     const before = this.#lineStarts().length;
@@ -54,7 +54,7 @@ export class OpenDocument {
     };
   }
 
-  /** Returns the offset of a position; one beyond its line's end is that end. */
+  /** Converts a position to an offset. A position past the end of its line is clamped to the end of the line. */
   offsetAt({ line, character }: Position): number {
     const starts = this.#lineStarts();
     if (line < 0) return 0;

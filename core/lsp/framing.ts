@@ -1,13 +1,18 @@
 import type { Message } from "./protocol.ts";
 
-/** How long one message may be: a text of the length that is read, with room for escapes. */
+/** The maximum message size: large enough for the longest supported document, including JSON escapes. */
 const messageBytesMax = 128 * 1024 * 1024;
 const headerBytesMax = 8 * 1024;
 
-/** A stream that follows no protocol: whatever comes next cannot be told apart. */
+/**
+ * Thrown if the input violates LSP framing. The error is fatal, because the start of the next message cannot be found.
+ */
 export class BrokenStream extends Error {}
 
-/** Returns the messages of a stream: each has a header with its length. One that is no JSON is `undefined`. */
+/**
+ * Splits a stream into messages by their `Content-Length` headers. Yields `undefined` for a message that is not a JSON
+ * object.
+ */
 export async function* readMessages(
   stream: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Message | undefined> {
@@ -48,7 +53,7 @@ function parse(body: Uint8Array): Message | undefined {
   }
 }
 
-/** Returns a message as it is sent. */
+/** Encodes a JSON-RPC message with its `Content-Length` header. */
 export function encodeMessage(message: object): Uint8Array {
   const body = new TextEncoder().encode(JSON.stringify({ jsonrpc: "2.0", ...message }));
   const header = new TextEncoder().encode(`Content-Length: ${body.length}\r\n\r\n`);
@@ -58,7 +63,7 @@ export function encodeMessage(message: object): Uint8Array {
   return bytes;
 }
 
-/** Bytes that have come and were not taken yet; they are joined once there are enough. */
+/** A buffer of received bytes. Chunks are concatenated only when enough bytes have arrived. */
 class Buffer {
   #chunks: Uint8Array[] = [];
   #length = 0;
@@ -75,7 +80,7 @@ class Buffer {
     return all.subarray(0, length);
   }
 
-  /** Takes all up to an empty line. */
+  /** Removes and returns the header, which ends with an empty line. Returns `undefined` if the header is incomplete. */
   takeHeader(): string | undefined {
     const all = this.#joined();
     const text = new TextDecoder("latin1").decode(all.subarray(0, headerBytesMax));

@@ -1,8 +1,8 @@
 /**
- * The language server: what `tosca/` knows of templates for any editor, over the Language Server Protocol 3.17.
+ * The language server: exposes the editor features of `tosca/` over the Language Server Protocol 3.17.
  *
- * It keeps the texts that are open, answers what is asked of them, and tells their problems as they change. Long files are
- * checked in a thread of their own, so that an answer never waits for that. It knows nothing of the machine but by its world.
+ * `serveEditor` tracks open documents, handles requests and publishes diagnostics. Whole files are validated in a
+ * worker thread, so requests never wait for validation. All I/O goes through `LspEnvironment`.
  */
 export { answerChecks } from "./check_thread.ts";
 export { BrokenStream, encodeMessage, readMessages } from "./framing.ts";

@@ -4,7 +4,7 @@ import type { OpenDocument } from "./document.ts";
 import { pathOf, uriOf } from "./uris.ts";
 import type { EditorWorld, ProfileFiles } from "./world.ts";
 
-/** The texts that are open in the editor, and the files beside them, which may be older on the disk. */
+/** The open documents, as an overlay on the file system: unsaved content takes precedence over the file on disk. */
 export class OpenFiles {
   readonly #documents = new Map<string, OpenDocument>();
   readonly #cache = new ToscaFileCache();
@@ -32,18 +32,18 @@ export class OpenFiles {
     this.#documents.delete(pathFor(uri));
   }
 
-  /** Returns the URI by which the editor knows a file. */
+  /** Returns the URI that the editor uses for a path. */
   uriFor(path: string): string | undefined {
     return this.#documents.get(path)?.uri ?? (path.startsWith("/") ? uriOf(path) : undefined);
   }
 
-  /** Reads a file as the editor shows it. */
+  /** Reads a file, including any unsaved changes in the editor. */
   async read(path: string): Promise<Uint8Array | undefined> {
     const document = this.#documents.get(path);
     return document ? new TextEncoder().encode(document.text) : await this.#world.read(path);
   }
 
-  /** Returns a document as the processor's part for editors takes it. */
+  /** Converts a document to the input type of `tosca/editor`. */
   edited(document: OpenDocument): EditedFile {
     return {
       text: document.text,
@@ -67,7 +67,7 @@ export class OpenFiles {
     this.#profiles = profilesIn(files);
   }
 
-  /** Returns where an editor finds what a problem or definition names as its file. */
+  /** Returns a URI that the editor can open for a file name. Profile files are first written to disk. */
   async locate(file: string): Promise<string | undefined> {
     const uri = this.uriFor(file);
     if (uri !== undefined) return uri;
@@ -80,7 +80,7 @@ export class OpenFiles {
   }
 }
 
-/** Texts without a file are known by their URI. */
+/** Returns the path of a URI. An unsaved document has no path, so its URI serves as the path. */
 export function pathFor(uri: string): string {
   return pathOf(uri) ?? uri;
 }

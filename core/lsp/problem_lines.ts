@@ -1,7 +1,7 @@
 import type { Problem } from "../base/mod.ts";
 import type { ChangedLines } from "./document.ts";
 
-/** Returns problems where they are after a change; those on lines that were replaced stay until the next check. */
+/** Adjusts problem positions after an edit. Problems on the edited line stay until the next validation. */
 export function shifted(
   problems: readonly Problem[],
   { first, last, added }: ChangedLines,
@@ -23,7 +23,7 @@ export function shifted(
   });
 }
 
-/** Returns a test for problems that begin on some lines, counted from 1. */
+/** Returns a predicate for problems that start within a one-based, inclusive range of lines. */
 export function between(first: number, last: number): (problem: Problem) => boolean {
   return ({ where }) => {
     const line = where?.position?.line ?? 0;

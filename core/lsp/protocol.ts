@@ -1,4 +1,6 @@
-/** The part of the Language Server Protocol 3.17 that is spoken here. Lines and characters count from 0, in UTF-16. */
+/**
+ * The subset of LSP 3.17 types that the server uses. Lines and characters are zero-based and count UTF-16 code units.
+ */
 
 export interface Position {
   readonly line: number;
@@ -24,7 +26,7 @@ export interface Diagnostic {
   readonly message: string;
 }
 
-/** A change of a text: of a part of it, or of all where no range is given. */
+/** An edit that replaces a range, or the whole document if `range` is absent. */
 export interface ContentChange {
   readonly range?: Range;
   readonly text: string;
@@ -37,7 +39,7 @@ export interface Message {
   readonly params?: any;
 }
 
-/** Codes of the protocol for what a request came to. */
+/** JSON-RPC and LSP error codes. */
 export const errorCodes = {
   parse: -32700,
   invalidRequest: -32600,

@@ -8,7 +8,7 @@ import { OpenFiles, pathFor } from "./open_files.ts";
 import { type ContentChange, errorCodes, type Message } from "./protocol.ts";
 import type { EditorWorld } from "./world.ts";
 
-/** Speaks with one editor until that ends or goes away, and returns the exit code. */
+/** Serves one editor until the editor sends `exit` or closes the stream. Returns the exit code. */
 export async function serveEditor(world: EditorWorld): Promise<number> {
   const server = new Server(world);
   for await (const message of readMessages(world.input)) {
@@ -42,7 +42,7 @@ class Server {
   readonly #checks: Checks;
   readonly #answers: Answers;
 
-  /** What editors ask of a text. */
+  /** The handlers of document requests, by LSP method. */
   readonly #requests: Readonly<
     Record<string, (document: OpenDocument, params: Params) => unknown>
   > = {
@@ -68,9 +68,9 @@ class Server {
     this.#answers = new Answers(this.#files);
   }
 
-  /** Answers a request, or takes what a notification tells. */
+  /** Handles one request or notification. */
   async take({ id, method, params }: Message): Promise<void> {
-    if (method === undefined) return; // An answer to something that was not asked.
+    if (method === undefined) return; // Ignore responses: the server sends no requests.
     try {
       if (id === undefined) await this.#hear(method, params);
       else await this.#answer(id, method, params);
@@ -114,7 +114,7 @@ class Server {
     void this.#addRegisteredProfiles();
   }
 
-  /** An agent may be slow, or not there: nothing waits for it. */
+  /** Loads the cluster's registered profiles in the background, because the agent may be slow or unreachable. */
   async #addRegisteredProfiles(): Promise<void> {
     const registered = await this.#world.registeredProfiles();
     const known = this.#files.profileFiles;
@@ -134,7 +134,7 @@ class Server {
         this.#files.open(document);
         this.#world.allowFetching(document.text);
         await this.#checks.check(document);
-        // Reads the profiles, so that the first answer comes as soon as all others.
+        // Warm the profile cache, so that the first completion is as fast as later ones.
         if (document.isTosca) await this.#answers.complete(document, document.positionAt(Infinity));
         return;
       }

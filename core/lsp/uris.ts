@@ -1,4 +1,4 @@
-/** Returns the path of a `file:` URI; nothing for texts that have no file yet. */
+/** Returns the path of a `file:` URI, or `undefined` for other URIs, such as those of unsaved documents. */
 export function pathOf(uri: string): string | undefined {
   if (!/^file:\/\//i.test(uri)) return undefined;
   try {

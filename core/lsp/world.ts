@@ -1,37 +1,37 @@
-/** The files of profiles: name → path → bytes. */
+/** The file contents of profiles, keyed by profile name and then by path. */
 export type ProfileFiles = ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>;
 
-/** Another thread. */
+/** A handle for sending messages to a worker thread. */
 export interface Thread {
   send(message: unknown): void;
 }
 
-/** Starts a thread; `hear` gets what it says, and `onEnd` is called should it end. */
+/** Starts a worker thread. `onMessage` receives the worker's messages, and `onEnd` is called if the worker exits. */
 export type StartThread = (hear: (message: unknown) => void, onEnd: () => void) => Thread;
 
-/** What the server needs of the machine. */
+/** The I/O that the language server needs from its host process. */
 export interface EditorWorld {
   readonly version: string;
-  /** Messages of the editor. */
+  /** The byte stream of messages from the editor. */
   readonly input: AsyncIterable<Uint8Array>;
   send(bytes: Uint8Array): void;
-  /** Reads a file by its absolute path, or by its URL; nothing where it cannot be had. */
+  /** Reads a file by absolute path or URL. Returns `undefined` if the file cannot be read. */
   read(path: string): Promise<Uint8Array | undefined>;
-  /** Tells whether there is a file at an absolute path. */
+  /** Whether a file exists at an absolute path. */
   isFile(path: string): Promise<boolean>;
-  /** Returns why a URL could not be read: half a sentence. */
+  /** Returns the reason why a URL could not be read, as a lower-case sentence fragment. */
   failure(path: string): string | undefined;
-  /** Tells that a text was opened or saved: from then on what it imports from servers may be fetched. */
+  /** Permits downloading the remote imports of a document. Called when the document is opened or saved. */
   allowFetching(text: string): void;
-  /** The profiles of the program. */
+  /** Returns the profiles that are built into the executable. */
   profiles(): Promise<ProfileFiles>;
-  /** Those that are registered in the cluster, as far as an agent answers. */
+  /** Returns the profiles that are registered in the cluster, if an agent is reachable. */
   registeredProfiles(): Promise<ProfileFiles>;
-  /** Puts the files of a profile where editors can open them, and returns the folder's absolute path. */
+  /** Writes a profile's files to disk so that editors can open them. Returns the absolute path of the folder. */
   placeProfile(
     name: string,
     files: ReadonlyMap<string, Uint8Array>,
   ): Promise<string | undefined>;
-  /** Starts the thread that checks whole files (see `check_worker.ts`). */
+  /** Starts the validation worker (see `check_worker.ts`). */
   readonly startThread: StartThread;
 }

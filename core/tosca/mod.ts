@@ -1,9 +1,16 @@
 /**
- * The TOSCA 2.0 processor (OASIS Standard, July 2025): from files to a graph, with everything that is wrong on the way.
+ * The TOSCA 2.0 processor (OASIS Standard, July 2025): compiles TOSCA files to a Clout and reports all problems.
  *
- * `read/` knows the grammar and nothing of names; `resolve/` finds what names mean and makes types; `functions/` judges and
- * evaluates values; `nodes/` and `requirements/` make the graph, and `write/` the Clout; `compile/` is the way through them.
- * It runs nothing and knows nothing of hosts. A fault is reported once, at its cause, and never stops the run.
+ * `compile/` drives the phases:
+ *
+ * 1. `read/` parses the grammar.
+ * 2. `resolve/` loads imports and resolves names and types.
+ * 3. `check/` and `functions/` check and evaluate values.
+ * 4. `nodes/` and `requirements/` build the representation graph.
+ * 5. `write/` converts the graph to a Clout.
+ *
+ * The processor has no knowledge of hosts and runs no operations. Each error is reported once, at its cause, and does
+ * not abort processing.
  *
  *     const { value, problems } = await compile({ files, entry: "shop.yaml", profiles, inputs: { replicas: 3 } });
  */

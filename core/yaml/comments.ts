@@ -1,21 +1,24 @@
 import { Lexer } from "yaml";
 
-/** A comment of a text. */
+/** A comment in a YAML document. */
 export interface Comment {
-  /** Counted from 1. */
+  /** The one-based line number. */
   readonly line: number;
-  /** Without its `#` and the blanks around it. */
+  /** The comment text, without the `#` and surrounding whitespace. */
   readonly text: string;
-  /** Whether nothing else is on its line. */
+  /** Whether the comment is the only content of its line. */
   readonly isAlone: boolean;
 }
 
-/** Marks that the lexer puts between the parts of a text: a document begins, a flow collection has ended, a scalar follows. */
+/**
+ * Control tokens that the library's lexer emits at the start of a document, at the end of a flow collection, and before
+ * a scalar.
+ */
 const documentMark = "\u0002";
 const flowEndMark = "\u0018";
 const scalarMark = "\u001f";
 
-/** Returns all comments of a well-formed text, in order. */
+/** Returns all comments of a well-formed YAML document, in order. */
 export function commentsOf(text: string): readonly Comment[] {
   const found: Comment[] = [];
   let line = 1;

@@ -2,9 +2,9 @@ import { Float } from "../base/mod.ts";
 import type { ScalarValue } from "./tree.ts";
 
 /**
- * Returns what a plain (unquoted) scalar means in YAML's core schema (YAML 1.2.2, section 10.3).
+ * Resolves a plain (unquoted) scalar according to YAML's core schema (YAML 1.2.2, section 10.3).
  *
- * TOSCA narrows the schema: `true` and `false` in lower case are the only booleans (TOSCA 2.0, section 9.1.1.4).
+ * TOSCA narrows the schema: lower-case `true` and `false` are the only booleans (TOSCA 2.0, section 9.1.1.4).
  */
 export function readPlain(text: string): ScalarValue {
   if (text.length === 0) return null;
@@ -22,7 +22,7 @@ export function readPlain(text: string): ScalarValue {
   return looksNumeric(text) ? readNumber(text) ?? text : text;
 }
 
-/** Returns the number that a text writes, or nothing: decimal, `0o`, `0x`, floats, `.inf`, `.nan`. */
+/** Parses a YAML number: decimal, `0o`, `0x`, float, `.inf` or `.nan`. Returns `undefined` for any other text. */
 export function readNumber(text: string): bigint | Float | undefined {
   if (/^[-+]?[0-9]+$/.test(text)) return readDecimal(text);
   if (/^0o[0-7]+$/.test(text) || /^0x[0-9a-fA-F]+$/.test(text)) return BigInt(text);
@@ -35,7 +35,7 @@ export function readNumber(text: string): bigint | Float | undefined {
   return /^(\.nan|\.NaN|\.NAN)$/.test(text) ? new Float(NaN) : undefined;
 }
 
-/** Integers of many digits are turned to floats' infinities by nobody: past this length the text stays a string. */
+/** A decimal integer with more digits than this is kept as a string. */
 const digitsMax = 400;
 
 function readDecimal(text: string): bigint | undefined {

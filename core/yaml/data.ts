@@ -4,9 +4,9 @@ import { readWritten } from "./read_written.ts";
 import { positionOf, stringOf, type YamlNode } from "./tree.ts";
 
 /**
- * Returns the plain value of one of our own YAML documents, with JavaScript's numbers.
+ * Parses one of Khutulun's own YAML documents into a JSON value, with numbers as JavaScript numbers.
  *
- * A broken text is thrown as a `ProblemError`. An empty text is `null`.
+ * Throws `ProblemError` for invalid YAML. An empty document parses as `null`.
  */
 export function parseData(text: string, file = "document"): Json {
   const written = readWritten(text);
@@ -16,7 +16,7 @@ export function parseData(text: string, file = "document"): Json {
   return value === undefined ? null : toJson(value);
 }
 
-/** Returns a tree as a plain value; integers that JavaScript cannot hold exactly are thrown as a `ProblemError`. */
+/** Converts a YAML tree to a JSON value. Throws `ProblemError` for an integer outside JavaScript's safe range. */
 export function toJson(node: YamlNode): Json {
   switch (node.kind) {
     case "list":
@@ -53,7 +53,7 @@ function toNumber(value: bigint, node: YamlNode): number {
   });
 }
 
-/** Sets a property even where its name is `__proto__`. */
+/** Sets an own property, even if its name is `__proto__`. */
 function define(object: Record<string, Json>, key: string, value: Json): void {
   if (key === "__proto__") {
     Object.defineProperty(object, key, { value, enumerable: true, writable: true });

@@ -1,12 +1,14 @@
 /**
- * YAML: text to a tree in which every value knows its position, and plain values to text.
+ * YAML parsing and serialisation. `parseYaml` returns a tree of `YamlNode`s with source positions, `parseData` returns
+ * plain JSON values, and `writeYaml` serialises values.
  *
- * It follows YAML 1.2.2 with the core schema, as TOSCA narrows it: integers are `bigint`, floats are `Float`, keys are
- * unique, aliases and merge keys are resolved, tags beyond the core schema are refused. It knows nothing of TOSCA.
+ * The parser implements YAML 1.2.2 with the core schema, as narrowed by TOSCA: integers are `bigint`, floats are
+ * `Float`, keys must be unique, aliases and merge keys are resolved, and other tags are rejected. The module does not
+ * depend on `tosca/`.
  *
- *     const { value, problems } = parseYaml("port: 80\n", "shop.yaml");
- *     parseData("port: 80\n"); // { port: 80 }
- *     writeYaml({ port: 80 }); // "port: 80\n"
+ *     const { value, problems } = parseYaml("port: 80", "shop.yaml");
+ *     parseData("port: 80"); // { port: 80 }
+ *     writeYaml({ port: 80 }); // "port: 80" and a newline
  */
 export { readNumber } from "./core_schema.ts";
 export { type Comment, commentsOf } from "./comments.ts";

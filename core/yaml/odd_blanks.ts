@@ -2,7 +2,10 @@ import type { YamlNode } from "./tree.ts";
 import type { SourceText } from "./source_text.ts";
 import { type Problem, problem } from "../base/mod.ts";
 
-/** Characters that look like a blank, or like nothing, and are letters to YAML: text from web pages and word processors has them. */
+/**
+ * Unicode spaces that YAML treats as ordinary characters. They often appear in text pasted from web pages and word
+ * processors.
+ */
 const names: Readonly<Record<string, string>> = {
   "\u00a0": "no-break space",
   "\u2007": "figure space",
@@ -14,17 +17,17 @@ const names: Readonly<Record<string, string>> = {
 };
 const odd = `[${Object.keys(names).join("")}]`;
 const anywhere = new RegExp(odd);
-/** Where a blank belongs: after a colon, or at either end of a word. */
+/** Matches a look-alike space after a colon or at either end of a word, where an ASCII space was probably intended. */
 const misplaced = new RegExp(`(?<=:)${odd}|^[ \\t]*${odd}|${odd}(?=:?[ \\t]*$)`, "m");
 
-/** A character that stands where a blank belongs. */
+/** A Unicode space that appears where YAML needs an ASCII space. */
 export interface OddBlank {
   readonly start: number;
-  /** `a no-break space (U+00A0)`. */
+  /** The character's name in messages, such as `a no-break space (U+00A0)`. */
   readonly label: string;
 }
 
-/** Returns the first character of a part of a text that stands where a blank belongs. */
+/** Returns the first misplaced look-alike space in a range of text. */
 export function oddBlankIn(text: string, start: number, end: number): OddBlank | undefined {
   const part = text.slice(start, end);
   const found = misplaced.exec(part);
@@ -35,7 +38,7 @@ export function oddBlankIn(text: string, start: number, end: number): OddBlank |
   return { start: start + found.index + at, label: `a ${names[letter]} (U+${code})` };
 }
 
-/** Returns such a character in a value without quotes. */
+/** Returns the first misplaced look-alike space in a plain scalar. */
 export function oddBlankOf({ kind, source, start, end }: YamlNode): OddBlank | undefined {
   if (kind !== "scalar" || /["'|>]/.test(source.text.charAt(start))) return undefined;
   return oddBlankIn(source.text, start, Math.min(end, start + lookedAtMax));
@@ -43,7 +46,7 @@ export function oddBlankOf({ kind, source, start, end }: YamlNode): OddBlank | u
 
 const lookedAtMax = 1_000;
 
-/** Returns a problem for each key of a tree that holds such a character: nobody means it. */
+/** Returns a problem for each map key that contains a misplaced look-alike space. */
 export function oddKeys(root: YamlNode): Problem[] {
   if (!anywhere.test(root.source.text)) return [];
   const problems: Problem[] = [];
@@ -60,7 +63,7 @@ export function oddKeys(root: YamlNode): Problem[] {
   return problems;
 }
 
-/** Returns what to say of such a character. */
+/** Creates the syntax problem for a misplaced look-alike space. */
 export function oddBlankProblem(source: SourceText, { start, label }: OddBlank): Problem {
   return problem("YAML_SYNTAX", {
     what: "Cannot read the YAML text",

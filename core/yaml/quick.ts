@@ -4,12 +4,12 @@ import type { SourceText } from "./source_text.ts";
 import { type YamlEntry, YamlList, YamlMap, type YamlNode, YamlScalar } from "./tree.ts";
 
 /**
- * Returns the tree of a text that is written the way most are; nothing where it has anything unusual or wrong.
+ * Fast-path parser for the common subset of YAML, several times faster than the library. Any tree that it returns
+ * equals the library's result.
  *
- * It reads block maps and lists, flow collections, plain and quoted scalars on one line, block scalars, and comments: the
- * whole of nearly every template, several times faster than the library. Anchors, aliases, tags, complex keys, scalars over
- * several lines, tabs, duplicate keys, everything malformed: for all of these it answers nothing, and the library reads the
- * text and says what is wrong. Where it answers, the answer is the library's.
+ * The subset covers block and flow collections, single-line plain and quoted scalars, block scalars and comments. The
+ * parser returns `undefined` for anchors, aliases, tags, complex keys, multi-line scalars, tabs, duplicate keys and all
+ * syntax errors. The caller then falls back to the library.
  */
 export function readQuickly(source: SourceText): YamlNode | undefined {
   if (unusual.test(source.text)) return undefined;
@@ -25,17 +25,17 @@ export function readQuickly(source: SourceText): YamlNode | undefined {
 const unusual = /[\u0000-\u0009\u000b-\u001f\u007f\u0085\u2028\u2029\ufeff]|^(---|\.\.\.|%)/m;
 
 interface Line {
-  /** Where its content begins; moved to the right when a dash is taken off. */
+  /** The start offset of the line's content. Advanced when a list dash is consumed. */
   start: number;
   indent: number;
-  /** Where it ends, newline left out. */
+  /** The end offset of the line, excluding the newline. */
   readonly end: number;
 }
 
 class QuickReader {
   readonly #text: string;
   #line: Line | undefined;
-  /** Where the line after `#line` begins. */
+  /** The start offset of the line after `#line`. */
   #next = 0;
 
   constructor(readonly source: SourceText) {
@@ -50,7 +50,7 @@ class QuickReader {
     return root;
   }
 
-  /** Goes to the next line that holds something. */
+  /** Advances to the next line that is neither blank nor a comment. */
   #advance(): void {
     const text = this.#text;
     let at = this.#next;
@@ -102,7 +102,7 @@ class QuickReader {
     return new YamlList(items, this.source, start, end);
   }
 
-  /** Reads what stands after a dash; nothing where nothing does. */
+  /** Parses the value after a list dash. Returns `undefined` for an empty item. */
   #item(line: Line, at: number, indent: number, depth: number): YamlNode | undefined {
     if (at === line.end || this.#text.charCodeAt(at) === 0x23) {
       this.#advance();
@@ -158,7 +158,7 @@ class QuickReader {
     return next.indent === indent && this.#isDash(next) ? this.#list(indent, depth + 1) : undefined;
   }
 
-  /** Returns where the colon of a key stands; -1 where the content is no map's first line. */
+  /** Returns the offset of the colon after a key, or -1 if the content does not start with a key. */
   #keyEnd(start: number, end: number): number {
     const text = this.#text;
     const first = text.charCodeAt(start);
@@ -191,7 +191,7 @@ class QuickReader {
     return key;
   }
 
-  /** Reads a value that begins on the line of its key or dash, and goes on to the line after it. */
+  /** Parses a value that starts on the same line as its key or dash, then advances to the next line. */
   #value(at: number, line: Line, indent: number, depth: number): YamlNode {
     switch (this.#text.charCodeAt(at)) {
       case 0x22:
@@ -220,13 +220,13 @@ class QuickReader {
     const end = this.#plainEnd(at, line.end);
     const node = this.#plain(at, end);
     this.#advance();
-    if (this.#line && this.#line.indent > indent) throw bail; // It may go on there.
+    if (this.#line && this.#line.indent > indent) throw bail; // The scalar may continue on the next line.
     return node;
   }
 
   #plainEnd(start: number, lineEnd: number): number {
     const text = this.#text;
-    // In a copy of the line: a search in the text would go on to its end.
+    // Search a slice, because `indexOf` on the full text could scan to the end of the file.
     const comment = text.slice(start, lineEnd).indexOf(" #");
     let end = comment >= 0 ? start + comment : lineEnd;
     while (end > start && text.charCodeAt(end - 1) === 0x20) end--;
@@ -247,7 +247,7 @@ class QuickReader {
     return quoted(this.#text, this.source, start, end);
   }
 
-  /** Only blanks and a comment may follow. */
+  /** Bails out unless the rest of the line has only spaces and an optional comment. */
   #expectEnd(at: number, end: number): void {
     let rest = at;
     while (rest < end && this.#text.charCodeAt(rest) === 0x20) rest++;
@@ -273,20 +273,20 @@ class QuickReader {
       let start = next;
       while (start < lineEnd && text.charCodeAt(start) === 0x20) start++;
       if (start === lineEnd) {
-        if (start > next || blockIndent < 0) throw bail; // Blanks may count, or set the indent.
+        if (start > next || blockIndent < 0) throw bail; // Spaces on an empty line may be content or set the indentation.
         lines.push("");
       } else {
         if (blockIndent < 0) blockIndent = start - next;
         if (start - next <= indent) break;
         if (start - next < blockIndent) throw bail;
-        if (isFolded && start - next > blockIndent) throw bail; // Lines that stand out are not folded.
+        if (isFolded && start - next > blockIndent) throw bail; // More-indented lines are not folded.
         lines.push(text.slice(next + blockIndent, lineEnd));
         end = lineEnd + 1;
       }
       next = lineEnd + 1;
     }
     if (blockIndent <= indent) throw bail;
-    if (end > text.length) throw bail; // Without a last newline there is none to keep.
+    if (end > text.length) throw bail; // The text lacks the final newline that the scalar would keep.
     while (lines.at(-1) === "") lines.pop();
     this.#next = Math.min(next, text.length);
     this.#advance();
@@ -295,7 +295,7 @@ class QuickReader {
   }
 }
 
-/** Joins lines by blanks, and keeps empty lines as newlines. */
+/** Applies YAML line folding: joins lines with spaces, and turns empty lines into newlines. */
 function fold(lines: readonly string[]): string {
   let folded = lines[0];
   let empty = 0;
@@ -311,7 +311,7 @@ function fold(lines: readonly string[]): string {
   return folded;
 }
 
-/** Whether a text is a plain scalar of a block, and nothing that looks like something else. */
+/** Whether a string is unambiguously a plain scalar in block context. */
 function isPlainBlock(text: string): boolean {
   if (text === "" || !isPlainStart(text)) return false;
   return !text.endsWith(":") && !text.includes(": ") && !text.includes(" #");

@@ -3,20 +3,20 @@ import { readDoubleQuoted, readSingleQuoted } from "./quick_quoted.ts";
 import type { SourceText } from "./source_text.ts";
 import { type YamlEntry, YamlList, YamlMap, type YamlNode, YamlScalar } from "./tree.ts";
 
-/** Thrown where the text is not of the usual kind. */
+/** Thrown to abandon the fast-path parser if the text is outside the supported subset. */
 export const bail = Symbol("not of the usual kind");
 
-/** How deep collections may stand in each other. */
+/** The maximum nesting depth of collections in the fast-path parser. */
 export const depthMax = 150;
 
-/** Whether a text may begin a plain scalar. */
+/** Whether a string starts with a character that is valid at the start of a plain scalar. */
 export function isPlainStart(text: string): boolean {
   const first = text[0];
   if (",[]{}#&*!|>'\"%@`".includes(first)) return false;
   return !("-?:".includes(first) && (text.length === 1 || text[1] === " "));
 }
 
-/** Returns where a quoted scalar ends, its quotes included. */
+/** Returns the offset after the closing quote of a quoted scalar. */
 export function quotedEnd(text: string, start: number, lineEnd: number): number {
   const quote = text.charCodeAt(start);
   for (let at = start + 1; at < lineEnd; at++) {
@@ -30,7 +30,7 @@ export function quotedEnd(text: string, start: number, lineEnd: number): number 
   throw bail;
 }
 
-/** Returns a quoted scalar, from its first quote to behind its last. */
+/** Parses a quoted scalar. The range from `start` to `end` includes both quotes. */
 export function quoted(text: string, source: SourceText, start: number, end: number): YamlScalar {
   const inner = text.slice(start + 1, end - 1);
   const value = text.charCodeAt(start) === 0x27 ? readSingleQuoted(inner) : readDoubleQuoted(inner);
@@ -38,16 +38,16 @@ export function quoted(text: string, source: SourceText, start: number, end: num
   return new YamlScalar(value, source, start, end);
 }
 
-/** Reads flow collections: `[ a, { b: c } ]`, over several lines where they are indented. */
+/** Parses flow collections such as `[ a, { b: c } ]`, which may span several indented lines. */
 export class FlowReader {
   at = 0;
-  /** How many collections are open. */
+  /** The number of unclosed collections. */
   #open = 0;
 
   constructor(
     readonly text: string,
     readonly source: SourceText,
-    /** Lines that go on must be indented further. */
+    /** The indentation of the parent block. Continuation lines must be indented further. */
     readonly indent: number,
   ) {}
 
@@ -79,7 +79,7 @@ export class FlowReader {
     return new YamlList(items, this.source, start, this.at);
   }
 
-  /** `[ a: b ]` is a list of a map of one key. */
+  /** Parses a flow list item. `[ a: b ]` is a list that contains a single-key map. */
   #listItem(depth: number): YamlNode {
     const key = this.#node(depth);
     const at = this.at;
@@ -167,7 +167,7 @@ export class FlowReader {
     const content = text.slice(start, end);
     if (content === "" || !isPlainStart(content)) throw bail;
     if (text.charCodeAt(at) === 0x0a) {
-      // Text on the next line would go on with this scalar.
+      // Bail out if the plain scalar continues on the next line.
       this.#skip();
       const code = text.charCodeAt(this.at);
       if (code !== 0x2c && code !== 0x5d && code !== 0x7d) throw bail;
@@ -181,7 +181,9 @@ export class FlowReader {
     return true;
   }
 
-  /** An empty line may stand anywhere, and a closing bracket below the key. */
+  /**
+   * Whether an under-indented line is allowed: an empty line, or the outermost closing bracket aligned with its key.
+   */
   #mayStand(start: number): boolean {
     const code = this.text.charCodeAt(start);
     const isClosing = code === 0x5d || code === 0x7d;
@@ -189,7 +191,7 @@ export class FlowReader {
     return code === 0x0a || isClosing && isOutermost && start - this.at - 1 === this.indent;
   }
 
-  /** Skips blanks and newlines; a line that goes on must be indented further than the key. */
+  /** Skips spaces and newlines. Bails out if a continuation line is not indented further than the key. */
   #skip(): void {
     for (;;) {
       const code = this.text.charCodeAt(this.at);

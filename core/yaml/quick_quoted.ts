@@ -18,7 +18,7 @@ const escapes: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
-/** Returns what a double-quoted scalar of one line says; nothing where an escape is unknown. */
+/** Unescapes a single-line double-quoted scalar. Returns `undefined` for an unknown escape sequence. */
 export function readDoubleQuoted(inner: string): string | undefined {
   if (!inner.includes("\\")) return inner;
   let isGood = true;
@@ -34,7 +34,7 @@ export function readDoubleQuoted(inner: string): string | undefined {
   return isGood ? text : undefined;
 }
 
-/** Returns what a single-quoted scalar of one line says. */
+/** Unescapes a single-line single-quoted scalar. */
 export function readSingleQuoted(inner: string): string {
   return inner.replaceAll("''", "'");
 }

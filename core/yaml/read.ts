@@ -18,20 +18,21 @@ import {
   YamlScalar,
 } from "./tree.ts";
 
-/** Bounds on what is read: beyond them the answer is a problem, not memory and time. */
+/** Size limits for YAML documents. Exceeding a limit is reported as a problem instead of exhausting memory or time. */
 export const yamlLimits = {
-  /** UTF-16 code units of one text. */
+  /** The maximum document length, in UTF-16 code units. */
   textLengthMax: 32 * 1024 * 1024,
-  /** Maps and lists inside each other. */
+  /** The maximum nesting depth of maps and lists. */
   depthMax: 200,
-  /** Nodes of one text, counted anew at each alias. */
+  /** The maximum number of nodes after expanding aliases. */
   nodesMax: 4_000_000,
 } as const;
 
 /**
- * Returns the tree of a YAML 1.2 text, with all problems found.
+ * Parses a YAML 1.2 document into a tree and returns all problems.
  *
- * Aliases and merge keys are resolved; keys are unique. The value is absent where the text is empty or broken.
+ * Aliases and merge keys are resolved, and keys are unique. The value is `undefined` if the document is empty or has a
+ * syntax error.
  */
 export function parseYaml(text: string, file: string): Outcome<YamlNode | undefined> {
   const source = new SourceText(
@@ -49,7 +50,10 @@ export function parseYaml(text: string, file: string): Outcome<YamlNode | undefi
     : readWithLibrary(source);
 }
 
-/** A carriage return alone ends a line as well (YAML 1.2.2, section 5.4). Every character stays where it is. */
+/**
+ * Replaces each lone carriage return, which also ends a line (YAML 1.2.2, section 5.4), with a line feed. Offsets are
+ * preserved.
+ */
 function withLineFeeds(text: string): string {
   return /\r(?!\n)/.test(text) ? text.replaceAll(/\r(?!\n)/g, "\n") : text;
 }
@@ -57,7 +61,7 @@ function withLineFeeds(text: string): string {
 // deno-lint-ignore no-control-regex
 const controlCharacter = /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/;
 
-/** Characters that a text of YAML does not hold (YAML 1.2.2, section 5.1). */
+/** Creates the problem for a control character that YAML forbids (YAML 1.2.2, section 5.1). */
 function notPrintable(source: SourceText, { 0: found, index }: RegExpExecArray): Problem {
   const name = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
   return problem("YAML_SYNTAX", {
@@ -68,7 +72,7 @@ function notPrintable(source: SourceText, { 0: found, index }: RegExpExecArray):
   });
 }
 
-/** Reads any text, and says what is wrong with it. */
+/** Parses a document with the `yaml` library, which supports all YAML syntax and reports errors. */
 export function readWithLibrary(source: SourceText): Outcome<YamlNode | undefined> {
   return new Reader(source).read();
 }
@@ -85,11 +89,11 @@ const options = {
 
 type LibraryNode = ParsedNode | null;
 
-/** Turns the library's nodes into ours. One for each text. */
+/** Converts the library's nodes to `YamlNode`s. Each instance parses one document. */
 class Reader {
   readonly #problems: Problem[] = [];
   readonly #anchors = new Map<string, { readonly node: YamlNode; readonly weight: number }>();
-  /** Anchors whose value is being read: an alias to one of them would contain itself. */
+  /** The anchors whose values are still being read. An alias to such an anchor would be recursive. */
   readonly #open = new Set<string>();
   #count = 0;
 
@@ -114,7 +118,7 @@ class Reader {
         }
         this.#report("YAML_SYNTAX", start, end, { what: "Cannot read the YAML text", why, fix });
       }
-      // One mistake of syntax shifts all that follows: what else could be said would be noise.
+      // Report only the first syntax error, because later errors are usually its consequences.
       if (this.#problems.length > 0) return { value: undefined, problems: [this.#problems[0]] };
       const root = document.contents as LibraryNode;
       const value = root === null ? undefined : this.#node(root, 0);
@@ -130,7 +134,7 @@ class Reader {
     }
   }
 
-  /** Looks at the lines of a fault, and at the one before. */
+  /** Searches the lines of a syntax error, and the preceding line, for a look-alike space. */
   #oddBlankNear(start: number, end: number): OddBlank | undefined {
     const { text } = this.source;
     const line = text.lastIndexOf("\n", start - 1);
@@ -202,7 +206,7 @@ class Reader {
     return entries;
   }
 
-  /** Adds what a merge key brings (YAML 1.1's `<<`): the map's own keys win, then earlier maps. */
+  /** Applies a merge key (`<<` of YAML 1.1). The map's own keys take precedence, followed by earlier merged maps. */
   #merge(
     value: YamlNode,
     entries: YamlEntry[],
@@ -213,7 +217,7 @@ class Reader {
     for (const map of maps) {
       if (map.kind !== "map") {
         const isReported = map.kind === "scalar" && map.value === null && map.alias;
-        if (isReported) continue; // Its anchor was not found.
+        if (isReported) continue; // The missing anchor was already reported.
         this.#report("YAML_MERGE", map.start || mapStart, map.end || mapStart, {
           what: "Cannot merge what is not a map",
           why: 'The merge key "<<" takes a map or a list of maps',
@@ -347,7 +351,7 @@ function isMergeKey(key: unknown): boolean {
   return isScalar(key) && key.type === "PLAIN" && key.value === "<<";
 }
 
-/** Returns a text that is the same for equal scalar keys: `1` and `"1"` differ. */
+/** Returns a string that identifies a scalar key, for duplicate detection. The keys `1` and `"1"` are distinct. */
 function keyText(key: YamlNode): string | undefined {
   const text = stringOf(key);
   if (text !== undefined) return text;

@@ -3,10 +3,10 @@ import { readPlain } from "./core_schema.ts";
 import { isPlain } from "./write.ts";
 
 /**
- * Returns the plain value of a text that `writeYaml` wrote, or nothing where a text is anything else: then `parseYaml` decides.
+ * Fast-path parser for the exact format that `writeYaml` produces. Returns `undefined` for any other text, and the
+ * caller falls back to `parseYaml`.
  *
- * Our own documents are read again and again, and this is many times faster than a reader of all of YAML. It is
- * strict rather than clever: whatever it is not sure of, it leaves.
+ * Khutulun reads its own documents very often, and this parser is many times faster than a full YAML parser.
  */
 export function readWritten(text: string): { readonly value: Json } | undefined {
   if (!text.endsWith("\n") || notOurs.test(text)) return undefined;
@@ -20,14 +20,14 @@ export function readWritten(text: string): { readonly value: Json } | undefined 
   }
 }
 
-/** The text is not of the form that `writeYaml` gives it. */
+/** Thrown if the text is not in the format that `writeYaml` produces. */
 class NotWritten extends Error {}
 
-/** Characters that are always escaped where we write. */
+/** Matches characters that `writeYaml` always escapes. */
 // deno-lint-ignore no-control-regex
 const notOurs = /[\u0000-\u0008\u000b-\u001f\u007f-\u00a0\u2028\u2029\ufeff\ufffe\uffff]/;
 
-/** How deep our own documents may nest; deeper ones are left to the other reader and its limits. */
+/** The maximum nesting depth for this parser. Deeper documents fall back to `parseYaml` and its limits. */
 const depthMax = 100;
 
 class WrittenReader {
@@ -53,7 +53,7 @@ class WrittenReader {
     return scalar(line);
   }
 
-  /** Reads the lines of one map or list, which all start at this indent. */
+  /** Parses a map or list whose lines all start at `indent`. */
   #block(indent: number, depth: number): Json {
     if (depth > depthMax) throw new NotWritten();
     const line = this.#lines[this.#at];
@@ -66,7 +66,7 @@ class WrittenReader {
     while (this.#isAt(indent) && isItem(this.#lines[this.#at], indent)) {
       const rest = this.#lines[this.#at].slice(indent + 2);
       if (isEntry(rest)) {
-        // What stands after the dash is the first line of a block that is two columns further in.
+        // Replace the dash with spaces, so that the item parses as a block indented by two more columns.
         this.#lines[this.#at] = " ".repeat(indent + 2) + rest;
         items.push(this.#block(indent + 2, depth + 1));
       } else items.push(this.#value(rest, indent));
@@ -88,7 +88,7 @@ class WrittenReader {
     return object;
   }
 
-  /** Whether the next line belongs to the block of this indent; a deeper one belongs to nothing. */
+  /** Whether the next line belongs to the block at `indent`. Throws if the line is indented further. */
   #isAt(indent: number): boolean {
     const line = this.#lines[this.#at];
     if (line === undefined) return false;
@@ -110,7 +110,7 @@ class WrittenReader {
       if (line !== "" && !line.startsWith(pad)) break;
       body.push(line.slice(indent));
     }
-    // Its first line tells a reader the indent: it must not be in doubt.
+    // The first line of a literal block determines its indentation, so that line must not start with whitespace.
     if (!/^[^ \t]/.test(body[0] ?? "") || body.some((line) => /[ \t]$/.test(line))) {
       throw new NotWritten();
     }
@@ -130,14 +130,14 @@ function isItem(line: string, indent: number): boolean {
   return line.startsWith("- ", indent);
 }
 
-/** Whether a line is more than a scalar: an item of a list, or a key with its value. */
+/** Whether a line is a list item or a map entry, as opposed to a scalar. */
 function isEntry(text: string): boolean {
   if (text.startsWith("- ")) return true;
   if (text.startsWith('"')) return text.length > stringEnd(text, 0);
   return text.endsWith(":") || text.includes(": ");
 }
 
-/** Returns a key and where its colon ends. */
+/** Parses a key. Returns the key and the offset after its colon. */
 function readKey(line: string, start: number): { key: string; end: number } {
   if (line[start] === '"') {
     const end = stringEnd(line, start);
@@ -154,7 +154,7 @@ function readKey(line: string, start: number): { key: string; end: number } {
   return { key, end: colon + 1 };
 }
 
-/** Returns where a double-quoted string ends; the text's length where it does not. */
+/** Returns the offset after a double-quoted string, or the text's length if the string is unterminated. */
 function stringEnd(text: string, start: number): number {
   for (let at = start + 1; at < text.length; at++) {
     if (text[at] === "\\") at++;
@@ -180,6 +180,6 @@ function quoted(text: string): string {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === "string" && value.isWellFormed()) return value;
-  } catch { /* YAML's own escapes, or no end */ }
+  } catch { /* Not JSON: the string has YAML-only escapes or is unterminated. */ }
   throw new NotWritten();
 }

@@ -1,16 +1,16 @@
 import type { SourcePosition } from "../base/mod.ts";
 
-/** A text with its file's name; turns offsets into lines and columns when somebody asks. */
+/** A file's name and text. Converts offsets to lines and columns, using a line index that is built on first use. */
 export class SourceText {
   #lineStarts: number[] | undefined;
 
   constructor(
-    /** The file as its user named it, or the path inside a package. */
+    /** The file name as the user gave it, or the path within a package. */
     readonly file: string,
     readonly text: string,
   ) {}
 
-  /** Returns the place from offset `start` up to, not including, offset `end`. */
+  /** Returns the source range from offset `start` (inclusive) to offset `end` (exclusive). */
   position(start: number, end: number): SourcePosition {
     const [line, column] = this.#lineAndColumn(start);
     const [endLine, endColumn] = this.#lineAndColumn(Math.max(start, end));

@@ -1,14 +1,14 @@
 import { isScalar, type Node, visit } from "yaml";
 import type { ParsedDocument } from "./tolerant.ts";
 
-/** A mistake of YAML syntax as the library found it. */
+/** A syntax error as reported by the `yaml` library. */
 interface LibraryFault {
   readonly code: string;
   readonly message: string;
   readonly pos: readonly [number, number];
 }
 
-/** What is said of a mistake of syntax, and where. */
+/** The range, explanation and fix of a YAML syntax error. */
 export interface SyntaxFault {
   readonly start: number;
   readonly end: number;
@@ -31,7 +31,10 @@ const fixes: Readonly<Record<string, string>> = {
   UNEXPECTED_TOKEN: "Check the quotes, brackets and indentation here and on the line above",
 };
 
-/** Returns what to say of a mistake. A quote that is never closed is shown where it is opened, not at the text's end. */
+/**
+ * Explains a syntax error from the library. An unterminated string is reported at its opening quote, not at the end of
+ * the file.
+ */
 export function syntaxFault(document: ParsedDocument, fault: LibraryFault): SyntaxFault {
   const why = reasons[fault.code] ?? sentence(fault.message);
   const fix = fixes[fault.code] ?? "Check the quotes, brackets and indentation here";
@@ -42,7 +45,10 @@ export function syntaxFault(document: ParsedDocument, fault: LibraryFault): Synt
     : { start: opened, end: opened + 1, why, fix: "Close the quote that is opened here" };
 }
 
-/** Where the last quoted text begins: one that is not closed takes all that follows. */
+/**
+ * Returns the start of the last quoted scalar. An unterminated scalar is always the last, because it consumes the rest
+ * of the file.
+ */
 function lastQuoted(document: ParsedDocument): number | undefined {
   let found: number | undefined;
   visit(document.contents as Node, (_, node) => {
@@ -52,7 +58,7 @@ function lastQuoted(document: ParsedDocument): number | undefined {
   return found;
 }
 
-/** Returns the library's words as ours begin and end. */
+/** Formats a library message like Khutulun's messages: capitalised and without a final full stop. */
 export function sentence(text: string): string {
   const trimmed = text.replace(/[.\s]+$/, "");
   return trimmed.charAt(0).toUpperCase() + trimmed.slice(1);

@@ -1,7 +1,7 @@
 import { Composer, type CST, type DocumentOptions, Lexer, Parser, type YAMLParseError } from "yaml";
 import type { ParseOptions, SchemaOptions } from "yaml";
 
-/** What is looked at of a document. */
+/** The fields of the library's document that the parser uses. */
 export interface ParsedDocument {
   readonly errors: readonly YAMLParseError[];
   readonly contents: unknown;
@@ -10,10 +10,11 @@ export interface ParsedDocument {
 type ReadOptions = ParseOptions & DocumentOptions & SchemaOptions;
 
 /**
- * Returns the document of a text whose quoted scalars go on at the left margin; nothing where it is broken otherwise.
+ * Parses a document in which multi-line quoted scalars continue without indentation. Returns `undefined` if the
+ * document has other errors.
  *
- * YAML wants the lines of a quoted scalar to be indented (YAML 1.2.2, section 7.3.1). Most readers take them anyway, and
- * templates in the wild rely on it, so that a text with a quote that seems to lack its end is looked at once more.
+ * YAML requires continuation lines to be indented (YAML 1.2.2, section 7.3.1), but most parsers do not enforce this and
+ * real templates rely on that. The caller retries with this function after a "missing quote" error.
  */
 export function parseTolerantly(
   text: string,
@@ -27,11 +28,11 @@ export function parseTolerantly(
 }
 
 /**
- * Returns the document of a text in which keys that are lists or maps stand one below the other (`[ a, b ]: c`).
+ * Parses a document with consecutive keys that are lists or maps (`[ a, b ]: c`).
  *
- * That is YAML (1.2.2, section 8.2.2), and substitution mappings need it. The library's parser (2.9.1) takes the line's
- * indentation for an entry of its own before such a key, and its composer then refuses the key: here it becomes a part of
- * the key again.
+ * Such keys are valid YAML (1.2.2, section 8.2.2), and substitution mappings need them. The library's parser (2.9.1)
+ * treats the indentation before such a key as a separate entry, and its composer then rejects the key. This workaround
+ * merges the indentation back into the key's entry.
  */
 export function parseCollectionKeys(
   text: string,
@@ -54,7 +55,7 @@ function joinIndentations(token: CST.Token): void {
   }
 }
 
-/** An entry that is nothing but blanks and comments belongs before the next one. */
+/** Merges each entry that has only whitespace and comments into the next entry. */
 function joined(items: CST.BlockMap["items"]): CST.BlockMap["items"] {
   const kept: CST.BlockMap["items"] = [];
   for (const item of items) {
@@ -66,16 +67,16 @@ function joined(items: CST.BlockMap["items"]): CST.BlockMap["items"] {
   return kept;
 }
 
-/** What is replaced in the library's lexer, which its types do not show. */
+/** The private members of the library's lexer that `tolerantLexer` patches. */
 interface LexerParts {
   readonly buffer: string;
-  /** Reads a quoted scalar; asks `continueScalar` for each of its lines. */
+  /** Lexes a quoted scalar, calling `continueScalar` for each line. */
   parseQuotedScalar(): Generator<string, unknown, unknown>;
-  /** Returns the offset of a line's content; -1 where the line does not continue the scalar. */
+  /** Returns the offset of a line's content, or -1 if the line does not continue the scalar. */
   continueScalar(offset: number): number;
 }
 
-/** Returns the library's lexer with every line taken as one that continues a quoted scalar. */
+/** Returns a patched lexer that lets a quoted scalar continue on any line, regardless of indentation. */
 function tolerantLexer(): Lexer {
   const lexer = new Lexer() as unknown as LexerParts;
   const quoted = lexer.parseQuotedScalar.bind(lexer);

@@ -1,18 +1,18 @@
 import type { Float, SourcePosition } from "../base/mod.ts";
 import type { SourceText } from "./source_text.ts";
 
-/** What a YAML scalar of the core schema can be. */
+/** The value of a scalar in YAML's core schema. */
 export type ScalarValue = null | boolean | bigint | Float | string;
 
-/** A value of a YAML text that knows where it stands. */
+/** A parsed YAML value with its source position. */
 export type YamlNode = YamlScalar | YamlList | YamlMap;
 
 /** A null, boolean, integer, float or string. */
 export class YamlScalar {
   readonly kind = "scalar";
-  /** Where it was taken from by alias: `start` and `end` are those of the anchored value. */
+  /** The alias through which the value was reached, if any. `start` and `end` still refer to the anchored value. */
   alias: AliasSite | undefined = undefined;
-  /** The key that this value stands under: where a problem of the whole is shown. */
+  /** The map key of this value. Problems that concern the whole value are reported at this key. */
   site: YamlNode | undefined = undefined;
 
   constructor(
@@ -23,7 +23,7 @@ export class YamlScalar {
   ) {}
 }
 
-/** A sequence. */
+/** A YAML sequence. */
 export class YamlList {
   readonly kind = "list";
   alias: AliasSite | undefined = undefined;
@@ -37,7 +37,7 @@ export class YamlList {
   ) {}
 }
 
-/** A map in written order; keys may be any node, and those that are strings are unique. */
+/** A YAML map in source order. Keys may be any node, and string keys are unique. */
 export class YamlMap {
   readonly kind = "map";
   alias: AliasSite | undefined = undefined;
@@ -69,7 +69,7 @@ export interface YamlEntry {
   readonly value: YamlNode;
 }
 
-/** The place of an alias (`*name`). */
+/** The source range of an alias (`*name`). */
 export interface AliasSite {
   readonly name: string;
   readonly source: SourceText;
@@ -77,17 +77,17 @@ export interface AliasSite {
   readonly end: number;
 }
 
-/** Returns where a node stands; for one taken by alias, where the anchored value stands. */
+/** Returns a node's source position. For an alias, returns the position of the anchored value. */
 export function positionOf(node: YamlNode): SourcePosition {
   return node.source.position(node.start, node.end);
 }
 
-/** Returns the string that a node is, or nothing where it is something else. */
+/** Returns a node's string value, or `undefined` if the node is not a string. */
 export function stringOf(node: YamlNode): string | undefined {
   return node.kind === "scalar" && typeof node.value === "string" ? node.value : undefined;
 }
 
-/** Returns a node's kind for people: `a map`, `an integer`, `null`. */
+/** Describes a node's kind for messages, such as `a map`, `an integer` or `null`. */
 export function describeNode(node: YamlNode): string {
   if (node.kind === "map") return "a map";
   if (node.kind === "list") return "a list";

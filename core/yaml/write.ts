@@ -1,7 +1,7 @@
 import { Float } from "../base/mod.ts";
 import { readPlain } from "./core_schema.ts";
 
-/** What can be written: plain values, and the exact numbers and ordered maps of TOSCA values. */
+/** A value that `writeYaml` can serialise: JSON values, plus `bigint`, `Float` and ordered maps. */
 export type Writable =
   | null
   | boolean
@@ -14,10 +14,11 @@ export type Writable =
   | { readonly [key: string]: Writable | undefined };
 
 /**
- * Returns the YAML text of a value: block style, two spaces, keys in the order given, always the same bytes for the
- * same value, ending with a newline. Keys whose value is `undefined` are left out.
+ * Serialises a value as deterministic YAML: block style, two-space indentation, keys in the given order, and a final
+ * newline. Keys with the value `undefined` are omitted.
  *
- * Strings are plain where they read back as the same string, literal blocks (`|`) where they have several lines, else double-quoted.
+ * Strings are plain if they parse back unchanged, literal blocks (`|`) if they have several lines, and otherwise
+ * double-quoted.
  */
 export function writeYaml(value: Writable): string {
   const out: string[] = [];
@@ -46,21 +47,21 @@ function writeBlock(value: Collection, indent: number, out: string[]): void {
   }
 }
 
-/** Writes what stands after `-`: a map's first key goes on the same line. */
+/** Writes a list item after its dash. The first key of a map goes on the same line as the dash. */
 function writeItem(item: Writable, indent: number, out: string[]): void {
   if (!isCollection(item) || entryCount(item) === 0) return writeValue(item, indent, out);
   const inner: string[] = [];
   writeBlock(item, indent + 2, inner);
-  // The pad of the first line is replaced by the dash and one blank.
+  // Replace the first line's indentation with the single space that follows the dash.
   inner[0] = " ";
   for (const part of inner) out.push(part);
 }
 
-/** Writes what stands after `key:`, with the newline that ends it. */
+/** Writes the value after `key:`, including the final newline. */
 function writeValue(item: Writable, indent: number, out: string[]): void {
   if (isCollection(item) && entryCount(item) > 0) {
     out.push("\n");
-    // Lists stand under their key, indented like maps: what is inside is seen to be inside.
+    // Lists are indented under their key, like maps, to make the nesting visible.
     writeBlock(item, indent + 2, out);
   } else if (typeof item === "string" && isBlockText(item)) {
     out.push(" ", writeLiteral(item, indent + 2));
@@ -84,13 +85,13 @@ export function inline(value: Writable): string {
   return Array.isArray(value) ? "[]" : "{}";
 }
 
-/** Integers that JavaScript cannot hold exactly are written as the floats that they are. */
+/** Formats a number. Integers outside JavaScript's safe range are written as floats, because they are inexact. */
 function writeNumber(value: number): string {
   const isInteger = Number.isSafeInteger(value) && !Object.is(value, -0);
   return isInteger ? String(value) : new Float(value).toString();
 }
 
-/** Returns a string as a plain scalar where that reads back as itself, else double-quoted. */
+/** Formats a string as a plain scalar if it parses back unchanged, and otherwise in double quotes. */
 function writeString(text: string): string {
   return isPlain(text) ? text : quote(text);
 }
@@ -99,12 +100,12 @@ const plainText =
   // deno-lint-ignore no-control-regex
   /^[A-Za-z0-9_/.$(~^+=;<\\-][^\u0000-\u001f\u007f-\u00a0\u2028\u2029\ufeff\ufffe\uffff]*$/;
 
-/** Most strings by far: a word, name or path that begins with a letter. */
+/** Fast path for most strings: a word, name or path that starts with a letter. */
 const simpleText = /^[A-Za-z][\w./-]*$/;
-/** YAML 1.1 readers, of which there are many, take these for booleans. */
+/** Strings that the widespread YAML 1.1 parsers read as booleans or null, and that therefore need quotes. */
 const booleanText = /^(y|n|yes|no|on|off|true|false|null|~)$/i;
 
-/** Whether a string can stand without quotes and reads back as itself. */
+/** Whether a string can be written without quotes and parses back unchanged. */
 export function isPlain(text: string): boolean {
   if (simpleText.test(text)) return !booleanText.test(text);
   if (!plainText.test(text) || text.endsWith(" ") || text.endsWith(":")) return false;
@@ -123,7 +124,7 @@ export function quote(text: string): string {
   );
 }
 
-/** Whether a string of several lines can be a literal block and read back byte for byte. */
+/** Whether a multi-line string can be written as a literal block and parses back unchanged. */
 export function isBlockText(text: string): boolean {
   return text.includes("\n") && /[^\n]/.test(text) && !/^[ \n\t]/.test(text) &&
     // deno-lint-ignore no-control-regex

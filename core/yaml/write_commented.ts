@@ -11,30 +11,30 @@ import {
   writeLiteral,
 } from "./write.ts";
 
-/** What stands around a value that people are to read. */
+/** The comments and formatting options for one value in human-readable YAML. */
 export interface Layout {
-  /** Comments on lines of their own above it, without `#`. */
+  /** The comment lines above the value, without `#`. */
   readonly above?: readonly string[];
-  /** A comment at the end of its line. */
+  /** The comment at the end of the value's line. */
   readonly beside?: string;
-  /** Whether an empty line is above it. */
+  /** Whether to put an empty line above the value. */
   readonly isApart?: boolean;
-  /** Whether it has a line for each of its entries even where one line would hold them. */
+  /** Whether to use block style even if the collection would fit on one line. */
   readonly isTall?: boolean;
 }
 
-/** Returns the name of a place in a value: its keys and indexes, from the top. */
+/** Encodes a path of keys and indexes as a key for the `layout` map of `writeCommented`. */
 export function pathKey(path: readonly (string | number)[]): string {
   return path.join("\u0000");
 }
 
 const columnsMax = 100;
-/** More entries than these are easier to read, and to compare, on lines of their own. */
+/** Maps with more entries than this use block style, which is easier to read and to diff. */
 const entriesOfLineMax = 3;
 
 /**
- * Returns the YAML text of a value as a person would lay it out: what is short is on one line, and comments stand where `layout`
- * has them by `pathKey`. It reads back as the same value.
+ * Serialises a value as human-readable YAML: short collections use flow style, and `layout` adds comments by `pathKey`.
+ * The output parses back to the same value.
  */
 export function writeCommented(value: Writable, layout: ReadonlyMap<string, Layout>): string {
   return new Page(layout).write(value);
@@ -44,7 +44,7 @@ type Path = readonly (string | number)[];
 
 class Page {
   readonly #lines: string[] = [];
-  /** Places in which something has a layout of its own. */
+  /** The paths that have a descendant with a layout entry, and so must use block style. */
   readonly #busy = new Set<string>();
 
   constructor(readonly layout: ReadonlyMap<string, Layout>) {
@@ -85,7 +85,7 @@ class Page {
     for (const text of around?.above ?? []) this.#lines.push(`${pad}# ${text}`.trimEnd());
   }
 
-  /** Writes what stands after a dash: the first key of a map goes on the same line, if no comment has to stand above it. */
+  /** Writes a list item. The first key of a map goes on the same line as the dash. */
   #item(item: Writable, path: Path, indent: number, start: string, around?: Layout): void {
     if (this.#literal(item, indent, start, besideOf(around))) return;
     const line = isMap(item) && !isCall(item) && entryCount(item) > 0
@@ -110,7 +110,7 @@ class Page {
     this.#block(item, path, indent + 2);
   }
 
-  /** Writes a text of several lines as it is; returns whether it was one. */
+  /** Writes a multi-line string as a literal block. Returns `false`, without writing, for any other value. */
   #literal(item: Writable, indent: number, start: string, beside: string): boolean {
     if (typeof item !== "string" || !isBlockText(item)) return false;
     const [head, ...body] = writeLiteral(item, indent + 2).slice(0, -1).split("\n");
@@ -118,7 +118,7 @@ class Page {
     return true;
   }
 
-  /** Returns a value on one line, where it fits there and nothing has to stand around its parts. */
+  /** Formats a value on one line. Returns `undefined` if the value is too long or its parts have comments. */
   #line(item: Writable, path: Path, start: string): string | undefined {
     if (!isCollection(item) || entryCount(item) === 0) return inline(item);
     const key = pathKey(path);
@@ -136,7 +136,7 @@ function keyText(key: string): string {
   return isPlain(key) ? key : quote(key);
 }
 
-/** Returns a value in brackets; nothing where it has too many parts to be read so. */
+/** Formats a value in flow style. Returns `undefined` if the value is too complex to read on one line. */
 function flow(item: Writable): string | undefined {
   if (typeof item === "string" && item.includes("\n")) return undefined;
   if (typeof item === "string") return /[,[\]{}:]/.test(item) ? quote(item) : inline(item);
@@ -163,7 +163,7 @@ function isMap(item: Writable): item is Exclude<Collection, readonly Writable[]>
   return isCollection(item) && !Array.isArray(item);
 }
 
-/** Whether a value is a call of a function, which reads as one word: `{ $get_input: port }`. */
+/** Whether a value is a TOSCA function call such as `{ $get_input: port }`, which is kept on one line like a scalar. */
 function isCall(item: Writable): boolean {
   if (!isMap(item)) return false;
   const keys = [...entriesOf(item)];

@@ -8,19 +8,19 @@ import { placeOf } from "../read/report.ts";
 import { attributeValue } from "../resolve/attribute_value.ts";
 import { type Property, reportFixed } from "../resolve/properties.ts";
 
-/** What values are assigned to. */
+/** The entity that receives property or attribute assignments, such as a node template. */
 export interface Assignee {
-  /** For messages: `node template "web"`. */
+  /** The entity's name in messages, such as `node template "web"`. */
   readonly label: string;
-  /** Where missing values are reported. */
+  /** The YAML node at which missing values are reported. */
   readonly key: YamlNode;
-  /** Where the definitions come from: `node type "Server"`. */
+  /** The label of the type that defines the values, such as `node type "Server"`. */
   readonly type: string;
-  /** Whether more may be defined than is known. */
+  /** Whether the type is only partly resolved, and so may have unknown definitions. */
   readonly isPartial: boolean;
-  /** Whether some of the assignments could not be read: what is missing may have been meant to be there. */
+  /** Whether some assignments failed to parse. Missing values are then not reported. */
   readonly isIncomplete?: boolean;
-  /** Whether what the type does not define is only warned of. */
+  /** Whether assigning an undefined name is a warning instead of an error. */
   readonly isLoose?: boolean;
 }
 
@@ -53,7 +53,7 @@ export function checkAssignments(
   for (const definition of defined.values()) {
     const isGiven = assigned?.has(definition.name) || definition.default || definition.fixed;
     if (isGiven || !definition.isRequired || !definition.schema) continue;
-    // A misspelt name was reported with the name that was meant: that this one is missing follows from it.
+    // Skip a required property that appears to be misspelt: the misspelling was already reported.
     if (nearest(definition.name, unknown) !== undefined) continue;
     report.error("TOSCA_PROPERTY_MISSING", to.key, {
       what: `Cannot complete ${to.label}: property "${definition.name}" has no value`,
@@ -73,7 +73,7 @@ function checkValue(
   if (expression) checkExpression(expression, scope, definition?.schema, label);
 }
 
-/** Reports the assignment of something that the type does not define. */
+/** Reports an assignment to a name that the type does not define. */
 export function reportUndefined(
   scope: Pick<StaticScope, "model">,
   at: YamlNode,
@@ -81,7 +81,7 @@ export function reportUndefined(
   name: string,
   known: Iterable<string>,
   to: Pick<Assignee, "label" | "type" | "isLoose">,
-  /** What is assigned already, and so was not meant. */
+  /** Names that are already assigned, and so are not suggested as corrections. */
   taken?: ReadonlyMap<string, unknown>,
 ): void {
   const names = [...known];

@@ -4,7 +4,7 @@ import type { DataType } from "../resolve/data_type.ts";
 import type { Model } from "../resolve/model.ts";
 import type { Property } from "../resolve/properties.ts";
 
-/** Reports a data type that has the name of a built-in one (TOSCA 2.0, section 9.1). */
+/** Reports a data type whose name is reserved for a built-in type (TOSCA 2.0, section 9.1). */
 export function checkReserved(model: Model, name: string, key: YamlNode): void {
   const reserved = [
     "string",
@@ -27,7 +27,7 @@ export function checkReserved(model: Model, name: string, key: YamlNode): void {
   });
 }
 
-/** Checks that a data type's keynames fit together (TOSCA 2.0, sections 9.1.2.2 and 9.2). */
+/** Checks that the keynames of a data type are consistent with each other (TOSCA 2.0, sections 9.1.2.2 and 9.2). */
 export function checkDataType(model: Model, type: DataType): void {
   const { definition, base } = type;
   if (type.isUnknown) return;
@@ -117,18 +117,21 @@ function checkComplex(model: Model, type: DataType): void {
   reportInfinite(model, type);
 }
 
-/** A data type on the way of the search, with those of its properties that are not followed yet. */
+/** A stack frame of the cycle search: a data type and its unvisited properties. */
 interface Containing {
   readonly type: DataType;
   readonly open: Property[];
-  /** The property that is followed. */
+  /** The name of the property that the search is visiting. */
   name: string;
 }
 
-/** Types whose properties were followed, or are. */
+/** The data types that the cycle search has already entered. */
 const followed = new WeakSet<DataType>();
 
-/** Reports where types contain each other, or one itself, by required properties without default: no value is finite. */
+/**
+ * Reports data types that contain themselves through required properties without defaults. Such types have no finite
+ * value.
+ */
 function reportInfinite(model: Model, start: DataType): void {
   if (followed.has(start)) return;
   followed.add(start);
@@ -151,7 +154,7 @@ function reportInfinite(model: Model, start: DataType): void {
   }
 }
 
-/** Returns the properties that a value of a type cannot be without, and that are of complex types. */
+/** Returns the properties of a type that are required, have no default, and have a complex type. */
 function containing(type: DataType): Property[] {
   return [...type.properties.values()].filter(({ schema, isRequired, default: fallback }) =>
     isRequired && !fallback && schema?.type.base === "complex"
@@ -170,7 +173,7 @@ function reportContained(model: Model, found: readonly Containing[]): void {
   });
 }
 
-/** Returns a circle from the type that stands first in its file: the circle is told there. */
+/** Rotates a cycle to start at the type that comes first in the file. The cycle is reported at that type. */
 function fromFirst(circle: readonly Containing[]): readonly Containing[] {
   let first = 0;
   for (const [index, { type: { key } }] of circle.entries()) {
@@ -180,5 +183,5 @@ function fromFirst(circle: readonly Containing[]): readonly Containing[] {
   return [...circle.slice(first), ...circle.slice(0, first)];
 }
 
-/** How many types of a circle are named. */
+/** The maximum number of types that a cycle message lists. */
 const shownMax = 12;

@@ -6,12 +6,11 @@ import type { CheckedGroup, ToscaFileCache } from "../resolve/tosca_file_cache.t
 import { checkTypes } from "./check_types.ts";
 
 /**
- * Makes and checks all types and functions of files. Returns the files as they are to be used from here on: those that have
- * not changed since an earlier run, and import nothing that has, are that run's, with their types.
+ * Resolves and checks all types and functions in the files. Returns a map from each file to the instance to use from
+ * here on, which is the cached instance if neither the file nor its imports changed.
  *
- * Imported files come before those that import them, and files that import each other are one group. So what a group's
- * types are and what is found wrong with them depends on nothing but its files and the groups that they import, and is the
- * same whether it is worked out or taken from an earlier run.
+ * Files are processed in dependency order, and files that import each other form one group. A group's types and
+ * problems therefore depend only on its files and the groups it imports, so cached and fresh results are identical.
  */
 export function checkFiles(
   model: Model,
@@ -55,7 +54,7 @@ function checkGroup(
   return { toscaFiles, findings, used };
 }
 
-/** Lets a file import the files that are in use in place of those of the same content. */
+/** Redirects a file's imports to the cached instances of the imported files. */
 function useCurrent(toscaFile: ToscaFile, current: Map<ToscaFile, ToscaFile>): void {
   current.set(toscaFile, toscaFile);
   toscaFile.imports.forEach((each, index) => {
@@ -66,7 +65,7 @@ function useCurrent(toscaFile: ToscaFile, current: Map<ToscaFile, ToscaFile>): v
   });
 }
 
-/** Returns the group of an earlier run that these files are again. */
+/** Returns the cached result for a group of files, if the files and their imports are unchanged. */
 function findKnown(
   group: readonly ToscaFile[],
   current: ReadonlyMap<ToscaFile, ToscaFile>,

@@ -27,7 +27,7 @@ export function checkGroups(parts: ServiceParts, scope: StaticScope): void {
     const attributes = new Map([...type.properties, ...type.attributes]);
     checkAssignments(value.attributes, attributes, scope, to, "attribute");
     for (const member of value.members ?? []) {
-      if (groups!.has(member.value)) { // The prose lets groups be members.
+      if (groups!.has(member.value)) { // The text of the specification allows groups as members.
         if (leadsTo(groups!, member.value, name)) reportCircle(parts, member, name);
         continue;
       }
@@ -80,7 +80,7 @@ export function checkPolicies(parts: ServiceParts, scope: StaticScope): void {
   }
 }
 
-/** Whether a group holds another, or itself, over however many groups. */
+/** Whether the group `from` is `wanted` or contains it, directly or through nested groups. */
 function leadsTo(groups: Groups, from: string, wanted: string): boolean {
   const seen = new Set<string>();
   const open = [from];
@@ -113,7 +113,7 @@ function checkGroupTarget(
   const found = typeName && parts.model.names.find(parts.toscaFile, "group_types", typeName.value);
   const type = found && parts.model.typeOf("group_types", found);
   if (!type || !policy.targets) return;
-  // A group is admitted by its own type, or where the types of its members would be.
+  // A group is a valid target if the policy type allows the group's type, or lists no group types at all.
   const hasGroups = policy.targets.types.some((each) => each.section === "group_types");
   if (!hasGroups || admits(policy.targets, type)) return;
   reportMember(parts, target, type.label, policy.targets, "target", label, policy.label);
@@ -129,7 +129,7 @@ function checkMember(
 ): void {
   const template = parts.templates.get(name.value);
   if (!template) {
-    if (parts.definition.isPartial) return; // It may stand in what could not be read.
+    if (parts.definition.isPartial) return; // The template may be in a section that failed to parse.
     const names = [...parts.templates.keys(), ...parts.definition.groups?.keys() ?? []];
     parts.model.report.error("TOSCA_GROUP", name.node, {
       what: `Cannot find the ${noun} "${name.value}" of ${label}`,
@@ -167,7 +167,7 @@ function checkTrigger(
 ): void {
   const label = `trigger "${name}" of ${owner}`;
   if (value.condition) {
-    // SELF is whichever target the event is about.
+    // SELF is the policy target that the event concerns, so its type is unknown here.
     const self = { kind: "node" as const, label: "the target", type: undefined, isOpen: true };
     checkNode(
       value.condition,

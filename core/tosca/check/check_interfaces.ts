@@ -15,7 +15,7 @@ import type { Template } from "../resolve/templates.ts";
 import { type Assignee, checkAssignments, reportUndefined } from "./assignments.ts";
 import { checkNode } from "./check_service.ts";
 
-/** Checks the interfaces of a template against those of its type (TOSCA 2.0, sections 11.3 to 11.9). */
+/** Checks a template's interface assignments against the definitions in its type (TOSCA 2.0, sections 11.3 to 11.9). */
 export function checkInterfaces(
   assigned: Entries<InterfaceAssignment> | undefined,
   defined: ReadonlyMap<string, InterfaceSlot>,
@@ -102,7 +102,7 @@ function checkParameters(
   }
 }
 
-/** Checks an attribute selection: `[ SELF, attribute, … ]`, which is a path and an attribute at its end. */
+/** Checks an output mapping such as `[ SELF, attribute, … ]`: a TOSCA Path followed by an attribute name. */
 export function checkMapping(
   node: YamlNode,
   scope: StaticScope,
@@ -138,7 +138,10 @@ export function checkMapping(
   });
 }
 
-/** Checks what an implementation names: an artifact, or else a file (TOSCA 2.0, section 11.6). */
+/**
+ * Checks the artifacts of an implementation. A name that is not an artifact is treated as a file (TOSCA 2.0, section
+ * 11.6).
+ */
 export function checkImplementation(
   implementation: ImplementationDefinition,
   artifacts: readonly string[],

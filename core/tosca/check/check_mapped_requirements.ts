@@ -9,12 +9,12 @@ import { type Requirement, showRange } from "../resolve/requirements.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 import type { MappingReport } from "./mapping_report.ts";
 
-/** How often a requirement is mapped. */
+/** The totals over all mappings of one outer requirement. */
 interface MappedCount {
   total: number;
-  /** How many targets inner requirements cannot do without. */
+  /** The number of targets that the inner requirements need. */
   needed: number;
-  /** The first mapping that is one too many. */
+  /** The first mapping that exceeds the maximum of the outer count range. */
   tooMany?: YamlNode;
   tooManyNeeded?: YamlNode;
 }
@@ -23,7 +23,7 @@ interface MappedCount {
 export class MappedRequirementsCheck {
   constructor(
     readonly parts: ServiceParts,
-    /** The type of the node that is substituted. */
+    /** The type of the substituted node. */
     readonly type: NodeType,
     readonly report: MappingReport,
   ) {}
@@ -32,7 +32,7 @@ export class MappedRequirementsCheck {
     const unbounded = new Map<string, YamlNode>();
     const counts = new Map<string, MappedCount>();
     const shares = [...readShares(this.parts, new Map(), () => 1).values()].flat();
-    // A template that selects is no requirement.
+    // Ignore mappings to selectable node templates: only inner requirements are counted here.
     const requiring = new Map(shares.map((each) => [each.at, {
       ...each,
       ends: each.ends.filter(({ requirement }) => requirement !== undefined),
@@ -79,7 +79,7 @@ export class MappedRequirementsCheck {
     }
   }
 
-  /** Reports that an inner requirement lacks targets whatever the substituted node has. */
+  /** Reports an inner requirement whose mappings can never supply enough targets. */
   #checkNeeded(at: YamlNode, { from, requirement, template, needed, given }: Given): void {
     if (given >= needed || this.parts.model.report.hasErrorIn(at)) return;
     this.report.error(
@@ -115,7 +115,8 @@ export class MappedRequirementsCheck {
         `the requirement "${outer.name}" to ${sum.needed} requirements that must be fulfilled`,
         `${range}, so that only ${min} are certain to be there`,
         "Make the inner requirements optional, or raise the minimum of the outer one",
-        // The committee's own examples leave the outer range to its default and mean that the target is there.
+        // Only warn if the count range is the default: the TOSCA committee's examples omit the range but assume a
+        // target.
         outer.count.at === undefined,
       );
     }
@@ -129,7 +130,7 @@ export class MappedRequirementsCheck {
     }
   }
 
-  /** Checks what a requirement is mapped to. */
+  /** Checks the inner requirements or node templates that an outer requirement is mapped to. */
   #requirementTargets(name: string, value: YamlNode, outer: Requirement): void {
     const pair = pairOf(value);
     const first = pair && this.parts.templates.get(stringOf(pair[0])!);
@@ -170,7 +171,7 @@ export class MappedRequirementsCheck {
     }
   }
 
-  /** Reports where no target of the outer requirement can be of the type that is wanted inside. */
+  /** Reports a mapping whose outer and inner target node types are unrelated, so that no target can satisfy both. */
   #targetType(
     at: YamlNode,
     name: string,

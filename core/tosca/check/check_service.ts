@@ -16,7 +16,7 @@ import { checkArtifact, checkInterfaces } from "./check_interfaces.ts";
 import { checkSubstitution } from "./check_substitution.ts";
 import { checkWorkflows } from "./check_workflows.ts";
 
-/** Checks a service template as it is written, before any value is known. */
+/** Statically checks a service template, before any value is evaluated. */
 export function checkService(parts: ServiceParts): void {
   const scope = serviceScope(parts);
   for (const template of parts.templates.values()) checkTemplate(parts, template, scope);
@@ -34,7 +34,7 @@ export function checkService(parts: ServiceParts): void {
   checkSubstitution(parts, scope);
 }
 
-/** Returns what expressions of the service as a whole may refer to. */
+/** Returns the static scope of service-level expressions. */
 function serviceScope(parts: ServiceParts): StaticScope {
   const { model, toscaFile, functions, parameters } = parts;
   const templates = new Map<string, NodeView>();
@@ -108,7 +108,10 @@ function checkTemplate(parts: ServiceParts, template: Template, service: StaticS
   }
 }
 
-/** A name that is also a keyword of paths cannot be told from it there (TOSCA 2.0, section 10.3). */
+/**
+ * Warns about a node template named like a TOSCA Path keyword, because paths cannot refer to it (TOSCA 2.0, section
+ * 10.3).
+ */
 function checkKeywordName(parts: ServiceParts, { name, key }: Template): void {
   if (!["SELF", "SOURCE", "TARGET", "RELATIONSHIP", "CAPABILITY", "ALL"].includes(name)) return;
   parts.model.report.warn("TOSCA_KEYWORD_NAME", key, {
@@ -174,7 +177,7 @@ function checkCapability(
   checkReach(scope, entry?.value.directives, label);
 }
 
-/** `internal` and `external` say which nodes may connect, or be connected to. */
+/** Checks the directives of a capability or requirement assignment. Only `internal` and `external` are valid. */
 function checkReach(
   scope: StaticScope,
   written: readonly { readonly value: string; readonly node: YamlNode }[] | undefined,
@@ -242,7 +245,7 @@ function checkRequirement(
   checkAllocation(template, name, assignment, targetView, inner, label);
 }
 
-/** What values of a relationship are checked against: its type, or what a requirement makes of it. */
+/** The definitions that a relationship's values are checked against: from its type, or as refined by a requirement. */
 type RelationshipParts = Pick<RelationshipType, "properties" | "attributes" | "interfaces">;
 
 function checkRelationshipAssignment(
@@ -275,7 +278,9 @@ function checkRelationshipAssignment(
   checkAssignments(written.attributes, attributes, scope, to, "attribute");
 }
 
-/** What is allocated are properties of the target's capability that can be counted (TOSCA 2.0, section 8.5.5). */
+/**
+ * Checks that each allocation names a numeric or scalar property of the target capability (TOSCA 2.0, section 8.5.5).
+ */
 function checkAllocation(
   template: Template,
   name: string,
@@ -335,7 +340,7 @@ function checkRelationshipTemplate(template: RelationshipTemplate, service: Stat
   checkInterfaces(definition.interfaces, type.interfaces, scope, to, undefined);
 }
 
-/** Parses and checks one value. */
+/** Parses a YAML value as an expression and checks it against the expected schema, if there is one. */
 export function checkNode(
   node: YamlNode,
   scope: StaticScope,

@@ -119,7 +119,7 @@ class SubstitutionCheck {
     );
   }
 
-  /** Returns the type of an output: the one that is written, or that of what it reads. */
+  /** Returns the declared type of an output, or else the type inferred from its expression. */
   #outputSchema(name: string): Schema | undefined {
     const { model, toscaFile, definition } = this.parts;
     const { value } = definition.outputs!.get(name)!;
@@ -135,7 +135,7 @@ class SubstitutionCheck {
       : undefined;
   }
 
-  /** Returns the type of what a property or attribute mapping's key names on the substituted node. */
+  /** Returns the type of the substituted node's property or attribute that a mapping key refers to. */
   #outer(key: YamlNode, noun: "property" | "attribute"): Schema | undefined {
     const parts = keyParts(key);
     const [first] = parts.map((each) => stringOf(each));

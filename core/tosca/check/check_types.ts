@@ -18,7 +18,7 @@ import { checkDataType, checkReserved } from "./check_data_type.ts";
 import { checkArtifact, checkImplementation, checkMapping } from "./check_interfaces.ts";
 import { checkNode } from "./check_service.ts";
 
-/** Returns the checks of values that the resolving of types asks for. */
+/** Returns the value checks that type resolution calls back into. */
 export function valueChecks(model: Model): ValueChecks {
   return {
     checkTypeValue: (value, schema, label) => checkTypeValue(model, value, schema, label),
@@ -26,7 +26,7 @@ export function valueChecks(model: Model): ValueChecks {
   };
 }
 
-/** Checks a default or fixed value of a definition. What `SELF` is there is known only where the type is used. */
+/** Checks the default or fixed value of a definition. The type of `SELF` is unknown at this point. */
 function checkTypeValue(
   model: Model,
   { node, toscaFile }: Sited,
@@ -43,14 +43,14 @@ function checkTypeValue(
   if (datum) conform(datum, schema, scope, label);
 }
 
-/** Checks that a validation clause is boolean and applies to what it validates. */
+/** Checks that a validation clause is boolean and is applicable to the validated type. */
 function checkClause(model: Model, clause: Clause, schema: Schema, label: string): void {
   const scope: StaticScope = { ...openScope(model, clause.toscaFile), tested: schema };
   const boolean = model.builtIn("boolean").schema;
   checkExpression(clause.expression, scope, boolean, `the validation of ${label}`);
 }
 
-/** A scope in which `SELF` may be anything: paths are checked for their form alone. */
+/** Returns a scope in which `SELF` has an unknown type, so only the syntax of paths is checked. */
 function openScope(model: Model, toscaFile: ToscaFile): StaticScope {
   const self: View = { kind: "node", label: "SELF", type: undefined, isOpen: true };
   return { model, toscaFile, self, hasNodeIndex: true, hasRelationshipIndex: true };
@@ -181,7 +181,7 @@ function checkNodeType(model: Model, type: NodeType): void {
   );
 }
 
-/** Defaults and fixed values of a type that hold calls are checked with the type as `SELF`. */
+/** Checks the default and fixed values that contain function calls, with the defining type as `SELF`. */
 function checkDefaultsOf(
   model: Model,
   properties: readonly {

@@ -109,7 +109,7 @@ function checkStep(
   }
 }
 
-/** Checks activities; `interfaces` are those of the target, where one is known. */
+/** Checks workflow activities. `interfaces` are the target's interfaces, if the target is known. */
 export function checkActivities(
   parts: ServiceParts,
   activities: readonly ActivityDefinition[],
@@ -119,7 +119,7 @@ export function checkActivities(
 ): void {
   for (const [index, activity] of activities.entries()) {
     const label = `activity ${index} of ${owner}`;
-    if (activity.at.kind !== "map") continue; // Reported where it was read.
+    if (activity.at.kind !== "map") continue; // Already reported by the parser.
     const kinds = activity.at.entries.length;
     if (kinds !== 1) {
       report(parts, activity.at, `Cannot tell what ${label} does`, {
@@ -212,7 +212,7 @@ function checkCall(
   checkMissing(parts, wanted, inputs, assigned, name.node, `operation "${name.value}"`, label);
 }
 
-/** Returns how the operations of that name are written; all there are where none has it. */
+/** Suggests the qualified form of an operation name. Lists all operations if none has that name. */
 function operationNames(
   interfaces: ReadonlyMap<string, InterfaceSlot> | undefined,
   name: string,
@@ -230,7 +230,7 @@ function allOperations(interfaces: ReadonlyMap<string, InterfaceSlot> | undefine
   );
 }
 
-/** What the target's template gives to an operation already. */
+/** Returns the names of the operation inputs that the target's node template already assigns. */
 function assignedInputs(
   parts: ServiceParts,
   scope: StaticScope,
@@ -287,7 +287,7 @@ function checkMissing(
   }
 }
 
-/** Steps that lead back to themselves never end. */
+/** Reports a cycle in a workflow's steps, because such a workflow would never finish. */
 function checkCircle(parts: ServiceParts, steps: Entries<StepDefinition>, label: string): void {
   const done = new Set<string>();
   const path: string[] = [];

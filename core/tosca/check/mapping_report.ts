@@ -3,7 +3,7 @@ import { listed } from "../read/grammar.ts";
 import { type Fix, offerNearest } from "../read/offers.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 
-/** Says what is wrong with the mappings of a substitution. */
+/** Reports problems in substitution mappings with consistent wording. */
 export class MappingReport {
   constructor(readonly parts: ServiceParts) {}
 

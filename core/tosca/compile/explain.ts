@@ -9,35 +9,35 @@ import type { LazyValues, Origin } from "../nodes/lazy_value.ts";
 import { workflowsOf } from "../write/workflows_to_clout.ts";
 import { type CompileOptions, instantiate } from "./run.ts";
 
-/** Where one value of a node came from. */
+/** The origin of one value of a node. */
 export interface Explanation {
-  /** `properties.port`, `capabilities.host.properties.slots`, `requirements.host[0].rank`. */
+  /** The path of the value, such as `properties.port` or `capabilities.host.properties.slots`. */
   readonly path: string;
-  /** Nothing where it could not be evaluated. */
+  /** `undefined` if evaluation failed. */
   readonly value: Value | undefined;
   readonly origin: Origin;
-  /** Where it was written. */
+  /** The source position of the value. */
   readonly position?: SourcePosition;
-  /** As it was written, where that is not the value itself. */
+  /** The source text of the expression, unless the value is a literal. */
   readonly expression?: string;
 }
 
-/** What is known of a node and the values that it has. */
+/** A node with its types and the origins of its values. */
 export interface NodeExplanation {
   readonly id: string;
   readonly types: readonly string[];
   readonly values: readonly Explanation[];
 }
 
-/** Where the values of a template's nodes came from. */
+/** The origins of the values of all nodes of one node template. */
 export interface TemplateExplanation {
-  /** Nothing where there is no such template. */
+  /** `undefined` if the node template does not exist. */
   readonly nodes: readonly NodeExplanation[] | undefined;
-  /** The names of all templates. */
+  /** The names of all node templates in the service. */
   readonly templates: readonly string[];
 }
 
-/** Returns, for each node of a template, where every value came from. */
+/** Returns the origin of every value of each node of a node template. */
 export async function explain(
   options: CompileOptions,
   template: string,
@@ -54,7 +54,7 @@ export async function explain(
   };
 }
 
-/** Returns what steps of workflows do with the nodes of a template. */
+/** Returns the activities of the workflow steps that target a node template. */
 function stepsAt(service: Instantiation, template: string): Explanation[] {
   const definitions = service.parts.definition.workflows;
   return workflowsOf(service.parts).flatMap(({ name, steps }) =>

@@ -4,7 +4,10 @@ import { judge } from "../requirements/candidates.ts";
 import { fulfil } from "../requirements/fulfil.ts";
 import { makeDemands } from "../requirements/make_demands.ts";
 
-/** Makes the graph of a service: its nodes, then their relationships; everything found wrong is reported. */
+/**
+ * Builds the representation graph of a service: creates the nodes, then fulfils their requirements. Reports all
+ * problems.
+ */
 export function makeGraph(service: Instantiation): void {
   service.makeAllNodes();
   const templates = [...service.templates.values()];
@@ -17,7 +20,7 @@ export function makeGraph(service: Instantiation): void {
   recheckFilters(service);
 }
 
-/** Looks once more at filters that were taken for true, as they ask for relationships that were not there yet. */
+/** Re-evaluates node filters that were assumed true because they depended on relationships that did not exist yet. */
 function recheckFilters(service: Instantiation): void {
   for (const { demand: { assignment, source }, node } of service.rechecks) {
     const judgement = judge(service, assignment, source, node);

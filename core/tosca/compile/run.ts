@@ -23,28 +23,28 @@ import { toClout } from "../write/to_clout.ts";
 import { makeGraph } from "./make_graph.ts";
 import { applySubstitutions, Catalog, excusedBy } from "./substitution.ts";
 
-/** What is compiled. */
+/** The files and profiles to compile. */
 export interface CompileRequest {
   readonly files: SourceFiles;
   /** The path of the root file among `files`. */
   readonly entry: string;
   readonly profiles: readonly ProfileSource[];
-  /** Service templates that may stand in for nodes with the directive `substitute`. */
+  /** Candidate service templates for nodes with the `substitute` directive. */
   readonly substitutes?: readonly { readonly files: SourceFiles; readonly entry: string }[];
-  /** What earlier runs of the same process have read and checked. */
+  /** A cache of parsed and checked files, shared between compilations. */
   readonly cache?: ToscaFileCache;
-  /** Finds the files of artifacts; where it is absent, nobody asks whether they are there. */
+  /** Locates artifact files. If absent, the existence of artifact files is not checked. */
   readonly findArtifact?: FindArtifact;
 }
 
-/** What is compiled, with values for its inputs. */
+/** A compile request with input values. */
 export interface CompileOptions extends CompileRequest {
   readonly inputs?: JsonObject;
-  /** Where inputs were written, for those that come from a file. */
+  /** The YAML nodes of inputs that come from a file, used for problem positions. */
   readonly inputNodes?: ReadonlyMap<string, YamlNode>;
 }
 
-/** What was found in a template, apart from problems. */
+/** Statistics about a validated template. */
 export interface ValidationSummary {
   readonly files: number;
   readonly nodes: number;
@@ -53,9 +53,9 @@ export interface ValidationSummary {
 }
 
 /**
- * Returns the graph of a service template with its inputs, and everything that is wrong; no graph where there are errors.
+ * Compiles a service template with its inputs. Returns all problems, and the Clout unless a problem is an error.
  *
- * The same files and inputs give the same graph, to the byte.
+ * Compilation is deterministic: the same files and inputs produce a byte-identical Clout.
  */
 export async function compile(options: CompileOptions): Promise<Outcome<Clout | undefined>> {
   const { service, toscaFile, report } = await prepare(options);
@@ -67,7 +67,9 @@ export async function compile(options: CompileOptions): Promise<Outcome<Clout | 
   return { value: report.errorCount > 0 ? undefined : clout, problems: report.sorted() };
 }
 
-/** Makes the graph of a service template without writing it, for those who look at how its values came about. */
+/**
+ * Builds the representation graph without converting it to a Clout, so that callers can inspect the origins of values.
+ */
 export async function instantiate(
   options: CompileOptions,
 ): Promise<{ readonly service: Instantiation | undefined; readonly problems: readonly Problem[] }> {
@@ -104,8 +106,8 @@ async function prepare(
 }
 
 /**
- * Returns everything that is wrong with a file, its imports and its service template, as far as it can be told without
- * inputs, without nodes that exist elsewhere and without templates that may substitute.
+ * Validates a file, its imports and its service template. Skips checks that need input values, external nodes or
+ * substituting templates.
  */
 export async function validate(
   request: CompileRequest,
@@ -146,15 +148,15 @@ export async function validate(
   return { value, problems: report.sorted() };
 }
 
-/** A file as far as it can be understood, for those who help to write it. */
+/** The result of statically analysing a possibly incomplete file, for editor features. */
 export interface Survey {
   readonly model: Model;
   readonly toscaFile: ToscaFile;
-  /** Its service template, without a graph. */
+  /** The resolved service template, if the file has one. */
   readonly parts?: ServiceParts;
 }
 
-/** Looks at a file as it is written: at its types and values, and not at which nodes there will be. */
+/** Resolves and statically checks a file without creating nodes. */
 export async function survey(request: CompileRequest): Promise<Outcome<Survey | undefined>> {
   const report = new Report();
   const loaded = await loadAll(request, report);
@@ -167,7 +169,10 @@ export async function survey(request: CompileRequest): Promise<Outcome<Survey | 
   return { value: { model, toscaFile, ...(parts && { parts }) }, problems: report.sorted() };
 }
 
-/** Says which imports of a service template bring nothing that is used; files of types may import for others. */
+/**
+ * Warns about unused imports in a file with a service template. Type-only files are exempt, because they may re-export
+ * imports.
+ */
 function checkUnused({ imports, definition }: ToscaFile, { names, report }: Model): void {
   if (!definition.service_template || report.errorCount > 0) return;
   for (const each of imports) {
@@ -259,7 +264,7 @@ function reportNoTemplate(toscaFile: ToscaFile, report: Report): void {
   });
 }
 
-/** Returns an input as a value: whole numbers are integers. */
+/** Converts a JSON input to a value. Whole numbers become integers. */
 function jsonToValue(json: Json): Value {
   if (typeof json === "number") return Number.isSafeInteger(json) ? BigInt(json) : new Float(json);
   if (Array.isArray(json)) return json.map(jsonToValue);

@@ -16,7 +16,7 @@ import { resolveParameters } from "../resolve/parameters.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
 import { makeGraph } from "./make_graph.ts";
 
-/** Service templates that may stand in for nodes. */
+/** The service templates that are available for substitution. */
 export class Catalog {
   readonly #parts = new Map<ToscaFile, ServiceParts>();
   readonly #checked = new Set<ToscaFile>();
@@ -39,7 +39,7 @@ export class Catalog {
     return parts;
   }
 
-  /** Checks a template that is chosen: it has to be valid by itself (TOSCA 2.0, section 15.1). */
+  /** Checks a selected substituting template once. The template must be valid on its own (TOSCA 2.0, section 15.1). */
   check(parts: ServiceParts): void {
     if (this.#checked.has(parts.toscaFile)) return;
     this.#checked.add(parts.toscaFile);
@@ -48,10 +48,10 @@ export class Catalog {
   }
 }
 
-/** How deep substitutions may nest (check 100). */
+/** The maximum nesting depth of substitutions. */
 const depthMax = 16;
 
-/** Makes inner services for nodes with the directive `substitute` (TOSCA 2.0, section 15). */
+/** Instantiates an inner service for each node with the `substitute` directive (TOSCA 2.0, section 15). */
 export function applySubstitutions(service: Instantiation, catalog: Catalog, depth = 0): void {
   for (const node of service.allNodes()) {
     const { directives } = node.template;
@@ -60,7 +60,10 @@ export function applySubstitutions(service: Instantiation, catalog: Catalog, dep
   }
 }
 
-/** Whether a directive is tried, and before the other one: the first that works wins. */
+/**
+ * Whether the directive `one` is present and precedes `other`. Directives are tried in order, and the first success
+ * wins.
+ */
 function comesBefore(one: string, other: string, directives: readonly string[]): boolean {
   const [at, limit] = [directives.indexOf(one), directives.indexOf(other)];
   return at >= 0 && (limit < 0 || at < limit);
@@ -111,7 +114,7 @@ function substituteNode(
   node.substitution = { template: chosen.toscaFile.file, graph: inner, capabilities };
 }
 
-/** Returns the inner capabilities that stand in for those of the node (TOSCA 2.0, section 15.4). */
+/** Returns the inner capability for each mapped capability of the substituted node (TOSCA 2.0, section 15.4). */
 function innerCapabilities(inner: Instantiation): ReadonlyMap<string, GraphCapability> {
   const found = new Map<string, GraphCapability>();
   const mappings = inner.parts.definition.substitution_mappings?.capabilities;
@@ -124,7 +127,10 @@ function innerCapabilities(inner: Instantiation): ReadonlyMap<string, GraphCapab
   return found;
 }
 
-/** Returns the first template whose type and filter fit: exact types first, then in the order of the catalog. */
+/**
+ * Selects the first substituting template whose node type and filter match. Exact type matches take precedence over
+ * catalog order.
+ */
 function chooseTemplate(
   service: Instantiation,
   catalog: Catalog,
@@ -161,7 +167,7 @@ function chooseTemplate(
   return (fitting.find((each) => each.isExact) ?? fitting[0])?.parts;
 }
 
-/** Returns the first input that a template needs and the node does not give. */
+/** Returns the first required input of a substituting template for which the node has no value. */
 function lackingInput(
   service: Instantiation,
   parts: ServiceParts,
@@ -174,7 +180,7 @@ function lackingInput(
   }
 }
 
-/** Returns the inner service's inputs: the properties of the node that are mapped to them. */
+/** Returns the inputs of the inner service, taken from the mapped properties of the substituted node. */
 function innerInputs(
   service: Instantiation,
   parts: ServiceParts,
@@ -223,7 +229,7 @@ function listSlot(
   return LazyValue.of("mapped properties", list, service.scopeOf(undefined));
 }
 
-/** Sets attributes of the substituted node to what the inner service gives out. */
+/** Sets the substituted node's attributes from the mapped outputs of the inner service. */
 function mapOutputs(inner: Instantiation, node: GraphNode): void {
   const { definition, model, toscaFile } = inner.parts;
   const parameters = resolveParameters(model, toscaFile, definition.outputs, {
@@ -252,7 +258,10 @@ interface MappedAttribute {
   readonly value: Datum;
 }
 
-/** Returns the attributes that a key names: of the node, of a capability, or of relationships, over which `ALL` spreads a list. */
+/**
+ * Resolves a mapping key to attributes of the node, a capability or relationships. `ALL` distributes a list over the
+ * relationships.
+ */
 function mappedAttributes(node: GraphNode, key: YamlNode, value: Datum): MappedAttribute[] {
   const parts = keyParts(key);
   const [first, second, third, last] = parts.map((each) => stringOf(each));
@@ -276,7 +285,9 @@ function mappedAttributes(node: GraphNode, key: YamlNode, value: Datum): MappedA
   return edges[index] ? [{ place: edges[index], name, value }] : [];
 }
 
-/** Returns what a substituting template leaves to the node that it stands in for: its mapped requirements. */
+/**
+ * Returns the mapped inner requirements and node templates, which the substituted node is responsible for fulfilling.
+ */
 export function excusedBy(parts: ServiceParts): ReadonlySet<string> {
   const excused = new Set<string>();
   const add = (value: YamlNode) => {

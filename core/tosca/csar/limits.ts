@@ -1,12 +1,12 @@
-/** Bounds on archives: beyond them the answer is a problem, not memory. */
+/** Size limits for archives. Exceeding a limit is reported as a problem instead of exhausting memory. */
 export const archiveLimits = {
-  /** Files and folders of one archive. */
+  /** The maximum number of files and folders in an archive. */
   entriesMax: 50_000,
-  /** Bytes of all files together, unpacked. */
+  /** The maximum total size of the unpacked files. */
   bytesMax: 512 * 1024 * 1024,
 } as const;
 
-/** Why an archive cannot be read: half a sentence. */
+/** Thrown if an archive cannot be read. `why` is a lower-case sentence fragment. */
 export class ArchiveFault extends Error {
   constructor(readonly why: string, readonly entry?: string) {
     super(why);
@@ -14,9 +14,9 @@ export class ArchiveFault extends Error {
 }
 
 /**
- * Returns an entry's name as a path from the archive's root; nothing for folders.
+ * Normalises an entry name to a path relative to the archive root. Returns `undefined` for folders.
  *
- * Names that lead out of the archive are refused: whoever unpacked them would write elsewhere.
+ * Names that escape the archive are rejected, to prevent path traversal during extraction.
  */
 export function entryPath(name: string): string | undefined {
   if (name.includes("\\") || name.includes("\0")) {
@@ -30,7 +30,7 @@ export function entryPath(name: string): string | undefined {
   return name.endsWith("/") || parts.length === 0 ? undefined : parts.join("/");
 }
 
-/** Counts what is unpacked, and stops a bomb while it goes off. */
+/** Counts entries and bytes during extraction, to stop a decompression bomb at the limit. */
 export class Budget {
   #bytes = 0;
   #entries = 0;

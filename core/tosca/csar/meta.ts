@@ -1,6 +1,6 @@
 import { type Outcome, type Problem, problem } from "../../base/mod.ts";
 
-/** What `TOSCA.meta` says (TOSCA 2.0, section 17.2). */
+/** The parsed content of `TOSCA.meta` (TOSCA 2.0, section 17.2). */
 export interface ArchiveMeta {
   readonly entry: string | undefined;
   readonly entryLine: number;
@@ -14,7 +14,7 @@ interface Line {
   readonly line: number;
 }
 
-/** Reads `TOSCA.meta`: its first block, and that all blocks are well-formed. */
+/** Parses the first block of `TOSCA.meta` and checks the syntax of all other blocks. */
 export function readMeta(text: string, file: string): Outcome<ArchiveMeta | undefined> {
   const problems: Problem[] = [];
   const complain = (line: number, what: string, why: string, fix: string) => {
@@ -90,7 +90,7 @@ function readBlocks(text: string, complain: (line: number) => void): Line[] {
   return first;
 }
 
-/** File names are separated by blanks; those with blanks stand in double quotes. */
+/** Splits a space-separated list of file names. Names that contain spaces are in double quotes. */
 function splitNames(value: string): string[] {
   return [...value.matchAll(/"([^"]*)"|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain);
 }

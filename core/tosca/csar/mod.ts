@@ -1,7 +1,9 @@
 /**
- * Archives (CSAR, TOSCA 2.0, section 17): zip, tar and gzipped tar, with and without TOSCA.meta.
+ * Reads Cloud Service Archives (CSAR, TOSCA 2.0, section 17) in zip, tar and gzipped tar format, with or without
+ * TOSCA.meta.
  *
- * Of an archive its list of files is read, and then what is asked for, within bounds; what would leave it is refused.
+ * `openArchive` reads the file list and extracts files on demand, within size limits. Entries that escape the archive
+ * are rejected.
  */
 export {
   openArchive,

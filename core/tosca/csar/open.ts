@@ -11,13 +11,13 @@ export interface OpenedArchive {
   readonly members: ReadonlyMap<string, ArchiveMember>;
   /** The path of the root file. */
   readonly entry: string;
-  /** Files whose service templates may substitute nodes. */
+  /** The files listed in `Other-Definitions`, whose service templates may substitute nodes. */
   readonly others: readonly string[];
 }
 
 const metaPaths = ["TOSCA.meta", "TOSCA-Metadata/TOSCA.meta"] as const;
 
-/** Opens an archive that is in memory; `name` is what it is called in problems. */
+/** Opens an in-memory archive. `name` identifies the archive in problems. */
 export async function openArchive(
   bytes: Uint8Array,
   name: string,
@@ -25,10 +25,7 @@ export async function openArchive(
   return await openArchiveFrom(memorySource(bytes), name);
 }
 
-/**
- * Opens an archive, of which only those parts are read that are needed: large artifacts cost nothing until somebody
- * asks for them.
- */
+/** Opens an archive lazily: large artifacts are not read until they are requested. */
 export async function openArchiveFrom(
   source: ArchiveSource,
   name: string,
@@ -41,7 +38,7 @@ export async function openArchiveFrom(
   }
 }
 
-/** Opens files that are laid out as in an archive. */
+/** Opens a set of files that has the layout of an archive. */
 export async function openFolder(
   contents: ReadonlyMap<string, Uint8Array>,
   name: string,
@@ -54,7 +51,7 @@ export async function openFolder(
   return await openMembers(new Map(members), name);
 }
 
-/** Returns all files of an archive, unpacked. */
+/** Extracts all files of an archive. */
 export async function unpackArchive(
   { members }: OpenedArchive,
   name: string,
@@ -85,7 +82,7 @@ async function openMembers(
   const found = metas.length === 1
     ? await openWithMeta(members, metas[0])
     : openWithoutMeta(members, name);
-  // What is damaged is told at once, and not as a file that is missing.
+  // Read the YAML files eagerly, so that a corrupt entry is reported as corrupt instead of missing.
   for (const { path, read } of members.values()) if (isTemplate(path)) await read();
   return found;
 }
@@ -117,7 +114,7 @@ function refused(
   };
 }
 
-/** Returns the files whose service templates may substitute nodes, as the `TOSCA.meta` among files says. */
+/** Returns the existing files that `TOSCA.meta` lists in `Other-Definitions`. */
 export function otherDefinitions(contents: ReadonlyMap<string, Uint8Array>): readonly string[] {
   const path = metaPaths.find((each) => contents.has(each));
   if (path === undefined) return [];
@@ -125,7 +122,7 @@ export function otherDefinitions(contents: ReadonlyMap<string, Uint8Array>): rea
   return (value?.others ?? []).filter((each) => contents.has(each));
 }
 
-/** The formats load what they need only where they are met. */
+/** Detects the archive format by its magic bytes and lists the files. The format's reader is imported on demand. */
 async function readMembers(source: ArchiveSource): Promise<ArchiveMember[]> {
   const budget = new Budget();
   const start = await source.read(0, 262);

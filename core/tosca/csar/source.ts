@@ -1,22 +1,21 @@
 import { Gunzip } from "fflate";
 import { ArchiveFault, type Budget } from "./limits.ts";
 
-/** The bytes of an archive, read piece by piece: from a file on disk, or from memory. */
+/** Random access to the bytes of an archive, on disk or in memory. */
 export interface ArchiveSource {
   readonly length: number;
-  /** Returns bytes from an offset on; fewer where the source ends. */
+  /** Reads `length` bytes at an offset, or fewer at the end of the source. */
   read(offset: number, length: number): Promise<Uint8Array>;
 }
 
-/** One file of an archive, unpacked when it is asked for. */
+/** A file in an archive, extracted on demand. */
 export interface ArchiveMember {
   readonly path: string;
   readonly sizeBytes: number;
-  /** Throws an `ArchiveFault` where the content is damaged. */
+  /** Extracts the file. Throws `ArchiveError` if the content is corrupt. */
   read(): Promise<Uint8Array>;
 }
 
-/** Returns a source of bytes that are in memory. */
 export function memorySource(bytes: Uint8Array): ArchiveSource {
   return {
     length: bytes.length,
@@ -24,14 +23,14 @@ export function memorySource(bytes: Uint8Array): ArchiveSource {
   };
 }
 
-/** Bytes that are read from the first to the last. */
+/** A sequential stream of bytes. */
 export interface ByteStream {
-  /** Returns the next bytes; fewer where the stream ends. */
+  /** Reads the next `length` bytes, or fewer at the end of the stream. */
   take(length: number): Promise<Uint8Array>;
   skip(length: number): Promise<void>;
 }
 
-/** A source from its beginning on: what is skipped is not read. */
+/** A sequential stream over an `ArchiveSource`. Skipped bytes are never read. */
 export class SourceStream implements ByteStream {
   #at = 0;
 
@@ -51,7 +50,7 @@ export class SourceStream implements ByteStream {
 
 const packedStepBytes = 64 * 1024;
 
-/** What a gzipped source unpacks to. Little more is held than what is asked for; what is unpacked is counted. */
+/** Decompresses a gzipped source on demand, with little buffering. Decompressed bytes count against the budget. */
 export class GunzipStream implements ByteStream {
   readonly #chunks: Uint8Array[] = [];
   readonly #gunzip: Gunzip;
@@ -82,7 +81,10 @@ export class GunzipStream implements ByteStream {
     }
   }
 
-  /** Unpacks until so many bytes are held, or the source ends; returns how many of them there are. */
+  /**
+   * Decompresses until `length` bytes are buffered or the source ends. Returns the number of available bytes, up to
+   * `length`.
+   */
   async #fill(length: number): Promise<number> {
     while (this.#held < length && this.#read < this.source.length) {
       const packed = await this.source.read(this.#read, packedStepBytes);

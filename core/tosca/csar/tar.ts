@@ -15,13 +15,13 @@ import {
   type TarHeader,
 } from "./tar_header.ts";
 
-/** Extended headers say names; nobody's name is longer. */
+/** The maximum size of an extended header. These headers mainly hold file names, so 1 MiB is ample. */
 const extendedBytesMax = 1024 * 1024;
 
-/** Files of a gzipped archive that are kept while it is gone through: small ones, up to so many bytes in all. */
+/** Limits for caching small files while scanning a gzipped archive: per file and in total. */
 const kept = { fileBytesMax: 1024 * 1024, bytesMax: 32 * 1024 * 1024 } as const;
 
-/** Returns the files of a tar archive; links inside of it are followed, others refused. */
+/** Lists the files of a tar archive. Links within the archive are resolved, and links that escape it are rejected. */
 export async function readTar(source: ArchiveSource, budget: Budget): Promise<ArchiveMember[]> {
   const read = (offset: number, length: number) => source.read(offset, length);
   return await scan(new SourceStream(source), budget, (header, offset) => ({
@@ -29,7 +29,7 @@ export async function readTar(source: ArchiveSource, budget: Budget): Promise<Ar
   }));
 }
 
-/** Returns the files of a gzipped tar archive, which is gone through again for those that are large. */
+/** Lists the files of a gzipped tar archive. Reading a large file decompresses the archive again from the start. */
 export async function readTarGz(source: ArchiveSource, budget: Budget): Promise<ArchiveMember[]> {
   let held = 0;
   const stream = new GunzipStream(source, new Budget());
@@ -57,7 +57,7 @@ async function whole(bytes: Promise<Uint8Array>, header: TarHeader): Promise<Uin
   return found;
 }
 
-/** How a file's content is had later; `taken` bytes of it are taken off the stream already. */
+/** A deferred reader for a file's content. `taken` is the number of content bytes already consumed from the stream. */
 interface Content {
   readonly taken?: number;
   read(): Promise<Uint8Array>;
@@ -99,13 +99,13 @@ const kinds: Readonly<Record<string, string>> = {
 
 interface Found {
   readonly header: TarHeader;
-  /** Where its content begins. */
+  /** The offset of the entry's content in the archive. */
   readonly offset: number;
-  /** Tells that so much of the content is taken off the stream. */
+  /** Records how many bytes of the content the caller has consumed from the stream. */
   readonly advance: (taken: number) => void;
 }
 
-/** Goes from header to header; what extends one is laid over it. */
+/** Iterates over the tar headers, merging pax and GNU extended headers into the header that follows them. */
 export async function* headersOf(stream: ByteStream): AsyncGenerator<Found> {
   let offset = 0;
   let extension: Partial<TarHeader> = {};
@@ -123,7 +123,8 @@ export async function* headersOf(stream: ByteStream): AsyncGenerator<Found> {
       offset += await skipRest(stream, header.sizeBytes, header.sizeBytes);
       continue;
     }
-    // The map of a sparse file with many holes goes on in blocks of its own, each of which says whether one more follows.
+    // A sparse file's map can continue in extension blocks. Each block has a flag that indicates whether another
+    // follows.
     for (let more = header.type === "S" && block[482] !== 0; more; offset += blockBytes) {
       more = (await stream.take(blockBytes))[504] === 1;
     }
@@ -131,7 +132,7 @@ export async function* headersOf(stream: ByteStream): AsyncGenerator<Found> {
     extension = {};
     let taken = 0;
     yield { header: extended, offset, advance: (length) => taken = length };
-    // Links and folders have no content, whatever size they say.
+    // Links and folders have no content, regardless of their size field.
     const size = "125".includes(extended.type) ? 0 : extended.sizeBytes;
     offset += await skipRest(stream, size, taken);
   }
@@ -154,7 +155,7 @@ function extensionOf(header: TarHeader, content: Uint8Array): Partial<TarHeader>
   };
 }
 
-/** Skips what is left of a content and of its last block; returns the bytes of all its blocks. */
+/** Skips the rest of an entry's content and padding. Returns the padded size of the content. */
 async function skipRest(stream: ByteStream, size: number, taken: number): Promise<number> {
   const blocks = Math.ceil(size / blockBytes) * blockBytes;
   await stream.skip(blocks - taken);
@@ -166,7 +167,7 @@ interface Link {
   readonly target: string;
 }
 
-/** Returns the files that links lead to, also over other links; a link to nothing is nothing. */
+/** Resolves links, including chains of links, to archive members. Dangling links are dropped. */
 function followed(members: readonly ArchiveMember[], links: readonly Link[]): ArchiveMember[] {
   const byPath = new Map(members.map((each) => [each.path, each]));
   const made: ArchiveMember[] = [];

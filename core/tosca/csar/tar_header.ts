@@ -1,9 +1,9 @@
 import { ArchiveFault } from "./limits.ts";
 
-/** One block of 512 bytes that says what follows (POSIX.1-2017, pax, "ustar Interchange Format"). */
+/** The 512-byte header of a tar entry (POSIX.1-2017, pax, "ustar Interchange Format"). */
 export interface TarHeader {
   readonly name: string;
-  /** `0` and nothing for a file, `5` for a folder, `1` and `2` for links, `x` and `g` for more about what follows. */
+  /** The type flag: `0` for a file, `5` for a folder, `1` and `2` for links, `x` and `g` for extended headers. */
   readonly type: string;
   readonly sizeBytes: number;
   readonly linkName: string;
@@ -11,7 +11,7 @@ export interface TarHeader {
 
 export const blockBytes = 512;
 
-/** Reads a header; nothing where the block is empty, which ends an archive. */
+/** Parses a tar header. Returns `undefined` for an all-zero block, which marks the end of the archive. */
 export function readTarHeader(block: Uint8Array): TarHeader | undefined {
   if (block.every((each) => each === 0)) return undefined;
   if (block.length < blockBytes) throw new ArchiveFault("it is cut off in a header");
@@ -19,11 +19,11 @@ export function readTarHeader(block: Uint8Array): TarHeader | undefined {
   if (readNumber(block, 148, 8) !== checksum(block)) {
     throw new ArchiveFault("a header is damaged: its checksum is wrong", name || undefined);
   }
-  // Automake packs what it releases as tar did before there was a magic word.
+  // Accept an empty magic field: Automake creates release archives in the pre-POSIX (v7) format.
   if (!["ustar", ""].includes(textAt(block, 257, 5))) {
     throw new ArchiveFault("a header is not of the ustar format", name);
   }
-  // GNU's own variant ends the magic with blanks and has other things where the prefix is.
+  // The GNU format pads the magic field with spaces and stores other data in the prefix field.
   const isPosix = block[262] === 0;
   const prefix = isPosix ? textAt(block, 345, 155) : "";
   return {
@@ -40,7 +40,7 @@ function checksum(block: Uint8Array): number {
   return sum;
 }
 
-/** Octal digits, or GNU's base 256 where the first bit is set. */
+/** Parses a numeric field: octal digits, or GNU base-256 if the high bit is set. */
 function readNumber(block: Uint8Array, at: number, length: number): number {
   const field = block.subarray(at, at + length);
   let value = 0;
@@ -61,7 +61,7 @@ function textAt(block: Uint8Array, at: number, length: number): string {
   return decodeName(end < 0 ? field : field.subarray(0, end));
 }
 
-/** Returns a name: UTF-8, or else each byte as a character, so that different names stay different. */
+/** Decodes a file name as UTF-8. Falls back to one character per byte, so that distinct names stay distinct. */
 export function decodeName(bytes: Uint8Array): string {
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -70,7 +70,7 @@ export function decodeName(bytes: Uint8Array): string {
   }
 }
 
-/** Reads pax records (`25 path=a/long/name\n`), each with its length before it. */
+/** Parses length-prefixed pax records, such as `25 path=a/long/name`. */
 export function readPaxRecords(bytes: Uint8Array): ReadonlyMap<string, string> {
   const records = new Map<string, string>();
   for (let at = 0; at < bytes.length;) {

@@ -3,22 +3,28 @@ import { type ArchiveSource, type ByteStream, GunzipStream } from "./source.ts";
 import { headersOf } from "./tar.ts";
 import { readDirectory } from "./zip_directory.ts";
 
-/** How much of a tar archive is looked at, unpacked: what comes later is left to the program that unpacks it. */
+/**
+ * The number of unpacked bytes of a tar archive to inspect. Errors beyond this point are left to the extracting
+ * program.
+ */
 const lookedBytes = 64 * 1024 * 1024;
 
-/** How much of it is in memory at a time where it is passed over. */
+/** The chunk size for skipping file content. */
 const skippedBytes = 64 * 1024;
 
-/** How much of a zip archive's end is kept, where its list of files is, and how many files that may name. */
+/** The number of trailing bytes of a zip archive to buffer for its central directory, and the maximum entry count. */
 const endBytes = 16 * 1024 * 1024;
 const entriesMax = 1_000_000;
 
-/** How xz, zstd and bzip2 begin: only the program that unpacks such an archive looks into it. */
+/** The magic bytes of xz, zstd and bzip2. Archives in these formats are not inspected. */
 const otherPackers = ["fd377a58", "28b52ffd", "425a68"];
 
 type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
-/** Returns why a file cannot be unpacked into a folder of its own, as a sentence; nothing where it can. */
+/**
+ * Checks that a file is an archive that extracts safely into a folder. Returns the reason as a sentence if not,
+ * otherwise `undefined`.
+ */
 export async function whyNotUnpackable(pieces: Pieces): Promise<string | undefined> {
   try {
     await look(new PieceStream(pieces));
@@ -64,10 +70,10 @@ function checkInside(name: string): void {
   if (name.split("/").includes("..")) throw new ArchiveFault("an entry leaves the folder", name);
 }
 
-/** Thrown where as much was looked at as is to be. */
+/** Thrown to stop the inspection when its size limit is reached. */
 class Enough extends Error {}
 
-/** A stream that must not end within what is skipped, as an archive does that was not downloaded to its end. */
+/** A stream that detects truncation, such as an incomplete download: `skip` throws if the stream ends early. */
 class WholeStream implements ByteStream {
   #read = 0;
 
@@ -89,7 +95,7 @@ class WholeStream implements ByteStream {
   }
 }
 
-/** Pieces of a file as one stream. */
+/** Adapts an iterable of chunks to a `ByteStream`. */
 class PieceStream implements ByteStream {
   readonly #pieces: AsyncIterator<Uint8Array> | Iterator<Uint8Array>;
   #held = new Uint8Array();
@@ -115,7 +121,7 @@ class PieceStream implements ByteStream {
     await this.take(length);
   }
 
-  /** Reads all that is left, and returns it as a source of which only the end can be read. */
+  /** Consumes the rest of the stream and returns a source that can read only the last `endBytes` bytes. */
   async end(): Promise<ArchiveSource> {
     const kept: Uint8Array[] = [this.#held];
     let length = this.#held.length;

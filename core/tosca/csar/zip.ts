@@ -4,9 +4,9 @@ import type { ArchiveMember, ArchiveSource } from "./source.ts";
 import { readDirectory, viewOf, type ZipEntry } from "./zip_directory.ts";
 
 /**
- * Returns the files of a zip archive (ISO/IEC 21320-1: stored or deflated, not encrypted, one volume).
+ * Lists the files of a zip archive (ISO/IEC 21320-1: stored or deflated, unencrypted, single volume).
  *
- * The central directory is what counts: what stands between its entries is not looked at.
+ * The central directory is authoritative; data between the listed entries is ignored.
  */
 export async function readZip(source: ArchiveSource, budget: Budget): Promise<ArchiveMember[]> {
   const members: ArchiveMember[] = [];
@@ -49,7 +49,7 @@ async function readContent(source: ArchiveSource, entry: ZipEntry): Promise<Uint
   return content;
 }
 
-/** Unpacks piece by piece, so that a bomb is stopped by its size and not by memory. */
+/** Inflates in chunks, so that a zip bomb fails the size check before it exhausts memory. */
 function inflate(packed: Uint8Array, size: number, name: string): Uint8Array {
   const made = new Uint8Array(Math.min(size, packed.length * 1_100 + 1_024));
   let length = 0;
@@ -78,7 +78,7 @@ const crcTable = Uint32Array.from({ length: 256 }, (_, index) => {
   return value;
 });
 
-/** Returns the CRC-32 of bytes, as zip archives have it. */
+/** Computes the CRC-32 checksum that zip archives use. */
 function crcOf(bytes: Uint8Array): number {
   let crc = 0xffffffff;
   for (let at = 0; at < bytes.length; at++) {

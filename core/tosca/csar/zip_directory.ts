@@ -2,25 +2,28 @@ import { ArchiveFault, archiveLimits } from "./limits.ts";
 import type { ArchiveSource } from "./source.ts";
 import { decodeName } from "./tar_header.ts";
 
-/** One file as the central directory of a zip archive tells it. */
+/** An entry of a zip archive's central directory. */
 export interface ZipEntry {
   readonly name: string;
-  /** 0: stored, 8: deflated. */
+  /** The compression method: 0 for stored, 8 for deflated. */
   readonly method: number;
   readonly packedBytes: number;
   readonly sizeBytes: number;
   readonly crc: number;
-  /** Where its local header is. */
+  /** The offset of the entry's local header. */
   readonly offset: number;
   readonly isLink: boolean;
 }
 
 const endBytes = 22;
 const locatorBytes = 20;
-/** An entry has 46 bytes, a name and more; a directory that has more for each is none of ours. */
+/**
+ * The maximum average size of a directory entry (46 fixed bytes, the name and extra fields). A larger directory is
+ * treated as corrupt.
+ */
 const bytesPerEntryMax = 1024;
 
-/** Reads the central directory at an archive's end, with the fields of zip64 where it needs them. */
+/** Reads the central directory at the end of a zip archive, including zip64 fields. */
 export async function readDirectory(
   source: ArchiveSource,
   entriesMax: number = archiveLimits.entriesMax,
@@ -50,12 +53,12 @@ export async function readDirectory(
 interface Directory {
   readonly count: number;
   readonly offset: number;
-  /** Where it ends at the latest. */
+  /** An upper bound for the end offset of the central directory. */
   readonly end: number;
 }
 
 async function findDirectory(source: ArchiveSource): Promise<Directory> {
-  // A comment of up to 65,535 bytes may follow, and zip64's locator stands before.
+  // The end record may be followed by a comment of up to 65,535 bytes and preceded by the zip64 locator.
   const start = Math.max(0, source.length - endBytes - 65_535 - locatorBytes);
   const tail = await source.read(start, source.length - start);
   const view = viewOf(tail);
@@ -91,7 +94,7 @@ function readEntry(
   const extra = at + 46 + nameLength;
   const next = extra + extraLength + commentLength;
   if (next > bytes.length) throw new ArchiveFault("its central directory is damaged");
-  // Fields that do not fit are all ones here, and follow in this order in an extra field.
+  // A 32-bit field that overflows is set to 0xffffffff. The real values are in the zip64 extra field, in this order.
   const large = largeFields(view, extra, extra + extraLength);
   const [sizeBytes, packedBytes, offset] = [24, 20, 42].map((each) => {
     const value = view.getUint32(at + each, true);

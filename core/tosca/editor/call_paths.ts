@@ -7,7 +7,10 @@ import { capabilityCandidate, propertyCandidate, requirementCandidate } from "./
 import { nodesOf, nodeTypeOf, textAt } from "./names.ts";
 import { plain } from "./words.ts";
 
-/** Returns what may come after the first arguments of `$get_property` and its like. `self` is the node template around it. */
+/**
+ * Returns completions for the next path argument of `$get_property` and similar functions. `self` is the enclosing node
+ * template.
+ */
 export function pathWords(
   desk: Desk,
   call: string,
@@ -19,7 +22,7 @@ export function pathWords(
   const name = first === "SELF" ? self : first;
   if (name === undefined) return [];
   let view: View | undefined = nodeView(desk, name);
-  /** What the last word wants a name of. */
+  /** The preceding keyword, if that keyword must be followed by a name. */
   let wanted: "RELATIONSHIP" | "CAPABILITY" | undefined;
   let schema: Schema | undefined;
   for (const word of others) {
@@ -63,7 +66,10 @@ interface Value {
   readonly kind: "property" | "attribute";
 }
 
-/** Attributes have the values of properties as well, as long as no other was observed. */
+/**
+ * Returns the values that a call can read. `$get_attribute` can also read properties, which are the initial values of
+ * attributes.
+ */
 function valuesOf(view: View | undefined, call: string): Value[] {
   const slot = view?.kind === "node" ? view.type : view?.slot;
   if (!slot) return [];
@@ -96,7 +102,7 @@ function nodeView(desk: Desk, name: string): NodeView {
   };
 }
 
-/** Returns what a node template names as the target of a requirement. */
+/** Returns the target name in a node template's requirement assignment. */
 function targetOf(desk: Desk, node: string, requirement: string): string | undefined {
   const path = ["service_template", "node_templates", node, "requirements"];
   const written = valueAt(desk.survey.toscaFile.definition.at, path);

@@ -1,6 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 
-/** What a candidate is, for the sign that editors show beside it. */
+/** The category of a candidate, which determines its icon in the editor. */
 export type CandidateKind =
   | "keyname"
   | "type"
@@ -17,20 +17,20 @@ export type CandidateKind =
   | "profile"
   | "value";
 
-/** A word that may stand at a place: completion offers it, hover explains it, and a jump leads to its definition. */
+/** A word that is valid at a cursor position. Completion, hover and go-to-definition all use candidates. */
 export interface Candidate {
   readonly name: string;
   readonly kind: CandidateKind;
-  /** Half a line beside the name: `string, required`. */
+  /** A short annotation next to the name, such as `string, required`. */
   readonly detail?: string;
-  /** Whether the element lacks something without it. */
+  /** Whether the enclosing element must have this key. */
   readonly isRequired?: boolean;
-  /** In Markdown. */
+  /** Computes the documentation, in Markdown. */
   readonly description?: () => string | undefined;
-  /** What defines it, or where that begins in the text that is written. */
+  /** The definition: a YAML node, or an offset in the edited document. */
   readonly at?: YamlNode | number;
-  /** How it is written, where that is not its name: a string in quotes. */
+  /** The text to insert, if it differs from the name, such as a quoted string. */
   readonly written?: string;
-  /** What stands behind the colon of a key: something of several lines, or a word. */
+  /** For a key, whether its value is usually a multi-line block or a single word. */
   readonly holds?: "lines" | "word";
 }

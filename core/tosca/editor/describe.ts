@@ -9,7 +9,6 @@ import { propertyView, requirementView, valueView } from "../types/catalog.ts";
 import type { ValueDefinition } from "../types/views.ts";
 import type { Candidate } from "./candidate.ts";
 
-/** Returns a type as a candidate. */
 export function typeCandidate(name: string, type: AnyType): Candidate {
   const { parent, definition } = type;
   return {
@@ -25,7 +24,6 @@ export function typeCandidate(name: string, type: AnyType): Candidate {
   };
 }
 
-/** Returns a property or an attribute as a candidate. */
 export function propertyCandidate(property: Property, kind: "property" | "attribute"): Candidate {
   const view = kind === "property" ? propertyView(property) : valueView(property);
   const base = property.schema?.type.base;
@@ -84,7 +82,6 @@ export function capabilityCandidate({ name, key, type, description }: Capability
   };
 }
 
-/** Returns an input as a candidate. */
 export function inputCandidate(input: Parameter, description: string | undefined): Candidate {
   const { name, key, schema, default: standard } = input;
   return {
@@ -107,7 +104,7 @@ function shown(value: unknown): string {
   return JSON.stringify(value, (_, each) => typeof each === "bigint" ? Number(each) : each);
 }
 
-/** Joins what there is. */
+/** Joins the non-empty parts as Markdown paragraphs. */
 export function paragraphs(parts: readonly (string | false | undefined)[]): string {
   return parts.flatMap((each) => each ? [each.trim()] : []).join("\n\n");
 }

@@ -8,33 +8,33 @@ import { lineStart } from "./lines.ts";
 import type { NodeBlocks } from "./node_blocks.ts";
 import type { PathPart } from "./place.ts";
 
-/** A text that is being written. Its lines end with a line feed. */
+/** A document that is being edited. Line endings are LF. */
 export interface EditedFile {
   readonly text: string;
   readonly blocks: NodeBlocks;
-  /** Its path among `files`, which may have an older text of it. */
+  /** The document's path in `files`. The content in `files` may be out of date. */
   readonly path: string;
   readonly files: SourceFiles;
   readonly profiles: readonly ProfileSource[];
   readonly cache: ToscaFileCache;
 }
 
-/** What is known around one place of a text. */
+/** The analysis of a document around one cursor position. */
 export interface Desk {
   readonly file: EditedFile;
   readonly survey: Survey;
-  /** Returns where a definition stands, in this file or another. */
+  /** Returns the position of a YAML node in the full document or in an imported file. */
   positionOf(node: YamlNode): SourcePosition;
-  /** Returns the place of an offset of the whole text. */
+  /** Converts an offset in the full document to a position. */
   placeOf(offset: number): SourcePosition;
-  /** What the words around the place say that is wrong, and on which lines of the text that is all. */
+  /** The problems found in the excerpt. They are complete only for the excerpt's `firstLine` to `lastLine`. */
   readonly problems: readonly Problem[];
   readonly excerpt: Excerpt;
 }
 
 /**
- * Reads what is needed around an offset: where the text is broken, without the line that is being written, or else what is
- * above it. Nothing comes back where that is broken too.
+ * Analyses the excerpt around an offset. If parsing fails, retries without the cursor's line, then with only the text
+ * above that line. Returns `undefined` if all attempts fail.
  */
 export async function openDesk(file: EditedFile, offset: number): Promise<Desk | undefined> {
   const excerpt = excerptAt(file.text, file.blocks, offset);
@@ -70,7 +70,7 @@ async function read(file: EditedFile, excerpt: Excerpt, text: string): Promise<D
   };
 }
 
-/** Returns the value at a path. */
+/** Returns the YAML node at a path, or `undefined` if the path does not exist. */
 export function valueAt(root: YamlNode, path: readonly PathPart[]): YamlNode | undefined {
   let node: YamlNode | undefined = root;
   for (const part of path) {

@@ -2,27 +2,27 @@ import type { SourcePosition } from "../../base/mod.ts";
 import { lineStart } from "./lines.ts";
 import { blockAt, type NodeBlock, type NodeBlocks } from "./node_blocks.ts";
 
-/** A part of a text that can be understood alone. */
+/** A reduced version of a document that can be analysed on its own. */
 export interface Excerpt {
   readonly text: string;
-  /** Where the place that was asked for is in it. */
+  /** The cursor offset within the excerpt. */
   readonly offset: number;
-  /** Returns where something of the excerpt stands in the whole text. */
+  /** Maps a position in the excerpt to the position in the full document. */
   atHome(position: SourcePosition): SourcePosition;
-  /** The lines of the whole text, counted from 1, of which the excerpt tells all that their own words say. */
+  /** The one-based line range of the full document for which the excerpt is sufficient to find all static problems. */
   readonly firstLine: number;
   readonly lastLine: number;
 }
 
-/** A shorter text is read in milliseconds: it is taken as a whole. */
+/** Documents up to this length are analysed in full, which takes only milliseconds. */
 const wholeLengthMax = 50_000;
 
-/** How many other node templates an excerpt has. */
+/** The maximum number of node templates in an excerpt. */
 const othersMax = 500;
 
 /**
- * Returns what of a text is needed to understand one place: all but the node templates, the one that the place is in, and
- * those that it names. So what an editor asks after a key takes as long in a text of 10,000 nodes as in one of ten.
+ * Builds the excerpt for an offset. Of the node templates, the excerpt keeps only the template at the offset and the
+ * templates it mentions. Editor requests therefore take about as long with 10,000 nodes as with ten.
  */
 export function excerptAt(text: string, blocks: NodeBlocks, offset: number): Excerpt {
   const lineCount = () => countLines(text, 0, text.length) + 1;
@@ -88,7 +88,7 @@ function countLines(text: string, from: number, to: number): number {
   return count;
 }
 
-/** Returns a text without the line of an offset: that which is being written is the most likely to be broken. */
+/** Blanks the line at an offset, because the line being edited is the most likely to have a syntax error. */
 export function withoutLine(text: string, offset: number): string {
   const start = lineStart(text, offset);
   const end = text.indexOf("\n", offset);

@@ -8,19 +8,19 @@ import { propertiesOf } from "./keys.ts";
 import { placeAt } from "./place.ts";
 import { siteAt } from "./site.ts";
 
-/** Text in place of what a position spans. */
+/** A replacement of the text in a source range. */
 export interface Edit {
   readonly at: SourcePosition;
   readonly text: string;
 }
 
-/** A change that an editor offers for a problem. */
+/** A quick fix for a problem. */
 export interface OfferedFix {
   readonly title: string;
   readonly edits: readonly Edit[];
 }
 
-/** Returns what can be written to solve a problem, where that is known; `offset` is where the problem begins. */
+/** Returns a quick fix for a problem, if one is known. `offset` is the start of the problem's range. */
 export async function fixFor(
   file: EditedFile,
   problem: Problem,
@@ -33,12 +33,12 @@ export async function fixFor(
   return problem.code === "TOSCA_PROPERTY_MISSING" ? await addMissing(file, offset) : undefined;
 }
 
-/** Names the word that is put in; what is put in beside others is told by the problem. */
+/** Returns the title of a quick fix. A multi-line replacement uses the problem's fix text as its title. */
 function titleOf(fix: string | undefined, replacement: string): string {
   return fix !== undefined && replacement.includes("\n") ? fix : `Change to ${replacement}`;
 }
 
-/** Assigns examples to all properties that an element lacks. */
+/** Returns a quick fix that assigns sample values to all missing required properties of an element. */
 async function addMissing(file: EditedFile, offset: number): Promise<OfferedFix | undefined> {
   const place = placeAt(file.text, offset);
   const desk = place && await openDesk(file, offset);
@@ -92,7 +92,7 @@ function before(desk: Desk, node: YamlNode, text: string): Edit {
   return { at: { file, line, column, endLine: line, endColumn: column }, text };
 }
 
-/** Behind the line of a value: a comment may follow it. */
+/** Inserts text at the end of a value's line, after any trailing comment. */
 function after(desk: Desk, node: YamlNode, text: string): Edit {
   const { file, line, column } = desk.positionOf(node);
   const rest = node.source.text.slice(node.start).split("\n")[0];
@@ -100,7 +100,7 @@ function after(desk: Desk, node: YamlNode, text: string): Edit {
   return { at: { file, line, column: end, endLine: line, endColumn: end }, text };
 }
 
-/** Returns a value on one line. */
+/** Formats a value in single-line YAML flow style. */
 function flowText(value: Writable): string {
   if (value instanceof Float || typeof value === "bigint") return String(value);
   if (Array.isArray(value)) return `[ ${value.map(flowText).join(", ")} ]`.replace("[  ]", "[]");

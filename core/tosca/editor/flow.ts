@@ -1,27 +1,29 @@
 import type { PathPart } from "./place.ts";
 
-/** What an offset inside of `{ … }` or `[ … ]` is in. */
+/** A cursor position inside a YAML flow collection (`{ … }` or `[ … ]`). */
 export interface FlowPlace {
   readonly path: readonly PathPart[];
   readonly role: "key" | "value" | "either";
-  /** Where the word begins. */
+  /** The start offset of the word at the cursor. */
   readonly start: number;
-  /** The words before it in its list; empty where something else is. */
+  /** The preceding items of the same list. An item that is not a scalar is an empty string. */
   readonly before: readonly string[];
 }
 
 interface Frame {
   readonly isMap: boolean;
   readonly words: string[];
-  /** The key whose value is being written. */
+  /** The key of the value that is being scanned. */
   key: string | undefined;
 }
 
-/** Follows a flow collection from its bracket to an offset; nothing where it has ended before. */
+/**
+ * Scans a flow collection from its opening bracket to an offset. Returns `undefined` if the collection closes earlier.
+ */
 export function scanFlow(text: string, from: number, offset: number): FlowPlace | undefined {
   const frames: Frame[] = [];
   let at = from;
-  /** The last word, which a colon makes a key. */
+  /** The most recent word, which becomes a key if a colon follows. */
   let word = "";
   while (at < offset) {
     const char = text[at];
@@ -86,7 +88,7 @@ function scalarEnd(text: string, from: number): number {
     if (char === "#" && /\s/.test(text[at - 1])) break;
     at++;
   }
-  // Blanks behind a word are not of it.
+  // Trailing whitespace is not part of the scalar.
   while (at > from + 1 && /[ \t\r]/.test(text[at - 1])) at--;
   return at;
 }

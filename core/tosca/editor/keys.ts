@@ -16,13 +16,13 @@ export function keynamesOf(shape: Shape & { kind: "entity" }): Candidate[] {
     kind: "keyname",
     detail: shape.mandatory.includes(name) ? "mandatory" : "",
     isRequired: shape.mandatory.includes(name),
-    // What has a form of its own is mostly written below its key.
+    // Keynames with a structured value are usually written as a block below the key.
     holds: shapeOf(reader) ? "lines" : "word",
     description: () => `Keyname of ${articled(shape.noun)}`,
   }));
 }
 
-/** Returns the names that the type of an element defines for a keyname: those of its properties, say. */
+/** Returns the keys that the element's type defines under the current keyname, such as property names. */
 export function definedKeys(desk: Desk, { owners, names }: Site): Candidate[] {
   const [owner] = owners;
   if (!owner?.keyname) return [];
@@ -107,7 +107,7 @@ const sectionOf = {
   "artifact definition": "artifact_types",
 } as const;
 
-/** Returns the type that an element says to be of. */
+/** Returns the type that an element declares with its `type` keyname. */
 export function typeOfOwner(desk: Desk, [owner]: readonly Owner[]): AnyType | undefined {
   if (owner.noun === "node template") return nodeTypeOf(desk, owner.name);
   if (!Object.hasOwn(sectionOf, owner.noun)) return undefined;

@@ -1,16 +1,16 @@
-/** What a line of a block begins with: dashes of items, and a key. */
+/** A structural token at the start of a YAML block line: a list dash or a key. */
 export interface LineElement {
   readonly kind: "dash" | "key";
-  /** A key's name. */
+  /** The name of a key; empty for a dash. */
   readonly name: string;
   readonly start: number;
   readonly end: number;
-  /** Where what belongs to it begins. */
+  /** The offset of the content after the dash or colon. */
   readonly contentStart: number;
 }
 
 export interface Line {
-  /** Where its first word begins. */
+  /** The offset of the line's first non-blank character. */
   readonly start: number;
   readonly elements: readonly LineElement[];
 }
@@ -18,7 +18,7 @@ export interface Line {
 const keyPattern =
   /(?:"((?:[^"\\\n]|\\.)*)"|'((?:[^'\n]|'')*)'|([^\s?#&*!|>'"%@`{}[\],-][^\n]*?|-[^\s][^\n]*?))[ \t]*:(?=[ \t\r\n]|$)/y;
 
-/** Returns the dashes and the key that a line begins with. */
+/** Parses the leading dashes and the key of a line. */
 export function elementsOf(text: string, start: number, end: number): Line {
   const elements: LineElement[] = [];
   let at = skipBlanks(text, start, end);
@@ -54,14 +54,13 @@ export function lineStart(text: string, offset: number): number {
   return offset <= 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
 }
 
-/** Returns where a line ends, without what ends it. */
+/** Returns the offset of the end of a line, excluding the line terminator. */
 export function lineEnd(text: string, offset: number): number {
   const at = text.indexOf("\n", offset);
   const end = at < 0 ? text.length : at;
   return end > 0 && end > offset && text[end - 1] === "\r" ? end - 1 : end;
 }
 
-/** Whether a line is blank. */
 export function isNothing(text: string, start: number): boolean {
   return text.slice(start, lineEnd(text, start)).trim() === "";
 }

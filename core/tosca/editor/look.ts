@@ -10,7 +10,7 @@ import { siteAt } from "./site.ts";
 import { valueWordsAt } from "./values.ts";
 import { wordsAt } from "./words.ts";
 
-/** A word that completion offers, with the text that takes the place of what was typed. */
+/** A completion candidate with the text that replaces the typed prefix. */
 export interface Offered extends Candidate {
   readonly text: string;
 }
@@ -19,36 +19,39 @@ export interface Completion {
   readonly start: number;
   readonly end: number;
   readonly items: readonly Offered[];
-  /** Whether there are more, which longer words would find. */
+  /** Whether the list was truncated, so that typing more characters may find other candidates. */
   readonly isPartial: boolean;
 }
 
-/** What is known of the word at a place. */
+/** The meaning of the word at a cursor position, for hover and go-to-definition. */
 export interface Explained {
   readonly start: number;
   readonly end: number;
   readonly candidate: Candidate;
-  /** Where it is defined. */
+  /** The position of the word's definition. */
   readonly at?: SourcePosition;
 }
 
-/** What may stand at a place: keys of a map, and words. */
+/** The map keys and scalar values that are valid at a cursor position. */
 interface Candidates {
   readonly keys: readonly Candidate[];
   readonly words: readonly Candidate[];
-  /** Whether a list belongs there, whose items they are. */
+  /** Whether the grammar expects a list here, so that a candidate is inserted as a list item. */
   readonly isList?: boolean;
   readonly desk?: Desk;
 }
 
-/** More than this no person looks through. */
+/** The maximum number of completions per request. */
 const offeredMax = 200;
 
-/** Keeps what was known last of a file, for the moments in which its text is broken. */
+/**
+ * Provides completion and hover for one document. Falls back to the last successful analysis while the document does
+ * not parse.
+ */
 export class Looker {
   #last: Desk | undefined;
 
-  /** Returns what may be written at an offset. */
+  /** Returns the completions at an offset. */
   async complete(file: EditedFile, offset: number): Promise<Completion | undefined> {
     const place = placeIn(file, offset);
     if (!place) return undefined;
@@ -70,7 +73,7 @@ export class Looker {
     };
   }
 
-  /** Returns what the word at an offset means. */
+  /** Returns the meaning and the definition of the word at an offset. */
   async explain(file: EditedFile, offset: number): Promise<Explained | undefined> {
     const place = placeIn(file, offset);
     if (!place || place.start === place.end) return undefined;
@@ -111,13 +114,13 @@ export class Looker {
   }
 }
 
-/** Returns what comes first: what begins with the typed text, then what is required. */
+/** Returns a candidate's sort rank: prefix matches first, then required keys. */
 function rankOf(candidate: Candidate, typed: string): number {
   const isPrefix = candidate.name.toLowerCase().startsWith(typed);
   return (isPrefix ? 0 : 2) + (candidate.isRequired ? 0 : 1);
 }
 
-/** Calls are offered where a map begins, and else to those who type their sign. */
+/** Function names are offered only in key position or after the user has typed `$`. */
 function isWanted({ kind }: Candidate, { role }: Place, typed: string): boolean {
   return kind !== "function" || role === "key" || typed.startsWith("$");
 }
@@ -131,24 +134,24 @@ function keyOffer(candidate: Candidate, place: Place): Offered {
   };
 }
 
-/** Begins the list that something is an item of. */
+/** Wraps a completion as the first item of a new list. */
 function asItem(offered: Offered, { role }: Place): Offered {
   const { text } = offered;
   return { ...offered, text: role === "value" ? `[ ${text} ]` : `- ${text}` };
 }
 
-/** A call is a map: its argument comes next. */
+/** Builds the completion for a value. A function is inserted as an opening map, ready for its argument. */
 function wordOffer(candidate: Candidate): Offered {
   const text = candidate.written ?? quoted(candidate.name);
   return { ...candidate, text: candidate.kind === "function" ? `{ ${text}: ` : text };
 }
 
-/** Names that YAML would take for something else stand in quotes. */
+/** Quotes a name unless YAML reads it as a plain string. */
 function quoted(name: string): string {
   return /^[A-Za-z_$/][\w.$/-]*(:[\w.$-]+)*$/.test(name) ? name : JSON.stringify(name);
 }
 
-/** Returns the keys that stand beside one of a block: none is written twice. */
+/** Returns the other keys of the same block map, so that completion does not offer duplicates. */
 function siblingsOf(text: string, place: Place, offset: number): ReadonlySet<string> {
   const names = new Set<string>();
   if (place.isFlow) return names;

@@ -1,6 +1,7 @@
 /**
- * What an editor asks of a template that is being written: what may stand at a place, what a word means and where it is
- * defined, and what to write to solve a problem. Texts may be broken, and long: answers depend on little of them.
+ * Editor features for TOSCA files: completion and hover (`LanguageService`), references, outline and quick fixes.
+ *
+ * Documents may be very long or have syntax errors, so each request analyses only a small excerpt around the cursor.
  */
 export type { Candidate, CandidateKind } from "./candidate.ts";
 export { type Desk, type EditedFile, openDesk } from "./desk.ts";

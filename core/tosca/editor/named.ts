@@ -1,16 +1,16 @@
 import type { EditedFile } from "./desk.ts";
 import { placeIn } from "./node_blocks.ts";
 
-/** Where a name stands that the file gives to something. */
+/** The range of a name in its definition. */
 export interface NamedPlace {
   readonly start: number;
   readonly end: number;
 }
 
-/** Sections whose names are used elsewhere in the same words. */
+/** Matches the sections whose entries are referenced by name elsewhere in the file. */
 const sections = /^(service_template\.(node_templates|inputs|groups)|\w+_types)$/;
 
-/** Returns the name at an offset, if that is where it is given. */
+/** Returns the range of the name at an offset, if the offset is in the name's definition. */
 export function placeOfName(file: EditedFile, offset: number): NamedPlace | undefined {
   const place = placeIn(file, offset);
   if (place?.role !== "key" || !sections.test(place.path.join("."))) return undefined;

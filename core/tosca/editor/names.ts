@@ -8,7 +8,7 @@ import { typeCandidate } from "./describe.ts";
 import { typeNameIn } from "./node_blocks.ts";
 import type { PathPart } from "./place.ts";
 
-/** Returns the type that a name means in the file that is written. */
+/** Resolves a type name in the edited file. */
 export function typeNamed(
   { survey: { model, toscaFile } }: Desk,
   section: TypeSection,
@@ -18,11 +18,11 @@ export function typeNamed(
   return found && model.typeOf(section, found);
 }
 
-/** Returns all types of some kinds that the file sees, own ones first. */
+/** Returns the types in the given sections that are visible to the file, with the file's own types first. */
 export function typesOf(desk: Desk, ...sections: readonly TypeSection[]): Candidate[] {
   const { model, toscaFile } = desk.survey;
   const found = sections.flatMap((section) =>
-    // As many namespaces as anyone nests.
+    // The pattern "::" includes names with up to two namespace prefixes, which is enough in practice.
     [...new Set(model.names.visibleNames(toscaFile, section, "::"))].flatMap((name) => {
       const type = typeNamed(desk, section, name);
       return type ? [typeCandidate(name, type)] : [];
@@ -33,13 +33,13 @@ export function typesOf(desk: Desk, ...sections: readonly TypeSection[]): Candid
   return [...found, ...builtIn];
 }
 
-/** Returns the text at a path of the file. */
+/** Returns the string value at a path in the edited file. */
 export function textAt(desk: Desk, path: readonly PathPart[]): string | undefined {
   const node = valueAt(desk.survey.toscaFile.definition.at, path);
   return node?.kind === "scalar" && typeof node.value === "string" ? node.value : undefined;
 }
 
-/** Returns the type of a node template, be it in the excerpt or not. */
+/** Returns the type of a node template, even if the template is outside the excerpt. */
 export function nodeTypeOf(desk: Desk, name: string): NodeType | undefined {
   const template = desk.survey.parts?.templates.get(name);
   if (template) return template.type;
@@ -48,7 +48,7 @@ export function nodeTypeOf(desk: Desk, name: string): NodeType | undefined {
     typeNamed(desk, "node_types", typeNameIn(desk.file.text, block)) as NodeType | undefined;
 }
 
-/** Returns the node templates whose type fits, of the whole text. */
+/** Returns all node templates of the full document whose type satisfies `isFit`. */
 export function nodesOf(desk: Desk, isFit: (type: NodeType) => boolean = () => true): Candidate[] {
   const answers = new Map<NodeType, boolean>();
   const fits = (type: NodeType) => {

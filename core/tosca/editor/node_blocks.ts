@@ -1,23 +1,23 @@
 import { elementsOf, lineEnd } from "./lines.ts";
 import { type Place, placeAt } from "./place.ts";
 
-/** Where one node template stands in a text. */
+/** The text range of one node template. */
 export interface NodeBlock {
   readonly name: string;
-  /** Where its first line begins, and where the next template does. */
+  /** The offset of the template's first line. `end` is the offset of the next template. */
   readonly start: number;
   readonly end: number;
 }
 
-/** The node templates of a text, by name. */
+/** The text ranges of a document's node templates, by name. */
 export type NodeBlocks = ReadonlyMap<string, NodeBlock>;
 
 const nodesLine =
   /^service_template:[^\n]*\n(?:(?:[ \t]+[^\n]*|#[^\n]*)?\n)*?([ ]+)node_templates:[ \t]*(?:#[^\n]*)?\n/m;
 
 /**
- * Finds the node templates of a text by their indentation, without reading what they hold: a text may be long, and is
- * looked at after each key.
+ * Finds the node templates by indentation, without parsing them, because this scan can run on every keystroke in a long
+ * document.
  */
 export function findNodeBlocks(text: string): NodeBlocks {
   const blocks = new Map<string, NodeBlock>();
@@ -51,8 +51,8 @@ export function findNodeBlocks(text: string): NodeBlocks {
 }
 
 /**
- * Returns the node templates after a change of the text from `start` to `end`, which is `added` characters longer now. Where
- * that was inside of one template, only its own lines are looked at.
+ * Updates the node template ranges after an edit from `start` to `end` that added `added` characters. If the edit is
+ * within one template, only that template is rescanned.
  */
 export function changeNodeBlocks(
   blocks: NodeBlocks,
@@ -76,17 +76,17 @@ export function changeNodeBlocks(
   return changed;
 }
 
-/** Returns the node template that an offset is in. */
+/** Returns the node template that contains an offset. */
 export function blockAt(blocks: NodeBlocks, offset: number): NodeBlock | undefined {
   for (const each of blocks.values()) if (each.start <= offset && offset < each.end) return each;
 }
 
 const word = `["']?([^\\s"',{}]+)`;
-/** As nearly all are written: the type comes first. */
+/** Fast path for the common layout, in which `type` is the first key of the node template. */
 const typeFirst = new RegExp(`[^\\n{]*(?:\\{|\\n) *type:[ \\t]+${word}`, "y");
 const typeInFlow = new RegExp(`^[^\\n]*?:[ \\t]*\\{(?:[^{}\\n]*,)?[ \\t]*type:[ \\t]+${word}`);
 
-/** Returns the name of the type that a node template writes. */
+/** Extracts the `type` of a node template from its text. */
 export function typeNameIn(text: string, { start, end }: NodeBlock): string | undefined {
   typeFirst.lastIndex = start;
   const first = typeFirst.exec(text);
@@ -100,7 +100,7 @@ export function typeNameIn(text: string, { start, end }: NodeBlock): string | un
     : new RegExp(`\\n {${inner}}type:[ \\t]+${word}`).exec(block)?.[1];
 }
 
-/** Returns the place at an offset: of thousands of node templates, those before the one that is written need no look. */
+/** Like `placeAt`, but skips the node templates above the cursor, of which there can be thousands. */
 export function placeIn(
   { text, blocks }: { readonly text: string; readonly blocks: NodeBlocks },
   offset: number,

@@ -1,13 +1,13 @@
 import { elementsOf, lineEnd } from "./lines.ts";
 
-/** Something with a name of its own, and what is in it. */
+/** A named entry of the document outline, with its children. */
 export interface OutlineEntry {
   readonly name: string;
-  /** What it stands under: `node_templates`. */
+  /** The name of the parent section, such as `node_templates`. */
   readonly section: string;
   readonly start: number;
   readonly end: number;
-  /** Where its name is. */
+  /** The start offset of the entry's name. */
   readonly nameStart: number;
   readonly nameEnd: number;
   readonly children: readonly OutlineEntry[];
@@ -18,10 +18,10 @@ type Open = { -readonly [K in Exclude<keyof OutlineEntry, "children">]: OutlineE
   readonly children: Open[];
 };
 
-/** How deep names are shown: sections, their entries, and those of a service template's sections. */
+/** The depth of the outline: `service_template`, its sections, and their entries. */
 const depthMax = 3;
 
-/** Returns the sections of a file with the names that they define, by indentation alone. */
+/** Builds the outline of a document from indentation alone. */
 export function outlineOf(text: string): OutlineEntry[] {
   const roots: Open[] = [];
   const open: Open[] = [];
@@ -71,7 +71,7 @@ function entryAt(text: string, at: number, indent: number): Open | undefined {
     end: text.length,
     nameStart: key.start,
     nameEnd: key.end,
-    // The dash of a named list stands where its keyname may stand as well.
+    // A list dash may have the same indentation as its parent key, so count the dash as one column deeper.
     indent: elements[0].kind === "dash" ? indent + 1 : indent,
     children: [],
   };

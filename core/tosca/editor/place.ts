@@ -1,37 +1,37 @@
 import { scanFlow } from "./flow.ts";
 import { elementsOf, isNothing, type LineElement, lineEnd, lineStart } from "./lines.ts";
 
-/** A key, or the index of an item. */
+/** One step of a YAML path: a map key or a list index. */
 export type PathPart = string | number;
 
-/** What is written at some point of a text, be it broken elsewhere or there. */
+/** The syntactic context of a cursor position, determined even if the document has syntax errors. */
 export interface Place {
-  /** What leads there from the root: to the map that has the key, or to the value. */
+  /** The path from the root to the value at the cursor, or to the enclosing map if the cursor is on a key. */
   readonly path: readonly PathPart[];
-  /** A word that stands alone may be a key whose colon is still to come, or a value. */
+  /** `either` is a word alone on its line, which may be a value or a key whose colon is not typed yet. */
   readonly role: "key" | "value" | "either";
-  /** The word around the point, in which an editor replaces what was typed. */
+  /** The start of the word at the cursor. A completion replaces the range from `start` to `end`. */
   readonly start: number;
   readonly end: number;
-  /** Whether it is inside of `{ … }` or `[ … ]`. */
+  /** Whether the cursor is inside `{ … }` or `[ … ]`. */
   readonly isFlow: boolean;
-  /** The words before it in a list on the same lines: the arguments of a call. */
+  /** The preceding items of the same flow list, such as the earlier arguments of a call. */
   readonly before?: readonly string[];
-  /** Whether a colon follows already. */
+  /** Whether a colon already follows the word. */
   readonly hasColon: boolean;
 }
 
-/** Two lines of equal depth between which nothing is further left: what is above one is above the other. */
+/** Lets the upward scan jump between two sibling lines, which have the same ancestors. */
 export interface Shortcut {
   readonly from: number;
   readonly to: number;
 }
 
 /**
- * Returns what is written at an offset; nothing in comments and in texts of several lines.
+ * Returns the syntactic context at an offset, or `undefined` inside comments and block scalars.
  *
- * It goes by indentation alone, from the line upwards, so that it has an answer while the text is no YAML, and looks at few
- * lines of a long text.
+ * The scan goes upwards from the cursor's line and uses only indentation, so it works on invalid YAML and parses few
+ * lines.
  */
 export function placeAt(
   text: string,
@@ -87,13 +87,16 @@ export function placeAt(
   };
 }
 
-/** An element that something stands in; items have their index. */
+/** An ancestor key or list item of the cursor, with its index if it is a list item. */
 interface Link {
   readonly element: LineElement;
   readonly index: number;
 }
 
-/** The first dash of a line is one of several items; those behind it begin lists of their own. */
+/**
+ * Adds list indexes: the first dash of a line has the index `first`, and each further dash starts a nested list at
+ * index 0.
+ */
 function indexed(elements: readonly LineElement[], first: number): Link[] {
   return elements.map((element, at) => ({ element, index: at === 0 ? first : 0 }));
 }
@@ -102,7 +105,7 @@ function pathOf(chain: readonly Link[]): PathPart[] {
   return chain.map(({ element, index }) => element.kind === "dash" ? index : element.name);
 }
 
-/** Finds the lines that something at a column stands in, and which item of its list it is. */
+/** Finds the ancestors of the content at a column, and the content's index in its list. */
 function ancestorsOf(
   text: string,
   from: number,
@@ -126,7 +129,7 @@ function ancestorsOf(
       index++;
       continue;
     }
-    // What stands further left than the column is above it; the last such element is its parent.
+    // Elements to the left of the column are ancestors, and the rightmost of them is the parent.
     const parents = elements.filter((each) =>
       each.start - start < limit || isDash && each.kind === "key" && each.start - start === limit
     );
@@ -142,7 +145,7 @@ function ancestorsOf(
   return { chain, index: ownIndex };
 }
 
-/** Returns how far a line is indented; nothing where it is blank or a comment. */
+/** Returns a line's indentation, or `undefined` for a blank line or a comment. */
 function indentOf(text: string, start: number): number | undefined {
   let at = start;
   while (text.charCodeAt(at) === 0x20) at++;
@@ -156,7 +159,7 @@ function restOf(text: string, { contentStart }: LineElement): string {
   return text.slice(contentStart, lineEnd(text, contentStart));
 }
 
-/** Whether a value that begins there is a flow collection which has not ended before an offset. */
+/** Whether a flow collection opens at `start` and is still open at `offset`. */
 function opensFlow(text: string, start: number, offset: number): boolean {
   return /[[{]/.test(text[start] ?? "") && start < offset &&
     scanFlow(text, start, offset) !== undefined;
@@ -168,7 +171,7 @@ function hasComment(text: string, from: number, offset: number): boolean {
   return /\s#/.test(text.slice(Math.max(0, from - 1), offset).replace(/"[^"]*"|'[^']*'/g, ""));
 }
 
-/** Returns where a word ends that an offset is in: a colon inside of it belongs to it. */
+/** Returns the end of the word at an offset. A colon within the word, as in `ns:Type`, is part of the word. */
 function wordEnd(text: string, offset: number): number {
   const rest = text.slice(offset, offset + 500);
   return offset + /^(?:[^\s,[\]{}#:"']|:(?=[^\s,[\]{}]))*/.exec(rest)![0].length;

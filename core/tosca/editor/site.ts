@@ -2,30 +2,30 @@ import { type AnyReader, type Shape, shapeOf } from "../read/shape.ts";
 import { anyValue } from "../read/scalars.ts";
 import type { PathPart } from "./place.ts";
 
-/** An element of the grammar that something is written in: `node template "web"`. */
+/** A grammar element that encloses the cursor, such as `node template "web"`. */
 export interface Owner {
   readonly noun: string;
   readonly name: string;
   readonly path: readonly PathPart[];
-  /** The keyname of it that leads further. */
+  /** The keyname of this element under which the cursor is located. */
   readonly keyname: string | undefined;
 }
 
-/** What the grammar says of a place. */
+/** The grammatical context of a cursor position. */
 export interface Site {
-  /** Innermost first. */
+  /** The enclosing grammar elements, innermost first. */
   readonly owners: readonly Owner[];
-  /** Names of the writer's own on the way from the innermost owner: that of a property. */
+  /** The user-chosen names between the innermost owner and the cursor, such as a property name. */
   readonly names: readonly string[];
-  /** What is written there; nothing where that is a name or a value. */
+  /** The structure that the grammar expects at the cursor, or `undefined` for a name or a value. */
   readonly shape: Shape | undefined;
-  /** Whether it is a value, in which calls may be. */
+  /** Whether the cursor is in a value, which may contain function calls. */
   readonly isValue: boolean;
-  /** What leads on inside of a value. */
+  /** The remaining path within the value. */
   readonly rest: readonly PathPart[];
 }
 
-/** Follows a path from the root of a file; nothing where a keyname on it is unknown. */
+/** Follows a YAML path through the grammar. Returns `undefined` if the path has an unknown keyname. */
 export function siteAt(root: AnyReader, path: readonly PathPart[]): Site | undefined {
   const owners: Owner[] = [];
   let names: string[] = [];
@@ -53,7 +53,7 @@ export function siteAt(root: AnyReader, path: readonly PathPart[]): Site | undef
       if (typeof part !== "number") return undefined;
       reader = shape.item;
     } else {
-      if (typeof part === "number") continue; // The item of a named list: its name comes next.
+      if (typeof part === "number") continue; // Skip the index of a named list's item: the name follows.
       names.push(part);
       reader = shape.entry;
     }

@@ -3,19 +3,19 @@ import type { EditedFile } from "./desk.ts";
 import type { Looker } from "./look.ts";
 import { type NamedPlace, placeOfName } from "./named.ts";
 
-/** A name where it is defined or used. */
+/** A definition of a name or a reference to it. */
 export interface NameUse {
   readonly start: number;
   readonly end: number;
   readonly isDefinition: boolean;
 }
 
-/** A word that stands in more places than this is looked at there no further. */
+/** The reference search gives up if a word occurs more often than this. */
 const occurrencesMax = 2_000;
 
 /**
- * Returns where a file has the name at an offset, if the file itself defines it: a node template, an input, a group or a
- * type. Each occurrence of the word is asked for what it means there, so that another thing of the same name is none.
+ * Finds all references to the node template, input, group or type at an offset, if this file defines it. Each textual
+ * match is resolved, so that unrelated entities with the same name are excluded.
  */
 export async function usesOf(
   looker: Looker,
@@ -41,7 +41,7 @@ export async function usesOf(
   return uses.sort((a, b) => a.start - b.start);
 }
 
-/** Returns where the name at an offset is defined in this file. */
+/** Returns the range of the definition of the name at an offset, if the definition is in this file. */
 async function definitionOf(
   looker: Looker,
   file: EditedFile,

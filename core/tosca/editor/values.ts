@@ -11,13 +11,13 @@ import type { PathPart, Place } from "./place.ts";
 import type { Site } from "./site.ts";
 import { plain } from "./words.ts";
 
-/** What may be written inside of a value: keys of it, and words. */
+/** The map keys and scalars that are valid inside a value. */
 export interface ValueWords {
   readonly keys: readonly Candidate[];
   readonly words: readonly Candidate[];
 }
 
-/** Returns what may stand at a path that leads into a value: fields of its type, what it admits, and calls. */
+/** Returns the candidates inside a value: the fields of its data type, its valid values, and functions. */
 export function valueWordsAt(desk: Desk, site: Site, place: Place): ValueWords {
   const { path } = place;
   const callAt = path.findLastIndex((part) => typeof part === "string" && /^\$\w/.test(part));
@@ -33,7 +33,7 @@ export function valueWordsAt(desk: Desk, site: Site, place: Place): ValueWords {
   };
 }
 
-/** Returns what a value has to be, as far down as the path leads. */
+/** Returns the schema of the property value, or of its nested part, at the cursor. */
 function schemaAt(desk: Desk, { owners, names, rest }: Site): Schema | undefined {
   const [owner] = owners;
   if (owner?.keyname !== "properties" || names.length === 0) return undefined;
@@ -99,7 +99,7 @@ function functionsOf({ survey: { model, toscaFile, parts } }: Desk): Candidate[]
   ];
 }
 
-/** Returns the words that may be an argument of a call that looks into the service. */
+/** Returns the candidates for an argument of `$get_input`, `$get_property`, `$get_attribute` or `$get_artifact`. */
 function argumentsAt(
   desk: Desk,
   site: Site,
@@ -122,7 +122,7 @@ function argumentsAt(
   return pathWords(desk, name, args, self);
 }
 
-/** Returns the first arguments of a call that is written as a block. */
+/** Returns the first `count` arguments of a call that is written as a block list. */
 function argumentsOf(desk: Desk, call: readonly PathPart[], count: number): string[] {
   const node = valueAt(desk.survey.toscaFile.definition.at, call);
   return node?.kind === "list"

@@ -10,7 +10,7 @@ import { nodesOf, nodeTypeOf, typesOf } from "./names.ts";
 import { typeOfOwner } from "./keys.ts";
 import type { Owner, Site } from "./site.ts";
 
-/** The keyname that an element means where it is written as a word alone. */
+/** The keyname that each element's short notation stands for. */
 const shortForms: Readonly<Record<string, string>> = {
   "requirement assignment": "node",
   "requirement definition": "capability",
@@ -21,7 +21,7 @@ const shortForms: Readonly<Record<string, string>> = {
   "workflow call": "workflow",
 };
 
-/** The sections of types that the keyname `type` names, by what has it. */
+/** For each kind of element, the section that defines the types valid for its `type` keyname. */
 const typeSections: Readonly<Record<string, TypeSection>> = {
   "node template": "node_types",
   "relationship template": "relationship_types",
@@ -46,7 +46,7 @@ const listSections: Readonly<Record<string, readonly TypeSection[]>> = {
   node_type: ["node_types"],
 };
 
-/** Returns the words that the grammar lets stand at a place: names of types, nodes and the like. */
+/** Returns the names that the grammar allows at the cursor, such as type names and node template names. */
 export function wordsAt(desk: Desk, site: Site): Candidate[] {
   const [owner, ...outer] = site.owners;
   if (!owner) return [];
@@ -104,7 +104,7 @@ export function plain(names: readonly string[], kind: CandidateKind = "value"): 
   return names.map((name) => ({ name, kind }));
 }
 
-/** Returns what a requirement may name: nodes that fit it, then types that do. */
+/** Returns the valid targets of a requirement: matching node templates first, then matching node types. */
 function targetsOf(desk: Desk, { name }: Owner, [node]: readonly Owner[]): Candidate[] {
   const source = node?.noun === "node template" ? nodeTypeOf(desk, node.name) : undefined;
   const requirement = source?.requirements.get(name);
@@ -126,7 +126,7 @@ function wantedBy({ node, capability, capabilityName, relationship }: Requiremen
   };
 }
 
-/** Returns the nodes and groups that the type of a policy or group admits. */
+/** Returns the node templates and groups that are valid as a policy's targets or a group's members. */
 function membersOf(
   desk: Desk,
   { owners }: Site,

@@ -5,7 +5,10 @@ import { readScalar } from "../resolve/scalar_units.ts";
 import type { Schema } from "../resolve/schema.ts";
 import { Datum, DatumList, DatumMap } from "./datum.ts";
 
-/** Returns a literal as the scalar, version or timestamp that a schema wants; nothing where it is none. */
+/**
+ * Converts a string literal to the scalar, version or timestamp of a schema. Returns `undefined`, without reporting, on
+ * failure.
+ */
 export function conformQuietly(datum: Datum, schema: Schema): Datum | undefined {
   if (typeof datum.content !== "string") return undefined;
   if (schema.type.base !== "scalar") return new Datum(datum.content, datum.at, schema);
@@ -14,7 +17,7 @@ export function conformQuietly(datum: Datum, schema: Schema): Datum | undefined 
   return read instanceof Scalar ? new Datum(read, datum.at, schema) : undefined;
 }
 
-/** Returns the base of a datum's type, from its schema or from what it holds; nothing where it is not known yet. */
+/** Returns a datum's base type, from its schema or its content. Returns `undefined` if the type is not known yet. */
 export function baseOf({ content, schema }: Datum): Base | undefined {
   if (content instanceof Call) return schema?.type.base;
   if (schema && typeof content === "string") return schema.type.base;

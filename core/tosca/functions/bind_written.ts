@@ -16,20 +16,20 @@ import { Refusal } from "./library/mod.ts";
 import { parsePath, type PathIndex, type PathStep } from "./path.ts";
 import type { Evaluation } from "./runtime.ts";
 
-/** Where a value of a workflow or of a trigger is looked at from. */
+/** The context in which a workflow's or trigger's expression is evaluated. */
 export interface WrittenPlace {
   readonly clout: Clout;
-  /** What `SELF` is; nothing for what belongs to the service as a whole. */
+  /** The vertex that `SELF` refers to; `undefined` for service-level expressions. */
   readonly self?: Vertex;
-  /** Inputs of the workflow and of the service. */
+  /** The inputs of the workflow and of the service. */
   readonly inputs: ValueMap;
-  /** What is before the names of the service that it was written in, where that stands in for a node: `machine.`. */
+  /** The name prefix of the substituting service that contains the expression, such as `machine.`. */
   readonly prefix?: string;
 }
 
 /**
- * Gives the calls of a value their meaning that a graph carries as they were written, as those of workflows are: its paths then begin
- * at vertexes, so that `evaluateValue` can read them, and its inputs are in their places.
+ * Binds the calls that a Clout stores unresolved, such as those in workflows. Substitutes inputs and resolves paths to
+ * vertex ids, so that `evaluateValue` can evaluate the result.
  */
 export function bindWritten(value: Value, place: WrittenPlace): Evaluation {
   try {
@@ -80,7 +80,7 @@ function selfOf({ self }: WrittenPlace, asked: string): Vertex {
   throw new Refusal(`"${asked}" means nothing here: this belongs to no node`);
 }
 
-/** A place that a path has come to. */
+/** The current position while following a TOSCA Path. */
 interface Position {
   readonly vertex: Vertex;
   readonly edge?: Edge;

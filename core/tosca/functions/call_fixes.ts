@@ -6,7 +6,7 @@ import type { BuiltIn } from "./library/mod.ts";
 import { ownFunction } from "./own_functions.ts";
 import { findFunction, textOf } from "./scope.ts";
 
-/** Returns how to give a call the number of arguments that its function takes. */
+/** Returns the fix for a call with the wrong number of arguments. */
 export function countFix(call: CallExpression, { min, max }: BuiltIn): string {
   const { name, args, hasList } = call;
   if (!hasList && args.length > 0 && min > 1) {
@@ -23,8 +23,8 @@ function counted(number: number): string {
 }
 
 /**
- * Returns the fix that makes a string of a value: quotes around what is written, or a call of a function that does it, if one
- * is at hand.
+ * Returns a fix that converts a value to a string: quotes for a literal, or a call of a conversion function if one is
+ * in scope.
  */
 export function stringFix(
   expression: Expression,
@@ -42,7 +42,10 @@ export function stringFix(
     : `Put the value into a call: { $${name}: [ … ] }`;
 }
 
-/** Returns the fix that makes strings of some entries of a list: of one alone, or of the list as a whole. */
+/**
+ * Returns a fix that converts list items to strings. The fix replaces the item if only one is wrong, otherwise the
+ * whole list.
+ */
 export function stringsFix(
   items: readonly Expression[],
   odd: ReadonlyMap<Expression, Schema>,
@@ -61,7 +64,7 @@ export function stringsFix(
   );
 }
 
-/** Returns the name of a function that is known to make a string of such a value. */
+/** Returns the name of a `text` function in scope that converts the given type to a string. */
 function converterFor(found: Schema, scope: StaticScope): string | undefined {
   const { names } = scope.model;
   const visible = ["text", "namespace:text"].flatMap((each) =>

@@ -28,26 +28,26 @@ import { findFunction, type Scope } from "./scope.ts";
 import type { NodeView, View } from "./views.ts";
 import { successors } from "./earlier_forms.ts";
 
-/** What an expression may refer to, known before there is a graph. */
+/** The names and types that an expression can refer to during static checking, before the graph exists. */
 export interface StaticScope extends Pick<Scope, "model" | "toscaFile" | "functions"> {
-  /** What `SELF` is; nothing where it means nothing. */
+  /** The entity that `SELF` refers to; `undefined` if `SELF` is not allowed. */
   readonly self?: View;
-  /** Node templates; nothing inside types, where paths start at `SELF`. */
+  /** The node templates; `undefined` in type definitions, whose paths must start at `SELF`. */
   readonly templates?: ReadonlyMap<string, NodeView>;
-  /** Whether there may be more of them, in what could not be read. */
+  /** Whether more node templates may exist in a section that failed to parse. */
   readonly mayHaveMore?: boolean;
-  /** Inputs of the service; nothing inside types. */
+  /** The service's inputs; `undefined` in type definitions. */
   readonly inputs?: ReadonlyMap<string, Parameter>;
-  /** What `$value` is; nothing outside validation clauses. */
+  /** The type of `$value`; `undefined` outside validation clauses. */
   readonly tested?: Schema | "anything";
   readonly hasNodeIndex?: boolean;
   readonly hasRelationshipIndex?: boolean;
 }
 
 /**
- * Checks a value before it is evaluated: functions, their arguments, paths, and whether it can be what is wanted.
+ * Statically checks an expression: its function names, arguments, paths and result type.
  *
- * Constants are checked wholly; of calls it is checked that what they give is of a fitting type.
+ * Constants are validated in full. For calls, only the result type is checked against the expected schema.
  */
 export function checkExpression(
   expression: Expression,
@@ -112,7 +112,7 @@ function checkShape(
   }
 }
 
-/** Returns the properties that a map does not have yet. */
+/** Returns the names of the data type's properties that a map expression does not set. */
 function freeNames({ properties }: DataType, { entries }: MapExpression): readonly string[] {
   const taken = new Set(entries.map(({ key }) => key.kind === "literal" && key.value));
   return [...properties.keys()].filter((each) => !taken.has(each));
@@ -147,7 +147,10 @@ function reportMismatch(
   });
 }
 
-/** Whether a value of one schema may be one of another: by base, and by identity where a type is its own kind. */
+/**
+ * Whether a value of the schema `found` may be valid for `wanted`. Compares base types; scalar and complex types must
+ * also be related by derivation.
+ */
 export function mayBe(found: Schema, wanted: Schema): boolean {
   const [one, two] = [found.type, wanted.type];
   if (one.base !== two.base) {
@@ -163,7 +166,7 @@ export function mayBe(found: Schema, wanted: Schema): boolean {
   return true;
 }
 
-/** Returns the type of what an expression gives, as far as it is known; checks calls on the way. */
+/** Infers the type of an expression, if possible, and checks the calls in the expression. */
 export function infer(expression: Expression, scope: StaticScope): Schema | undefined {
   if (expression.kind === "call") return inferCall(expression, scope);
   if (expression.kind === "list") {
@@ -224,7 +227,10 @@ function inferCall(call: CallExpression, scope: StaticScope): Schema | undefined
   return fitting?.result;
 }
 
-/** Whether a constant is what is wanted, with its validation: signatures may differ in nothing else. */
+/**
+ * Whether a constant matches a schema, including its validation clauses, because signatures may differ only in
+ * validation.
+ */
 function conforms(expression: Expression, wanted: Schema, scope: StaticScope): boolean {
   return scope.model.report.quietly(() => {
     const datum = evaluate(expression, scope);
@@ -282,7 +288,7 @@ function inferBuiltIn(
   return resultOf(builtIn, schemas, scope);
 }
 
-/** Of arguments that may be a string and no number, a string can be made. */
+/** The parameter kinds for which converting the argument to a string is a valid fix. */
 const textKinds: readonly string[] = ["string", "text or list"];
 
 function checkUniform(
@@ -300,7 +306,7 @@ function checkUniform(
   });
 }
 
-/** What is joined are strings: a list that is written out tells which entries are none. */
+/** Checks that all items of a literal list passed to `$join` are strings. */
 function checkJoined(list: Expression, scope: StaticScope): boolean {
   if (list.kind !== "list") return true;
   const odd = new Map<Expression, Schema>();
@@ -361,7 +367,7 @@ function reportUnknown(call: CallExpression, scope: StaticScope): void {
       ...names,
       ...model.names.visibleNames(toscaFile, "functions", call.name),
     ]);
-    // A key may end in a number that tells it from others: `$text$2`.
+    // Preserve a suffix that makes the key unique within its map, as in `$text$2`.
     const rest = written.slice(call.name.length + 1);
     return near === undefined ? undefined : offerMeant(written, `$${near}${rest}`);
   };

@@ -8,7 +8,7 @@ import type { StaticScope } from "./check.ts";
 import { parsePath, type PathArgument, type PathStep } from "./path.ts";
 import { capabilityView, type NodeView, relationshipView, type View } from "./views.ts";
 
-/** Checks a call of a function that looks into the graph; returns the type of what it gives, where that is known. */
+/** Statically checks a call of a graph query function. Returns the result type, if known. */
 export function checkGraphCall(call: CallExpression, scope: StaticScope): Schema | undefined {
   switch (call.name) {
     case "get_input":
@@ -79,7 +79,7 @@ function checkIndex(
   return scope.model.builtIn("integer").schema;
 }
 
-/** Returns the type of what keys and indexes select of a value; reports those that the type cannot have. */
+/** Returns the type of the nested part that keys and indexes select. Reports keys that the type does not have. */
 function nestedSchema(
   schema: Schema | undefined,
   keys: readonly Expression[],
@@ -159,7 +159,7 @@ function checkPathCall(call: CallExpression, scope: StaticScope): Schema | undef
     });
     return undefined;
   }
-  // Without a SELF of its own, an expression in a type is judged where the type is used.
+  // An expression in a type definition may have no SELF yet. It is then checked where the type is used.
   const self = scope.self?.kind === "relationship"
     ? "relationship"
     : scope.self
@@ -257,7 +257,7 @@ function follow(
     if (step.kind === "source") return from.source;
     return step.kind === "target" ? from.target : from.capability;
   }
-  return undefined; // Which relationships come in is known with the graph alone.
+  return undefined; // Incoming relationships are not known until the graph exists.
 }
 
 function followFromNode(
@@ -286,7 +286,7 @@ function followFromNode(
   return undefined;
 }
 
-/** Returns the type of the property, attribute or artifact that a path ends at. */
+/** Returns the type of the property, attribute or artifact at the end of a path. */
 function readEnd(
   call: CallExpression,
   view: View,

@@ -33,10 +33,10 @@ import { clauseWords } from "./words.ts";
 import { explainEarlierForm } from "./earlier_forms.ts";
 
 /**
- * Returns a value as its schema wants it: converted where TOSCA converts (an integer where a float is wanted, a
- * string to a scalar), with defaults of complex types filled in, and all validation clauses passed.
+ * Validates a value against a schema and returns the converted value. Applies TOSCA's implicit conversions (integer to
+ * float, string to scalar), fills in the defaults of complex types, and runs the validation clauses.
  *
- * Nothing comes back where it does not fit, which is reported at the value. What waits for run time is let through.
+ * Reports a mismatch at the value and returns `undefined`. Deferred calls are accepted unchecked.
  */
 export function conform(
   datum: Datum,
@@ -58,7 +58,7 @@ export function conform(
   return clauses.every((clause) => passes(clause, typed, scope, label)) ? typed : undefined;
 }
 
-/** How deep values may be in each other. Those that are written cannot be so deep, but defaults can hold defaults. */
+/** The maximum nesting depth of a value. Parsed values cannot reach it, but defaults can expand to further defaults. */
 const depthMax = 250;
 
 let depth = 0;
@@ -88,7 +88,7 @@ function shape(datum: Datum, schema: Schema, scope: Scope, label: string): Datum
   }
 }
 
-/** Why a value is not of its type. */
+/** The reason why a value does not match its type, with an optional fix. */
 class Misfit {
   constructor(readonly why: string, readonly fix?: Fix) {}
 }
@@ -138,17 +138,20 @@ function shapePrimitive(datum: Datum, type: DataType): Content | Misfit {
   }
 }
 
-/** Returns the node that wrote a value itself; nothing where it was computed or given from outside. */
+/** Returns the YAML scalar that literally contains a value, or `undefined` if the value was computed or passed in. */
 function writtenAt({ at, content }: Datum): YamlNode | undefined {
   if (at?.kind !== "scalar") return undefined;
-  // Numbers from a file of inputs were JSON on their way, in which 1.0 is 1.
+  // Compare numerically: inputs from a file pass through JSON, which turns 1.0 into 1.
   const [one, other] = [at.value, content].map((each) =>
     each instanceof Float ? each.value : typeof each === "bigint" ? Number(each) : undefined
   );
   return at.value === content || one !== undefined && Object.is(one, other) ? at : undefined;
 }
 
-/** Returns the fix for a number in quotes. With zeros before it, as in `0644`, it would be another one to some. */
+/**
+ * Suggests removing the quotes around a number. Numbers with leading zeros, such as `0644`, are excluded because they
+ * may be octal.
+ */
 function offerNumber(datum: Datum, pattern: RegExp): Offer | undefined {
   const { content } = datum;
   const isNumber = typeof content === "string" && pattern.test(content) && writtenAt(datum);
@@ -183,7 +186,7 @@ function shapeText(datum: Datum, type: DataType): Content | Misfit {
 
 function shapeScalar(datum: Datum, type: DataType): Content | Misfit {
   const { units } = type;
-  if (!units) return datum.content; // The type itself is wrong, which was reported.
+  if (!units) return datum.content; // The scalar type is invalid, which was already reported.
   const { content } = datum;
   if (content instanceof Scalar) {
     return content.unit === units.canonical
@@ -252,7 +255,7 @@ function shapeComplex(
   label: string,
 ): Datum | undefined {
   const { content, at } = datum;
-  // What a function gives may be of a derived type: it keeps what that type adds.
+  // A function may return a value of a derived type. Use that type, to keep its additional properties.
   const type = datum.schema?.type.derivesFrom(schema.type) ? datum.schema.type : schema.type;
   if (!(content instanceof DatumMap)) {
     return void report(
@@ -298,7 +301,7 @@ function shapeComplex(
     if (!value) {
       if (property.isRequired && property.schema) {
         isGood = false;
-        // A misspelt name was reported with the one that was meant: that this one is missing follows from it.
+        // Skip a required property that appears to be misspelt: the misspelling was already reported.
         const isMisspelt = nearest(property.name, unknown) !== undefined;
         if (!isMisspelt) reportMissing(datum, type, property, scope, label);
       }
@@ -311,7 +314,7 @@ function shapeComplex(
   return isGood ? new Datum(new DatumMap(entries), at, schema) : undefined;
 }
 
-/** Returns the properties that a value does not have yet. */
+/** Returns the names of the data type's properties that a value does not set. */
 function freeNames({ properties }: DataType, { entries }: DatumMap): readonly string[] {
   const taken = new Set(entries.map(({ key }) => key.content));
   return [...properties.keys()].filter((each) => !taken.has(each));
@@ -350,7 +353,7 @@ function reportMissing(
 function report(datum: Datum, schema: Schema, scope: Scope, label: string, misfit: Misfit): void {
   const { type } = schema;
   if (!datum.at) return;
-  if (datum.content === null && datum.at.alias) return; // Its anchor was not found, which was reported.
+  if (datum.content === null && datum.at.alias) return; // The alias has no anchor, which was already reported.
   const kind = type.isBuiltIn ? articled(type.name) : `a "${type.name}"`;
   scope.model.report.error("TOSCA_VALUE_TYPE", datum.at, {
     what: `Cannot take ${show(datum, 40)} as ${label}: it must be ${kind}`,
@@ -371,7 +374,9 @@ const kindFixes: Readonly<Record<string, string>> = {
   version: 'Write a version such as "1.0", in quotes',
 };
 
-/** A map whose only key is a function's name was a call in drafts of TOSCA. */
+/**
+ * Suggests adding `$` to a map whose only key is a function name, which was the call syntax of earlier TOSCA versions.
+ */
 function callFix({ content }: Datum): string | undefined {
   if (!(content instanceof DatumMap) || content.entries.length !== 1) return undefined;
   const name = String(content.entries[0].key.content);
@@ -383,7 +388,7 @@ function articled(name: string): string {
   return /^[aeiou]/.test(name) ? `an ${name}` : `a ${name}`;
 }
 
-/** A scalar's number must pass the validation of its data type (TOSCA 2.0, section 9.1.2.2). */
+/** Validates a scalar's number against the scalar type's `data_type` (TOSCA 2.0, section 9.1.2.2). */
 function checkNumberType(typed: Datum, schema: Schema, scope: Scope, label: string): boolean {
   const { content } = typed;
   const number = schema.type.units?.number;
@@ -392,14 +397,14 @@ function checkNumberType(typed: Datum, schema: Schema, scope: Scope, label: stri
   return number.clauses.every((clause) => passes(clause, inner, scope, label));
 }
 
-/** Whether a value passes a validation clause; that it waits for run time is no failure. */
+/** Whether a value satisfies a validation clause. Deferred values pass. */
 export function passes(clause: Clause, datum: Datum, scope: Scope, label: string): boolean {
   if (isWaiting(datum)) return true;
   const { expression } = clause;
   const result = evaluate(expression, { ...scope, toscaFile: clause.toscaFile, value: datum });
   if (!result) return false;
   if (result.content !== false) return true;
-  // Where the clause itself is wrong, that was reported there: of the value nothing is known.
+  // An error in the clause itself was already reported, so do not also reject the value.
   if (scope.model.report.hasErrorIn(expression.at)) return true;
   if (datum.at) {
     scope.model.report.error("TOSCA_VALIDATION", datum.at, {

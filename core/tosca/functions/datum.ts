@@ -3,7 +3,7 @@ import { Call, Scalar, type Value } from "../../clout/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Schema } from "../resolve/schema.ts";
 
-/** What a datum holds. Maps are lists of pairs: keys need not be strings before they are checked. */
+/** The content of a datum. Maps are stored as lists of pairs, because unvalidated keys need not be strings. */
 export type Content =
   | null
   | boolean
@@ -15,7 +15,7 @@ export type Content =
   | DatumList
   | DatumMap;
 
-/** A value on its way through evaluation: it knows where it was written and, where that is clear, its type. */
+/** A value during evaluation, with its source node and, if known, its schema. */
 export class Datum {
   constructor(
     readonly content: Content,
@@ -41,7 +41,7 @@ export interface DatumEntry {
   readonly value: Datum;
 }
 
-/** Returns the plain value of a datum. */
+/** Converts a datum to a Clout value. */
 export function toValue(datum: Datum): Value {
   const { content } = datum;
   if (content instanceof DatumList) return content.items.map(toValue);
@@ -51,7 +51,7 @@ export function toValue(datum: Datum): Value {
   return content;
 }
 
-/** Returns the datum of a plain value, without place and type. */
+/** Converts a Clout value to a datum without a schema. All parts get the same source node, `at`. */
 export function fromValue(value: Value, at?: YamlNode): Datum {
   if (Array.isArray(value)) {
     return new Datum(new DatumList(value.map((each) => fromValue(each, at))), at);
@@ -66,7 +66,7 @@ export function fromValue(value: Value, at?: YamlNode): Datum {
   return new Datum(value as Content, at);
 }
 
-/** Returns the datum of a value that a node has written, with the place of each part. */
+/** Converts a value to a datum, giving each nested part the position of the matching YAML node. */
 export function writtenValue(value: Value, node: YamlNode): Datum {
   if (Array.isArray(value) && node.kind === "list") {
     const items = value.map((each, index) => writtenValue(each, node.items[index] ?? node));
@@ -88,7 +88,7 @@ function plain(node: YamlNode): unknown {
   return node.kind === "scalar" ? node.value : undefined;
 }
 
-/** Whether something inside waits for what is known only at run time. */
+/** Whether a datum contains a call that can only be evaluated at run time. */
 export function isWaiting(datum: Datum): boolean {
   const { content } = datum;
   if (content instanceof Call) return true;
@@ -99,13 +99,13 @@ export function isWaiting(datum: Datum): boolean {
   return false;
 }
 
-/** Returns a map's key as text; a key that is no string has been reported by then. */
+/** Converts a map key to a string. Non-string keys have already been reported. */
 export function keyText(key: Datum): string {
   const { content } = key;
   return typeof content === "string" ? content : content === null ? "null" : String(content);
 }
 
-/** Returns a datum as a person would write it, shortened. */
+/** Formats a datum for messages, truncated to `lengthMax` characters. */
 export function show(datum: Datum, lengthMax = 60): string {
   const text = write(datum);
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
@@ -124,7 +124,7 @@ function write({ content }: Datum): string {
   return String(content);
 }
 
-/** Returns the kind of a datum for people. */
+/** Describes the kind of a datum for messages, such as "a list". */
 export function describe({ content }: Datum): string {
   if (content === null) return "null";
   if (content instanceof DatumList) return "a list";

@@ -1,7 +1,7 @@
 /** Functions and conditions of earlier TOSCA versions, with their replacements in 2.0. */
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 
-/** Removed functions, and what to write now. */
+/** The replacement advice for each function that TOSCA 2.0 removed. */
 export const successors: Readonly<Record<string, string>> = {
   in_range:
     "Write { $and: [ { $greater_or_equal: [ $value, MIN ] }, { $less_or_equal: [ $value, MAX ] } ] }",

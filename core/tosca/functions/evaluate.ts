@@ -24,10 +24,10 @@ import { ownFunction } from "./own_functions.ts";
 import { findFunction, type Scope } from "./scope.ts";
 
 /**
- * Returns what an expression means; nothing where it fails, which is reported at the call.
+ * Evaluates an expression. On failure, reports the problem at the call and returns `undefined`.
  *
- * A call that needs what is known only at run time stays a call, with its arguments evaluated as far as they go.
- * `expected` helps to read literals: `{ $sum: [ 1 GB, 2 GB ] }` is a sum of sizes only where a size is wanted.
+ * A call that depends on runtime values is deferred, with its arguments evaluated as far as possible. `expected` guides
+ * the parsing of literals: `{ $sum: [ 1 GB, 2 GB ] }` adds sizes only if a size is expected.
  */
 export function evaluate(
   expression: Expression,
@@ -80,7 +80,7 @@ function evaluateCall(
     return scope.graph ? scope.graph.call(call, args) : deferred(call, args);
   }
   const custom = builtIn ? undefined : findFunction(scope, call.name);
-  if (!builtIn && !custom) return undefined; // Reported by the static check.
+  if (!builtIn && !custom) return undefined; // Already reported by the static check.
   const shortcut = builtIn && decided(call.name, args);
   if (shortcut !== undefined) {
     return new Datum(shortcut, call.at, scope.model.builtIn("boolean").schema);
@@ -108,7 +108,7 @@ function evaluateArguments(
   return args;
 }
 
-/** `$and` and `$or` are decided by one argument, whatever the others wait for. */
+/** Short-circuits `$and` and `$or`: one argument can decide the result even if other arguments are deferred. */
 function decided(name: string, args: readonly Datum[]): boolean | undefined {
   if (name === "and" && args.some(({ content }) => content === false)) return false;
   if (name === "or" && args.some(({ content }) => content === true)) return true;
@@ -121,7 +121,7 @@ function run(
   scope: Scope,
   expected: Schema | undefined,
 ): Datum | undefined {
-  if (args.length < builtIn.min || args.length > builtIn.max) return undefined; // Reported by the static check.
+  if (args.length < builtIn.min || args.length > builtIn.max) return undefined; // Already reported by the static check.
   const aligned = align(args, expected);
   for (const [index, arg] of aligned.entries()) {
     const kind = builtIn.params[Math.min(index, builtIn.params.length - 1)];
@@ -147,7 +147,9 @@ function run(
   }
 }
 
-/** Reads literals as the type that the other arguments, or the place of the call, want. */
+/**
+ * Coerces string literals to the scalar, version or timestamp type of another argument, or to the expected scalar type.
+ */
 function align(
   args: readonly Datum[],
   expected: Schema | undefined,
@@ -164,7 +166,7 @@ function align(
   );
 }
 
-/** `$valid_values: [ $value, [ 1 GB, 2 GB ] ]`: the literals are inside a list. */
+/** Coerces the literals inside a list argument, as in `$valid_values: [ $value, [ 1 GB, 2 GB ] ]`. */
 function alignItems(arg: Datum, model: Schema): Datum {
   if (!(arg.content instanceof DatumList) || arg.schema) return arg;
   const items = arg.content.items.map((each) =>
@@ -187,12 +189,12 @@ function resultSchema(builtIn: BuiltIn, args: readonly Datum[], scope: Scope): S
   }
 }
 
-/** Returns a call that stays one. */
+/** Returns a call in deferred form, to be evaluated at run time. */
 export function deferred(call: CallExpression, args: readonly Datum[], schema?: Schema): Datum {
   return new Datum(new Call(call.name, args.map(toValue)), call.at, schema);
 }
 
-/** `$value`, or what its arguments select of it. */
+/** Evaluates `$value`. Any arguments select a nested part of the validated value. */
 function selectValue(call: CallExpression, scope: Scope): Datum | undefined {
   let at: Datum = scope.value!;
   for (const each of call.args) {

@@ -2,14 +2,15 @@ import { Float } from "../../base/mod.ts";
 import type { CustomFunction } from "../resolve/custom_function.ts";
 import type { Content, Datum } from "./datum.ts";
 
-/**
- * Functions that profiles declare without an implementation and this processor knows (TOSCA 2.0, section 10.4).
- */
+/** Native implementations of functions that profiles declare without an implementation (TOSCA 2.0, section 10.4). */
 const functions: Readonly<Record<string, (args: readonly Datum[]) => Content>> = {
   text: ([one]) => textOf(one.content),
 };
 
-/** Returns how a declared function is run here; nothing where it is not known, or has an implementation of its own. */
+/**
+ * Returns the native implementation of a declared function, or `undefined` if none exists or the declaration has its
+ * own.
+ */
 export function ownFunction(
   name: string,
   declared?: CustomFunction,

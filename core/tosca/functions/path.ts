@@ -1,6 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 
-/** A TOSCA Path as steps (TOSCA 2.0, section 10.3): from a node or relationship to another, or to a capability. */
+/** One step of a TOSCA Path (TOSCA 2.0, section 10.3), which moves between nodes, relationships and capabilities. */
 export type PathStep =
   | { readonly kind: "self" }
   | { readonly kind: "template"; readonly name: string; readonly index: PathIndex }
@@ -11,34 +11,37 @@ export type PathStep =
   | { readonly kind: "target" }
   | { readonly kind: "relationship capability" };
 
-/** Which of several; `unknown` where it is computed and not known yet. */
+/** The index of a node or relationship in a path; `unknown` if the index is computed and not yet evaluated. */
 export type PathIndex = bigint | "ALL" | "unknown";
 
-/** One argument of a graph function, as far as it is known. */
+/** An argument of a graph query function. */
 export interface PathArgument {
-  /** Nothing where it is computed and not known yet. */
+  /** `undefined` if the argument is computed and not yet evaluated. */
   readonly content: string | bigint | undefined;
   readonly at: YamlNode | undefined;
 }
 
 export interface ParsedPath {
   readonly steps: readonly PathStep[];
-  /** For each step, the argument that made it. */
+  /** For each step, the index of the argument that produced the step. */
   readonly sites: readonly number[];
-  /** How many arguments the path takes; the rest is a name and what is nested in it. */
+  /** The number of arguments in the path. The remaining arguments are a name and nested keys. */
   readonly length: number;
-  /** Where the path ends. */
+  /** The kind of entity at the end of the path. */
   readonly end: "node" | "relationship" | "capability";
 }
 
-/** Why arguments are no path: at which of them, and what to write. */
+/** A syntax error in a TOSCA Path, with the index of the offending argument. */
 export interface PathFault {
   readonly argument: number;
   readonly why: string;
   readonly fix?: string;
 }
 
-/** Returns the path that the first arguments of a graph function write. `self` is what `SELF` means there. */
+/**
+ * Parses the TOSCA Path at the start of a graph function's arguments. `self` is the kind of entity that `SELF` refers
+ * to.
+ */
 export function parsePath(
   args: readonly PathArgument[],
   self: "node" | "relationship" | undefined,
@@ -188,7 +191,7 @@ class PathParser {
     this.#at++;
   }
 
-  /** Takes an index, if one stands here: an integer, ALL, or a call that will give one. */
+  /** Consumes the next argument if it is an index: an integer, ALL, or a call. */
   #index(): PathIndex | undefined {
     const argument = this.args[this.#at];
     if (!argument || this.#at === this.args.length - 1 && argument.content === undefined) {

@@ -5,26 +5,26 @@ import { builtInFunctions, fitsKind, Refusal } from "./library/mod.ts";
 import { baseOf } from "./align.ts";
 import { ownFunction } from "./own_functions.ts";
 
-/** What a value is at this moment. */
+/** The result of evaluating a value at run time. */
 export type Evaluation =
   | { readonly value: Value }
-  /** It needs something that is not known yet: half a sentence. */
+  /** The value is not available yet. `waitsFor` describes the missing dependency. */
   | { readonly waitsFor: string }
   | { readonly problem: string };
 
-/** What is known at run time. */
+/** Supplies runtime values to `evaluateValue`. */
 export interface AttributeSource {
   /**
-   * Returns the attribute, property or artifact path that a call names, without what is nested in it; nothing where it
-   * is not known yet. What it returns may hold calls again.
+   * Returns the attribute, property or artifact path that a call refers to, ignoring nested keys. Returns `undefined`
+   * if the value is not available yet. The result may contain further calls.
    */
   read(call: GraphCall): Value | undefined;
 }
 
-/** How many calls may lead to each other before it counts as a circle. */
+/** Evaluation deeper than this is treated as a dependency cycle. */
 const depthMax = 64;
 
-/** Evaluates a value of a graph with what is known at this moment. */
+/** Evaluates the deferred calls in a Clout value, using the current runtime values. */
 export function evaluateValue(value: Value, source: AttributeSource): Evaluation {
   try {
     return { value: new Evaluator(source).evaluate(value, 0) };

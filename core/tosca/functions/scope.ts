@@ -5,30 +5,30 @@ import type { ToscaFile } from "../resolve/load_files.ts";
 import type { Model } from "../resolve/model.ts";
 import type { Datum } from "./datum.ts";
 
-/** What an expression sees while it is evaluated. */
+/** The context in which an expression is evaluated. */
 export interface Scope {
   readonly model: Model;
-  /** The file in whose names it speaks. */
+  /** The file whose namespace resolves the names in the expression. */
   readonly toscaFile: ToscaFile;
   /** Functions that the service template defines or refines. */
   readonly functions?: ReadonlyMap<string, CustomFunction>;
-  /** The value under test, inside validation clauses. */
+  /** The value of `$value`, inside validation clauses. */
   readonly value?: Datum;
-  /** The graph; without one, calls that look into it stay calls. */
+  /** Access to the graph. If absent, graph query functions are deferred. */
   readonly graph?: GraphAccess;
 }
 
-/** How functions look into the graph, from one node or relationship or from the service as a whole. */
+/** Evaluates graph query functions relative to a node, a relationship or the service. */
 export interface GraphAccess {
-  /** Optional inputs that have no value. */
+  /** The names of optional inputs that have no value. */
   readonly leftOut: ReadonlySet<string>;
-  /** Returns what a graph function gives; nothing where it fails, which is reported. */
+  /** Evaluates a graph query function. On failure, reports the problem and returns `undefined`. */
   call(call: CallExpression, args: readonly Datum[]): Datum | undefined;
-  /** Evaluates what is kept: as everybody will see it, not as it is seen while targets are chosen. */
+  /** Runs `run` without the provisional views used during target selection, so that the result is safe to cache. */
   plainly<T>(run: () => T): T;
 }
 
-/** Returns the function that a name means in a scope. */
+/** Resolves a function name in a scope. */
 export function findFunction(
   scope: Pick<Scope, "model" | "toscaFile" | "functions">,
   name: string,
@@ -36,7 +36,7 @@ export function findFunction(
   return scope.functions?.get(name) ?? scope.model.function(scope.toscaFile, name);
 }
 
-/** Returns a node's own text in its file, on one line. */
+/** Returns the source text of a YAML node, collapsed to one line and truncated. */
 export function textOf(node: YamlNode, lengthMax = 80): string {
   const text = node.source.text.slice(node.start, node.end).replaceAll(/\s+/g, " ").trim();
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;

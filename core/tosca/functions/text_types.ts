@@ -1,14 +1,15 @@
-/**
- * The types whose values are strings of a form: timestamp, version, bytes (TOSCA 2.0, section 9.1).
- */
+/** Parsing and comparison of the string-based types: timestamp, version and bytes (TOSCA 2.0, section 9.1). */
 
 const rfc3339 =
   /^(\d{4})-(\d{2})-(\d{2})[Tt ](\d{2}):(\d{2}):(\d{2})(\.\d+)?([Zz]|([+-])(\d{2}):(\d{2}))$/;
 
-/** RFC 3339's full-date: the midnight in UTC that begins it. */
+/** Matches an RFC 3339 full-date, which is read as midnight UTC. */
 const fullDate = /^\d{4}-\d{2}-\d{2}$/;
 
-/** Returns an instant as milliseconds and the digits below them; nothing where the text is not RFC 3339. */
+/**
+ * Parses an RFC 3339 timestamp into whole seconds, in milliseconds, and fraction digits. Returns `undefined` if the
+ * text is invalid.
+ */
 export function readTimestamp(text: string): { ms: number; rest: string } | undefined {
   const match = (fullDate.test(text) ? `${text}T00:00:00Z` : text).match(rfc3339);
   if (!match) return undefined;
@@ -42,7 +43,7 @@ interface Version {
   readonly build: bigint;
 }
 
-/** Returns a version's parts; nothing where the text is not `major.minor[.fix[.qualifier[-build]]]`. */
+/** Parses `major.minor[.fix[.qualifier[-build]]]`. Returns `undefined` if the text has another form. */
 export function readVersion(text: string): Version | undefined {
   const match = text.match(/^(\d+)\.(\d+)(?:\.(\d+)(?:\.([A-Za-z0-9_]+)(?:-(\d+))?)?)?$/);
   if (!match) return undefined;
@@ -54,7 +55,7 @@ export function readVersion(text: string): Version | undefined {
   };
 }
 
-/** Returns the order of two versions; nothing where their qualifiers differ: they are incomparable. */
+/** Compares two versions. Returns `undefined` for versions with different qualifiers, which have no order. */
 export function compareVersions(a: string, b: string): number | undefined {
   const [one, two] = [readVersion(a), readVersion(b)];
   if (!one || !two) return undefined;
@@ -68,7 +69,7 @@ export function compareVersions(a: string, b: string): number | undefined {
   return two.qualifier === undefined ? -1 : undefined;
 }
 
-/** Returns how many bytes a base64 text holds; nothing where it is not base64. */
+/** Returns the decoded length of a base64 string, or `undefined` if the string is not base64. */
 export function base64Length(text: string): number | undefined {
   const compact = text.replaceAll(/\s+/g, "");
   if (compact.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(compact)) return undefined;

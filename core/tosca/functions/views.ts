@@ -2,20 +2,22 @@ import type { Property } from "../resolve/properties.ts";
 import type { NodeType } from "../resolve/node_type.ts";
 import type { RelationshipSlot } from "../resolve/requirements.ts";
 
-/** What is known of a place in the graph before there is a graph: types, and templates where they are given. */
+/**
+ * The static type information about a node, relationship or capability, used to check paths before the graph exists.
+ */
 export type View = NodeView | RelationshipView | CapabilityView;
 
 export interface NodeView {
   readonly kind: "node";
-  /** For messages: `node template "web"`. */
+  /** The node's name in messages, such as `node template "web"`. */
   readonly label: string;
-  /** Nothing where the type is unknown, or where any type may stand here. */
+  /** `undefined` if the node type is unknown or unconstrained. */
   readonly type: NodeType | undefined;
-  /** Whether the actual node may be of a derived type, with more than the type says. */
+  /** Whether the actual node may have a derived type with additional definitions. */
   readonly isOpen: boolean;
-  /** Artifacts that the template adds. */
+  /** The names of the artifacts that the node template adds to those of its type. */
   readonly artifacts?: ReadonlySet<string>;
-  /** The template that a requirement is fixed to. */
+  /** Returns the node template that a requirement explicitly targets. */
   readonly targetOf?: (requirement: string) => NodeView | undefined;
 }
 
@@ -40,7 +42,7 @@ export interface CapabilityView {
   readonly node: NodeView | undefined;
 }
 
-/** Returns the view of a requirement's relationship, seen from its node; nothing where there is no such requirement. */
+/** Returns the static view of a requirement's relationship, or `undefined` if the node has no such requirement. */
 export function relationshipView(from: NodeView, name: string): RelationshipView | undefined {
   const requirement = from.type?.requirements.get(name);
   if (!requirement) return undefined;
@@ -68,7 +70,7 @@ export function relationshipView(from: NodeView, name: string): RelationshipView
   };
 }
 
-/** Returns the view of a node's capability; nothing where there is no such capability. */
+/** Returns the static view of a capability, or `undefined` if the node has no such capability. */
 export function capabilityView(from: NodeView, name: string): CapabilityView | undefined {
   const slot = from.type?.capabilities.get(name);
   return slot && {

@@ -5,12 +5,12 @@ import { textOf } from "./scope.ts";
 
 const textMax = 200;
 
-/** Returns what a schema wants in words: `map of list of string`. */
+/** Describes a schema's type, such as `map of list of string`. */
 export function schemaWords({ type, entry }: Schema): string {
   return entry ? `${type.name} of ${schemaWords(entry)}` : type.name;
 }
 
-/** Returns what values must fulfil, in words; what has none as it is written. */
+/** Describes a schema's validation clauses in English. Clauses without an English form are shown as source text. */
 export function constraintsOf(schema: Schema): string[] {
   const { type, clauses, entry } = schema;
   return [
@@ -23,15 +23,15 @@ export function clauseWords(clauses: readonly Clause[]): string[] {
   return clauses.flatMap(({ expression }) => conditionWords(expression));
 }
 
-/** A condition on `$value` with one other operand. */
+/** A validation condition that compares `$value` with one operand. */
 export interface Comparison {
   readonly name: string;
-  /** What is compared: the value itself, or its length. */
+  /** Whether the value itself or its length is compared. */
   readonly of: "value" | "length";
   readonly operand: Expression;
 }
 
-/** Returns a clause as comparisons that all have to hold; nothing where it is of another form. */
+/** Splits a validation clause into a conjunction of comparisons. Returns `undefined` if the clause has another form. */
 export function comparisonsIn(expression: Expression): Comparison[] | undefined {
   if (expression.kind !== "call") return undefined;
   if (expression.name === "and") {
@@ -79,7 +79,7 @@ function comparisonWords({ name, of, operand }: Comparison): string | undefined 
   return phrase && `${subject}${phrase} ${plain(operand.at)}`;
 }
 
-/** Returns a value as a person would say it: a text without its quotes. */
+/** Formats a YAML value for messages. Strings are shown without quotes. */
 function plain(node: YamlNode): string {
   return stringOf(node) ?? textOf(node, textMax);
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { ArtifactDefinition } from "../read/artifact.ts";
 import type { Model } from "../resolve/model.ts";
 
-/** Algorithms of checksums, by their names without dash: `SHA-256` is `sha256`. */
+/** The supported checksum algorithms, in lower case and without the dash: `SHA-256` becomes `sha256`. */
 const algorithms: ReadonlySet<string> = new Set([
   "md5",
   "sha1",
@@ -12,18 +12,18 @@ const algorithms: ReadonlySet<string> = new Set([
   "sha512",
 ]);
 
-/** The file of an artifact, where it is there. */
+/** An artifact file that exists. */
 export interface ArtifactFile {
-  /** Gives its content, piece by piece; where this is absent, nobody looks at it. */
+  /** Streams the file's content in chunks. If absent, the content is not verified. */
   readonly pieces?: () => AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
-/** Finds the file of an artifact by its path, or its URL, as the graph has it. */
+/** Locates an artifact file by the path or URL that appears in the Clout. */
 export type FindArtifact = (file: string) => Promise<ArtifactFile | undefined>;
 
 /**
- * Says which files of a graph's artifacts are missing, or are others than their checksums say. Without a file that some value
- * names nothing can run.
+ * Reports artifact files that are missing or do not match their checksums. A missing file is an error if a value refers
+ * to the artifact, and otherwise a warning.
  */
 export async function checkArtifactFiles(
   { artifacts, namedArtifacts, report }: Model,
@@ -33,7 +33,7 @@ export async function checkArtifactFiles(
   for (const [definition, [first, ...others]] of byDefinition) {
     const { file, label } = first;
     const isPath = !/^[a-z][a-z0-9+.-]*:/i.test(file);
-    // What has another scheme is for who knows it: an image in a registry is no file.
+    // Skip URLs with other schemes, such as images in a registry: they are not files.
     if (!definition.file || !isPath && !/^https?:/i.test(file)) continue;
     const found = await find(file);
     if (!found) {

@@ -2,12 +2,12 @@ import { placeOf } from "../read/report.ts";
 import type { Instantiation } from "./instantiation.ts";
 import type { Given } from "./mapped_requirements.ts";
 
-/** Reports that the substituted node has too few targets for a node that cannot do without them. */
+/** Reports a substituted node that has too few targets for a mandatory inner requirement or selectable node. */
 export function checkNeeded(service: Instantiation, given: Given): void {
   const { needed, edges, template, requirement, from } = given;
   if (service.isLenient || edges.length >= needed) return;
   const mappings = service.parts.definition.substitution_mappings!;
-  if (service.model.report.hasErrorIn(mappings.at)) return; // It follows from that.
+  if (service.model.report.hasErrorIn(mappings.at)) return; // The invalid mapping was already reported.
   const { node } = service.outside!;
   const inner = service.templates.get(template)!;
   const has = node.edges.get(from)?.length ?? 0;

@@ -7,16 +7,16 @@ import type { CapabilityType } from "../resolve/simple_types.ts";
 import type { RelationshipTemplate, Template } from "../resolve/templates.ts";
 import type { GraphNode } from "./graph.ts";
 
-/** A requirement assignment with everything it names found: one for each template, shared by its nodes. */
+/** A resolved requirement assignment, shared by all nodes of a node template. */
 export interface Assignment {
   readonly requirement: Requirement;
-  /** Nothing where the requirement is implied by its definition alone. */
+  /** The assignment in the template, or `undefined` if the requirement definition implies the assignment. */
   readonly written: RequirementAssignment | undefined;
   readonly at: YamlNode;
-  /** What the target is fixed to: a template, perhaps one of its nodes. */
+  /** The explicit target node template, if any. `targetIndex` may select one of its nodes. */
   readonly target: Template | undefined;
   readonly targetIndex: YamlNode | undefined;
-  /** The type that the target must be of. */
+  /** The required node type of the target. */
   readonly targetType: NodeType | undefined;
   readonly capabilityType: CapabilityType | undefined;
   readonly capabilityName: string | undefined;
@@ -26,18 +26,21 @@ export interface Assignment {
   readonly filters: readonly Condition[];
   readonly count: YamlNode | number;
   readonly isOptional: boolean;
-  /** How many relationships those before it make, of the same requirement; nothing where that is computed. */
+  /**
+   * The number of relationships from earlier assignments of the same requirement; `undefined` if their count is
+   * computed.
+   */
   readonly offset: number | undefined;
 }
 
-/** What one node wants of one assignment: `count` relationships to different nodes. */
+/** A requirement assignment applied to one source node: a request for `count` relationships to distinct targets. */
 export interface Demand {
   readonly assignment: Assignment;
   readonly source: GraphNode;
   readonly count: number;
 }
 
-/** Returns what the definition of a requirement asks for where a template says nothing. */
+/** Returns the implicit assignment for a requirement that the node template does not assign. */
 export function impliedAssignment(template: Template, requirement: Requirement): Assignment {
   return {
     requirement,

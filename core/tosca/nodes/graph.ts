@@ -13,16 +13,16 @@ export class GraphNode {
   properties: LazyValues = noValues;
   attributes: LazyValues = noValues;
   readonly capabilities: Map<string, GraphCapability> = new Map();
-  /** Outgoing relationships by requirement, by index. */
+  /** The outgoing relationships, keyed by requirement name and ordered by index. */
   readonly edges: Map<string, GraphEdge[]> = new Map();
-  /** How many demands of each requirement are not settled yet; nothing where all are. */
+  /** The number of unsettled demands per requirement; `undefined` if all demands are settled. */
   pending: Map<string, number> | undefined;
-  /** The service template that stands in for the node. */
+  /** The inner service, if the node is substituted. */
   substitution:
     | {
       readonly template: string;
       readonly graph: unknown;
-      /** Which inner capability a capability of the node is, by its name. */
+      /** Maps each capability name of the node to an inner capability. */
       readonly capabilities: ReadonlyMap<string, GraphCapability>;
     }
     | undefined;
@@ -32,9 +32,11 @@ export class GraphNode {
     readonly type: NodeType,
     readonly index: number,
     readonly count: number,
-    /** Whether it is taken from elsewhere, so that its values are not known here. */
+    /** Whether the node exists outside this service, so that its values are unknown at compile time. */
     readonly isExternal: boolean,
-    /** The id of the node that its service stands in for, with a dot: ids are unique in the whole of a graph. */
+    /**
+     * In a substituting service, the substituted node's id and a dot. The prefix keeps ids unique in the whole graph.
+     */
     readonly prefix = "",
   ) {}
 
@@ -72,19 +74,19 @@ export class GraphEdge {
   properties: LazyValues = noValues;
   attributes: LazyValues = noValues;
   allocation: LazyValues = noValues;
-  /** What the template says of its interfaces. */
+  /** The interface assignments of the relationship. */
   interfaces: Entries<InterfaceAssignment> | undefined;
 
   constructor(
     readonly name: string,
-    /** Among those of its requirement; final once all of them are there. */
+    /** The index among the relationships of the same requirement. It can change until the requirement is settled. */
     public index: number,
     readonly source: GraphNode,
     readonly capability: GraphCapability,
     readonly type: RelationshipType | undefined,
     readonly slot: RelationshipSlot | undefined,
     readonly at: YamlNode,
-    /** What its target has to fulfil. */
+    /** The node filters that the target must satisfy. */
     readonly filters: readonly Condition[] = [],
   ) {}
 
@@ -97,7 +99,10 @@ export class GraphEdge {
   }
 }
 
-/** Puts the relationships of a requirement into the order of their assignments: they were made as they were found. */
+/**
+ * Sorts a requirement's relationships into assignment order and renumbers them. They were created in order of
+ * fulfilment.
+ */
 export function putInOrder(edges: GraphEdge[] | undefined): void {
   if (!edges) return;
   if (edges.length > 1) edges.sort((a, b) => a.at.start - b.at.start || a.index - b.index);

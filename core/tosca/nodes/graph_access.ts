@@ -14,13 +14,16 @@ import { GraphCapability, GraphEdge, GraphNode } from "./graph.ts";
 import type { Instantiation } from "./instantiation.ts";
 import type { LazyValue } from "./lazy_value.ts";
 
-/** Where an expression stands in the graph. */
+/** A node, relationship or capability of the representation graph. */
 export type Place = GraphNode | GraphEdge | GraphCapability;
 
-/** Thrown where a value needs what is not there yet, as a relationship: whoever asked tries again later. */
+/**
+ * Thrown if a value depends on a part of the graph that does not exist yet, such as a relationship. The caller retries
+ * later.
+ */
 export class Pending extends Error {
   constructor(
-    /** What is waited for: half a sentence. */
+    /** A noun phrase that describes the missing dependency. */
     what: string,
     readonly node?: GraphNode,
     readonly requirement?: string,
@@ -29,19 +32,21 @@ export class Pending extends Error {
   }
 }
 
-/** Thrown where the count of a template needs itself, which was reported. */
+/** Thrown after reporting that a node template's count depends on itself. */
 export class CountCircle extends Pending {
   constructor(readonly template: string) {
     super(`the count of "${template}"`);
   }
 }
 
-/** Answers functions that look into the graph, as seen from `self`. */
+/** Evaluates graph query functions relative to `self`. */
 export class GraphReader implements GraphAccess {
   constructor(
     readonly service: Instantiation,
     readonly self: GraphNode | GraphEdge | undefined,
-    /** For the count and index of assignments that belong to a node and make relationships. */
+    /**
+     * Overrides for `$node_index` and `$relationship_index`, used to evaluate a requirement's count and target index.
+     */
     readonly indexes: { readonly node?: number; readonly relationship?: number } = {},
   ) {}
 
@@ -78,7 +83,7 @@ export class GraphReader implements GraphAccess {
     }
   }
 
-  /** Returns a slot's value; where it waits for an attribute, and first values count, what it is with those. */
+  /** Returns a lazy value. While initial attribute values are in use, a deferred value is re-evaluated with them. */
   #valueOf(lazyValue: LazyValue): Datum | undefined {
     const { value } = lazyValue;
     return value && this.service.usesFirstAttributes && isWaiting(value)
@@ -88,14 +93,14 @@ export class GraphReader implements GraphAccess {
 
   #index(call: CallExpression, index: number | undefined): Datum | undefined {
     const { model } = this.service;
-    if (index === undefined) return undefined; // Reported by the static check.
+    if (index === undefined) return undefined; // Already reported by the static check.
     return new Datum(BigInt(index), call.at, model.builtIn("integer").schema);
   }
 
   #input(call: CallExpression, args: readonly Datum[]): Datum | undefined {
     const name = args[0]?.content;
     if (typeof name !== "string") return undefined;
-    if (!this.service.inputs.has(name)) return undefined; // Reported by the static check.
+    if (!this.service.inputs.has(name)) return undefined; // Already reported by the static check.
     if (this.leftOut.has(name)) return void this.#reportLeftOut(call, name);
     const lazyValue = this.service.inputs.get(name);
     if (!lazyValue) return deferred(call, args, this.service.parameters.get(name)?.schema);
@@ -121,7 +126,7 @@ export class GraphReader implements GraphAccess {
     }));
     const self = this.self instanceof GraphEdge ? "relationship" : this.self ? "node" : undefined;
     const parsed = parsePath(parts, self);
-    if (!("steps" in parsed)) return undefined; // Reported by the static check.
+    if (!("steps" in parsed)) return undefined; // Already reported by the static check.
     const walker = new Walker(this.service, call, args);
     const places = walker.walk(this.self, parsed.steps, parsed.sites);
     if (!places) return undefined;
@@ -178,7 +183,7 @@ export class GraphReader implements GraphAccess {
           ? void this.#reportPath(call, `${capitalised(place.label)} has no value for "${name}"`)
           : undefined;
       }
-      return undefined; // A missing value was reported where it is missing.
+      return undefined; // The missing value was already reported at the template.
     }
     const names = [...definitionsOf(place)?.properties.keys() ?? []];
     if (!definitionsOf(place)) return undefined;
@@ -295,7 +300,7 @@ export class GraphReader implements GraphAccess {
   }
 }
 
-/** Follows the steps of a path from place to place. */
+/** Follows the steps of a TOSCA Path through the graph. */
 class Walker {
   isMany = false;
 
@@ -414,7 +419,7 @@ function nodeIndex(self: GraphNode | GraphEdge | undefined): number | undefined 
   return self?.source.index;
 }
 
-/** Returns what is left of a quantity. */
+/** Subtracts an allocated amount from a capacity. */
 function subtract(from: Content, taken: Content): Content {
   const difference = builtInFunctions.get("difference")!;
   const [a, b] = [new Datum(from, undefined), new Datum(taken, undefined)];

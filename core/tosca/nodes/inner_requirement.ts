@@ -4,19 +4,19 @@ import type { RequirementAssignment } from "../read/requirement.ts";
 import type { Requirement } from "../resolve/requirements.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 
-/** How many targets a node of a substituting template takes from outside: for a requirement, or as a selected node. */
+/** The number of outer targets that an inner requirement or selectable node template can accept. */
 export interface Intake {
-  /** Without these the node is incomplete: the count range wants them, or an assignment with `optional: false`. */
+  /** The minimum number of targets, from the count range or from assignments with `optional: false`. */
   readonly needed: number;
-  /** These are asked for by assignments that are not optional. */
+  /** The number of targets that non-optional assignments request. */
   readonly asked: number;
   readonly max: number;
 }
 
-/** Of what is not there, or has its targets already. */
+/** The needs of a requirement that does not exist or already has its targets. */
 export const nothing: Intake = { needed: 0, asked: 0, max: 0 };
 
-/** Returns what a requirement of a node template takes from outside (TOSCA 2.0, section 15.5.4). */
+/** Returns how many outer targets an inner requirement needs and accepts (TOSCA 2.0, section 15.5.4). */
 export function intakeOf(
   parts: ServiceParts,
   template: Template,
@@ -35,14 +35,16 @@ export function intakeOf(
   return { needed, asked: Math.max(needed, asked), max: Math.max(0, max - fixed) };
 }
 
-/** Returns what a template that selects takes from outside: one node where others cannot be without it. */
+/**
+ * Returns how many outer targets a selectable node template needs: one if a mandatory requirement targets the template.
+ */
 export function intakeOfSelected(parts: ServiceParts, template: Template): Intake {
   if (!template.directives.includes("select")) return nothing;
   const needed = template.directives.length === 1 && isIndispensable(parts, template) ? 1 : 0;
   return { needed, asked: needed, max: Infinity };
 }
 
-/** Whether some requirement has to have a template as its target. */
+/** Whether any mandatory requirement assignment targets the node template. */
 function isIndispensable(parts: ServiceParts, target: Template): boolean {
   return [...parts.templates.values()].some(({ type, definition }) =>
     definition.requirements?.some(({ name, value }) => {
@@ -52,7 +54,10 @@ function isIndispensable(parts: ServiceParts, target: Template): boolean {
   );
 }
 
-/** Returns an assignment that keeps a requirement from being dangling: all of its assignments name their targets. */
+/**
+ * Returns the key of a requirement's first assignment if all assignments name their targets, so the requirement is not
+ * dangling.
+ */
 export function fixedAssignment(
   parts: ServiceParts,
   template: Template,
@@ -76,7 +81,7 @@ function targetName({ node }: RequirementAssignment): string | undefined {
   return name && stringOf(name);
 }
 
-/** Counts the relationships of assignments; one whose count is computed makes at least one. */
+/** Sums the counts of assignments. A computed count is assumed to be 1. */
 function sum(assignments: readonly Entry<RequirementAssignment>[]): number {
   return assignments.reduce((total, { value: { count } }) => {
     const isNumber = count instanceof YamlScalar && typeof count.value === "bigint";

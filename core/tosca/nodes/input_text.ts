@@ -2,12 +2,12 @@ import type { Value } from "../../clout/mod.ts";
 import { parseYaml, type YamlNode } from "../../yaml/mod.ts";
 import type { Base } from "../resolve/data_type.ts";
 
-/** Types whose values a text never is by itself. */
+/** The base types for which a string input must be parsed as YAML. */
 const parsed = new Set<Base>(["integer", "float", "boolean", "list", "map", "complex"]);
 
 /**
- * Returns what a text given for an input means: `8080` is an integer where one is wanted, and a text where that is. Command
- * lines have nothing but texts. What is no YAML stays the text that it is, and is refused as such.
+ * Parses a string input according to the input's type, because a command line can only pass strings: `8080` becomes an
+ * integer if the input is an integer. Invalid YAML stays a string and then fails the type check.
  */
 export function readInputText(given: Value, base: Base | undefined): Value {
   if (typeof given !== "string" || base === undefined || !parsed.has(base)) return given;

@@ -10,7 +10,7 @@ import { readInputText } from "./input_text.ts";
 import type { Instantiation } from "./instantiation.ts";
 import { LazyValue } from "./lazy_value.ts";
 
-/** Gives every input its value: the one given, else the default; reports unknown, missing and wrong ones (check 77). */
+/** Assigns each input its given value or its default. Reports unknown, missing and invalid inputs. */
 export function checkInputs(service: Instantiation): void {
   const { inputs: given, inputNodes, isLenient } = service.options;
   const { report } = service.model;
@@ -69,7 +69,7 @@ export function checkInputs(service: Instantiation): void {
       if (!isLenient && !parameter.isRequired) service.leftOut.add(parameter.name);
       if (isLenient || !parameter.isRequired || report.hasErrorIn(parameter.key)) continue;
       const body = service.parts.definition.inputs?.get(parameter.name)?.value.at;
-      if (body && report.hasErrorIn(body)) continue; // Its default may be what could not be read.
+      if (body && report.hasErrorIn(body)) continue; // The default may be in the part that failed to parse.
       report.error("TOSCA_INPUT", parameter.key, {
         what: `Cannot deploy without a value for the input "${parameter.name}"`,
         why: `It is required and has no default (${placeOf(parameter.key)})`,

@@ -21,40 +21,46 @@ import { NodeIndex } from "./node_index.ts";
 import { selectNodes } from "./select_nodes.ts";
 
 export interface InstantiationOptions {
-  /** Values of the inputs; where a value is a slot of another graph it is evaluated there. */
+  /** The input values. A `LazyValue` belongs to the outer service and is evaluated in that service's scope. */
   readonly inputs: ReadonlyMap<string, Value | LazyValue>;
-  /** Where they were written, if that is known. */
+  /** The YAML nodes of the input values, if they come from a file. */
   readonly inputNodes?: ReadonlyMap<string, YamlNode>;
   /**
-   * Whether inputs, external nodes and substituting templates may be missing, as they may when a template is only
-   * validated: what depends on them is then not looked at.
+   * Whether inputs, external nodes and substituting templates may be missing, as during validation. Checks that depend
+   * on them are skipped.
    */
   readonly isLenient: boolean;
-  /** Requirements that somebody outside fulfils, as `template/requirement`. */
+  /** The requirements that the outer service fulfils, as `template/requirement`. */
   readonly excused: ReadonlySet<string>;
-  /** The node that the service stands in for, and its id with a dot. */
+  /** For a substituting service, the substituted node. `prefix` is that node's id and a dot. */
   readonly standsFor?: GraphNode;
   readonly prefix?: string;
 }
 
-/** A service template on its way to a graph: nodes, then relationships, then values (TOSCA 2.0, section 4.2). */
+/**
+ * The state of building a representation graph from a service template: nodes, then relationships, then values (TOSCA
+ * 2.0, section 4.2).
+ */
 export class Instantiation {
   readonly inputs = new Map<string, LazyValue | undefined>();
   /** Optional inputs that were not given and have no default. */
   readonly leftOut = new Set<string>();
-  /** For a service that stands in for a node: what it is given from there, once its own nodes are made. */
+  /** For a substituting service, the targets supplied by the substituted node. Set after the nodes are created. */
   outside: Outside | undefined;
-  /** Whether attributes give their first values, as they do where a filter looks at them before anything runs. */
+  /**
+   * Whether attributes evaluate to their initial values. This mode is used for node filters, which run before
+   * deployment.
+   */
   usesFirstAttributes = false;
-  /** Whether paths against relationships see those that are there so far. */
+  /** Whether paths may read a capability's incoming relationships while requirements are still being fulfilled. */
   seesUnfinished = false;
-  /** How many demands are not settled yet. */
+  /** The number of unsettled demands. */
   openDemands = 0;
-  /** Whether all is known that nodes want. */
+  /** Whether the demands of all created nodes have been collected. */
   areDemandsMade = false;
-  /** Fixed targets whose filters are looked at again in the end. */
+  /** Explicit targets whose node filters must be re-evaluated after all requirements are fulfilled. */
   readonly rechecks: { demand: Demand; node: GraphNode }[] = [];
-  /** How many nodes the templates have made so far. */
+  /** The total number of nodes created so far. */
   nodesMade = 0;
   readonly #nodes = new Map<string, readonly GraphNode[] | "unmade" | "busy" | "unselected">();
   #index: NodeIndex | undefined;
@@ -81,7 +87,9 @@ export class Instantiation {
     return this.options.isLenient;
   }
 
-  /** Makes the nodes of all templates but of those that select, and finds what is given from outside. */
+  /**
+   * Creates the nodes of all templates except selectable templates, then distributes the substituted node's targets.
+   */
   makeAllNodes(): void {
     checkInputs(this);
     for (const { name, type, directives } of this.templates.values()) {
@@ -98,7 +106,7 @@ export class Instantiation {
 
   // --- nodes
 
-  /** Makes the nodes of a template where that was not done yet: a count may ask for a node that is defined later. */
+  /** Creates a template's nodes on first use, because a count may refer to a node template that is defined later. */
   #make(name: string): void {
     const state = this.#nodes.get(name);
     if (state === "busy") {
@@ -116,23 +124,29 @@ export class Instantiation {
     }
   }
 
-  /** Selects the nodes of a template, and makes those that have to be made. Throws `Pending` if it is too early. */
+  /**
+   * Resolves a template with the `select` directive to nodes. Throws `PendingError` if its filter cannot be evaluated
+   * yet.
+   */
   select(template: Template): void {
     this.#nodes.set(template.name, selectNodes(this, template));
     this.#index = undefined;
   }
 
-  /** Gives up on the selection of a template, which was reported. */
+  /** Marks a selectable template as having no nodes, after the failure was reported. */
   giveUp(template: Template): void {
     this.#nodes.set(template.name, []);
   }
 
-  /** Whether a template selects a node, and which one is not known yet. */
+  /** Whether a template has the `select` directive and its node is not selected yet. */
   isUnselected(template: string): boolean {
     return this.#nodes.get(template) === "unselected";
   }
 
-  /** Returns the nodes of a template; nothing where there is no such template. Throws `Pending` if it is too early. */
+  /**
+   * Returns a template's nodes, or `undefined` for an unknown template. Throws `PendingError` if selection is still
+   * pending.
+   */
   nodesOf(template: string): readonly GraphNode[] | undefined {
     if (!this.#nodes.has(template)) return undefined;
     this.#make(template);
@@ -140,13 +154,13 @@ export class Instantiation {
     return this.madeNodesOf(template);
   }
 
-  /** Returns those nodes of a template that are there already. */
+  /** Returns the nodes of a template that already exist, without creating any. */
   madeNodesOf(template: string): readonly GraphNode[] {
     const nodes = this.#nodes.get(template);
     return typeof nodes === "object" ? nodes : [];
   }
 
-  /** Returns all nodes in template order, then index order; selected ones once. */
+  /** Yields all nodes by template and then by index. A selected node is yielded only under its own template. */
   *allNodes(): Iterable<GraphNode> {
     for (const name of this.#nodes.keys()) {
       const template = this.templates.get(name);
@@ -154,7 +168,7 @@ export class Instantiation {
     }
   }
 
-  /** Returns the nodes that an assignment may end at, in template order, then index order. */
+  /** Returns the nodes whose types match an assignment, ordered by template and then by index. */
   candidatesFor({ targetType, capabilityType }: Assignment): readonly GraphNode[] {
     const key = targetType ?? capabilityType;
     if (!key) return [...this.allNodes()];
@@ -164,7 +178,7 @@ export class Instantiation {
 
   // --- values
 
-  /** Returns the scope of an expression that stands at a node or relationship, or at the service as a whole. */
+  /** Returns the evaluation scope for a node, a relationship, or the service if `self` is `undefined`. */
   scopeOf(
     self: GraphNode | GraphEdge | undefined,
     toscaFile: ToscaFile = this.parts.toscaFile,
@@ -174,7 +188,7 @@ export class Instantiation {
     return { model, toscaFile, functions, graph: new GraphReader(this, self, indexes) };
   }
 
-  /** Evaluates with the first values of attributes, or without them. */
+  /** Runs `run` with attributes evaluating to their initial values, or to deferred calls if `usesFirst` is false. */
   evaluating<T>(run: () => T, usesFirst = true): T {
     const before = this.usesFirstAttributes;
     this.usesFirstAttributes = usesFirst;
@@ -185,7 +199,7 @@ export class Instantiation {
     }
   }
 
-  /** Evaluates a value of an assignment, such as its count or its target's index, as its node sees it. */
+  /** Evaluates part of a requirement assignment, such as its count or target index, in the scope of the source node. */
   evaluateAt(node: YamlNode, source: GraphNode, requirement: string): Datum | undefined {
     const expression = parseExpression(node, this.model.report);
     if (!expression) return undefined;
@@ -193,7 +207,7 @@ export class Instantiation {
     return evaluate(expression, this.scopeOf(source, source.template.toscaFile, { relationship }));
   }
 
-  /** Evaluates a value that belongs to the service as a whole. */
+  /** Evaluates a service-level value, such as an output. */
   evaluateService(node: YamlNode, parameter: Parameter, label: string): Datum | undefined {
     const written = parseExpression(node, this.model.report);
     const expression = written && withoutLeftOut(written, this.leftOut);
@@ -205,12 +219,12 @@ export class Instantiation {
 
   // --- demands
 
-  /** Whether a requirement of a node has demands that are not settled yet. */
+  /** Whether a node's requirement still has unsettled demands. */
   isPending(node: GraphNode, requirement: string): boolean {
     return !this.areDemandsMade || (node.pending?.has(requirement) ?? false);
   }
 
-  /** Says that a demand has got what it can get. */
+  /** Marks a demand as settled: no more relationships will be created for it. */
   settle({ source, assignment }: Demand): void {
     this.openDemands--;
     const { pending } = source;
@@ -222,14 +236,14 @@ export class Instantiation {
     if (pending?.size === 0) source.pending = undefined;
   }
 
-  /** Whether somebody outside fulfils a requirement. */
+  /** Whether a demand may stay unfulfilled here, because an outer or substituting service fulfils it. */
   isExcused({ source, assignment }: Demand): boolean {
     return this.options.excused.has(`${source.template.name}/${assignment.requirement.name}`) ||
       this.isLenient && assignment.written === undefined &&
         source.template.directives.includes("substitute");
   }
 
-  /** Looks at the filter of a fixed target again once all relationships are there. */
+  /** Schedules the node filter of an explicit target for re-evaluation after all relationships exist. */
   recheck(demand: Demand, node: GraphNode): void {
     this.rechecks.push({ demand, node });
   }

@@ -13,26 +13,26 @@ import type { Property } from "../resolve/properties.ts";
 import type { Schema } from "../resolve/schema.ts";
 import { withoutLeftOut } from "./left_out.ts";
 
-/** Where a value came from. */
+/** The source of a value: an assignment, a default, a fixed value, or an already evaluated value from outside. */
 export type Origin = "assigned" | "default" | "fixed" | "external";
 
-/** What a slot belongs to. */
+/** The entity that a lazy value belongs to. */
 interface Owner {
   readonly label: string;
 }
 
 /**
- * A value of the graph, evaluated when first asked for.
+ * A value in the graph that is evaluated on first access and then cached.
  *
- * Asked for while it is being evaluated, it is in a circle, which is reported. There is one for each value of each node:
- * so its label is put together when a problem wants it.
+ * Access during its own evaluation is reported as a dependency cycle. Every value of every node has an instance, so the
+ * label is built only when a problem needs it.
  */
 export class LazyValue {
   #state: "new" | "busy" | "done" = "new";
   #value: Datum | undefined;
 
   constructor(
-    /** With its owner: `property "port"`; else in full. */
+    /** The name in messages: `property "port"` if there is an owner, otherwise the full label. */
     readonly name: string,
     readonly owner: Owner | undefined,
     readonly expression: Expression | undefined,
@@ -41,7 +41,7 @@ export class LazyValue {
     readonly origin: Origin,
   ) {}
 
-  /** Returns a slot that has its value already. */
+  /** Wraps a value that is already evaluated. */
   static of(name: string, value: Datum, scope: Scope): LazyValue {
     const lazyValue = new LazyValue(name, undefined, undefined, value.schema, scope, "external");
     lazyValue.#value = value;
@@ -49,12 +49,12 @@ export class LazyValue {
     return lazyValue;
   }
 
-  /** For messages: `property "port" of node template "web"`. */
+  /** The name in messages, such as `property "port" of node template "web"`. */
   get label(): string {
     return this.owner ? `${this.name} of ${this.owner.label}` : this.name;
   }
 
-  /** Returns the value; nothing where it could not be had, which is reported. */
+  /** The evaluated value, or `undefined` if evaluation failed and was reported. */
   get value(): Datum | undefined {
     if (this.#state === "done") return this.#value;
     const { evaluating } = this.scope.model;
@@ -66,7 +66,10 @@ export class LazyValue {
     return evaluating.length > 0 ? this.#get() : this.#getStepwise();
   }
 
-  /** Gets the value; where it needs too many others behind each other, the farther ones are got first. */
+  /**
+   * Evaluates without overflowing the stack: if a dependency chain is too deep, evaluates the deeper values first and
+   * retries.
+   */
   #getStepwise(): Datum | undefined {
     const way: LazyValue[] = [this];
     for (let lazyValue = way.at(-1); lazyValue; lazyValue = way.at(-1)) {
@@ -106,13 +109,13 @@ export class LazyValue {
       this.#state = "done";
     } finally {
       evaluating.pop();
-      // What was postponed (see `Pending`) is asked for again.
+      // After a `PendingError`, reset the state so that the next access retries the evaluation.
       if (this.#state === "busy") this.#state = "new";
     }
     return this.#value;
   }
 
-  /** Returns the value as it is seen at this moment from a filter; it is not kept. */
+  /** Evaluates the value provisionally for a node filter, without caching the result or reporting problems. */
   get glimpse(): Datum | undefined {
     if (this.#state === "busy") return undefined;
     if (this.expression === undefined) return this.#value;
@@ -154,32 +157,35 @@ export class LazyValue {
   }
 }
 
-/** How many values may be evaluated inside of each other: more would be too much for the stack. */
+/** The maximum depth of nested evaluations, to avoid a stack overflow. */
 const depthMax = 100;
 
-/** Thrown where too many values need each other: this one is to be evaluated first. */
+/** Thrown if evaluations nest too deeply. `lazyValue` must be evaluated first. */
 class TooDeep extends Error {
   constructor(readonly lazyValue: LazyValue) {
     super(`${lazyValue.label} is needed far inside of others`);
   }
 }
 
-/** Defaults that are the same for every node, by where they are written. */
+/** A cache of literal defaults, which are the same for every node. */
 const plainDefaults = new WeakMap<Expression, Datum>();
 
-/** Whether a value depends on nothing but how it is written. */
+/**
+ * Whether an expression is a literal of a built-in type without validation, so that its value can be shared between
+ * nodes.
+ */
 function isPlain(expression: Expression, schema: Schema | undefined): boolean {
   return expression.kind === "literal" && schema !== undefined && schema.type.isBuiltIn &&
     schema.clauses.length === 0;
 }
 
-/** Slots by the names of what they are values of. */
+/** Lazy values, keyed by property or attribute name. */
 export type LazyValues = ReadonlyMap<string, LazyValue>;
 
-/** Most relationships and capabilities have none, and there are many of them. */
+/** A shared empty map, which saves memory because most relationships and capabilities have no values. */
 export const noValues: LazyValues = new Map();
 
-/** Returns a slot for each definition that has a value: fixed, assigned or default. */
+/** Creates a lazy value for each definition that has a fixed, assigned or default value. */
 export function lazyValuesOf(
   defined: ReadonlyMap<string, Property>,
   assigned: Entries<YamlNode> | undefined,
@@ -226,7 +232,10 @@ function makeSlot(
 
 const nobody: ReadonlySet<string> = new Set();
 
-/** Where an optional input that has no value was assigned nothing is: the default counts, if there is one. */
+/**
+ * Handles a property that is assigned an omitted optional input: uses the default, or reports an error if the property
+ * is required.
+ */
 function slotWithoutInput(
   property: Property,
   written: Expression,

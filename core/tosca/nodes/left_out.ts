@@ -1,8 +1,9 @@
 import type { Expression } from "../read/expression.ts";
 
 /**
- * Returns a value without what is taken from optional inputs that have no value; nothing where it is such an input itself.
- * Who takes it then has no value either (TOSCA 2.0, section 9.7), nor has an entry of a map. Elsewhere the input is needed.
+ * Removes references to omitted optional inputs from an expression. Returns `undefined` if the whole expression is such
+ * a reference, so the property stays unset (TOSCA 2.0, section 9.7). Map entries with such a reference are dropped. Any
+ * other use of the input is an error.
  */
 export function withoutLeftOut(
   expression: Expression,

@@ -9,18 +9,18 @@ import type { Instantiation } from "./instantiation.ts";
 import { lazyValuesOf } from "./lazy_value.ts";
 import { withoutLeftOut } from "./left_out.ts";
 
-/** How many nodes one template may make. */
+/** The maximum number of nodes per node template. */
 const nodesMax = 100_000;
-/** How many nodes the templates of one service may make together. */
+/** The maximum number of nodes per service. */
 const nodesOfAllMax = 200_000;
 
-/** Returns the nodes that a template makes: as many as its count says (TOSCA 2.0, section 14). */
+/** Creates `count` nodes from a node template (TOSCA 2.0, section 14). */
 export function makeNodes(service: Instantiation, template: Template): GraphNode[] {
   const count = admitted(service, template, countOf(service, template));
   return Array.from({ length: count }, (_, index) => makeNode(service, template, index, count));
 }
 
-/** Counts what is made in all: many templates may each ask for many nodes. Returns how many are made. */
+/** Enforces the per-service node limit. Returns `count`, or 0 if the limit is exceeded. */
 function admitted(service: Instantiation, template: Template, count: number): number {
   const before = service.nodesMade;
   service.nodesMade += count;
@@ -35,7 +35,7 @@ function admitted(service: Instantiation, template: Template, count: number): nu
   return 0;
 }
 
-/** Returns a node that stands for one that exists elsewhere: its values are not known here. */
+/** Creates a placeholder for a node outside this service, whose values are unknown. */
 export function makeExternalNode(service: Instantiation, template: Template): GraphNode {
   const node = new GraphNode(template, template.type!, 0, 1, true, service.options.prefix);
   for (const { name, type } of template.type!.capabilities.values()) {
@@ -85,7 +85,10 @@ function countOf(service: Instantiation, template: Template): number {
   return checkedCount(service, value, count, label) ?? 0;
 }
 
-/** Evaluates a count. Relationships come after all counts: what needs one is no count, which is reported. */
+/**
+ * Evaluates a count. Reports a count that depends on a relationship, because relationships are created after all counts
+ * are known.
+ */
 export function readCount(
   service: Instantiation,
   at: YamlNode,
@@ -105,7 +108,7 @@ export function readCount(
   }
 }
 
-/** Returns a count as a number; nothing where it is none, which is reported. */
+/** Converts a count to a number. Reports an invalid count and returns `undefined`. */
 export function checkedCount(
   service: Instantiation,
   value: Datum,
@@ -134,7 +137,7 @@ export function checkedCount(
   return Number(content);
 }
 
-/** Reports that the count of a template needs itself. */
+/** Reports that a node template's count depends on itself. */
 export function reportCountCircle({ model, templates }: Instantiation, name: string): void {
   const { definition, key } = templates.get(name)!;
   model.report.error("TOSCA_EVALUATION_CYCLE", definition.count ?? key, {

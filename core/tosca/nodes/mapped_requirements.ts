@@ -5,35 +5,35 @@ import type { GraphEdge, GraphNode } from "./graph.ts";
 import { intakeOf, intakeOfSelected, nothing } from "./inner_requirement.ts";
 import { inOrderOfNeed, type MappedEnd, type Share, shareTargets } from "./share_targets.ts";
 
-/** What an inner requirement, or an inner template that selects, is given from outside. */
+/** The outer targets that are assigned to an inner requirement or selectable node template. */
 export interface Given extends MappedEnd {
   readonly template: string;
-  /** Nothing where the template selects. */
+  /** The name of the inner requirement, or `undefined` for a selectable node template. */
   readonly requirement: string | undefined;
-  /** The first requirement of the substituted node that is mapped to it. */
+  /** The name of the first outer requirement that is mapped to this destination. */
   readonly from: string;
-  /** The relationships of the substituted node whose targets it gets. */
+  /** The substituted node's relationships whose targets this destination receives. */
   readonly edges: GraphEdge[];
 }
 
-/** What a substituting service is given from outside: the targets of the node that it stands in for. */
+/** The distribution of a substituted node's targets within the substituting service. */
 export interface Outside {
   readonly node: GraphNode;
-  /** By `template/requirement`; by `template` for one that selects. */
+  /** The assigned targets, keyed by `template/requirement`, or by `template` for a selectable node template. */
   readonly given: ReadonlyMap<string, Given>;
-  /** Relationships of the node whose targets no inner node gets. */
+  /** The substituted node's relationships whose targets no inner node receives. */
   readonly left: readonly GraphEdge[];
 }
 
-/** A mapping with where it leads. */
+/** A requirement mapping with its resolved destinations. */
 interface MappedShare extends Share {
   readonly ends: readonly Given[];
   readonly at: YamlNode;
 }
 
 /**
- * Returns which targets of a substituted node the inner service gets (TOSCA 2.0, section 15.5). `countOf` tells how many
- * nodes an inner template makes: what is mapped to none is passed on to the other mappings.
+ * Distributes a substituted node's targets over the inner service (TOSCA 2.0, section 15.5). `countOf` returns the node
+ * count of an inner template. Targets mapped to a template without nodes go to the other mappings.
  */
 export function mappedRequirements(
   parts: ServiceParts,
@@ -57,7 +57,7 @@ export function mappedRequirements(
   return { node, given, left };
 }
 
-/** Returns the requirement mappings of a template by the outer requirement; where they lead is noted in `ends`. */
+/** Returns the requirement mappings, grouped by outer requirement. Also adds their destinations to `ends`. */
 export function readShares(
   parts: ServiceParts,
   ends: Map<string, Given>,
@@ -83,14 +83,20 @@ function outerName({ key }: Mapping): string {
   return name && stringOf(name) || "";
 }
 
-/** A mapping takes as many targets as it says, else one; one that is alone takes all. */
+/**
+ * Returns a mapping's maximum number of targets: its explicit count, unlimited if it is the only mapping, or otherwise
+ * 1.
+ */
 function limitOf(key: YamlNode, isAlone: boolean): number {
   const [, count] = keyParts(key);
   if (count instanceof YamlScalar && typeof count.value === "bigint") return Number(count.value);
   return count || isAlone ? Infinity : 1;
 }
 
-/** A pair of strings is a template with its requirement where it has such a one, else a list of selectable templates. */
+/**
+ * Yields a mapping's destinations. A pair of strings means a template and its requirement if that requirement exists,
+ * otherwise two selectable templates.
+ */
 function* endsOf(
   parts: ServiceParts,
   value: YamlNode,

@@ -1,7 +1,7 @@
 import type { NodeType } from "../resolve/node_type.ts";
 import type { GraphNode } from "./graph.ts";
 
-/** Finds nodes by their types, and by those of their capabilities, derived ones included. */
+/** An index of nodes by node type and capability type, including ancestor types. */
 export class NodeIndex {
   readonly #byType = new Map<unknown, GraphNode[]>();
   readonly #keys = new Map<NodeType, ReadonlySet<unknown>>();
@@ -10,7 +10,7 @@ export class NodeIndex {
     for (const node of nodes) this.#add(node);
   }
 
-  /** Returns the nodes of a type, in the order in which they were given. */
+  /** Returns the nodes that have a type, in insertion order. */
   of(type: unknown): readonly GraphNode[] {
     return this.#byType.get(type) ?? [];
   }
@@ -26,7 +26,7 @@ export class NodeIndex {
   }
 }
 
-/** Returns a node type, the types of its capabilities, and what they derive from. */
+/** Returns a node type, its capability types, and all their ancestors. */
 function typeKeys(type: NodeType): ReadonlySet<unknown> {
   interface Derived {
     readonly parent: Derived | undefined;

@@ -11,8 +11,8 @@ import { makeExternalNode, makeNodes } from "./make_nodes.ts";
 import type { Given } from "./mapped_requirements.ts";
 
 /**
- * Returns the nodes that a template with the directive `select` stands for (TOSCA 2.0, section 7.2.1): an existing one, or
- * what its next directive makes. Throws `Pending` where its filter looks at relationships that are not made yet.
+ * Resolves a node template with the `select` directive (TOSCA 2.0, section 7.2.1) to an existing node, or falls back to
+ * the next directive. Throws `PendingError` if the node filter depends on relationships that do not exist yet.
  */
 export function selectNodes(service: Instantiation, template: Template): readonly GraphNode[] {
   const { isLenient, excused } = service.options;
@@ -27,7 +27,10 @@ export function selectNodes(service: Instantiation, template: Template): readonl
   return [];
 }
 
-/** Returns the nodes that a substituted node hands on: other ones are not looked for (TOSCA 2.0, section 15.5.3). */
+/**
+ * Selects from the targets that the substituted node supplies. No other nodes are considered (TOSCA 2.0, section
+ * 15.5.3).
+ */
 function givenNodes(
   service: Instantiation,
   template: Template,
@@ -35,14 +38,14 @@ function givenNodes(
 ): readonly GraphNode[] {
   const fitting = given.edges.filter((each) => fitsTemplate(service, template, each));
   if (fitting.length > 0) return [...new Set(fitting.map(({ target }) => target))];
-  if (given.edges.length > 0) return []; // Reported.
+  if (given.edges.length > 0) return []; // The mismatch was already reported.
   if (template.directives.length > 1) return makeNodes(service, template);
   if (service.isLenient) return [makeExternalNode(service, template)];
   checkNeeded(service, given);
   return [];
 }
 
-/** Whether a template can stand for the target of an outer relationship; reports why not. */
+/** Whether the target of an outer relationship matches a selectable template's type and filter. Reports a mismatch. */
 function fitsTemplate(service: Instantiation, template: Template, outer: GraphEdge): boolean {
   const { target, source, at, name } = outer;
   const { report } = service.model;
@@ -55,7 +58,7 @@ function fitsTemplate(service: Instantiation, template: Template, outer: GraphEd
     const result = service.evaluating(() =>
       report.quietly(() => evaluate(expression, service.scopeOf(target, template.toscaFile)))
     );
-    // What is known only at run time is taken: there is no other node to choose.
+    // Accept a filter that depends on runtime values, because there is no other node to choose.
     if (result && isWaiting(result) || result?.content === true) return true;
     why = `The filter ${textOf(filter!)} is not true`;
   }

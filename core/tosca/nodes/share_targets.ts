@@ -1,25 +1,25 @@
 import type { Intake } from "./inner_requirement.ts";
 
-/** Where a mapping leads: an inner requirement, or an inner template that selects. Several mappings may lead to it. */
+/** The destination of one or more requirement mappings: an inner requirement or a selectable node template. */
 export interface MappedEnd extends Intake {
-  /** How many targets it was given so far. */
+  /** The number of targets assigned so far. */
   given: number;
 }
 
-/** A requirement mapping, with how many targets it is given. */
+/** A requirement mapping and the number of targets assigned to it. */
 export interface Share {
-  /** How many targets it may take: `Infinity` for all that are left. */
+  /** The maximum number of targets; `Infinity` takes all remaining targets. */
   readonly limit: number;
-  /** Each of them is given all that the mapping takes. */
+  /** The mapping's destinations. Each destination receives all targets of the mapping. */
   readonly ends: readonly MappedEnd[];
   count: number;
-  /** How many of them its ends cannot do without, or ask for. */
+  /** The number of assigned targets that the destinations need or explicitly request. */
   wanted: number;
 }
 
 /**
- * Decides how many targets of an outer requirement each of its mappings takes (TOSCA 2.0, sections 15.5.4 and 15.5.5):
- * first what inner nodes need, then what they ask for, then as much as they can take.
+ * Distributes an outer requirement's targets over its mappings (TOSCA 2.0, sections 15.5.4 and 15.5.5) in three passes:
+ * mandatory minimums, then requested counts, then up to each maximum.
  */
 export function shareTargets(shares: readonly Share[], available: number): void {
   let left = available;
@@ -32,7 +32,9 @@ export function shareTargets(shares: readonly Share[], available: number): void 
   for (const share of shares) left -= take(share, left, ({ max }) => max);
 }
 
-/** Gives a mapping what its ends cannot do without, as far as there is so much. Returns how much that is. */
+/**
+ * Assigns a mapping the minimum number of targets that it needs, limited to `available`. Returns the number assigned.
+ */
 export function takeNeeded(share: Share, available: number): number {
   const count = take(share, available, ({ needed }) => needed);
   share.wanted += count;
@@ -48,8 +50,8 @@ function take(share: Share, available: number, wants: (end: MappedEnd) => number
 }
 
 /**
- * Returns mappings in the order in which they are given their targets. Where a node may have fewer targets than there are
- * mappings, those that are wanted come first, so that another target later changes nothing for them.
+ * Orders the mappings for receiving targets. If the node may have fewer targets than the mappings accept, mappings that
+ * need targets come first, so that adding a target later does not change their targets.
  */
 export function inOrderOfNeed<T extends Share>(
   shares: readonly T[],

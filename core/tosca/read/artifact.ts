@@ -37,7 +37,7 @@ export const artifactDefinition = entity("artifact definition", {
 
 export type ArtifactDefinition = Read<typeof artifactDefinition>;
 
-/** What an implementation names: an artifact of the node, or one defined in place. */
+/** An artifact in an implementation: the name of a node's artifact, or an inline definition. */
 export type ArtifactReference = Text | ArtifactDefinition;
 
 /** Reads an artifact's name or definition. */
@@ -62,7 +62,7 @@ const longImplementation = entity("implementation", {
 /** An operation's implementation (TOSCA 2.0, section 11.6). */
 export type ImplementationDefinition = Read<typeof longImplementation>;
 
-/** Reads an implementation; its short form is an artifact's name. */
+/** Reads an implementation. The short notation is an artifact name. */
 export const implementationDefinition: Reader<ImplementationDefinition> = shapedLike(
   longImplementation,
   (node, report, label) => {

@@ -17,7 +17,9 @@ const fields = {
 
 /** An attribute definition (TOSCA 2.0, section 9.7). */
 export interface AttributeDefinition extends Entity<typeof fields> {
-  /** The body is not of the long form: a new default, if this refines another definition, else a mistake. */
+  /**
+   * Set if the body is not in long notation. The body is then a new default in a refinement, and an error otherwise.
+   */
   readonly isShort?: true;
 }
 
@@ -40,7 +42,7 @@ export const attributeDefinition: Reader<AttributeDefinition> = shapedLike(
   },
 );
 
-/** Reads a body that turned out to refine nothing as a long form, so that its mistakes are reported. */
+/** Re-reads a short-notation attribute that refines no inherited attribute as long notation, to report its errors. */
 export function readAsLongAttribute(
   definition: AttributeDefinition,
   report: Report,

@@ -37,7 +37,7 @@ const longDefinition = entity("capability definition", {
 /** A capability definition in a node type (TOSCA 2.0, section 8.2). */
 export type CapabilityDefinition = Read<typeof longDefinition>;
 
-/** Reads a capability definition; its short form is the capability type's name. */
+/** Reads a capability definition. The short notation is a capability type name. */
 export const capabilityDefinition: Reader<CapabilityDefinition> = shapedLike(
   longDefinition,
   (node, report, label) => {

@@ -14,7 +14,7 @@ export const dataTypeDefinition = entity("data type", {
   data_type: nameText,
   units: mapOf("unit", anyValue),
   canonical_unit: nameText,
-  // Not `mapOf`: the empty string is a name here, it permits the bare unit.
+  // `mapOf` would reject the empty string, which is a valid prefix that permits the bare unit.
   prefixes: anyMap,
 }, { drafts: valueDrafts });
 

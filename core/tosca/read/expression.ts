@@ -1,7 +1,7 @@
 import { type ScalarValue, stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import type { Report } from "./report.ts";
 
-/** A value as it was written: with function calls told from data (TOSCA 2.0, section 10.1). */
+/** A parsed value, in which function calls are distinguished from data (TOSCA 2.0, section 10.1). */
 export type Expression = Literal | ListExpression | MapExpression | CallExpression;
 
 export interface Literal {
@@ -14,7 +14,7 @@ export interface ListExpression {
   readonly kind: "list";
   readonly items: readonly Expression[];
   readonly at: YamlNode;
-  /** Whether no call is inside. */
+  /** Whether the list contains no function call at any depth. */
   readonly isConstant: boolean;
 }
 
@@ -27,20 +27,20 @@ export interface MapExpression {
 
 export interface CallExpression {
   readonly kind: "call";
-  /** Without `$`, with the namespace where there is one. */
+  /** The function name without `$`, including the namespace, if any. */
   readonly name: string;
-  /** The arguments; a call without a list has the one value as its argument, or none. */
+  /** The arguments. A value that is not a list counts as a single argument, and null counts as no arguments. */
   readonly args: readonly Expression[];
   /** Whether the arguments were written as a list. */
   readonly hasList: boolean;
   readonly at: YamlNode;
-  /** What cannot be done where its path is wrong, if it was not written as a call: "Cannot map output …". */
+  /** For a synthesised call, the headline to use for path errors, such as "Cannot map output …". */
   readonly purpose?: string;
 }
 
 const parsed = new WeakMap<YamlNode, Expression | null>();
 
-/** Returns a value with its calls recognised, or nothing where one is malformed, which is reported once. */
+/** Parses a YAML value as an expression and caches the result. Reports a malformed call and returns `undefined`. */
 export function parseExpression(node: YamlNode, report: Report): Expression | undefined {
   const known = parsed.get(node);
   if (known) return known;
@@ -49,12 +49,12 @@ export function parseExpression(node: YamlNode, report: Report): Expression | un
   return made;
 }
 
-/** Whether a value holds no call. */
+/** Whether an expression contains no function call. */
 export function isConstant(expression: Expression): boolean {
   return expression.kind === "literal" || expression.kind !== "call" && expression.isConstant;
 }
 
-/** Whether some call inside of an expression, or the expression itself, is one that is looked for. */
+/** Whether an expression is or contains a call that satisfies `isWanted`. */
 export function holdsCall(
   expression: Expression,
   isWanted: (call: CallExpression) => boolean,
@@ -143,7 +143,7 @@ function isCallText(text: string | undefined): boolean {
     text.charCodeAt(1) !== 0x24;
 }
 
-/** Returns a call's name: what stands after a second `$` only tells keys of one map apart. */
+/** Extracts the function name from a key. A suffix after a second `$` only makes the key unique within its map. */
 function callName(text: string): string {
   const second = text.indexOf("$", 1);
   return second < 0 ? text.slice(1) : text.slice(1, second);

@@ -105,10 +105,10 @@ const readFields = entity("TOSCA file", fileFields, {
 /** A TOSCA file (TOSCA 2.0, section 6.1). */
 export type FileDefinition = Read<typeof readFields>;
 
-/** What a TOSCA file is made of. */
+/** The grammar of a TOSCA file, for editor features. */
 export const fileShape = readFields;
 
-/** Reads a TOSCA file's root; nothing where it is not one. */
+/** Reads the root of a TOSCA file. Returns `undefined` if the document is not TOSCA 2.0. */
 export function readFile(root: YamlNode, report: Report): FileDefinition | undefined {
   if (root.kind !== "map") {
     report.error("TOSCA_FILE", root, {
@@ -130,7 +130,7 @@ const earlierVersions = [
   "tosca_simple_yaml_1_3",
 ];
 
-/** Whether what follows can be judged as TOSCA 2.0. */
+/** Checks `tosca_definitions_version` and returns whether the file can be read as TOSCA 2.0. */
 function checkVersion(root: YamlNode & { kind: "map" }, report: Report): boolean {
   const entry = root.entry("tosca_definitions_version");
   if (!entry) {
@@ -166,7 +166,7 @@ function checkVersion(root: YamlNode & { kind: "map" }, report: Report): boolean
   return true;
 }
 
-/** Reports that the version is missing, or misspelt. */
+/** Reports a missing or misspelt `tosca_definitions_version`. */
 function reportMissing(root: YamlMap, report: Report): void {
   const first = root.entries[0]?.key ?? root;
   if (root.get("services")?.kind === "map" && !root.entry("service_template")) {
@@ -182,7 +182,7 @@ function reportMissing(root: YamlMap, report: Report): void {
   });
 }
 
-/** Offers the line that says the version, before the first key where that begins a line. */
+/** Suggests adding the version line. The fix is automatic if the first key is at the start of a line. */
 function offerVersion({ source: { text }, start, end, kind }: YamlNode): Fix {
   const line = `tosca_definitions_version: ${version}`;
   const sentence = `Begin the file with "${line}"`;

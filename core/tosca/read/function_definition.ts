@@ -18,7 +18,7 @@ const longSignature = entity("function signature", {
 /** One signature of a function (TOSCA 2.0, section 10.4.2). */
 export type SignatureDefinition = Read<typeof longSignature>;
 
-/** Reads a signature; an empty one skips a position when a service template refines a function. */
+/** Reads a function signature. A null signature skips one position when a service template refines a function. */
 const signatureDefinition: Reader<SignatureDefinition> = shapedLike(
   longSignature,
   (node, report, label) => {

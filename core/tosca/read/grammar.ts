@@ -11,23 +11,23 @@ import type { Report } from "./report.ts";
 import { shaped } from "./shape.ts";
 
 /**
- * Reads one element of the grammar. `label` names the element in messages (`"node_types"`, `node type "Server"`).
- * Returns nothing where the element is so wrong that nothing can be said about what it holds; that is reported.
+ * Parses one element of the grammar. `label` names the element in messages, such as `node type "Server"`. If the
+ * element is unusable, the reader reports the problem and returns `undefined`.
  */
 export type Reader<T> = (node: YamlNode, report: Report, label: string) => T | undefined;
 
-/** What a reader returns. */
+/** The result type of a reader. */
 export type Read<R> = R extends Reader<infer T> ? T : never;
 
-/** A table of keynames: what reads each. */
+/** Maps each keyname of an element to the reader of its value. */
 // deno-lint-ignore no-explicit-any
 export type Fields = Readonly<Record<string, Reader<any>>>;
 
-/** An element whose keynames were read: each is absent where it was not written, or was reported. */
+/** A parsed element. A keyname's field is absent if the keyname is missing or its value is invalid. */
 export type Entity<F extends Fields> =
   & {
     readonly at: YamlNode;
-    /** Whether some of it could not be read, which was reported: what is not there may have been meant to be. */
+    /** Whether part of the element failed to parse. Later checks then suppress errors about missing parts. */
     readonly isPartial?: boolean;
   }
   & {
@@ -35,28 +35,28 @@ export type Entity<F extends Fields> =
   };
 
 export interface EntityOptions {
-  /** Keynames that must be there. */
+  /** The keynames that must be present. */
   readonly mandatory?: readonly string[];
-  /** A keyname that names another element, from which this one takes what it does not say itself. */
+  /** The keyname that copies another element. If that keyname is present, mandatory keynames may be omitted. */
   readonly copiedBy?: string;
-  /** Keynames of earlier TOSCA versions, each with what to write now. */
+  /** The keynames of earlier TOSCA versions, each with the fix for TOSCA 2.0. */
   readonly drafts?: Readonly<Record<string, Fix>>;
   /** Recognizes an entry of an earlier TOSCA version whose key is a name of the author's choice. */
   readonly earlierForm?: (
     name: string,
     node: YamlMap,
   ) => { readonly form: string; readonly fix: Fix } | undefined;
-  /** Keynames of earlier TOSCA versions that hold what another holds now. */
+  /** Maps renamed keynames of earlier TOSCA versions to their TOSCA 2.0 names. */
   readonly renamed?: Readonly<Record<string, string>>;
-  /** More keynames that are known and not read. */
+  /** Additional keynames that are accepted but not read. */
   readonly ignored?: readonly string[];
 }
 
 /**
- * Returns the reader of an element that is a map of keynames.
+ * Creates a reader for an element that is a map of keynames.
  *
- * A misspelt keyname is reported, and then read as the one that was meant: whatever it holds is looked at in the same
- * run, and nothing is reported as missing because of it.
+ * A misspelt keyname is reported and then read as the intended keyname. Its content is therefore checked in the same
+ * run, and the misspelling causes no follow-up errors.
  */
 export function entity<F extends Fields>(
   noun: string,
@@ -83,7 +83,7 @@ export function entity<F extends Fields>(
       if (name !== undefined) made[name] = fields[name](value, report, `"${name}" of ${label}`);
       if (options.ignored?.includes(written ?? "")) continue;
       const isDraft = options.drafts?.[written ?? ""] !== undefined;
-      // What an unknown keyname was meant to be may be anything that is missing.
+      // An unknown keyname could be a misspelling of any missing keyname, so skip the check for mandatory keynames.
       if (name === undefined && !isDraft) hasUnread = true;
       const isLost = name === undefined
         ? !isDraft || value.kind !== "scalar"
@@ -95,7 +95,7 @@ export function entity<F extends Fields>(
   });
 }
 
-/** Reports a keyname that an element does not have. Returns the one that was probably meant, where it is free. */
+/** Reports an unknown keyname. Returns the probably intended keyname, unless the element already has that keyname. */
 function unknownKeyname(
   noun: string,
   names: readonly string[],
@@ -155,18 +155,18 @@ function checkMandatory(
   }
 }
 
-/** One named thing of a map or of a sequence of one-key maps. */
+/** A named entry of a map, or of a sequence of single-key maps. */
 export interface Entry<T> {
   readonly name: string;
-  /** Where the name stands. */
+  /** The YAML node of the entry's name. */
   readonly key: YamlNode;
   readonly value: T;
 }
 
-/** Named things in written order. */
+/** Entries by name, in source order. */
 export type Entries<T> = ReadonlyMap<string, Entry<T>>;
 
-/** Returns the reader of a map from names to elements; those that could not be read are left out. */
+/** Creates a reader for a map from names to elements. Elements that fail to parse are omitted. */
 export function mapOf<T>(noun: string, read: Reader<T>): Reader<Entries<T>> {
   return shaped({ kind: "map", noun, entry: read }, (node, report, label) => {
     if (node.kind !== "map") {
@@ -183,7 +183,7 @@ export function mapOf<T>(noun: string, read: Reader<T>): Reader<Entries<T>> {
   });
 }
 
-/** Returns the reader of a sequence of one-key maps (`- name: …`), in which a name may repeat. */
+/** Creates a reader for a sequence of single-key maps (`- name: …`), in which names may repeat. */
 export function namedListOf<T>(noun: string, read: Reader<T>): Reader<readonly Entry<T>[]> {
   return shaped({ kind: "named list", noun, entry: read }, (node, report, label) => {
     if (node.kind !== "list") {
@@ -216,7 +216,9 @@ export function namedListOf<T>(noun: string, read: Reader<T>): Reader<readonly E
   });
 }
 
-/** A list where a map belongs is mostly one of one-key maps: they are looked at as well. */
+/**
+ * Error recovery: a list written instead of a map usually contains single-key maps, so their entries are still checked.
+ */
 function entriesOfItem(item: YamlNode): readonly YamlEntry[] {
   return item.kind === "map" ? item.entries : [];
 }
@@ -243,7 +245,7 @@ function readEntry<T>(
   return made === undefined ? undefined : { name, key, value: made };
 }
 
-/** Returns the reader of a sequence. */
+/** Creates a reader for a sequence. */
 export function listOf<T>(read: Reader<T>): Reader<readonly T[]> {
   return shaped({ kind: "list", item: read }, (node, report, label) => {
     if (node.kind !== "list") {
@@ -259,7 +261,7 @@ export function listOf<T>(read: Reader<T>): Reader<readonly T[]> {
   });
 }
 
-/** Reports an element of another YAML kind than the grammar wants. */
+/** Reports a YAML node of the wrong kind, such as a list instead of a map. */
 export function expected(
   kind: string,
   node: YamlNode,
@@ -268,7 +270,7 @@ export function expected(
   fix: Fix = offerFor(kind, node) ?? fixes[kind] ?? `Write ${kind}`,
 ): void {
   const isNull = node.kind === "scalar" && node.value === null;
-  if (isNull && node.alias) return; // Its anchor was not found, which was reported.
+  if (isNull && node.alias) return; // The alias has no anchor, which was already reported.
   report.error("TOSCA_KIND", isNull && node.site ? node.site : node, {
     what: `Cannot read ${label}: it must be ${kind}, found ${describeNode(node)}`,
     fix: !isNull
@@ -291,7 +293,7 @@ const fixes: Readonly<Record<string, string>> = {
   "true or false": "Write true or false, in lower case and without quotes",
 };
 
-/** Returns names for a sentence: `"a", "b" and "c"`. */
+/** Formats names as an English list: `"a", "b" and "c"`. */
 export function listed(names: Iterable<string>, none = "none"): string {
   const quoted = [...names].map((each) => `"${each}"`);
   if (quoted.length === 0) return none;
@@ -299,12 +301,11 @@ export function listed(names: Iterable<string>, none = "none"): string {
   return `${quoted.slice(0, -1).join(", ")} and ${quoted.at(-1)}`;
 }
 
-/** Returns a noun with its article. */
+/** Prefixes a noun with "a" or "an". */
 export function articled(noun: string): string {
   return /^[aeiou]/.test(noun) ? `an ${noun}` : `a ${noun}`;
 }
 
-/** Returns a text that begins a sentence. */
 export function capitalised(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -19,12 +19,14 @@ const longOperation = entity("operation definition", {
 /** A definition of an operation or notification (TOSCA 2.0, sections 11.4 and 11.8). */
 export type OperationDefinition = Read<typeof longOperation>;
 
-/** Whether a body is an operation's short form: an implementation, as an artifact's name or with its own keynames. */
+/**
+ * Whether an operation is in short notation: an artifact name, or a map with only the keynames of an implementation.
+ */
 function isShort(node: YamlNode): boolean {
   return stringOf(node) !== undefined || isLongForm(node, { primary: true, dependencies: true });
 }
 
-/** Reads an operation definition; its short form is an implementation. */
+/** Reads an operation definition. The short notation is an implementation. */
 const operationDefinition: Reader<OperationDefinition> = shapedLike(
   longOperation,
   (node, report, label) => {
@@ -34,7 +36,7 @@ const operationDefinition: Reader<OperationDefinition> = shapedLike(
   },
 );
 
-/** Earlier versions had operations directly under the interface. */
+/** Earlier TOSCA versions listed operations directly under the interface, without `operations`. */
 const earlierForm: EntityOptions["earlierForm"] = (name) => ({
   form: "An operation directly under an interface",
   fix: `If it is an operation, put it under "operations": operations: { ${name}: … }`,
@@ -84,10 +86,10 @@ const longOperationAssignment = entity("operation assignment", {
   outputs: mapOf("output", anyValue),
 });
 
-/** Values for an operation or notification in a template (TOSCA 2.0, sections 11.5 and 11.9). */
+/** An operation or notification assignment in a template (TOSCA 2.0, sections 11.5 and 11.9). */
 export type OperationAssignment = Read<typeof longOperationAssignment>;
 
-/** Reads an operation assignment; its short form is an implementation. */
+/** Reads an operation assignment. The short notation is an implementation. */
 const operationAssignment: Reader<OperationAssignment> = shapedLike(
   longOperationAssignment,
   (node, report, label) => {

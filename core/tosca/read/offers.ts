@@ -2,57 +2,60 @@ import { nearest } from "../../base/mod.ts";
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 
 /**
- * A fix that offers text. In place of what the problem underlines, the text mends the problem and changes nothing else; the
- * sentence says so to people.
+ * A machine-applicable fix: replacing the problem's range with `text` solves the problem and changes nothing else.
+ * `sentence` describes the fix to the user.
  */
 export interface Offer {
-  /** As it stands in a template, with quotes where it needs them. */
+  /** The replacement as YAML source, quoted if necessary. */
   readonly text: string;
   readonly sentence: string;
-  /** The word that it replaces, where it is for one: where a problem underlines more than that, nothing can be put in. */
+  /** The misspelt word, if any. The replacement is automatic only if the problem's range is exactly this word. */
   readonly word?: string;
 }
 
-/** What to do about a problem: text to write, or words for a person. */
+/** The fix for a problem: written advice, or a suggestion with replacement text. */
 export type Fix = string | Offer;
 
-/** Offers a value as it stands in a template: `true`, `"0644"`, `{ $text: [ 80 ] }`. */
+/** Suggests a value given as YAML source, such as `true`, `"0644"` or `{ $text: [ 80 ] }`. */
 export function offerText(text: string): Offer {
   return { text, sentence: `Write ${text}` };
 }
 
-/** Offers a name. */
+/** Suggests a name, quoted if YAML requires quotes. */
 export function offerName(name: string): Offer {
   return { text: nameText(name), sentence: `Write "${name}"` };
 }
 
-/** Offers the name that was probably meant, or nothing where none is near. */
+/** Suggests the name that is most similar to a misspelt word. Returns `undefined` if no name is similar enough. */
 export function offerNearest(word: string, names: Iterable<string>): Offer | undefined {
   const near = nearest(word, names);
   return near === undefined ? undefined : offerMeant(word, near);
 }
 
-/** Offers the name that was meant by a word. */
+/** Suggests `name` as the correction of the misspelt `word`. */
 export function offerMeant(word: string, name: string): Offer {
   return { text: nameText(name), sentence: `Did you mean "${name}"?`, word };
 }
 
-/** Returns what a fix says of a node. What was taken by alias is replaced there: the anchored value belongs to others too. */
+/**
+ * Returns the advice text of a fix. For an aliased value, advises replacing the alias, because the anchored value is
+ * shared.
+ */
 export function sentenceFor({ alias }: YamlNode, fix: Fix): string {
   if (typeof fix === "string") return fix;
   return alias ? `Write ${fix.text} in place of "*${alias.name}"` : fix.sentence;
 }
 
-/** Returns the text that a fix offers for what a node's problem underlines. */
+/** Returns the text that can automatically replace a YAML node to apply a fix, if any. */
 export function replacementFor(node: YamlNode, fix: Fix | undefined): string | undefined {
   if (typeof fix !== "object" || node.alias) return undefined;
   if (fix.word !== undefined && stringOf(node) !== fix.word) return undefined;
-  // A key in quotes may have its value right behind the colon, which no other may.
+  // Keep the quotes: only a quoted key may be followed by its value without a space after the colon.
   const isQuoted = /["']/.test(node.source.text[node.start]);
   return isQuoted && isPlainName(fix.text) ? JSON.stringify(fix.text) : fix.text;
 }
 
-/** Offers a string for a number or boolean, with every character that was written: `0644`, `1.10`. */
+/** Suggests quoting a number or boolean, preserving its exact spelling, such as `0644` or `1.10`. */
 export function offerString(node: YamlNode | undefined): Offer | undefined {
   if (node?.kind !== "scalar" || node.value === null || typeof node.value === "string") {
     return undefined;
@@ -61,7 +64,7 @@ export function offerString(node: YamlNode | undefined): Offer | undefined {
   return /^\S+$/.test(text) ? offerText(JSON.stringify(text)) : undefined;
 }
 
-/** Offers a boolean for another word for it. */
+/** Suggests `true` or `false` for a synonym such as `yes` or `off`. */
 export function offerBoolean(word: unknown): Offer | undefined {
   if (typeof word !== "string") return undefined;
   if (/^(true|yes|on)$/i.test(word)) return offerText("true");
@@ -72,7 +75,7 @@ function nameText(name: string): string {
   return isPlainName(name) ? name : JSON.stringify(name);
 }
 
-/** Whether a name reads as a string without quotes, wherever it stands. */
+/** Whether YAML reads a name as a string without quotes, in both block and flow context. */
 function isPlainName(name: string): boolean {
   return /^[A-Za-z_$][\w.$-]*(:[\w.$-]+)*$/.test(name) && !/^(true|false|null)$/i.test(name);
 }

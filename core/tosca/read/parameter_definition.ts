@@ -22,7 +22,7 @@ const fields = {
 
 /** A parameter definition (TOSCA 2.0, section 9.9). */
 export interface ParameterDefinition extends Entity<typeof fields> {
-  /** The body is the value of an outgoing parameter, or the mapping of an incoming one. */
+  /** Set for short notation: the body is the value of an outgoing parameter or the mapping of an incoming parameter. */
   readonly isShort?: true;
 }
 
@@ -33,7 +33,7 @@ const long = entity("parameter definition", fields, {
   },
 });
 
-/** Reads a parameter definition; anything that is not a map of its keynames is the short form. */
+/** Reads a parameter definition. Any body that is not a map of parameter keynames is short notation. */
 export const parameterDefinition: Reader<ParameterDefinition> = shapedLike(
   long,
   (node, report, label) => {
@@ -50,7 +50,9 @@ export const parameterDefinition: Reader<ParameterDefinition> = shapedLike(
   },
 );
 
-/** Whether a map has a keyname, and nothing else than keynames and what is nearly one: nobody means that as a value. */
+/**
+ * Whether a map has only parameter keynames and misspellings of them. Such a map is a faulty definition, not a value.
+ */
 function isMisspelt(node: YamlNode): boolean {
   if (node.kind !== "map") return false;
   const names = node.entries.map(({ key }) => stringOf(key) ?? "");
@@ -58,7 +60,7 @@ function isMisspelt(node: YamlNode): boolean {
     names.every((each) => Object.hasOwn(fields, each) || nearest(each, Object.keys(fields)));
 }
 
-/** Reads a body that cannot be the short form of an incoming parameter, so that its mistakes are reported. */
+/** Re-reads an invalid short-notation parameter as long notation, to report its errors. */
 export function readAsLongParameter(
   definition: ParameterDefinition,
   report: Report,

@@ -19,7 +19,9 @@ const fields = {
 
 /** A property definition (TOSCA 2.0, section 9.4). */
 export interface PropertyDefinition extends Entity<typeof fields> {
-  /** The body is not of the long form: a fixed value, if this refines another definition, else a mistake. */
+  /**
+   * Set if the body is not in long notation. The body is then a fixed value in a refinement, and an error otherwise.
+   */
   readonly isShort?: true;
 }
 
@@ -30,7 +32,7 @@ const long = entity("property definition", fields, {
   },
 });
 
-/** Reads a property definition. Whether a short form is one is known only with what it refines. */
+/** Reads a property definition. Short notation is validated later, when the refined definition is known. */
 export const propertyDefinition: Reader<PropertyDefinition> = shapedLike(
   long,
   (node, report, label) => {
@@ -39,7 +41,7 @@ export const propertyDefinition: Reader<PropertyDefinition> = shapedLike(
   },
 );
 
-/** Reads a body that turned out to refine nothing as a long form, so that its mistakes are reported. */
+/** Re-reads a short-notation property that refines no inherited property as long notation, to report its errors. */
 export function readAsLongProperty(
   definition: PropertyDefinition,
   report: Report,
@@ -48,7 +50,7 @@ export function readAsLongProperty(
   return definition.isShort ? long(definition.at, report, label) : definition;
 }
 
-/** Whether a map has at least one keyname of a table and nothing else (TOSCA 2.0, section 9.4.1). */
+/** Whether a node is in long notation: a non-empty map whose keys are all in `table` (TOSCA 2.0, section 9.4.1). */
 export function isLongForm(node: YamlNode, table: Readonly<Record<string, unknown>>): boolean {
   return node.kind === "map" && node.entries.length > 0 &&
     node.entries.every(({ key }) => Object.hasOwn(table, stringOf(key) ?? ""));

@@ -2,40 +2,43 @@ import { compareStrings, type Problem, problem, type ProblemCode } from "../../b
 import { oddBlankOf, positionOf, stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { type Fix, replacementFor, sentenceFor } from "./offers.ts";
 
-/** The parts of a problem that a check writes. */
+/** The text of a problem, as supplied by a check. */
 export interface Finding {
   readonly what: string;
   readonly why?: string;
   readonly fix?: Fix;
-  /** What it is about, where several who look at one place say it in different words: it is said once. */
+  /**
+   * A deduplication key. Findings with the same code, position and topic are reported once, even if their wording
+   * differs.
+   */
   readonly topic?: string;
 }
 
-/** Where an error was reported. */
+/** The location of a reported error. */
 interface Site {
   readonly file: string;
   readonly start: number;
 }
 
-/** A problem with what tells whether it was reported already. */
+/** A problem with the data needed to deduplicate it. */
 interface Noted {
   readonly problem: Problem;
-  /** Equal for equal findings at one place; nothing where each is reported. */
+  /** The deduplication key; `undefined` if the problem is never deduplicated. */
   readonly key?: string;
   readonly site?: Site;
 }
 
-/** What was found in one part of the work. It can be reported again, in a later run as well. */
+/** The problems of one processing step. They can be cached and replayed in a later run. */
 export type Findings = readonly Noted[];
 
-/** What has been noted so far, of a run or of a part of it. */
+/** The problems recorded so far in a run or in a `collect` call. */
 class Page {
   readonly noted: Noted[] = [];
   readonly seen = new Set<string>();
   readonly sites: Site[] = [];
   errorCount = 0;
 
-  /** Notes a problem. Whoever gives a key has looked that it is not there yet. */
+  /** Records a problem. The caller must have checked that the problem's key is not a duplicate. */
   note(made: Noted): void {
     this.noted.push(made);
     if (made.key !== undefined) this.seen.add(made.key);
@@ -45,32 +48,32 @@ class Page {
 }
 
 /**
- * Collects what is found wrong in one run.
+ * Collects the problems of one compilation.
  *
- * A fault is reported once at its cause: whoever meets a value that is `undefined` because it could not be read says
- * nothing. Equal findings at one place are one problem.
+ * Each error is reported once, at its cause: code that receives `undefined` from a failed step reports nothing further.
+ * Identical findings at the same position are deduplicated.
  */
 export class Report {
   #page = new Page();
-  /** Errors that were found in a file by looking at that file alone: those that may silence what is said apart. */
+  /** Errors found by checking a file on its own. Only these errors suppress follow-up errors inside `collect`. */
   readonly #sitesAtHome: Site[] = [];
   #isApart = false;
   readonly #roots = new Map<string, YamlNode>();
   readonly #fileOrder = new Map<string, number>();
   #isMuted = false;
 
-  /** Tells the report of a file's tree, from which it finds the paths of elements. */
+  /** Registers a file's YAML tree, which is used to compute the element path of each problem. */
   addFile(file: string, root: YamlNode | undefined): void {
     if (!this.#fileOrder.has(file)) this.#fileOrder.set(file, this.#fileOrder.size);
     if (root) this.#roots.set(file, root);
   }
 
-  /** Runs something whose failure is an answer, not a problem: nothing that it reports is kept. */
+  /** Runs `run` and discards the problems that it reports. Used for trial evaluations that are allowed to fail. */
   quietly<T>(run: () => T): T {
     return this.#withMute(true, run);
   }
 
-  /** Runs something whose problems are to be kept, even inside of `quietly`. */
+  /** Runs `run` and records its problems, even inside `quietly`. */
   aloud<T>(run: () => T): T {
     return this.#withMute(false, run);
   }
@@ -98,8 +101,8 @@ export class Report {
   }
 
   /**
-   * Runs a part of the work and returns what it reports, without reporting it: as if nothing had been reported before, but
-   * for errors that were found in a file itself. So the answer depends on the part alone.
+   * Runs `run` and returns its problems instead of recording them. Earlier problems are invisible to `run`, except
+   * errors that were found in a file on its own, so the result can be cached.
    */
   apart(run: () => void): Findings {
     const outer = this.#page;
@@ -115,7 +118,10 @@ export class Report {
     }
   }
 
-  /** Reports what a part of the work has found, as far as it was not reported before. `isHome` tells the files that it looked at. */
+  /**
+   * Records collected findings, skipping duplicates. `isOwnFile` identifies the files that were checked to produce
+   * them.
+   */
   include(findings: Findings, isHome: (file: string) => boolean): void {
     for (const each of findings) {
       if (each.site && isHome(each.site.file)) this.#sitesAtHome.push(each.site);
@@ -123,9 +129,9 @@ export class Report {
     }
   }
 
-  /** Whether an error was reported inside of a value: whoever meets it again says nothing. */
+  /** Whether an error was already reported within a YAML node. Callers use this to suppress follow-up errors. */
   hasErrorIn(node: YamlNode): boolean {
-    // A value that is not there has a place and no length.
+    // An empty value has a position but zero length, so treat it as one character long.
     const isInside = ({ file, start }: Site) =>
       file === node.source.file && start >= node.start &&
       start < Math.max(node.end, node.start + 1);
@@ -136,7 +142,7 @@ export class Report {
     return this.#page.errorCount;
   }
 
-  /** Returns all problems: files in the order in which they were met, then by line and column. */
+  /** Returns all problems, sorted by the order in which files were loaded, then by line and column. */
   sorted(): Problem[] {
     const order = (each: Problem) =>
       this.#fileOrder.get(each.where?.position?.file ?? "") ?? this.#fileOrder.size;
@@ -149,7 +155,7 @@ export class Report {
 
   #add(code: ProblemCode, severity: "error" | "warning", at: YamlNode, finding: Finding): void {
     if (this.#isMuted) return;
-    // A value that was judged once at its place is judged again for each node that it makes.
+    // Deduplicate, because the same template value is checked once for every node of the template.
     const key = `${code}\n${at.source.file}\n${at.start}\n${
       oncePerPlace.has(code) ? "" : finding.topic ?? finding.what
     }`;
@@ -180,7 +186,7 @@ export class Report {
   }
 }
 
-/** What to do about a problem where the check that found it knows nothing better. */
+/** The fallback fix for each problem code, used if a check supplies no fix. */
 const usualFixes: Partial<Record<ProblemCode, string>> = {
   TOSCA_ARGUMENTS: "Give such a value; values are not converted",
   TOSCA_COPY: "Name another template, or remove the keyname",
@@ -194,20 +200,20 @@ const usualFixes: Partial<Record<ProblemCode, string>> = {
   TOSCA_WORKFLOW: "Name something that is there, or remove it",
 };
 
-/** Codes of which a place has one: what is said there a second time differs only in who looks at the value. */
+/** Codes that are reported at most once per position, because repeats differ only in which entity uses the value. */
 const oncePerPlace: ReadonlySet<ProblemCode> = new Set([
   "TOSCA_VALUE_TYPE",
   "TOSCA_VALIDATION",
   "TOSCA_UNDEFINED",
   "TOSCA_TYPE_UNKNOWN",
   "TOSCA_ARGUMENTS",
-  // What merge keys and aliases bring is read once for each that takes it.
+  // Content shared through merge keys and aliases is read once per use.
   "TOSCA_KEYNAME_UNKNOWN",
   "TOSCA_KEYNAME_DRAFT",
   "TOSCA_KIND",
 ]);
 
-/** Returns a node's place as `file:line:column`, for use inside a sentence. */
+/** Formats a node's position as `file:line:column`, for use in messages. */
 export function placeOf(node: Pick<YamlNode, "source" | "start" | "end">): string {
   const { file, line, column } = node.source.position(node.start, node.end);
   return `${file}:${line}:${column}`;

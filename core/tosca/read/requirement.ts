@@ -43,11 +43,14 @@ const longDefinition = entity("requirement definition", {
 
 /** A requirement definition in a node type (TOSCA 2.0, section 8.4). */
 export type RequirementDefinition = Read<typeof longDefinition> & {
-  /** Written as a bare capability type's name, as earlier drafts allowed. */
+  /** Set if the definition is only a capability type name, which earlier TOSCA drafts allowed. */
   readonly isShort?: true;
 };
 
-/** Reads a requirement definition; the short form of earlier drafts is a capability type's name. */
+/**
+ * Reads a requirement definition. The short notation of earlier drafts, a capability type name, is accepted with a
+ * warning.
+ */
 export const requirementDefinition: Reader<RequirementDefinition> = shapedLike(
   longDefinition,
   (node, report, label) => {
@@ -73,9 +76,9 @@ const longRelationshipAssignment = entity("relationship assignment", {
   metadata: anyMap,
 });
 
-/** Values for the relationship of a requirement (TOSCA 2.0, section 8.5.2). */
+/** The relationship of a requirement assignment (TOSCA 2.0, section 8.5.2). */
 export type RelationshipAssignment = Read<typeof longRelationshipAssignment> & {
-  /** Written as a name: of a relationship type, or else of a relationship template. */
+  /** Set if the relationship is only a name, which refers to a relationship type or else to a relationship template. */
   readonly isName?: true;
 };
 
@@ -108,7 +111,7 @@ const longAssignment = entity("requirement assignment", {
 /** A requirement assignment in a node template (TOSCA 2.0, section 8.5). */
 export type RequirementAssignment = Read<typeof longAssignment>;
 
-/** Reads a requirement assignment; its short form is a node template's name, or a pair with an index. */
+/** Reads a requirement assignment. The short notation is a node template name, or a list of a name and an index. */
 export const requirementAssignment: Reader<RequirementAssignment> = shapedLike(
   longAssignment,
   (node, report, label) => {

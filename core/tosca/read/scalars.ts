@@ -1,13 +1,13 @@
 import { stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import { expected, type Reader } from "./grammar.ts";
 
-/** A string with the node that wrote it. */
+/** A string with its source YAML node. */
 export interface Text {
   readonly value: string;
   readonly node: YamlNode;
 }
 
-/** A boolean with the node that wrote it. */
+/** A boolean with its source YAML node. */
 export interface Flag {
   readonly value: boolean;
   readonly node: YamlNode;
@@ -20,7 +20,7 @@ export const text: Reader<Text> = (node, report, label) => {
   return { value, node };
 };
 
-/** Reads the name of something: a string that is not empty. */
+/** Reads a name, which is a non-empty string. */
 export const nameText: Reader<Text> = (node, report, label) => {
   const value = stringOf(node);
   if (value === undefined || value === "") {
@@ -37,10 +37,10 @@ export const flag: Reader<Flag> = (node, report, label) => {
   return void expected("true or false", node, report, label);
 };
 
-/** Reads anything: a value that may hold function calls, looked at later. */
+/** Accepts any YAML value unchanged. Function calls in the value are parsed later. */
 export const anyValue: Reader<YamlNode> = (node) => node;
 
-/** Reads a map of anything, such as `metadata`. */
+/** Accepts any YAML map, such as `metadata`. */
 export const anyMap: Reader<YamlNode> = (node, report, label) => {
   if (node.kind !== "map") return void expected("a map", node, report, label);
   return node;

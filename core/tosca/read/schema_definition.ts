@@ -3,7 +3,7 @@ import { entity, type Reader } from "./grammar.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
 import { shapedLike } from "./shape.ts";
 
-/** A schema definition (TOSCA 2.0, section 9.3): what the entries or keys of a list or map are. */
+/** A schema definition (TOSCA 2.0, section 9.3): the type of the entries or keys of a list or map. */
 export interface SchemaDefinition {
   readonly at: YamlNode;
   readonly type?: Text;
@@ -14,7 +14,7 @@ export interface SchemaDefinition {
   readonly entry_schema?: SchemaDefinition;
 }
 
-/** What earlier versions said about values, and how it is said now. */
+/** The keynames of value definitions in earlier TOSCA versions, each with the fix for TOSCA 2.0. */
 export const valueDrafts: Readonly<Record<string, string>> = {
   constraints: 'Write "validation" with a boolean expression: { $greater_or_equal: [ $value, 1 ] }',
   status: "Remove it: properties and attributes have no status",
@@ -22,7 +22,7 @@ export const valueDrafts: Readonly<Record<string, string>> = {
   external_schema: "Remove it: describe the value with data types",
 };
 
-/** Schemas are made of schemas. */
+/** A forward reference to `schemaDefinition`, because schema definitions are recursive. */
 const inner: Reader<SchemaDefinition> = (node, report, label) =>
   schemaDefinition(node, report, label);
 
@@ -35,7 +35,7 @@ const long: Reader<SchemaDefinition> = entity("schema definition", {
   entry_schema: inner,
 }, { drafts: valueDrafts });
 
-/** Reads a schema definition; its short form is the type's name. */
+/** Reads a schema definition. The short notation is a type name. */
 export const schemaDefinition: Reader<SchemaDefinition> = shapedLike(
   long,
   (node, report, label) => {

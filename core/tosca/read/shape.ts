@@ -3,7 +3,7 @@ import type { Reader } from "./grammar.ts";
 // deno-lint-ignore no-explicit-any
 export type AnyReader = Reader<any>;
 
-/** What a reader takes, for those who help to write it: names of keynames, and what reads each. */
+/** The structure that a reader accepts, such as its keynames and their readers. Editor completion uses shapes. */
 export type Shape =
   | {
     readonly kind: "entity";
@@ -11,25 +11,25 @@ export type Shape =
     readonly fields: Readonly<Record<string, AnyReader>>;
     readonly mandatory: readonly string[];
   }
-  /** Names of the writer's own, each with an element; in a named list each is an item (`- name: …`). */
+  /** Elements with user-chosen names. In a named list, each element is a list item (`- name: …`). */
   | { readonly kind: "map" | "named list"; readonly noun: string; readonly entry: AnyReader }
   | { readonly kind: "list"; readonly item: AnyReader };
 
 const shapes = new WeakMap<AnyReader, () => Shape | undefined>();
 
-/** Notes what a reader takes. */
+/** Registers the shape of a reader. */
 export function shaped<R extends AnyReader>(shape: Shape, reader: R): R {
   shapes.set(reader, () => shape);
   return reader;
 }
 
-/** Notes that a reader takes what another takes, beside shorter forms. */
+/** Gives a reader that also accepts short notation the shape of the long-notation reader. */
 export function shapedLike<R extends AnyReader>(long: AnyReader, reader: R): R {
   shapes.set(reader, () => shapeOf(long));
   return reader;
 }
 
-/** Returns what a reader takes; nothing where that is a name, or a value of any form. */
+/** Returns the shape of a reader, or `undefined` if the reader accepts a name or an arbitrary value. */
 export function shapeOf(reader: AnyReader): Shape | undefined {
   return shapes.get(reader)?.();
 }

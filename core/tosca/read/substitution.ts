@@ -2,7 +2,7 @@ import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { entity, expected, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 
-/** One mapping: its key may be a name or a list of names and indexes. */
+/** One entry of a substitution mapping. The key is a name, or a list of names and indexes. */
 export interface Mapping {
   readonly key: YamlNode;
   readonly value: YamlNode;
@@ -34,13 +34,13 @@ export const substitutionDefinition = entity("substitution mapping", {
 
 export type SubstitutionDefinition = Read<typeof substitutionDefinition>;
 
-/** Returns a mapping's key as its parts: a name alone is a list of one. */
+/** Returns the items of a mapping key. A single name is treated as a list of one item. */
 export function keyParts(key: YamlNode): readonly YamlNode[] {
   if (key.kind === "list") return key.items;
   return stringOf(key) === undefined ? [] : [key];
 }
 
-/** Returns a list of two strings. */
+/** Returns the two items of a list of exactly two strings, or `undefined` for any other value. */
 export function pairOf(value: YamlNode): readonly [YamlNode, YamlNode] | undefined {
   if (value.kind !== "list" || value.items.length !== 2) return undefined;
   const [first, second] = value.items;

@@ -41,7 +41,7 @@ const longActivity = entity("activity", {
   inline: workflowCall,
 }, { drafts: { operation: offerName("call_operation") } });
 
-/** Reads an activity (TOSCA 2.0, section 13.5): exactly one of its keynames is there, which is checked later. */
+/** Reads an activity (TOSCA 2.0, section 13.5). A later check verifies that the activity has exactly one keyname. */
 export const activityDefinition: typeof longActivity = shapedLike(
   longActivity,
   (node, report, label) => {

@@ -1,14 +1,17 @@
 import type { Assignment } from "../nodes/demand.ts";
 import { type Expression, holdsCall } from "../read/expression.ts";
 
-/** Whether a filter of an assignment asks what others have taken or left of a capability: then their choice decides. */
+/**
+ * Whether a node filter reads available allocations or incoming relationships, and so depends on the targets of other
+ * requirements.
+ */
 export function asksWhatIsLeft({ filters }: Assignment): boolean {
   return filters.some(({ expression }) =>
     holdsCall(expression, ({ name, args }) => name === "available_allocation" || looksBack(args))
   );
 }
 
-/** Whether a path goes from a capability to the relationships that end at it. */
+/** Whether a path goes from a capability to its incoming relationships. */
 function looksBack(args: readonly Expression[]): boolean {
   const words = args.map((each) => each.kind === "literal" ? each.value : undefined);
   return words.some((word, index) =>

@@ -12,11 +12,11 @@ import { asksWhatIsLeft } from "./asks_what_is_left.ts";
 import { capabilityMisfit, nodeMisfit } from "./fits_by_type.ts";
 import { makeEdge } from "./relationships.ts";
 
-/** A target that fits, or why a node does not. */
+/** The result of matching a node against a requirement: the matching capability, or the reason for rejection. */
 export type Judgement =
   | {
     readonly capability: GraphCapability;
-    /** Whether a filter needs what is known only at run time: it fits as far as is known. */
+    /** Set if a node filter depends on runtime values, so the match is provisional. */
     readonly isUncertain?: true;
   }
   | {
@@ -25,7 +25,7 @@ export type Judgement =
     readonly code: "type" | "filter" | "ambiguous";
   };
 
-/** Judges whether a node can be the target of an assignment, allocations left aside. */
+/** Matches a node against a requirement assignment's types and node filters. Allocations are not considered. */
 export function judge(
   service: Instantiation,
   assignment: Assignment,
@@ -57,7 +57,7 @@ export function judge(
   return filter(service, assignment, source, best[0]);
 }
 
-/** Of capabilities that fit, those of exactly the wanted type, where there are any. */
+/** Prefers the matching capabilities that have exactly the required type, if there are any. */
 function narrowest(
   fitting: readonly GraphCapability[],
   assignment: Assignment,
@@ -66,7 +66,9 @@ function narrowest(
   return exact.length > 0 ? exact : fitting;
 }
 
-/** Returns whether the node filters admit a target; where that is known at run time alone it is admitted for now. */
+/**
+ * Applies the node filters to a candidate. A filter that depends on runtime values accepts the candidate provisionally.
+ */
 function filter(
   service: Instantiation,
   assignment: Assignment,
@@ -89,14 +91,14 @@ function filter(
     if (result?.content !== true) {
       const refusal = new FilterRefusal(service, assignment, source, capability, condition);
       if (!asksWhatIsLeft(assignment)) return refusal;
-      const { node, why, code } = refusal; // Later there may be another reason.
+      const { node, why, code } = refusal; // Compute the reason immediately, because later allocations can change it.
       return { node, why, code };
     }
   }
   return isUncertain ? { capability, isUncertain } : { capability };
 }
 
-/** A filter that is not true. There are many; why is asked of few, and more work than the filter itself. */
+/** A rejection by a node filter. The reason is computed lazily, because it is expensive and rarely needed. */
 class FilterRefusal {
   readonly #service: Instantiation;
   readonly #assignment: Assignment;
@@ -133,7 +135,7 @@ class FilterRefusal {
   }
 }
 
-/** Returns the values that a comparison saw, for people. */
+/** Formats the operand values of a failed comparison for the rejection message. */
 function showOperands(
   service: Instantiation,
   edge: GraphEdge,
@@ -148,13 +150,15 @@ function showOperands(
   return known.length > 0 ? `: found ${known.map((each) => show(each, 30)).join(", ")}` : "";
 }
 
-/** What an edge takes of its target's capability. */
+/** The amount of one capability property that a relationship allocates. */
 export interface Taking {
   readonly property: string;
   readonly amount: number;
 }
 
-/** Returns what an edge allocates, as far as it is known now; nothing where something is wrong, which is reported. */
+/**
+ * Returns a relationship's allocations, skipping deferred amounts. Returns `undefined` if an amount failed to evaluate.
+ */
 export function takingsOf(edge: GraphEdge): Taking[] | undefined {
   const takings: Taking[] = [];
   for (const [property, lazyValue] of edge.allocation) {
@@ -165,7 +169,7 @@ export function takingsOf(edge: GraphEdge): Taking[] | undefined {
   return takings;
 }
 
-/** Whether a capability has left what a relationship to it would allocate. */
+/** Whether a capability has enough remaining capacity for the allocations of a new relationship. */
 export function hasRoom(
   service: Instantiation,
   assignment: Assignment,
@@ -178,7 +182,9 @@ export function hasRoom(
   );
 }
 
-/** Returns how much of a property a capability has left; infinite where that is not known here. */
+/**
+ * Returns the unallocated amount of a capability property, or `Infinity` if the capacity is unknown at compile time.
+ */
 export function leftOf(capability: GraphCapability, property: string): number {
   const total = capability.properties.get(property)?.value;
   if (!total || isWaiting(total)) return Infinity;

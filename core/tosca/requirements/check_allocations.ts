@@ -3,7 +3,10 @@ import type { GraphCapability } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { leftOf } from "./candidates.ts";
 
-/** Fixed targets may have been given more than they have (check 89). */
+/**
+ * Reports over-allocated capabilities. Explicit targets are connected without a capacity check, so they can be
+ * over-allocated.
+ */
 export function checkAllocations(service: Instantiation): void {
   for (const node of service.allNodes()) {
     for (const capability of node.capabilities.values()) {

@@ -9,8 +9,8 @@ import { type Ready, withoutSource } from "./fitting_targets.ts";
 import { connect, makeEdge } from "./relationships.ts";
 
 /**
- * Finds targets for demands that compete for them, by search; reports a conflict where there is no solution. Throws
- * `Pending`, before anything is changed, where it is not known yet how much there is.
+ * Assigns targets to demands that compete for capacity, and reports a conflict if no solution exists. Throws
+ * `PendingError`, before changing the graph, if a capacity is not known yet.
  */
 export function solveBySearch(service: Instantiation, group: readonly Ready[]): void {
   const contest = new Contest(service, group);
@@ -31,8 +31,8 @@ export function solveBySearch(service: Instantiation, group: readonly Ready[]): 
 }
 
 /**
- * Connects demands for one target each with the first that has room, as if they came one after the other; those for which
- * there is none go without. Throws `Pending`, before anything is changed, where it is not known yet how much there is.
+ * Connects single-target demands by first fit, in order. A demand stays unfulfilled if no target has capacity. Throws
+ * `PendingError`, before changing the graph, if a capacity is not known yet.
  */
 export function connectInOrder(service: Instantiation, group: readonly Ready[]): void {
   const { variables, capacities } = new Contest(service, group);
@@ -44,7 +44,7 @@ export function connectInOrder(service: Instantiation, group: readonly Ready[]):
   }
 }
 
-/** Returns for each variable its target, or why there is none. */
+/** Runs the search. Returns the target index for each variable, or the reason for failure. */
 function searched(contest: Contest): readonly number[] | "unsatisfiable" | "budget" {
   const { variables, optionCount } = contest;
   if (variables.length > variablesMax || optionCount > optionsMax) return "budget";
@@ -54,10 +54,10 @@ function searched(contest: Contest): readonly number[] | "unsatisfiable" | "budg
     : result.choice.map((each, index) => variables[index].targetOf(each));
 }
 
-/** A search for which more options have to be written out is not begun. */
+/** The search is skipped if it would have to materialise more options than this. */
 const optionsMax = 2_000_000;
 
-/** Reports that the search has ended before it knew. */
+/** Reports that the search exhausted its budget without a result. */
 export function reportBudget(service: Instantiation, group: readonly Demand[]): void {
   const [{ assignment }] = group;
   service.model.report.error("TOSCA_SEARCH_BUDGET", assignment.at, {
@@ -68,7 +68,7 @@ export function reportBudget(service: Instantiation, group: readonly Demand[]): 
   });
 }
 
-/** Reports an irreducible set of demands that cannot be fulfilled together. */
+/** Reports a minimal set of demands that cannot be fulfilled together. */
 function reportConflict(service: Instantiation, group: readonly Ready[]): void {
   if (group.some(({ demand }) => service.isExcused(demand))) return;
   const core = irreducible(service, group);
@@ -80,7 +80,7 @@ function reportConflict(service: Instantiation, group: readonly Ready[]): void {
   const rooms = [...new Set(core.flatMap((each) => withoutSource(each).fitting))].slice(0, 12).map((
     each,
   ) => `${each.node.id}: ${roomOf(each, core)}`);
-  // Validation alone knows nothing of nodes that exist elsewhere: they may have room for one of these.
+  // Only warn during validation, because nodes outside the service may have enough capacity.
   const mayBeElsewhere = service.isLenient &&
     core.some(({ demand }) => !demand.assignment.target);
   const severity = mayBeElsewhere ? "warn" : "error";
@@ -93,7 +93,7 @@ function reportConflict(service: Instantiation, group: readonly Ready[]): void {
   });
 }
 
-/** Returns demands of which each is needed for the conflict, as far as a short search can tell. */
+/** Shrinks a conflict to an approximately minimal set, by removing each demand that is not needed for the conflict. */
 function irreducible(service: Instantiation, group: readonly Ready[]): readonly Ready[] {
   const { problem } = new Contest(service, group);
   const kept = new Set(group.keys());
@@ -106,7 +106,7 @@ function irreducible(service: Instantiation, group: readonly Ready[]): readonly 
   return group.filter((_, index) => kept.has(index));
 }
 
-/** How many demands of a conflict are left out by turns, to see whether they matter. */
+/** The maximum number of demands that conflict minimisation tries to remove. */
 const triedMax = 60;
 
 function wants(

@@ -9,11 +9,11 @@ import type { Ready } from "./fitting_targets.ts";
 import { makeEdge } from "./relationships.ts";
 
 /**
- * Demands that compete for what their targets have, as a problem of numbers.
+ * Encodes competing demands and target capacities as a numeric search problem.
  *
- * There may be as many options as nodes times targets. So demands that want the same have one list of them in common, and
- * a list is written out only where a search needs it. The constructor throws `Pending`, before anything is changed, where
- * it is not known yet how much there is.
+ * The number of options can reach nodes × targets. Equivalent demands therefore share one option list, which is
+ * materialised only if a search needs it. The constructor throws `PendingError`, before changing the graph, if a
+ * capacity is not known yet.
  */
 export class Contest {
   readonly variables: readonly ContestVariable[];
@@ -25,18 +25,18 @@ export class Contest {
     this.variables = group.flatMap((ready, index) => this.#variablesOf(ready, index));
   }
 
-  /** For each resource how much there is. */
+  /** The remaining capacity of each resource. */
   get capacities(): readonly number[] {
     return this.#resources.capacities;
   }
 
-  /** The problem as a search wants it. */
+  /** The problem in the format of `search`. */
   get problem(): SearchProblem {
     const { capacities, kinds } = this.#resources;
     return { variables: this.variables, capacities, kinds };
   }
 
-  /** How many options have to be written out for a search. */
+  /** The number of options that a search would have to materialise. */
   get optionCount(): number {
     const lists = new Set(
       this.variables.map((each) => each.avoids === undefined ? each.list : each),
@@ -77,10 +77,10 @@ export class Contest {
   }
 }
 
-/** Numbers for what capabilities have, and how much is left of each. */
+/** Numbers each pair of a capability and a property as a resource, and records its remaining capacity. */
 class Resources {
   readonly capacities: number[] = [];
-  /** For each resource the number of its property. */
+  /** For each resource, the number that identifies its property name. */
   readonly kinds: number[] = [];
   readonly #known = new Map<string, Map<GraphCapability, number>>();
   readonly #places = new Map<GraphNode, number>();
@@ -104,12 +104,15 @@ class Resources {
   }
 }
 
-/** The targets of one list, as numbers. */
+/** The numeric encoding of one list of candidate targets. */
 class Targets {
   readonly places: readonly number[];
-  /** For each target the number of what defines its capability. */
+  /** For each target, the number that identifies its capability definition. */
   readonly definitions: readonly number[];
-  /** One target for each such definition: what is written is read as that wants it. */
+  /**
+   * One representative target per capability definition, because the definition determines how allocation values are
+   * parsed.
+   */
   readonly examples: readonly GraphCapability[];
   readonly #resources: Resources;
   readonly #byProperty = new Map<string, readonly number[]>();
@@ -131,7 +134,7 @@ class Targets {
     this.examples = examples;
   }
 
-  /** Returns for each target the resource that is a property of its capability. */
+  /** Returns, for each target, the resource number of a capability property. */
   resourcesOf(property: string): readonly number[] {
     let resources = this.#byProperty.get(property);
     if (!resources) {
@@ -142,14 +145,14 @@ class Targets {
   }
 }
 
-/** Targets with what is taken of them. */
+/** A list of candidate targets with the amounts that a relationship would allocate from each. */
 class TargetList implements OptionList {
   readonly #takings: readonly (readonly { resources: readonly number[]; amount: number }[])[];
   #written: readonly SearchOption[] | undefined;
 
   constructor(
     readonly targets: Targets,
-    /** By target, or by definition where those are told. */
+    /** The allocations per target, or per capability definition if `definitions` is given. */
     takings: readonly (readonly Taking[])[],
     readonly definitions?: readonly number[],
   ) {
@@ -177,7 +180,7 @@ class TargetList implements OptionList {
     for (const { resources, amount } of this.#takingsAt(at)) left[resources[at]] -= amount;
   }
 
-  /** All options, written out once. */
+  /** All options, materialised on first access. */
   get written(): readonly SearchOption[] {
     return this.#written ??= this.targets.places.map((place, at) => ({
       place,
@@ -193,9 +196,9 @@ class TargetList implements OptionList {
   }
 }
 
-/** One relationship that is wanted. */
+/** A search variable that represents one requested relationship. */
 class ContestVariable implements FitVariable, SearchVariable {
-  /** The place of the source itself. */
+  /** The place number of the source node, which cannot be its own target. */
   readonly avoids: number | undefined;
   #options: readonly SearchOption[] | undefined;
 
@@ -207,28 +210,28 @@ class ContestVariable implements FitVariable, SearchVariable {
     return this.list.length;
   }
 
-  /** The options without the source itself. */
+  /** The variable's options, excluding the source node. */
   get options(): readonly SearchOption[] {
     const { list, ownAt } = this;
     return this.#options ??= ownAt < 0 ? list.written : list.written.toSpliced(ownAt, 1);
   }
 
-  /** Returns where in the list of targets an option stands. */
+  /** Converts an option index to an index in the target list, which may include the source node. */
   targetOf(option: number): number {
     return this.ownAt >= 0 && option >= this.ownAt ? option + 1 : option;
   }
 }
 
-/** Whether each relationship of an assignment allocates by its number, so that they may not change places. */
+/** Whether an allocation uses `$relationship_index`, so that the assignment's relationships are not interchangeable. */
 export function allocatesByNumber(service: Instantiation, assignment: Assignment): boolean {
   return holdsInAllocation(service, assignment, ({ name }) => name === "relationship_index");
 }
 
-/** Whether an assignment of a node allocates the same of every target whose capability is defined alike. */
+/** Whether an assignment allocates the same amounts from all targets that share a capability definition. */
 export function isSameForAllTargets(service: Instantiation, assignment: Assignment): boolean {
   return !holdsInAllocation(service, assignment, ({ name, args: [first, second] }) => {
     if (!lookingFunctions.has(name)) return false;
-    // In an allocation SELF is the relationship: only what is at its source is there without a target.
+    // In an allocation, SELF is the relationship, so only paths through SOURCE are independent of the target.
     const isKnown = first?.kind === "literal" && second?.kind === "literal";
     return !isKnown || first.value === "SELF" && second.value !== "SOURCE";
   });

@@ -3,16 +3,16 @@ import type { RelationshipType } from "../resolve/relationship_type.ts";
 import type { CapabilityType } from "../resolve/simple_types.ts";
 import { admits } from "../resolve/valid_types.ts";
 
-/** What a requirement wants, as far as types say it. */
+/** The type constraints of a requirement. */
 export interface WantedTypes {
   readonly targetType?: NodeType | undefined;
   readonly capabilityType?: CapabilityType | undefined;
-  /** The symbolic name, where one capability is meant. */
+  /** The symbolic name of the target capability, if the requirement names one. */
   readonly capabilityName?: string | undefined;
   readonly relationshipType?: RelationshipType | undefined;
 }
 
-/** Whether nodes of a type can be the target of a requirement, filters and allocations left aside. */
+/** Whether a node type satisfies a requirement's type constraints. Node filters and allocations are not considered. */
 export function mayFulfil(wanted: WantedTypes, source: NodeType, target: NodeType): boolean {
   return nodeMisfit(wanted, source, target) === undefined &&
     [...target.capabilities.values()].some((each) =>
@@ -20,7 +20,7 @@ export function mayFulfil(wanted: WantedTypes, source: NodeType, target: NodeTyp
     );
 }
 
-/** Returns why nodes of a type cannot be the target, whatever capabilities they have: half a sentence. */
+/** Returns why a node type is not a valid target, regardless of its capabilities, as a sentence fragment. */
 export function nodeMisfit(
   { targetType, relationshipType }: WantedTypes,
   source: NodeType,
@@ -37,7 +37,7 @@ export function nodeMisfit(
   }
 }
 
-/** Returns why a capability of the target cannot be the one that is wanted: half a sentence. */
+/** Returns why a capability of the target does not satisfy the requirement, as a sentence fragment. */
 export function capabilityMisfit(
   { capabilityName, capabilityType, relationshipType }: WantedTypes,
   source: NodeType,

@@ -8,37 +8,39 @@ import { judge, type Judgement, takingsOf } from "./candidates.ts";
 import { isSameForAllTargets } from "./contest.ts";
 import { makeEdge } from "./relationships.ts";
 
-/** A demand with the targets that fit it. */
+/** A demand with its matching targets. */
 export interface Ready {
   readonly demand: Demand;
-  /** Demands that want the same have one list in common: so the source itself may be in it. */
+  /** The matching capabilities. Equivalent demands share this list, so the list may include the source node. */
   readonly fitting: readonly GraphCapability[];
-  /** Where the source itself is among those that fit, which it cannot take; -1 where it is not. */
+  /** The index of the source node in `fitting`, or -1. The source node cannot be its own target. */
   readonly ownAt: number;
   readonly refusals: readonly Judgement[];
 }
 
-/** What was found for all demands that want the same. */
+/** The cached match results that equivalent demands share. */
 interface Alike {
-  /** Of each node that was looked at for those that take the first that fit. */
+  /** The match result per node, for demands without allocations, which take the first matches. */
   readonly judgements: Map<GraphNode, Judgement>;
-  /** For those that have to know all that fit; with the place of each among them. */
+  /** All matches and the index of each matching node, for demands with allocations. */
   found?: Pick<Ready, "fitting" | "refusals"> & { readonly places: ReadonlyMap<GraphNode, number> };
 }
 
-/** Finds the targets that fit demands, once for all that want the same. */
+/** Finds the matching targets of demands, and caches the results for equivalent demands. */
 export class FittingTargets {
   readonly #alike = new Map<string, Alike>();
   readonly #numbers = new Map<unknown, number>();
 
   constructor(readonly service: Instantiation) {}
 
-  /** Returns the targets that fit a demand. Throws `Pending` where a filter or an allocation waits for something. */
+  /**
+   * Returns a demand's matching targets. Throws `PendingError` if a filter or an allocation cannot be evaluated yet.
+   */
   of(demand: Demand): Ready {
     const { assignment, source, count } = demand;
     const alike = this.#alikeOf(demand);
     if (!assignment.written?.allocation) {
-      // Where nothing is allocated the first that fit are as good as any.
+      // Without allocations, demands do not compete, so the first `count` matches are sufficient.
       return { demand, ownAt: -1, ...this.#judgeAll(demand, alike, { enough: count }) };
     }
     const ready = alike
@@ -48,10 +50,10 @@ export class FittingTargets {
     return ready;
   }
 
-  /** Returns what is known of demands that want the same; nothing where it matters which node wants it. */
+  /** Returns the shared cache entry for a demand, or `undefined` if the matches depend on the source node. */
   #alikeOf(demand: Demand): Alike | undefined {
     const { assignment, source } = demand;
-    // A target that is named may be of the source's own template.
+    // If the source's own template is the target, the candidate order depends on the source node.
     if (assignment.target === source.template) return undefined;
     if (!assignment.filters.every(({ expression }) => looksAtTargetAlone(expression))) {
       return undefined;
@@ -72,7 +74,7 @@ export class FittingTargets {
     return { demand, fitting, refusals, ownAt: places.get(demand.source) ?? -1 };
   }
 
-  /** Returns a text that is equal where `judge` has the same answers. */
+  /** Returns a cache key that is equal for demands with the same `matchTarget` results. */
   #keyOf({ assignment, source, count }: Demand): string {
     const { target, targetType, capabilityType, capabilityName, relationshipType, filters } =
       assignment;
@@ -114,13 +116,14 @@ export class FittingTargets {
       if (certain.length === enough) break;
     }
     const fitting = [...certain, ...uncertain];
-    // Why others do not fit is asked where too few do. A list in common may hold the source, which is none for itself.
+    // Rejection reasons are needed only if there are too few matches. The source node in a shared list does not count
+    // as a match.
     const holdsSource = hasSource && fitting.some(({ node }) => node.type === source.type);
     const isEnough = fitting.length - (holdsSource ? 1 : 0) >= count;
     return { fitting, refusals: isEnough ? [] : refusals };
   }
 
-  /** Asks for what is allocated, so that a demand that has to wait for it waits alone. */
+  /** Evaluates the allocations early, so that a `PendingError` postpones only this demand and not its whole group. */
   #awaitAllocation(
     assignment: Assignment,
     source: GraphNode,
@@ -131,13 +134,16 @@ export class FittingTargets {
   }
 }
 
-/** Returns what is equal where two values of a file are written alike: their text, but for aliases, which may change. */
+/**
+ * Returns a cache key for an expression: its source text, or the node itself if it may contain an alias, because
+ * anchors can be redefined.
+ */
 function meaningOf(node: YamlNode): unknown {
   const text = node.source.text.slice(node.start, node.end);
   return text.includes("*") ? node : text;
 }
 
-/** Whether a filter has the same answer for every node that wants a target: its paths begin there, and end there. */
+/** Whether a node filter reads only the target node, so that its result is the same for every source node. */
 function looksAtTargetAlone(filter: Expression): boolean {
   return !holdsCall(filter, ({ name, args }) => {
     if (!graphFunctions.includes(name) || name === "get_input") return false;
@@ -150,7 +156,7 @@ function looksAtTargetAlone(filter: Expression): boolean {
   });
 }
 
-/** Returns the nodes to choose from; of its own template a node comes last. */
+/** Returns the candidate targets. If a requirement targets its own node template, the source node comes last. */
 function candidatesOf(
   service: Instantiation,
   assignment: Assignment,
@@ -162,7 +168,7 @@ function candidatesOf(
   return source.template === target ? [...nodes.filter((each) => each !== source), source] : nodes;
 }
 
-/** Returns a demand with the source left out of what was found for it. */
+/** Removes the source node from a demand's matches and rejections. */
 export function withoutSource(ready: Ready): Ready {
   const { demand: { assignment, source }, fitting, ownAt, refusals } = ready;
   if (assignment.target) return ready;

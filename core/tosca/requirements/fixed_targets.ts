@@ -11,8 +11,9 @@ import { connect } from "./relationships.ts";
 import { wasReported } from "./unfulfilled.ts";
 
 /**
- * Connects a demand to the one node that its assignment can mean; reports where that cannot be. Returns whether there is no
- * such node, but several to choose from. Throws `Pending`, before anything is changed, where it is too early.
+ * Connects a demand whose assignment identifies exactly one node, and reports a mismatch. Returns `false` if the target
+ * template has several nodes to choose from. Throws `PendingError`, before changing the graph, if the target is not
+ * known yet.
  */
 export function fulfilFixed(service: Instantiation, demand: Demand): boolean {
   const { assignment } = demand;
@@ -41,14 +42,17 @@ function connectFixed(service: Instantiation, demand: Demand, node: GraphNode): 
   }
 }
 
-/** A fixed target whose filter cannot be looked at yet is taken: there is no other. */
+/**
+ * Matches an explicit target. A node filter that cannot be evaluated yet is skipped, because there is no alternative
+ * target.
+ */
 function judgeFixed(service: Instantiation, demand: Demand, node: GraphNode): Judgement {
   const { assignment, source } = demand;
   try {
     return judge(service, assignment, source, node);
   } catch (error) {
     if (!(error instanceof Pending)) throw error;
-    // It looks at a requirement that is fulfilled later: it is looked at once more at the end.
+    // The filter depends on a requirement that is fulfilled later, so re-evaluate the filter at the end.
     service.recheck(demand, node);
     return judge(service, { ...assignment, filters: [] }, source, node);
   }
@@ -98,7 +102,7 @@ function reportNoNodes(service: Instantiation, { assignment, source }: Demand): 
   });
 }
 
-/** Reports that what is named does not fit, or not often enough. */
+/** Reports that an explicit target does not match the requirement, or has too few matching nodes. */
 export function reportFixed(
   service: Instantiation,
   demand: Demand,
@@ -139,7 +143,7 @@ export function reportFixed(
   );
 }
 
-/** Where a problem of an assignment is shown: at what names the target. */
+/** Returns the YAML node at which an assignment's problems are reported: the target name, if there is one. */
 function siteOf(assignment: Assignment): YamlNode {
   return assignment.written?.node ?? assignment.at;
 }

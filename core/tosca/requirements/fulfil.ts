@@ -15,9 +15,13 @@ import { warnOfUncertain } from "./uncertain_targets.ts";
 import { reportCircle, reportUnfulfilled, type Waiting } from "./unfulfilled.ts";
 
 /**
- * Fulfils all demands (TOSCA 2.0, sections 4.2.2 and 8.5): those that name one node, then the others that are mandatory,
- * by search where they compete, then the optional ones. What stays unfulfilled is reported. Templates that select take
- * their nodes as soon as their filters can be looked at.
+ * Fulfils all demands (TOSCA 2.0, sections 4.2.2 and 8.5) and reports the unfulfilled ones. The order is:
+ *
+ * 1. Demands that name a single node.
+ * 2. Other mandatory demands, using search if they compete for capacity.
+ * 3. Optional demands.
+ *
+ * Selectable node templates are resolved as soon as their node filters can be evaluated.
  */
 export function fulfil(
   service: Instantiation,
@@ -33,7 +37,10 @@ class Fulfilment {
   readonly #service: Instantiation;
   #selecting: readonly Template[];
   #open: Demand[] = [];
-  /** Those that ask what others take: they come after those that do not, so that they see what is left indeed. */
+  /**
+   * Demands whose filters read other demands' allocations. They are fulfilled last, so that they see the true remaining
+   * capacity.
+   */
   #inTurn: Demand[] = [];
   #optional: Demand[] = [];
 
@@ -56,7 +63,7 @@ class Fulfilment {
     }
   }
 
-  /** Connects at once the optional demands before the first that is not simple. Returns whether there were any. */
+  /** Connects the leading run of simple optional demands in one batch. Returns whether any demand was processed. */
   #connectOptional(): boolean {
     const targets = new FittingTargets(this.#service);
     const ready: Ready[] = [];
@@ -89,7 +96,7 @@ class Fulfilment {
     }
   }
 
-  /** Begins with an optional demand. */
+  /** Moves an optional demand to the active queues. */
   #take(demand: Demand): void {
     this.#optional = this.#optional.filter((each) => each !== demand);
     const { assignment } = demand;
@@ -97,7 +104,7 @@ class Fulfilment {
     else this.#open.push(demand);
   }
 
-  /** Goes on until nothing is open: what is not ready waits for what is. */
+  /** Processes the queues until they are empty, retrying postponed demands after each round. */
   #settle(): void {
     while (this.#open.length + this.#inTurn.length + this.#selecting.length > 0) {
       const waiting: Waiting[] = [];
@@ -132,13 +139,13 @@ class Fulfilment {
     }
   }
 
-  /** Connects a demand that names one node. Returns whether it is dealt with, or waits. */
+  /** Connects a demand that names a single node. Returns `true` if the demand was handled or postponed. */
   #fulfilNamed(demand: Demand, waiting: Waiting[]): boolean {
     if (!demand.assignment.target) return false;
     return unlessPending(() => fulfilFixed(this.#service, demand), { demand }, waiting) ?? true;
   }
 
-  /** Chooses targets for those demands that are ready. */
+  /** Chooses targets for the demands that can be evaluated, and postpones the rest. */
   #choose(demands: readonly Demand[], waiting: Waiting[]): void {
     const targets = new FittingTargets(this.#service);
     const ready: Ready[] = [];
@@ -149,7 +156,7 @@ class Fulfilment {
     for (const each of components(ready)) solve(this.#service, each, waiting);
   }
 
-  /** Optional demands come last, but for those that something mandatory waits for. */
+  /** Activates the optional demands that postponed demands depend on. Other optional demands are fulfilled last. */
   #takeAwaited(waiting: readonly Waiting[]): boolean {
     const awaited = this.#optional.filter(({ source, assignment }) =>
       waiting.some(({ pending }) =>
@@ -171,7 +178,7 @@ class Fulfilment {
   }
 }
 
-/** Returns what is done, or notes that it waits. */
+/** Returns the result of `run`. If `run` throws `PendingError`, adds the item to `waiting` and returns `undefined`. */
 function unlessPending<T>(
   run: () => T,
   what: Omit<Waiting, "pending">,
@@ -185,7 +192,9 @@ function unlessPending<T>(
   }
 }
 
-/** Splits demands into sets that compete for nothing with each other, so that each is solved by itself. */
+/**
+ * Partitions demands into independent groups (union-find over shared targets), so that each group is solved separately.
+ */
 function components(ready: readonly Ready[]): Ready[][] {
   const parent = ready.map((_, index) => index);
   const find = (index: number): number => {
@@ -218,7 +227,7 @@ function components(ready: readonly Ready[]): Ready[][] {
   return [...groups.values()];
 }
 
-/** Connects demands that compete with each other; those that are not known well enough yet go on waiting. */
+/** Connects a group of competing demands. Postpones the group if a capacity is not known yet. */
 function solve(service: Instantiation, group: readonly Ready[], waiting: Waiting[]): void {
   const rest: Ready[] = [];
   for (const each of group) {

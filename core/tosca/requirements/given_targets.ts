@@ -7,8 +7,8 @@ import { judge } from "./candidates.ts";
 import { makeEdge } from "./relationships.ts";
 
 /**
- * Gives the requirements of an inner node the targets that the substituted node has (TOSCA 2.0, section 15.5). Returns the
- * assignments that are dealt with so. The targets' own capabilities count the relationships of the substituted node.
+ * Connects an inner node's requirements to the substituted node's targets (TOSCA 2.0, section 15.5), and returns the
+ * assignments that this fulfils. The targets' capabilities list only the outer relationships as incoming.
  */
 export function connectGiven(
   service: Instantiation,
@@ -36,14 +36,20 @@ export function connectGiven(
   return done;
 }
 
-/** Each assignment takes as many as it counts, and the last one the rest. */
+/**
+ * Returns the assignment for the target at `index`. Each assignment covers `count` targets, and the last covers the
+ * rest.
+ */
 function assignmentAt(assignments: readonly Assignment[], index: number): Assignment {
   let end = 0;
   return assignments.find(({ count }) => index < (end += typeof count === "number" ? count : 1)) ??
     assignments.at(-1)!;
 }
 
-/** Returns the capability that the substituted node is connected to, or another of the target where that one does not fit. */
+/**
+ * Returns the capability that the outer relationship targets, or another capability of the same node if that capability
+ * does not match.
+ */
 function capabilityFor(
   service: Instantiation,
   assignment: Assignment,

@@ -5,10 +5,10 @@ import type { Instantiation } from "../nodes/instantiation.ts";
 import { hasRoom, judge, type Judgement } from "./candidates.ts";
 import { connect, disconnect } from "./relationships.ts";
 
-/** How many targets may be judged for one set of demands. */
+/** The maximum number of candidate matches to try for one set of demands. */
 const judgementsMax = 20_000;
 
-/** How a set of demands came out: all are connected, or the first that could not be, with why each node was refused. */
+/** The result of sequential fulfilment: success, or the demand that failed with the rejection reason for each node. */
 export type InTurnResult =
   | { readonly isSolved: true }
   | {
@@ -19,8 +19,9 @@ export type InTurnResult =
   };
 
 /**
- * Fulfils demands whose filters ask what others take (TOSCA 2.0, section 10.2.1.8): one after the other, each filter seeing
- * what those before it have taken. Where a later one finds nothing an earlier one tries its next target.
+ * Fulfils demands whose filters read other allocations (TOSCA 2.0, section 10.2.1.8). Demands are processed
+ * sequentially, so each filter sees the earlier allocations. If a demand has no match, the search backtracks to the
+ * previous demand.
  */
 export function fulfilInTurn(service: Instantiation, demands: readonly Demand[]): InTurnResult {
   return new InTurn(service, demands).run();
@@ -28,7 +29,7 @@ export function fulfilInTurn(service: Instantiation, demands: readonly Demand[])
 
 class InTurn {
   readonly #service: Instantiation;
-  /** One for each relationship that is wanted. */
+  /** The demands, repeated once per requested relationship. */
   readonly #wanted: readonly Demand[];
   #judgements = 0;
   #furthest = -1;

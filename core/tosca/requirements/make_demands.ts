@@ -9,11 +9,11 @@ import type { Template } from "../resolve/templates.ts";
 import { connectGiven } from "./given_targets.ts";
 import { checkCounts, readAssignments } from "./read_assignments.ts";
 
-/** Returns what the nodes of a template want, in the order of its requirements; the nodes know that it is pending. */
+/** Creates the demands of a template's nodes in requirement order, and marks those requirements as pending. */
 export function makeDemands(service: Instantiation, template: Template): Demand[] {
   if (!template.type) return [];
   const nodes = service.madeNodesOf(template.name);
-  if (nodes.length === 0) readAssignments(service, template); // For what is wrong with them.
+  if (nodes.length === 0) readAssignments(service, template); // Called only to report invalid assignments.
   if (nodes.length === 0 || nodes[0].isExternal || nodes[0].template !== template) return [];
   const assignments = readAssignments(service, template);
   return nodes.flatMap((source) => demandsOf(service, source, assignments));
@@ -57,7 +57,7 @@ function demandsOf(
   return demands;
 }
 
-/** Returns how many relationships are wanted; nothing where that cannot be known, which is reported where it is wrong. */
+/** Returns the number of requested relationships, or `undefined` if the count is invalid or cannot be evaluated. */
 function demandCount(
   service: Instantiation,
   { count, requirement }: Assignment,

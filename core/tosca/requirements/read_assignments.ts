@@ -14,8 +14,8 @@ import type { CapabilityType } from "../resolve/simple_types.ts";
 import type { Template } from "../resolve/templates.ts";
 
 /**
- * Returns the assignments of a template in the order of the type's requirements, then of the template, with those that
- * definitions imply (TOSCA 2.0, sections 8.5.2 and 8.5.4). What cannot be found is reported and left out.
+ * Resolves a node template's explicit and implicit requirement assignments (TOSCA 2.0, sections 8.5.2 and 8.5.4),
+ * ordered by requirement definition and then by position. Invalid assignments are reported and omitted.
  */
 export function readAssignments(service: Instantiation, template: Template): Assignment[] {
   const { type } = template;
@@ -254,7 +254,10 @@ function reportCapability(
   return "wrong";
 }
 
-/** A string names a relationship type, or else a relationship template (TOSCA 2.0, section 8.5.2). */
+/**
+ * Resolves an assignment's relationship. A name refers to a relationship type, or else to a relationship template
+ * (TOSCA 2.0, section 8.5.2).
+ */
 function readRelationship(
   service: Instantiation,
   template: Template,
@@ -316,21 +319,24 @@ function asSlot(
   return { type, properties, attributes, interfaces };
 }
 
-/** Returns a count that needs no graph to be known. */
+/** Returns a literal count, 1 if the count is absent, or `undefined` if the count must be evaluated. */
 function constantCount(node: YamlNode | undefined): number | undefined {
   if (!node) return 1;
   const isNumber = node instanceof YamlScalar && typeof node.value === "bigint" && node.value >= 0n;
   return isNumber ? Number(node.value) : undefined;
 }
 
-/** How many relationships an assignment makes; nothing where that is not known. */
+/** The relationship count of an assignment. `count` is `undefined` if it is not known yet. */
 export interface Counted {
   readonly at: YamlNode;
   readonly count: number | undefined;
   readonly isOptional: boolean;
 }
 
-/** The number of assignments must lie in the count range, with and without the optional ones (section 8.5.4). */
+/**
+ * Checks that the relationship count is within the count range, both with and without optional assignments (TOSCA 2.0,
+ * section 8.5.4).
+ */
 export function checkCounts(
   service: Instantiation,
   label: string,
@@ -338,7 +344,7 @@ export function checkCounts(
   counts: readonly Counted[],
 ): void {
   if (counts.length === 0) return;
-  if (counts.some(({ count }) => count === undefined)) return; // Judged once the count is known.
+  if (counts.some(({ count }) => count === undefined)) return; // Checked later, when the count is known.
   const sum = (all: readonly Counted[]) => all.reduce((total, each) => total + each.count!, 0);
   const all = sum(counts);
   const mandatory = sum(counts.filter((each) => !each.isOptional));
@@ -368,7 +374,7 @@ export function checkCounts(
   );
 }
 
-/** Returns where the first assignment stands that is too much. */
+/** Returns the first assignment that exceeds the maximum count. */
 function firstBeyond(counts: readonly Counted[], max: number): YamlNode {
   let sum = 0;
   return counts.find(({ count }) => (sum += count!) > max)!.at;

@@ -8,7 +8,7 @@ import { withoutLeftOut } from "../nodes/left_out.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Entries } from "../read/grammar.ts";
 
-/** Makes a relationship without adding it to the graph. */
+/** Creates a relationship without adding it to the graph. */
 export function makeEdge(
   service: Instantiation,
   assignment: Assignment,
@@ -86,7 +86,7 @@ export function connect(
   capability.incoming.push(edge);
 }
 
-/** Takes back what `connect` did last for an assignment of a node. */
+/** Undoes the last `connect` for a node's requirement. */
 export function disconnect(assignment: Assignment, source: GraphNode): void {
   const edge = source.edges.get(assignment.requirement.name)!.pop()!;
   const { incoming } = edge.capability;

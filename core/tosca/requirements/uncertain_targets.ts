@@ -7,8 +7,8 @@ import type { Instantiation } from "../nodes/instantiation.ts";
 import type { Condition } from "../resolve/requirements.ts";
 
 /**
- * Warns of targets whose filter needs what is known only at run time. They were chosen by what is known before: what is
- * to be known from something that runs cannot decide what it runs with.
+ * Warns about targets whose node filter depends on runtime values. Such targets are chosen by compile-time information
+ * only, because the graph must exist before anything runs.
  */
 export function warnOfUncertain(service: Instantiation): void {
   if (service.isLenient) return;
@@ -35,7 +35,10 @@ function warn(service: Instantiation, edge: GraphEdge, { expression }: Condition
   });
 }
 
-/** Returns what of an edge's filters is known only at run time, as one condition. First values of attributes may change. */
+/**
+ * Combines a relationship's runtime-dependent node filters into one condition. Filters on attributes are included,
+ * because initial values can change.
+ */
 export function runTimeFilter(service: Instantiation, edge: GraphEdge): Value | undefined {
   const waiting = edge.filters.flatMap((each) => deferredValue(service, edge, each) ?? []);
   return waiting.length > 1 ? new Call("and", waiting) : waiting[0];

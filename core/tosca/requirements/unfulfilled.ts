@@ -7,7 +7,7 @@ import type { Template } from "../resolve/templates.ts";
 import type { Judgement } from "./candidates.ts";
 import type { Ready } from "./fitting_targets.ts";
 
-/** Reports that too few targets fit a demand, and why each of the others does not. */
+/** Reports that a demand has too few matching targets, with the rejection reason for each other node. */
 export function reportUnfulfilled(
   service: Instantiation,
   { demand, fitting, refusals }: Ready,
@@ -26,7 +26,7 @@ export function reportUnfulfilled(
     });
     return;
   }
-  // Validation alone knows nothing of nodes that exist elsewhere and may be meant.
+  // Only warn during validation, because a node outside the service may fulfil the requirement.
   service.model.report[service.isLenient ? "warn" : "error"]("TOSCA_UNFULFILLED", assignment.at, {
     what: count === 1
       ? `Cannot fulfil ${name}`
@@ -52,14 +52,14 @@ function explain(refusals: readonly Judgement[], what: string): string {
   return `Required: ${what}. ${reasons.slice(0, 8).join("; ")}${more}`;
 }
 
-/** What cannot be settled before something else is: a demand, or a template that selects; with what it waits for. */
+/** A postponed demand or selectable node template, with the dependency that blocks it. */
 export interface Waiting {
   readonly demand?: Demand;
   readonly template?: Template;
   readonly pending: Pending;
 }
 
-/** Reports what waits for each other. */
+/** Reports a dependency cycle between postponed demands or selections. */
 export function reportCircle(service: Instantiation, waiting: readonly Waiting[]): void {
   const [{ demand, template }] = waiting;
   const names = waiting.slice(0, shownMax).map(({ demand, template, pending }) =>
@@ -81,10 +81,10 @@ export function reportCircle(service: Instantiation, waiting: readonly Waiting[]
   );
 }
 
-/** How many of those in a circle are named. */
+/** The maximum number of cycle members that a message lists. */
 const shownMax = 8;
 
-/** Whether the requirement's definition or a filter is wrong: that nothing fits follows from it. */
+/** Whether the requirement definition or a node filter already has an error, which explains why no target matches. */
 export function wasReported(
   { model }: Instantiation,
   { requirement, filters }: Assignment,

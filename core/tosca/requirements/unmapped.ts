@@ -1,12 +1,12 @@
 import type { GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 
-/** How many nodes are named. */
+/** The maximum number of nodes that a message lists. */
 const shownMax = 8;
 
 /**
- * Says which relationships of a substituted node end at it: the template that stands in maps them to none of its nodes
- * (TOSCA 2.0, sections 15.4 and 15.5). That is allowed, and yet what was asked for does not come about.
+ * Warns about relationships of a substituted node that are not mapped to any inner node (TOSCA 2.0, sections 15.4 and
+ * 15.5). The specification allows this, but the relationships have no effect.
  */
 export function warnOfUnmapped(
   inner: Instantiation,

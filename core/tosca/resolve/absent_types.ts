@@ -1,13 +1,13 @@
 import { type Fix, offerMeant } from "../read/offers.ts";
 import { sections, type TypeSection } from "./names.ts";
 
-/** What is said of a type name that means nothing in TOSCA 2.0 and something elsewhere. */
+/** The explanation for a type name that is not part of TOSCA 2.0 but is known from another language or version. */
 export interface AbsentType {
   readonly why: string;
   readonly fix: Fix;
 }
 
-/** Returns what to say of a type name that other languages or earlier versions of TOSCA have. */
+/** Explains a type name that comes from another language or from an earlier TOSCA version. */
 export function absentType(section: TypeSection, name: string): AbsentType | undefined {
   const earlier = section === "data_types" &&
     earlierDataTypes.find(([pattern]) => pattern.test(name));
@@ -27,10 +27,10 @@ export function absentType(section: TypeSection, name: string): AbsentType | und
   };
 }
 
-/** Types of the simple profile that was part of TOSCA 1.3. */
+/** Matches the type names of the Simple Profile, which was part of TOSCA 1.3. */
 const earlierTypes = /^(tosca[.:].+|Root|Compute|SoftwareComponent)$/;
 
-/** Data types of earlier TOSCA versions, and what to do instead. */
+/** The data types of earlier TOSCA versions, each with the fix for TOSCA 2.0. */
 const earlierDataTypes: readonly (readonly [RegExp, string])[] = [
   [
     /^(tosca:)?scalar-unit\.(size|time|frequency|bitrate)$/,
@@ -40,7 +40,7 @@ const earlierDataTypes: readonly (readonly [RegExp, string])[] = [
   [/^(tosca:)?(json|xml)$/, "Use string, or a data type derived from it"],
 ];
 
-/** What other languages call the built-in data types. */
+/** Maps type names of other languages to TOSCA's built-in data types. */
 const otherWords: ReadonlyMap<string, string> = new Map(
   Object.entries({
     integer: "int long short int32 int64 uint uint32 uint64 unsigned",

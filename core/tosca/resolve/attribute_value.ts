@@ -3,8 +3,8 @@ import type { Report } from "../read/report.ts";
 import type { Property } from "./properties.ts";
 
 /**
- * Returns the value of an attribute assignment. Earlier TOSCA had a long notation, a map of `description` and `value`, which
- * is still written: where the attribute cannot be a map nothing else can be meant.
+ * Returns the value of an attribute assignment. The long notation of earlier TOSCA versions, a map of `description` and
+ * `value`, is accepted with a warning if the attribute cannot be a map.
  */
 export function attributeValue(
   node: YamlNode,

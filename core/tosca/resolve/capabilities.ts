@@ -14,7 +14,7 @@ import { resolveValidTypes, type ValidTypes } from "./valid_types.ts";
 export interface CapabilitySlot {
   readonly name: string;
   readonly key: YamlNode;
-  /** Nothing where the type is unknown, which was reported. */
+  /** `undefined` if the capability type is unknown, which was already reported. */
   readonly type: CapabilityType | undefined;
   readonly properties: ReadonlyMap<string, Property>;
   readonly attributes: ReadonlyMap<string, Property>;
@@ -26,11 +26,11 @@ export interface CapabilitySlot {
 interface CapabilitiesOptions {
   readonly inherited?: ReadonlyMap<string, CapabilitySlot>;
   readonly owner: string;
-  /** Whether there may be inherited ones that are not known. */
+  /** Whether unknown capabilities may be inherited from an unresolved ancestor. */
   readonly isOpen: boolean;
 }
 
-/** Returns the capabilities of a node type, inherited ones first. */
+/** Resolves the capabilities of a node type, with inherited capabilities first. */
 export function resolveCapabilities(
   model: Model,
   toscaFile: ToscaFile,
@@ -140,7 +140,7 @@ function resolveType(
   return type;
 }
 
-/** The type's definitions, with what the parent node type's definition had refined of them. */
+/** Overlays a capability type's definitions with the refinements from the parent node type. */
 function withRefinements(
   ofType: ReadonlyMap<string, Property>,
   refined: ReadonlyMap<string, Property> | undefined,

@@ -12,18 +12,21 @@ const namedSections: readonly NamedSection[] = [
 ];
 
 /**
- * By namespace prefix, the files that share the namespace, as far as they have a name in common with some other file of
- * the run. Files that see the same have the same map.
+ * For each namespace prefix, the files in that namespace that define a name also defined by another file. Files with
+ * the same view share one map.
  */
 type Spaces = ReadonlyMap<string, ReadonlySet<ToscaFile>>;
 
-/** Files that share a namespace of some file, each with the import through which it comes; nothing for the file itself. */
+/** The files in one namespace, each with the import that brings it in (`undefined` for the importing file itself). */
 type Sharers = ReadonlyMap<ToscaFile, YamlNode | undefined>;
 
-/** Finds definitions of one kind that meet under one name in some file (TOSCA 2.0, section 6.8.4). */
+/** Detects definitions of the same kind and name that are visible in one namespace (TOSCA 2.0, section 6.8.4). */
 export class Collisions {
   readonly #spaces = new Map<ToscaFile, Spaces>();
-  /** What the files hold that have a name in common with others: of a later run, a file may be another value. */
+  /**
+   * The files that share a name with another file. Keyed by definition, because a cached `ToscaFile` may replace the
+   * loaded instance.
+   */
   readonly #suspects: ReadonlySet<FileDefinition>;
 
   constructor(readonly report: Report, toscaFiles: readonly ToscaFile[]) {
@@ -31,8 +34,8 @@ export class Collisions {
   }
 
   /**
-   * Tells of files that import each other, or of one alone; those that they import come before. It is needed of every file
-   * that is checked, and of those that it imports.
+   * Registers a group of mutually importing files. Must be called for every checked or imported file, in dependency
+   * order.
    */
   add(group: readonly ToscaFile[]): void {
     if (this.#suspects.size === 0) return;
@@ -43,13 +46,13 @@ export class Collisions {
         const before = this.#spaces.get(toscaFile)!;
         const made = this.#spacesOf(toscaFile);
         this.#spaces.set(toscaFile, made);
-        // Sets only grow: what is as large as before is the same.
+        // Iterate to a fixed point. The sets only grow, so an unchanged size means unchanged content.
         if (group.length > 1 && sizeOf(made) > sizeOf(before)) isChanging = true;
       }
     }
   }
 
-  /** Reports those that meet in a file and in none of the files that it imports. */
+  /** Reports the collisions that first arise in this file, and not already in one of its imports. */
   check(toscaFile: ToscaFile): void {
     const spaces = this.#spaces.get(toscaFile) ?? nothing;
     if (
@@ -101,7 +104,10 @@ export class Collisions {
     }
   }
 
-  /** Returns names with the files that define them; last those that profiles have added, which give way to the others. */
+  /**
+   * Returns each name with its defining file. Names added in later profile versions come last, because they have lower
+   * priority.
+   */
   #namesOf(section: NamedSection, sharers: Sharers): readonly (readonly [string, ToscaFile])[] {
     const all = [...sharers.keys()].filter((each) => this.#suspects.has(each.definition))
       .flatMap((owner) =>
@@ -111,7 +117,9 @@ export class Collisions {
     return [...all.filter((each) => !isLate(each)), ...all.filter(isLate)];
   }
 
-  /** Returns the files that meet in an imported file: their collisions are reported there. */
+  /**
+   * Returns the sets of files that already share a namespace in an imported file, where their collisions are reported.
+   */
   #meetingBelow(toscaFile: ToscaFile): readonly ReadonlySet<ToscaFile>[] {
     const found = new Set<ReadonlySet<ToscaFile>>();
     for (const each of toscaFile.imports) {
@@ -132,7 +140,7 @@ function sizeOf(spaces: Spaces): number {
   return size;
 }
 
-/** Returns what defines a name which some other file defines as well. */
+/** Returns the files that define a name that another file also defines. */
 function withCommonNames(toscaFiles: readonly ToscaFile[]): ReadonlySet<FileDefinition> {
   const found = new Set<FileDefinition>();
   for (const section of namedSections) {
@@ -171,7 +179,7 @@ function reportCollision(
 ): void {
   const kind = section === "repositories" ? "repository" : sections[section];
   const [one, two] = owners.map((each) => each.definition[section]!.get(name)!.key);
-  // A file's own definition is found first, whatever its imports bring; two imports are a real question.
+  // A file's own definition shadows imports, so that is only a warning. A collision between two imports is ambiguous.
   const isOwn = owners.includes(toscaFile) && sharers.get(toscaFile) === undefined;
   const at = owners.map((each) => sharers.get(each)).findLast((each) => each !== undefined) ?? two;
   report[isOwn ? "warn" : "error"]("TOSCA_NAME_COLLISION", at, {
@@ -186,7 +194,7 @@ function plural(kind: string): string {
   return kind.endsWith("y") ? `${kind.slice(0, -1)}ies` : `${kind}s`;
 }
 
-/** Returns, by namespace prefix, which files a file sees there, in the order of a walk; not deeper than one namespace. */
+/** Returns the files visible under each namespace prefix, in depth-first order. Nested namespaces are not followed. */
 function sharersByPrefix(toscaFile: ToscaFile): ReadonlyMap<string, Sharers> {
   const found = new Map<string, Map<ToscaFile, YamlNode | undefined>>();
   const way: { toscaFile: ToscaFile; prefix: string; at: YamlNode | undefined }[] = [

@@ -14,12 +14,12 @@ export interface CustomFunction {
   readonly signatures: readonly Signature[];
 }
 
-/** One way to call a function; the first that fits is taken. */
+/** One signature of a custom function. A call uses the first matching signature. */
 export interface Signature {
   readonly args: readonly (Schema | undefined)[];
   readonly optional: readonly (Schema | undefined)[];
   readonly isVariadic: boolean;
-  /** Nothing where the result may be anything. */
+  /** `undefined` if the result may have any type. */
   readonly result: Schema | undefined;
   readonly implementation?: {
     readonly definition: ImplementationDefinition;
@@ -27,7 +27,7 @@ export interface Signature {
   };
 }
 
-/** Returns a function, refining `outer` where a service template defines it anew. */
+/** Resolves a function definition. `outer` is the file-level function that a service template refines, if any. */
 export function resolveFunction(
   model: Model,
   toscaFile: ToscaFile,
@@ -77,7 +77,7 @@ function resolveSignature(
   };
 }
 
-/** A service template may change how an outer function is done, not what it takes and gives. */
+/** Refines a signature in a service template. Only the implementation may change, not the arguments or the result. */
 function refineSignature(
   model: Model,
   toscaFile: ToscaFile,

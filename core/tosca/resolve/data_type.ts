@@ -9,7 +9,7 @@ import { resolveUnits, type ScalarUnits } from "./scalar_units.ts";
 import { type Clause, resolveClause, resolveSchema, type Schema } from "./schema.ts";
 import { TypeBase } from "./type_base.ts";
 
-/** What values of a data type are made of, in the end. */
+/** The built-in type at the root of a data type's derivation chain, or `complex` for a type with properties. */
 export type Base =
   | "string"
   | "integer"
@@ -60,18 +60,18 @@ export class DataType extends TypeBase<DataTypeDefinition> {
     this.base = builtIn ?? parent?.base ?? "complex";
   }
 
-  /** Whether this is `scalar` itself, of which nothing can be. */
+  /** Whether this is the abstract type `scalar`, which has no values of its own. */
   get isAbstractScalar(): boolean {
     return this.isBuiltIn && this.base === "scalar";
   }
 
-  /** Whether what would tell what values are could not be read, which was reported. */
+  /** Whether the type's structure is unknown because of an already reported error. */
   get isUnknown(): boolean {
     if (this.above) return this.above.isUnknown;
     return this.mayInheritMore && !this.isBuiltIn && !this.definition.properties?.size;
   }
 
-  /** The fields of complex values, inherited ones first. */
+  /** The properties of a complex type, with inherited properties first. */
   get properties(): ReadonlyMap<string, Property> {
     return this.#properties ??= this.base === "complex" && this.toscaFile
       ? resolveProperties(this.model, this.toscaFile, this.definition.properties, {
@@ -92,7 +92,7 @@ export class DataType extends TypeBase<DataTypeDefinition> {
     ];
   }
 
-  /** The units of a scalar type; nothing where they are wrong, which is reported. */
+  /** The units of a scalar type, or `undefined` if the units are invalid. */
   get units(): ScalarUnits | undefined {
     this.#units ??= {
       value: this.base === "scalar" && this.toscaFile ? resolveUnits(this.model, this) : undefined,
@@ -108,7 +108,7 @@ export class DataType extends TypeBase<DataTypeDefinition> {
     return this.#resolveSchemas().entry;
   }
 
-  /** A schema that says nothing beyond the type. */
+  /** The schema of this type without additional constraints. */
   get schema(): Schema {
     const { key, entry } = this.#resolveSchemas();
     return { type: this, clauses: [], ...(key ? { key } : {}), ...(entry ? { entry } : {}) };
@@ -116,7 +116,7 @@ export class DataType extends TypeBase<DataTypeDefinition> {
 
   #resolveSchemas(): { key?: Schema; entry?: Schema } {
     if (this.#schemas) return this.#schemas;
-    this.#schemas = {}; // A schema that mentions its own type must find an answer.
+    this.#schemas = {}; // Set early, to stop the recursion if a schema refers to its own type.
     const parent = this.above;
     if ((this.base === "list" || this.base === "map") && this.toscaFile && parent) {
       const { at, key_schema, entry_schema, isPartial } = this.definition;
@@ -131,7 +131,7 @@ export class DataType extends TypeBase<DataTypeDefinition> {
 
 let builtIns: ReadonlyMap<string, DataType> | undefined;
 
-/** Returns the built-in data types by name: the same in every run, since types of earlier runs refer to them. */
+/** Returns the built-in data types by name. All runs share these instances, because cached types refer to them. */
 export function builtInDataTypes(): ReadonlyMap<string, DataType> {
   return builtIns ??= new Map(builtInBases.map((base) => {
     const at = new YamlMap([], new SourceText("built in", "{}"), 0, 2);

@@ -1,16 +1,16 @@
 import { compareStrings } from "../../base/mod.ts";
 import type { ToscaFile } from "./load_files.ts";
 
-/** A file on the way of the search, with how far its imports were followed. */
+/** A stack frame of the depth-first search: a file and the index of its next import. */
 interface Visit {
   readonly toscaFile: ToscaFile;
   next: number;
 }
 
 /**
- * Returns files in groups, each after those that it imports: files that import each other, directly or not, are one group.
+ * Groups files that import each other, directly or indirectly, and returns the groups in dependency order.
  *
- * The order inside of a group is that of the files' names, whichever of them was met first.
+ * Each group is sorted by file name, so the result does not depend on which file was loaded first.
  */
 export function importGroups(toscaFiles: readonly ToscaFile[]): readonly (readonly ToscaFile[])[] {
   const search = new GroupSearch();
@@ -18,11 +18,11 @@ export function importGroups(toscaFiles: readonly ToscaFile[]): readonly (readon
   return search.groups;
 }
 
-/** Tarjan's search for strongly connected components, with a list in place of recursion: imports may chain deeply. */
+/** Tarjan's strongly connected components algorithm. It is iterative, because import chains can be very deep. */
 class GroupSearch {
   readonly groups: ToscaFile[][] = [];
   readonly #order = new Map<ToscaFile, number>();
-  /** The earliest file, by order, that is known to be reached from each. */
+  /** Tarjan's low-link value: the lowest visit number that is reachable from each file. */
   readonly #low = new Map<ToscaFile, number>();
   readonly #open: ToscaFile[] = [];
   readonly #isOpen = new Set<ToscaFile>();

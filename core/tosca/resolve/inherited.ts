@@ -1,10 +1,10 @@
 import type { Entry } from "../read/grammar.ts";
 import type { TypeBase, TypeDefinition } from "./type_base.ts";
 
-/** Keynames of types under which there are definitions that types derived from them inherit. */
+/** The keynames whose definitions derived types inherit. */
 type Keyname = "properties" | "attributes" | "capabilities" | "requirements" | "interfaces";
 
-/** What tells whether a definition of any kind refines another: one that refines none has to say these. */
+/** The fields that distinguish a standalone definition from a refinement. */
 interface Said {
   readonly type?: unknown;
   readonly capability?: unknown;
@@ -13,8 +13,8 @@ interface Said {
 }
 
 /**
- * Returns which of its parent's definitions a type inherits: all but those that have come into their profile later, as its
- * metadata says, and that the type defines itself. It may have done so before they were there.
+ * Returns the parent definitions that a type inherits. A definition that the profile added in a later version is not
+ * inherited if the type has a standalone definition of the same name, because the type may be older than the addition.
  */
 export function inheritedBy<T>(
   type: TypeBase<TypeDefinition>,
@@ -39,14 +39,14 @@ function definitionsOf(
   return keynames.flatMap((each) => [...parts[each]?.values() ?? []]);
 }
 
-/** Whether a definition could stand without one that it refines. */
+/** Whether a definition is complete without an inherited definition to refine. */
 function isWhole({ type, capability, relationship, isShort }: Said): boolean {
   return Boolean(type ?? (capability && (relationship ?? isShort)));
 }
 
 /**
- * Returns the properties and attributes that a type defines in place of what a profile has gained: whoever knows the profile is not
- * to take them for that.
+ * Returns the names of a type's properties and attributes that shadow later additions to a profile. The orchestrator
+ * must not give these values the profile's meaning.
  */
 export function ownOf(type: TypeBase<TypeDefinition>): readonly string[] {
   const { parent, toscaFile } = type;
@@ -61,7 +61,7 @@ export function ownOf(type: TypeBase<TypeDefinition>): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** Whether the nearest ancestor that defines a name has it from a later version of its profile. */
+/** Whether the nearest ancestor that defines a name gained that definition in a later profile version. */
 function isAddedAbove(
   { parent }: TypeBase<TypeDefinition>,
   name: string,

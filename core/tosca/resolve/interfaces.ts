@@ -28,7 +28,7 @@ export interface Operation {
   readonly description?: string;
 }
 
-/** What interfaces hold, whether of a type or of a definition. */
+/** The members that interface types and interface definitions have in common. */
 export interface InterfaceParts {
   readonly inputs: ReadonlyMap<string, Parameter>;
   readonly operations: ReadonlyMap<string, Operation>;
@@ -75,7 +75,7 @@ export interface InterfaceSlot extends InterfaceParts {
   readonly type: InterfaceType;
 }
 
-/** Returns the interfaces of a type, inherited ones first. */
+/** Resolves the interfaces of a type, with inherited interfaces first. */
 export function resolveInterfaces(
   model: Model,
   toscaFile: ToscaFile,
@@ -84,7 +84,7 @@ export function resolveInterfaces(
     readonly owner: string;
     readonly inherited?: ReadonlyMap<string, InterfaceSlot>;
     readonly refines?: string;
-    /** Whether there may be inherited ones that are not known. */
+    /** Whether unknown interfaces may be inherited from an unresolved ancestor. */
     readonly isOpen?: boolean;
   },
 ): ReadonlyMap<string, InterfaceSlot> {
@@ -139,7 +139,9 @@ function resolveInterface(
   return { name, key, type, ...parts };
 }
 
-/** What a refined interface starts from: the new type's operations, with what was said of the inherited ones. */
+/**
+ * Returns the base of an interface whose type is refined: the new type's members, overlaid with the inherited members.
+ */
 function joined(type: InterfaceType, inherited: InterfaceSlot): InterfaceParts {
   return {
     inputs: new Map([...type.inputs, ...inherited.inputs]),
@@ -148,7 +150,7 @@ function joined(type: InterfaceType, inherited: InterfaceSlot): InterfaceParts {
   };
 }
 
-/** Reports a refined type that does not derive from the inherited one. */
+/** Reports a refinement whose type does not derive from the inherited type. */
 export function reportRefinedType(
   model: Model,
   at: YamlNode,
@@ -254,7 +256,10 @@ function reportOperation(
   });
 }
 
-/** Interface types say what operations take and give, not how they are done (TOSCA 2.0, section 11.1). */
+/**
+ * Checks that an operation in an interface type has no implementation, output mapping or graph query (TOSCA 2.0,
+ * section 11.1).
+ */
 function checkInTypeOperation(
   model: Model,
   entry: Entry<OperationDefinition>,

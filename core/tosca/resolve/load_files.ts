@@ -9,59 +9,64 @@ import { parseFile } from "./parsed_file.ts";
 import { joinPath, type ProfileSource, type SourceFiles } from "./source_files.ts";
 import type { ToscaFileCache } from "./tosca_file_cache.ts";
 
-/** A TOSCA file that was read, with the files that it imports. */
+/** A parsed TOSCA file with its resolved imports. */
 export interface ToscaFile {
-  /** Unique among all files of a run. */
   /** Unique in the process, because a run may use cached files of earlier runs. */
   readonly id: string;
   readonly path: string;
-  /** As problems name it. */
+  /** The file name that problems show. */
   readonly file: string;
-  /** The root of the repository that it was imported from; nothing where that is the package itself. */
+  /** The root of the repository that the file was imported from, or `undefined` for a file of the package itself. */
   readonly root: string | undefined;
-  /** Whether its paths may not leave the root of the files that it is one of. */
+  /** Whether paths in the file must stay within the root of its package or archive. */
   readonly isContained: boolean;
-  /** What stands before the paths of its artifacts' files in the graph. */
+  /** The prefix for the file's artifact paths in the Clout. */
   readonly artifactPrefix: string;
   /** See `SourceFiles.profilePaths`. */
   readonly profilePaths?: ReadonlySet<string>;
   readonly definition: FileDefinition;
-  /** Names that have come into its profile later, as its metadata says: they give way to others. */
+  /**
+   * The names that later profile versions added, from the `khutulun.added` metadata. Other definitions of these names
+   * take priority.
+   */
   readonly added: ReadonlySet<string>;
-  /** The profile whose types these are: the file's own, or that of whoever imports it (TOSCA 2.0, section 6.7). */
+  /**
+   * The profile that the file's types belong to: the file's own profile, or else the importer's (TOSCA 2.0, section
+   * 6.7).
+   */
   readonly profile: string | undefined;
   readonly imports: ResolvedImport[];
-  /** Namespaces of imports that failed, which was reported: what they would have brought is unknown. */
+  /** The namespaces of failed imports. Unknown names in these namespaces are not reported. */
   readonly failed: (string | undefined)[];
-  /** Types and functions of the file, as they are made. */
+  /** The cache of the file's resolved types. `functions` caches its resolved functions. */
   readonly types: Map<Entry<unknown>, AnyType | "resolving">;
   readonly functions: Map<Entry<unknown>, CustomFunction>;
 }
 
-/** An import that was found. */
+/** An import whose file was loaded successfully. */
 export interface ResolvedImport {
   readonly toscaFile: ToscaFile;
   readonly namespace: string | undefined;
   readonly definition: ImportDefinition;
 }
 
-/** A file that is wanted. */
+/** A request to load a file. */
 interface FileRequest {
   readonly files: SourceFiles;
   readonly path: string;
   readonly id: string;
-  /** The profile of whoever imports it. */
+  /** The profile of the importing file. */
   readonly profile: string | undefined;
   readonly root: string | undefined;
 }
 
-/** How many files one template may bring in. */
+/** The maximum number of files that one template may import, directly or indirectly. */
 const filesMax = 20_000;
 
-/** Loads a file and all that it imports, each once. */
+/** Loads a TOSCA file and its transitive imports, reading each file once. */
 export class Loader {
   readonly #toscaFiles = new Map<string, ToscaFile | undefined>();
-  /** Imports that are still to be followed. */
+  /** The queue of imports that are not yet loaded. */
   readonly #wanted: { readonly toscaFile: ToscaFile; readonly definition: ImportDefinition }[] = [];
   readonly #loaded: ToscaFile[] = [];
   readonly #warm: ToscaFileCache | undefined;
@@ -76,12 +81,12 @@ export class Loader {
     this.#warm = warm;
   }
 
-  /** All files read so far, in the order of their first import, depth first. */
+  /** All files loaded so far, in load order. */
   get toscaFiles(): readonly ToscaFile[] {
     return this.#loaded;
   }
 
-  /** Loads the entry file; nothing where it cannot be read, which is reported. */
+  /** Loads the entry file and its imports. Reports an unreadable entry file and returns `undefined`. */
   async loadEntry(files: SourceFiles, path: string): Promise<ToscaFile | undefined> {
     const toscaFile = await this.#read(this.#at(files, path, undefined));
     if (toscaFile === "missing") {
@@ -103,7 +108,7 @@ export class Loader {
     return toscaFile;
   }
 
-  /** Returns what a path holds: nothing where it cannot be read, which is reported. */
+  /** Reads and parses a file. Returns "missing" if the file does not exist, or `undefined` if it is invalid. */
   async #read(from: FileRequest): Promise<ToscaFile | undefined | "missing"> {
     if (this.#toscaFiles.has(from.id)) return this.#toscaFiles.get(from.id);
     const bytes = await from.files.read(from.path);
@@ -123,7 +128,8 @@ export class Loader {
     from: FileRequest,
   ): ToscaFile {
     const { path, files } = from;
-    // What a section that could not be read would have defined is unknown, as if it were imported from nowhere.
+    // Treat a section that failed to parse like a failed import, so that the names it may define are not reported as
+    // unknown.
     const failed = definition.isPartial ? [undefined] : [];
     const toscaFile: ToscaFile = {
       id: String(++filesLoaded),
@@ -163,7 +169,7 @@ export class Loader {
     const target = this.#toscaFiles.size <= filesMax
       ? this.#locate(toscaFile, definition)
       : undefined;
-    const known = target && this.#toscaFiles.get(target.id); // Most are known: waiting for each takes longer than the rest.
+    const known = target && this.#toscaFiles.get(target.id); // Fast path: most imports are already loaded, so avoid an `await`.
     const imported = known ?? (target && await this.#find(toscaFile, definition, target));
     if (!imported) {
       toscaFile.failed.push(definition.namespace?.value);
@@ -200,7 +206,7 @@ export class Loader {
     return undefined;
   }
 
-  /** Returns which file an import means (TOSCA 2.0, section 6.8.2); reports an import that means none. */
+  /** Resolves an import to a file (TOSCA 2.0, section 6.8.2). Reports an invalid import and returns `undefined`. */
   #locate(toscaFile: ToscaFile, definition: ImportDefinition) {
     const { url, profile, repository } = definition;
     if (url && profile || !url && !profile) {
@@ -288,14 +294,14 @@ export class Loader {
     return this.#at(files, path, toscaFile.profile, root);
   }
 
-  /** Returns what a path or URL means that stands in another file. */
+  /** Resolves a path or URL relative to the file `from`. */
   #resolve(from: string, url: string): string {
     const local = url.replace(/^file:(\/\/)?/, "");
     if (hasScheme(local)) return url;
     return hasScheme(from) ? new URL(local, from).href : joinPath(from, local);
   }
 
-  /** Names a file among all files of the run: two sources may have files of one path. */
+  /** Builds a file request whose id includes the source, because two sources may contain the same path. */
   #at(files: SourceFiles, path: string, profile: string | undefined, root?: string): FileRequest {
     const known = this.#sources.indexOf(files);
     const number = known >= 0 ? known : this.#sources.push(files) - 1;
@@ -321,7 +327,10 @@ export class Loader {
 
 let filesLoaded = 0;
 
-/** Of the community's profile the files are in an earlier grammar: who names them by their address gets the one of that name. */
+/**
+ * The community's Simple Profile files use an earlier grammar, so an import by URL is redirected to the built-in
+ * profile of this name.
+ */
 const simpleProfile = "org.oasis-open.simple:2.0";
 const simpleProfileUrl =
   /^https:\/\/[^/]+\/oasis-open\/tosca-community-contributions\/.+\/simple\/2\.0\/profile\.yaml$/;
@@ -331,7 +340,7 @@ function addedNames({ metadata }: FileDefinition): ReadonlySet<string> {
   return new Set(names?.kind === "list" ? names.items.flatMap((each) => stringOf(each) ?? []) : []);
 }
 
-/** Whether something of an import could not be read, which was reported. */
+/** Whether part of an import definition failed to parse, which was already reported. */
 function hasUnread({ at, isPartial }: ImportDefinition): boolean {
   return Boolean(isPartial) || at.kind !== "map" ||
     at.entries.some(({ key }) => !importKeynames.has(stringOf(key) ?? ""));

@@ -16,7 +16,7 @@ import { RelationshipType } from "./relationship_type.ts";
 import type { Clause, Schema } from "./schema.ts";
 import { ArtifactType, CapabilityType, GroupType, PolicyType } from "./simple_types.ts";
 
-/** Any type. */
+/** A resolved TOSCA type of any kind. `section` distinguishes the kinds. */
 export type AnyType =
   | ArtifactType
   | CapabilityType
@@ -27,46 +27,47 @@ export type AnyType =
   | PolicyType
   | RelationshipType;
 
-/** An artifact of a node of the graph that is made. */
+/** An artifact of a node in the compiled graph. */
 export interface GraphArtifact {
-  /** The id of its node. */
+  /** The id of the node that has the artifact. */
   readonly node: string;
   readonly name: string;
-  /** Its file as the graph has it: a path from the root of the package, or a URL. */
+  /** The artifact's file as it appears in the Clout: a path from the package root, or a URL. */
   readonly file: string;
   readonly label: string;
   readonly definition: ArtifactDefinition;
-  /** Whether it is an archive that will be unpacked: its type's metadata say `khutulun.unpacked`. */
+  /** Whether the artifact is an archive to extract, as indicated by `khutulun.unpacked` in its type's metadata. */
   readonly isUnpacked: boolean;
 }
 
-/** A value of the graph, as messages name it. */
+/** A value that is being evaluated, with the details needed to report a dependency cycle. */
 export interface Evaluated {
   readonly label: string;
   readonly expression: { readonly at: YamlNode } | undefined;
 }
 
-/** Checks of values and expressions, which belong to the phase after this one. */
+/** Callbacks for checking values and expressions, which the `check/` phase implements. */
 export interface ValueChecks {
   checkTypeValue(value: Sited, schema: Schema, label: string): void;
   checkClause(clause: Clause, schema: Schema, label: string): void;
 }
 
 /**
- * All types and functions of a run, each made once, when somebody first asks for it; those of files that have not changed
- * since an earlier run are there already.
+ * Resolves types and functions on first use and caches them in their files. Unchanged files keep the types of earlier
+ * runs.
  *
- * Types are identified by their definition: two definitions of equal content are two types (TOSCA 2.0, section 5.1).
+ * Types are identified by their definition: two definitions with equal content are different types (TOSCA 2.0, section
+ * 5.1).
  */
 export class Model {
   readonly names = new Names();
-  /** The artifacts of the graph that is made. */
+  /** The artifacts of all nodes in the compiled graph. */
   readonly artifacts: GraphArtifact[] = [];
-  /** Which of them values name, by node. */
+  /** The names of the artifacts that values refer to, keyed by node id. */
   readonly namedArtifacts = new Map<string, Set<string>>();
-  /** The values that are being evaluated, each for the one before it. */
+  /** The stack of values that are being evaluated, used to detect cycles. */
   readonly evaluating: Evaluated[] = [];
-  /** How many values are looked at for a moment, each for the one before it. */
+  /** The nesting depth of provisional evaluations (see `LazyValue.preview`). */
   glimpses = 0;
   readonly #builtIn = builtInDataTypes();
   readonly #later: (() => void)[] = [];
@@ -74,7 +75,7 @@ export class Model {
 
   constructor(readonly report: Report) {}
 
-  /** Gives the checks of values; without them none are made. */
+  /** Installs the value checks. Until they are installed, values are not checked. */
   set checks(checks: ValueChecks) {
     this.#checks = checks;
   }
@@ -87,18 +88,18 @@ export class Model {
     this.#checks?.checkClause(clause, schema, label);
   }
 
-  /** Puts off a check until all that is being resolved is there. */
+  /** Defers a check until the types that are being resolved are complete. */
   later(check: () => void): void {
     this.#later.push(check);
   }
 
-  /** Makes the checks that were put off, and those that they put off. */
+  /** Runs the deferred checks, including any checks that they defer. */
   runLater(): void {
     for (let index = 0; index < this.#later.length; index++) this.#later[index]();
     this.#later.length = 0;
   }
 
-  /** Notes that a value names an artifact. */
+  /** Records that a value refers to an artifact. */
   nameArtifact(node: string, name: string): void {
     const names = this.namedArtifacts.get(node);
     if (names) names.add(name);
@@ -109,7 +110,7 @@ export class Model {
     return this.#builtIn.get(base)!;
   }
 
-  /** Returns the data type that a name means, built in or defined; an unknown one is reported. */
+  /** Resolves the name of a built-in or user-defined data type. Reports an unknown name. */
   dataType(toscaFile: ToscaFile, name: Text, label: string, child?: Found): DataType | undefined {
     const builtIn = this.#builtIn.get(name.value);
     if (builtIn) return builtIn;
@@ -120,13 +121,13 @@ export class Model {
     return this.type("node_types", toscaFile, name, label) as NodeType | undefined;
   }
 
-  /** Returns the type that a name means in a file; an unknown one is reported. */
+  /** Resolves a type name in a file. Reports an unknown name. */
   type(
     section: TypeSection,
     toscaFile: ToscaFile,
     name: Text,
     label: string,
-    /** What derives from it, which it must not derive from itself. */
+    /** The type whose `derived_from` is being resolved. Its descendants are not suggested as corrections. */
     child?: Found,
   ): AnyType | undefined {
     const found = this.names.find(toscaFile, section, name.value);
@@ -140,12 +141,12 @@ export class Model {
     return undefined;
   }
 
-  /** Nothing is of the type "scalar" itself: it is there to derive from. */
+  /** Returns the built-in type names to suggest. The abstract type "scalar" is valid only as a parent. */
   #builtInNames(isParent: boolean): readonly string[] {
     return [...this.#builtIn.keys()].filter((each) => isParent || each !== "scalar");
   }
 
-  /** Whether a definition is another, or derives from it. */
+  /** Whether the definition `from` is `to` or derives from `to`. */
   #leadsTo(section: TypeSection, from: Found | undefined, to: Found): boolean {
     for (let at = from, steps = 0; at && steps < depthMax; steps++) {
       if (at.entry === to.entry) return true;
@@ -155,7 +156,7 @@ export class Model {
     return false;
   }
 
-  /** Returns the type of a definition; nothing inside a circle of derivations, which is reported. */
+  /** Resolves a type definition. Reports a derivation cycle and returns `undefined`. */
   typeOf(section: TypeSection, { toscaFile, entry }: Found): AnyType | undefined {
     const known = toscaFile.types.get(entry);
     if (known === "resolving") {
@@ -163,14 +164,14 @@ export class Model {
       return undefined;
     }
     if (known) return known;
-    // The farthest ancestor first, so that no chain of derivations is too long for the stack.
+    // Resolve the most distant ancestor first, so that a long derivation chain cannot overflow the stack.
     for (const each of this.#unmadeLine(section, { toscaFile, entry }).reverse()) {
       each.toscaFile.types.set(each.entry, this.#make(section, each));
     }
     return toscaFile.types.get(entry) as AnyType;
   }
 
-  /** Returns a definition and those that it derives from, nearest first, as far as they are not made yet; they are now. */
+  /** Returns a definition and its unresolved ancestors, nearest first, and marks them all as resolving. */
   #unmadeLine(section: TypeSection, start: Found): Found[] {
     const line: Found[] = [];
     for (let at: Found | undefined = start; at && !at.toscaFile.types.has(at.entry);) {
@@ -234,7 +235,7 @@ export class Model {
     });
   }
 
-  /** Returns the function that a name means in a file, if one is defined. */
+  /** Resolves the name of a custom function in a file. Returns `undefined` if the function is not defined. */
   function(toscaFile: ToscaFile, name: string): CustomFunction | undefined {
     const found = this.names.find(toscaFile, "functions", name);
     return found && this.functionOf(found.toscaFile, found.entry);
@@ -249,10 +250,10 @@ export class Model {
   }
 }
 
-/** How long a line of derivations may be. */
+/** The maximum length of a derivation chain. */
 const depthMax = 1_000;
 
-/** Leaves out the middle of a list that nobody would read. */
+/** Replaces the middle of a long list with an ellipsis. */
 function shortened(texts: readonly string[]): readonly string[] {
   return texts.length <= 16 ? texts : [...texts.slice(0, 8), "…", ...texts.slice(-4)];
 }

@@ -5,7 +5,7 @@ import { placeOf, type Report } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { ResolvedImport, ToscaFile } from "./load_files.ts";
 
-/** The sections of a file whose names live in namespaces, each with what it holds. */
+/** The file sections whose names are namespaced, each with the noun for its entries. */
 export const sections = {
   artifact_types: "artifact type",
   data_types: "data type",
@@ -23,45 +23,45 @@ export type Section = keyof typeof sections;
 /** The sections that hold types. */
 export type TypeSection = Exclude<Section, "functions">;
 
-/** What else is known of a name that means nothing. */
+/** Hints for reporting an unknown name. */
 export interface UnknownName {
-  /** What to say where no name is near. */
+  /** The explanation to use if no similar name exists. */
   readonly absent?: { readonly why: string; readonly fix: Fix };
-  /** Names that are there beside those of files. */
+  /** Built-in names to suggest in addition to the names defined in files. */
   readonly builtIn?: readonly string[];
-  /** Whether a name would be right there. */
+  /** Whether a name is valid in this position and may be suggested. */
   readonly isFit?: (name: string) => boolean;
 }
 
-/** A definition with the file that holds it. */
+/** A definition and the file that contains it. */
 export interface Found {
   readonly toscaFile: ToscaFile;
   // deno-lint-ignore no-explicit-any
   readonly entry: Entry<any>;
 }
 
-/** Whether a definition has come into its profile later: it gives way to whatever else has its name. */
+/** Whether a later profile version added the definition. Any other definition of the same name then takes priority. */
 export function isAdded({ toscaFile, entry }: Found): boolean {
   return toscaFile.added.has(entry.name);
 }
 
-/** Finds what names mean in a file's own namespaces (TOSCA 2.0, section 6.8.4). */
+/** Resolves names in the namespaces of a file (TOSCA 2.0, section 6.8.4). */
 export class Names {
   readonly #visible = new Map<string, readonly string[]>();
   readonly #found = new Map<ToscaFile, Map<string, Found | null>>();
   readonly #used = new Set<ResolvedImport>();
 
-  /** Whether a file uses a name that one of its imports brings. */
+  /** Whether any name was resolved through an import. */
   isUsed(each: ResolvedImport): boolean {
     return this.#used.has(each);
   }
 
-  /** Says that a file uses names that these imports of it bring. */
+  /** Marks imports as used. */
   markUsed(imports: Iterable<ResolvedImport>): void {
     for (const each of imports) this.#used.add(each);
   }
 
-  /** Returns the definition that `name` means in `toscaFile`. */
+  /** Returns the definition that `name` refers to in `toscaFile`. */
   find(toscaFile: ToscaFile, section: Section, name: string): Found | undefined {
     let known = this.#found.get(toscaFile);
     if (!known) this.#found.set(toscaFile, known = new Map());
@@ -77,7 +77,10 @@ export class Names {
     return found ?? undefined;
   }
 
-  /** Returns what `name` means where it may mean something else as well: not what its profile has added. */
+  /**
+   * Like `find`, but ignores definitions added in later profile versions. Used if the name could also refer to another
+   * kind of entity.
+   */
   findFirm(toscaFile: ToscaFile, section: Section, name: string): Found | undefined {
     const found = this.find(toscaFile, section, name);
     return found && isAdded(found) ? undefined : found;
@@ -109,7 +112,7 @@ export class Names {
     return best?.found;
   }
 
-  /** Reports a name that means nothing, with the nearest that does. */
+  /** Reports an unknown name and suggests the most similar known name. */
   reportUnknown(
     toscaFile: ToscaFile,
     section: Section,
@@ -145,7 +148,7 @@ export class Names {
       });
       return;
     }
-    // A type that derives from the missing one shows that the name is meant: its import is missing.
+    // If the similar type derives from the unknown name, the name is not a typo: an import is missing.
     const isDerived = (each: string) =>
       this.find(toscaFile, section, each)?.entry.value?.derived_from?.value === name.value;
     const nearOne = nearest(
@@ -167,7 +170,7 @@ export class Names {
     });
   }
 
-  /** Whether a name may stand in a file whose import failed: that was reported, and says all. */
+  /** Whether a name could be defined in a file that failed to import. The failed import was already reported. */
   mayBeMissing(toscaFile: ToscaFile, name: string): boolean {
     return this.#mayHaveFailed(toscaFile, name, new Set());
   }
@@ -184,8 +187,8 @@ export class Names {
   }
 
   /**
-   * Returns the names of one section that a file sees and that may be meant by `name`, for suggestions; bounded. Those that
-   * stand in more namespaces than it are never near to it.
+   * Returns a bounded list of the names visible in a file, as spelling suggestions for `name`. Names with more
+   * namespace prefixes than `name` are omitted, because they are never similar.
    */
   visibleNames(toscaFile: ToscaFile, section: Section, name: string): readonly string[] {
     const spaces = name.split(":").length;
@@ -222,7 +225,7 @@ export class Names {
   }
 }
 
-/** Returns the name as the imported file knows it, or nothing where the import's namespace does not fit. */
+/** Strips an import's namespace prefix from a name. Returns `undefined` if the name does not have that prefix. */
 function innerName(namespace: string | undefined, name: string): string | undefined {
   if (namespace === undefined) return name;
   const { length } = namespace;

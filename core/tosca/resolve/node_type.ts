@@ -68,13 +68,16 @@ export class NodeType extends ValuedType<NodeTypeDefinition> {
     );
   }
 
-  /** Where the type is defined, for messages. */
+  /** The position of the type's definition, for messages. */
   get place(): string {
     return this.key ? placeOf(this.key) : "built in";
   }
 }
 
-/** Returns artifacts: an own one replaces the inherited one wholly. */
+/**
+ * Merges a type's artifacts with the inherited artifacts. An artifact of the same name replaces the inherited artifact
+ * entirely.
+ */
 function resolveArtifacts(
   toscaFile: ToscaFile,
   own: Iterable<Entry<ArtifactDefinition>>,

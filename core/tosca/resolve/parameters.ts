@@ -7,24 +7,27 @@ import type { Model } from "./model.ts";
 import type { Sited } from "./properties.ts";
 import { resolveSchema, type Schema } from "./schema.ts";
 
-/** An input or output (TOSCA 2.0, section 9.9). */
+/** An input or output parameter (TOSCA 2.0, section 9.9). */
 export interface Parameter {
   readonly name: string;
   readonly key: YamlNode;
   readonly owner: string;
-  /** Nothing where no type is given, or where it is unknown. */
+  /** `undefined` if the parameter has no type or an unknown type. */
   readonly schema: Schema | undefined;
   readonly isRequired: boolean;
   readonly default?: Sited;
   readonly fixed?: Sited;
-  /** An attribute selection that takes the value. */
+  /** The attribute selection that stores the parameter's value. */
   readonly mapping?: Sited;
 }
 
-/** `outgoing` values are given here and go out; `incoming` ones come from outside and may be mapped. */
+/**
+ * An `outgoing` parameter gets its value from the template. An `incoming` parameter gets its value from outside and may
+ * be mapped to an attribute.
+ */
 export type Direction = "outgoing" | "incoming";
 
-/** Returns parameters, inherited ones first, with the refinements of `own`. */
+/** Resolves parameter definitions: the inherited parameters first, refined and extended by `own`. */
 export function resolveParameters(
   model: Model,
   toscaFile: ToscaFile,
@@ -34,7 +37,7 @@ export function resolveParameters(
     readonly direction: Direction;
     readonly owner: string;
     readonly inherited?: ReadonlyMap<string, Parameter>;
-    /** Whether the type must be said. */
+    /** Whether the `type` keyname is mandatory. */
     readonly isTyped?: boolean;
   },
 ): ReadonlyMap<string, Parameter> {
@@ -113,7 +116,7 @@ function resolveParameter(
   return made;
 }
 
-/** Whether value and mapping fit the direction, and change nothing that is fixed. */
+/** Checks that a parameter's value and mapping suit its direction and do not override a fixed value. */
 function checkForm(
   model: Model,
   definition: ParameterDefinition,
@@ -171,7 +174,7 @@ function longForm(
 ): ParameterDefinition | undefined {
   if (!definition.isShort) return definition;
   const { at } = definition;
-  // The short form of an incoming parameter is an attribute selection, which is a list.
+  // The short notation of an incoming parameter is an attribute selection, which must be a list.
   if (direction === "incoming" && at.kind !== "list") {
     return readAsLongParameter(definition, model.report, label);
   }

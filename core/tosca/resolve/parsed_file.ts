@@ -2,19 +2,19 @@ import { oddKeys, parseYaml, yamlLimits, type YamlNode } from "../../yaml/mod.ts
 import { type FileDefinition, readFile } from "../read/file.ts";
 import { type Findings, Report } from "../read/report.ts";
 
-/** A file as its text alone says it: nothing that it names was looked for. */
+/** A file after parsing, before any name or import is resolved. */
 export interface ParsedFile {
   readonly file: string;
   readonly root: YamlNode | undefined;
-  /** Nothing where the text is no TOSCA file, which is among the findings. */
+  /** `undefined` if the text is not a TOSCA file. `findings` then has the reason. */
   readonly definition: FileDefinition | undefined;
   readonly findings: Findings;
 }
 
-/** A file of more bytes has more characters than are read: it is not even decoded. */
+/** A larger file must exceed the YAML length limit, so it is rejected without being decoded. */
 const fileBytesMax = 3 * yamlLimits.textLengthMax;
 
-/** Reads a file. */
+/** Decodes a file as UTF-8 and parses it as YAML and then as TOSCA. */
 export function parseFile(file: string, bytes: Uint8Array): ParsedFile {
   const report = new Report();
   if (bytes.length > fileBytesMax) {
@@ -33,7 +33,7 @@ export function parseFile(file: string, bytes: Uint8Array): ParsedFile {
   let definition: FileDefinition | undefined;
   const findings = report.apart(() => {
     for (const each of problems) report.add(each);
-    if (oddOnes.length > 0) return; // What such a key was meant to be is not there: all else would follow from it.
+    if (oddOnes.length > 0) return; // A key with a look-alike space would only cause follow-up errors.
     if (root) definition = readFile(root, report);
     else if (problems.length === 0) reportEmpty(file, report);
   });

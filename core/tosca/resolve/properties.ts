@@ -10,24 +10,24 @@ import type { ToscaFile } from "./load_files.ts";
 import type { Model } from "./model.ts";
 import { resolveSchema, type Schema } from "./schema.ts";
 
-/** A value with the file in whose names it speaks. */
+/** A YAML value with the file whose namespace resolves the names in the value. */
 export interface Sited {
   readonly node: YamlNode;
   readonly toscaFile: ToscaFile;
 }
 
-/** A property or attribute as it stands after all refinements (TOSCA 2.0, sections 9.4 and 9.7). */
+/** A property or attribute definition after all refinements (TOSCA 2.0, sections 9.4 and 9.7). */
 export interface Property {
   readonly name: string;
-  /** Where it was defined or refined last. */
+  /** The key of the most recent definition or refinement. */
   readonly key: YamlNode;
-  /** What defines it: `node type "Server"`. */
+  /** The label of the defining type, such as `node type "Server"`. */
   readonly owner: string;
-  /** Nothing where the type is unknown, which was reported: values are then not looked at. */
+  /** `undefined` if the data type is unknown, which was already reported. Values are then not checked. */
   readonly schema: Schema | undefined;
   readonly isRequired: boolean;
   readonly default?: Sited;
-  /** A value that nobody may change. */
+  /** A fixed value, which templates and derived types cannot override. */
   readonly fixed?: Sited;
   readonly metadata?: YamlNode;
   readonly description?: string;
@@ -35,15 +35,18 @@ export interface Property {
 
 export interface PropertiesOptions {
   readonly inherited?: ReadonlyMap<string, Property>;
-  /** For messages: `node type "Server"`. */
+  /** The label of the defining type in messages, such as `node type "Server"`. */
   readonly owner: string;
-  /** Where only refinements are allowed, what would have to define the property: `capability type "Host"`. */
+  /** If set, only refinements are allowed. The value labels the refined type, such as `capability type "Host"`. */
   readonly refines?: string;
-  /** Whether there may be inherited definitions that are not known: what has no type of its own may refine one. */
+  /**
+   * Whether unknown definitions may be inherited from an unresolved ancestor. A definition without a type is then
+   * assumed to refine one of them.
+   */
   readonly isOpen?: boolean;
 }
 
-/** Returns properties, inherited ones first, with the refinements of `own`. */
+/** Resolves property definitions: the inherited properties first, refined and extended by `own`. */
 export function resolveProperties(
   model: Model,
   toscaFile: ToscaFile,
@@ -104,7 +107,7 @@ function resolveProperty(
     key,
     owner,
     schema,
-    // What could not be read may have said that it is not required, or its default.
+    // The part that failed to parse may have contained `required: false` or a default.
     isRequired: isRequired && !(definition.isPartial && !fallback),
     ...(fallback ? { default: fallback } : {}),
     ...(fixed ? { fixed } : {}),
@@ -120,8 +123,8 @@ function resolveProperty(
 }
 
 /**
- * Whether a body can be a value: a map that refines what is no map, or that has no field of the data type, is a definition
- * with a mistake.
+ * Whether a short-notation body is plausibly a value. A map is treated as a faulty definition if the refined property
+ * is not a map, or if no key is a field of the data type.
  */
 function mayBeValue(body: YamlNode, { schema }: Property): boolean {
   if (body.kind !== "map" || body.entries.length === 0 || !schema) return true;
@@ -162,7 +165,7 @@ function checkDefaults(
   }
 }
 
-/** A default that was right becomes wrong by a refinement: that is where the mistake is. */
+/** Checks an inherited default against a refined schema. A mismatch is reported at the refinement, which caused it. */
 function checkInheritedDefault(
   model: Model,
   sited: Sited,
@@ -231,7 +234,7 @@ function resolveDefault(
   return { node: definition.default, toscaFile };
 }
 
-/** Returns attributes, inherited ones first, with the refinements of `own`. */
+/** Resolves attribute definitions: the inherited attributes first, refined and extended by `own`. */
 export function resolveAttributes(
   model: Model,
   toscaFile: ToscaFile,
@@ -276,7 +279,7 @@ function resolveAttribute(
   const parts = shortValue ? { at: key } : definition;
   const errorsBefore = model.report.errorCount;
   const schema = resolveSchema(model, toscaFile, parts, label, inherited?.schema);
-  // A default of another type than the refined one follows from a refinement that is wrong.
+  // Drop the inherited default after an invalid refinement, to avoid a follow-up type error.
   const isGood = model.report.errorCount === errorsBefore;
   const fallback = definition.default
     ? { node: definition.default, toscaFile }
@@ -298,7 +301,7 @@ function resolveAttribute(
   return made;
 }
 
-/** Returns what a definition says of itself, or what it refines does. */
+/** Returns a definition's description, falling back to the inherited description. */
 export function describedBy(
   definition: { readonly description?: Text },
   inherited: { readonly description?: string } | undefined,
@@ -307,7 +310,9 @@ export function describedBy(
   return description === undefined ? {} : { description };
 }
 
-/** Stands for a definition that is wrong and was reported, so that what uses it is not reported as well. */
+/**
+ * Returns an untyped placeholder for an invalid definition, so that uses of the definition cause no follow-up errors.
+ */
 function placeholder(entry: Entry<unknown>, owner: string): Property {
   return { name: entry.name, key: entry.key, owner, schema: undefined, isRequired: false };
 }
@@ -317,9 +322,9 @@ function isSameFixed(definition: PropertyDefinition, inherited: Property): boole
   return definition.value !== undefined && text(definition.value) === text(inherited.fixed!.node);
 }
 
-/** Reports that something fixed is refined or assigned. */
+/** Reports an attempt to refine or assign a fixed value. */
 export function reportFixed(model: Model, at: YamlNode, label: string, fixed: Property): void {
-  if (fixed.fixed && model.report.hasErrorIn(fixed.fixed.node)) return; // It may not have been meant as a value.
+  if (fixed.fixed && model.report.hasErrorIn(fixed.fixed.node)) return; // The fixed value may be a malformed definition.
   model.report.error("TOSCA_FIXED", at, {
     what: `Cannot change ${label}: its value is fixed`,
     why: `It is fixed by ${fixed.owner} (${placeOf(fixed.fixed?.node ?? fixed.key)})`,
@@ -333,7 +338,7 @@ function reportNoType(
   label: string,
   { at, isPartial }: { readonly at: YamlNode; readonly isPartial?: boolean },
 ): void {
-  if (at.kind !== "map" || at.entry("type") || isPartial) return; // It was reported where it was read.
+  if (at.kind !== "map" || at.entry("type") || isPartial) return; // Already reported by the parser.
   model.report.error("TOSCA_KEYNAME_MISSING", entry.key, {
     what: `Cannot read ${label}: the mandatory keyname "type" is missing`,
     why: "It refines no inherited definition from which it could take its type",

@@ -12,14 +12,14 @@ import type { RelationshipType } from "./relationship_type.ts";
 import type { CapabilityType } from "./simple_types.ts";
 import { admits, type ValidTypes } from "./valid_types.ts";
 
-/** How many relationships a requirement takes; `max` may be infinite. */
+/** The `count_range` of a requirement. `max` is `Infinity` for UNBOUNDED. */
 export interface CountRange {
   readonly min: number;
   readonly max: number;
   readonly at: YamlNode | undefined;
 }
 
-/** The relationship that a requirement makes (TOSCA 2.0, section 8.4). */
+/** The relationship of a requirement definition, after all refinements (TOSCA 2.0, section 8.4). */
 export interface RelationshipSlot {
   readonly type: RelationshipType;
   readonly properties: ReadonlyMap<string, Property>;
@@ -27,7 +27,7 @@ export interface RelationshipSlot {
   readonly interfaces: ReadonlyMap<string, InterfaceSlot>;
 }
 
-/** A boolean expression with the file in whose names it speaks. */
+/** A boolean expression with the file whose namespace resolves the names in the expression. */
 export interface Condition {
   readonly expression: Expression;
   readonly toscaFile: ToscaFile;
@@ -37,24 +37,24 @@ export interface Condition {
 export interface Requirement {
   readonly name: string;
   readonly key: YamlNode;
-  /** What defined or refined it last. */
+  /** The body of the most recent definition or refinement. */
   readonly at: YamlNode;
   readonly owner: NodeType;
-  /** Nothing where it is unknown, which was reported. */
+  /** `undefined` if the capability type is unknown, which was already reported. */
   readonly capability: CapabilityType | undefined;
-  /** The symbolic name, where the definition gives one: then the target's capability of that name is meant. */
+  /** The symbolic name of the target capability, if the definition names one. */
   readonly capabilityName: string | undefined;
   readonly node: NodeType | undefined;
-  /** Nothing where any relationship that the capability admits will do, or where it is unknown. */
+  /** `undefined` if the relationship type is unconstrained or unknown. */
   readonly relationship: RelationshipSlot | undefined;
   readonly filters: readonly Condition[];
   readonly count: CountRange;
-  /** Whether some part is unknown and was reported. */
+  /** Whether part of the requirement could not be resolved, which was already reported. */
   readonly isPartial: boolean;
   readonly description?: string;
 }
 
-/** Returns the requirements of a node type, inherited ones first. */
+/** Resolves the requirements of a node type, with inherited requirements first. */
 export function resolveRequirements(
   model: Model,
   toscaFile: ToscaFile,
@@ -125,7 +125,7 @@ function resolveRequirement(
   };
 }
 
-/** What a refinement may leave out must be said the first time. */
+/** Checks that a new requirement definition has `relationship` and `capability`. Only refinements may omit them. */
 function checkMandatory(model: Model, entry: Entry<RequirementDefinition>, label: string): void {
   const { at, isShort, isPartial } = entry.value;
   if (isShort || at.kind !== "map" || isPartial) return;
@@ -246,7 +246,7 @@ function reportNoRelationshipType(
   { at }: RelationshipDefinition,
   label: string,
 ): void {
-  if (at.kind !== "map" || at.entry("type")) return; // It is there and was reported.
+  if (at.kind !== "map" || at.entry("type")) return; // An invalid `type` was already reported.
   model.report.error("TOSCA_KEYNAME_MISSING", at.site ?? at, {
     what: `Cannot read the relationship of ${label}: the mandatory keyname "type" is missing`,
     why: "It refines no inherited relationship from which it could take its type",
@@ -254,7 +254,7 @@ function reportNoRelationshipType(
   });
 }
 
-/** What a refined relationship starts from: its type, with what the inherited definition had refined. */
+/** Returns the base of a refined relationship: the new type's definitions, overlaid with the inherited refinements. */
 function refinedBase(inherited: RelationshipSlot, type: RelationshipType) {
   if (inherited.type === type) return inherited;
   const join = <T>(part: "properties" | "attributes" | "interfaces"): ReadonlyMap<string, T> => {
@@ -315,26 +315,26 @@ function countOf(node: YamlNode): number | undefined {
   return node.value >= 0n && node.value <= 1_000_000_000n ? Number(node.value) : undefined;
 }
 
-/** Returns a count range as it is written. */
+/** Formats a count range in TOSCA syntax. */
 export function showRange({ min, max }: CountRange): string {
   return `[ ${min}, ${max === Infinity ? "UNBOUNDED" : max} ]`;
 }
 
-/** Checks that target, capability and relationship admit each other (checks 44 and 45). */
+/** Checks that a requirement's node, capability and relationship types are compatible with each other. */
 function checkFits(model: Model, made: Requirement, definition: RequirementDefinition): void {
   if (made.isPartial) return;
   const { capability, node, owner } = made;
   const relationship = made.relationship?.type;
   const label = `requirement "${made.name}" of ${owner.label}`;
   const complain = (at: YamlNode, what: string, why: string, fix?: string) => {
-    if (model.report.hasErrorIn(made.at)) return; // One thing that does not fit is enough to look at.
+    if (model.report.hasErrorIn(made.at)) return; // Report only the first incompatibility.
     model.report.error("TOSCA_REQUIREMENT_DEFINITION", at, {
       what: `Cannot fulfil ${label}: ${what}`,
       why,
       fix: fix ?? "Use other types, or change what they admit",
     });
   };
-  // A type without any capability leaves them to types derived from it.
+  // A node type without any capabilities is accepted, because its derived types may add them.
   if (node && capability && !node.isPartial && node.capabilities.size > 0) {
     const fits = [...node.capabilities.values()].some((each) =>
       !each.type || each.type.derivesFrom(capability)
@@ -389,7 +389,7 @@ function checkFits(model: Model, made: Requirement, definition: RequirementDefin
   }
 }
 
-/** Whether a list admits a type, or admits some type that may derive from it. */
+/** Whether a list of valid types allows a type or one of its descendants. */
 function mayMeet(list: ValidTypes | undefined, type: ValidTypes["types"][number]): boolean {
   // deno-lint-ignore no-explicit-any
   return admits(list, type) || list!.types.some((each) => (each as any).derivesFrom(type));

@@ -8,17 +8,17 @@ import type { Model } from "./model.ts";
 
 /** The units of a scalar type (TOSCA 2.0, section 9.1.2.2). */
 export interface ScalarUnits {
-  /** The type of the number: integer, float, or derived from them. */
+  /** The data type of the scalar's number: integer, float, or a type derived from either. */
   readonly number: DataType;
-  /** Every unit that may be written, prefixes included, with what it is in canonical units. */
+  /** The multiplier that converts each valid unit, including prefixed units, to the canonical unit. */
   readonly multipliers: ReadonlyMap<string, bigint | Float>;
   readonly canonical: string;
 }
 
-/** Returns the units of a scalar type; nothing where they do not fit together, which is reported. */
+/** Resolves the units of a scalar type. Reports inconsistent units and returns `undefined`. */
 export function resolveUnits(model: Model, type: DataType): ScalarUnits | undefined {
   const { definition, toscaFile } = type;
-  if (!toscaFile || definition.isPartial) return undefined; // What could not be read was reported.
+  if (!toscaFile || definition.isPartial) return undefined; // Parse errors were already reported.
   const parent = type.parent as DataType;
   const inherited = parent.isAbstractScalar ? undefined : parent.units;
   if (!parent.isAbstractScalar && !inherited) return undefined;
@@ -36,7 +36,7 @@ export function resolveUnits(model: Model, type: DataType): ScalarUnits | undefi
   const { units, prefixes } = read;
   if (!inherited && units.size === 0) {
     const written = definition.at.kind === "map" ? definition.at.get("units") : undefined;
-    if (written && written.kind !== "map") return undefined; // Reported where it was read.
+    if (written && written.kind !== "map") return undefined; // Already reported by the parser.
     complain(
       (definition.at.kind === "map" && definition.at.entry("units")?.key) || type.key!,
       '"units" is missing or empty',
@@ -219,13 +219,13 @@ function findCanonical(
   return written.value;
 }
 
-/** Why a text is not a value of a scalar type, with what would be. */
+/** The reason why a string is not a valid scalar, with an optional fix. */
 export interface ScalarRefusal {
   readonly why: string;
   readonly fix?: Fix;
 }
 
-/** Returns the value that a text such as `4 GB` writes, in the canonical unit. */
+/** Parses a string such as `4 GB` and converts it to the canonical unit. */
 export function readScalar(text: string, units: ScalarUnits): Scalar | ScalarRefusal {
   const match = text.match(/^(\S+?)(\s+)(\S+)$/);
   if (!match) {
@@ -257,14 +257,17 @@ export function readScalar(text: string, units: ScalarUnits): Scalar | ScalarRef
   return new Scalar(new Float(toNumber(number) * toNumber(multiplier)), units.canonical);
 }
 
-/** Returns the unit that is written so, or else the only one with other capitals. */
+/** Returns the unit with exactly this spelling, or else the only unit that differs just in letter case. */
 function findUnit(unit: string, { multipliers }: ScalarUnits): string | undefined {
   if (multipliers.has(unit)) return unit;
   const alike = [...multipliers.keys()].filter((each) => each.toLowerCase() === unit.toLowerCase());
   return alike.length === 1 ? alike[0] : undefined;
 }
 
-/** Another unit is offered only where the letters are the same: with a unit that is merely near it would be another value. */
+/**
+ * Explains an unknown unit. Only a unit that differs in letter case is suggested, because a merely similar unit would
+ * change the value.
+ */
 function unknownUnit(amount: string, unit: string, units: ScalarUnits): ScalarRefusal {
   const names = [...units.multipliers.keys()];
   const sameLetters = findUnit(unit, units);

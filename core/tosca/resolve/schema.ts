@@ -7,14 +7,14 @@ import type { DataType } from "./data_type.ts";
 import type { ToscaFile } from "./load_files.ts";
 import type { Model } from "./model.ts";
 
-/** What a value must be: its data type, and what is said about it beyond the type. */
+/** The constraints on a value: a data type, plus additional validation clauses and key and entry schemas. */
 export interface Schema {
   readonly type: DataType;
-  /** Validation clauses said here; those of the type come on top. */
+  /** The validation clauses that apply in addition to those of the data type. */
   readonly clauses: readonly Clause[];
-  /** For maps. */
+  /** The schema of a map's keys. */
   readonly key?: Schema;
-  /** For lists and maps. */
+  /** The schema of a list's or map's entries. */
   readonly entry?: Schema;
 }
 
@@ -25,10 +25,10 @@ export interface Clause {
   readonly toscaFile: ToscaFile;
 }
 
-/** The keynames of schemas and of definitions that are schemas as well. */
+/** The keynames that schema, property, attribute and parameter definitions have in common. */
 export interface SchemaParts {
   readonly at: YamlNode;
-  /** Whether some of it could not be read, which was reported. */
+  /** Whether part of the definition failed to parse, which was already reported. */
   readonly isPartial?: boolean;
   readonly type?: Text;
   readonly validation?: YamlNode;
@@ -37,9 +37,8 @@ export interface SchemaParts {
 }
 
 /**
- * Returns the schema that a definition says, refining `inherited` where there is one.
- *
- * Nothing comes back where the type is missing or unknown, which is reported.
+ * Resolves the schema of a definition, refining `inherited` if given. Reports a missing or unknown type and returns
+ * `undefined`.
  */
 export function resolveSchema(
   model: Model,
@@ -86,7 +85,7 @@ export function resolveSchema(
   return schema;
 }
 
-/** Returns a validation clause as a list of at most one. */
+/** Parses a validation clause. Returns an empty list if the clause is absent or malformed. */
 export function resolveClause(
   model: Model,
   toscaFile: ToscaFile,
@@ -163,7 +162,7 @@ function resolveEntry(
     });
     return undefined;
   }
-  // Of a type that is not built in, it was reported where the type is defined.
+  // For a user-defined collection type, the missing entry schema was already reported at the type's definition.
   const isReported = parts.isPartial || parts.type && !type.isBuiltIn ||
     hasKeyname(parts.at, "entry_schema");
   if (isCollection && !base && !isReported) {

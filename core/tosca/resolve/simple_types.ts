@@ -38,7 +38,7 @@ export class PolicyType extends PropertiedType<PolicyTypeDefinition> {
     return this.validTypes("targets", ["node_types", "group_types"]);
   }
 
-  /** Triggers, inherited ones first; an inherited one may not change. */
+  /** The triggers, with inherited triggers first. An inherited trigger must not be changed. */
   get triggers(): ReadonlyMap<string, Entry<TriggerDefinition>> {
     if (this.#triggers) return this.#triggers;
     const triggers = new Map(this.above?.triggers);

@@ -1,20 +1,20 @@
 import { fetchedPath } from "../../base/mod.ts";
 
 /**
- * Where the files of a template come from: a folder, an archive, a package in the store, an upload.
+ * The source of a template's files: a folder, an archive, a stored package or an upload.
  *
- * Paths are relative to the root (the folder of the entry file, or the archive's root), with `/` between parts.
- * What has a scheme (`https:`) is handed over as it was written; whoever has no network answers `undefined`.
+ * Paths use `/` and are relative to the root, which is the entry file's folder or the archive's root. URLs are passed
+ * to `read` unchanged; an implementation without network access returns `undefined`.
  */
 export interface SourceFiles {
   read(path: string): Promise<Uint8Array | undefined>;
-  /** Whether paths may not leave the root by `..`; packages and archives are contained, a person's folder is not. */
+  /** Whether paths must not escape the root with `..`. True for packages and archives, false for a user's folder. */
   readonly isContained?: boolean;
-  /** Returns the name to show for a path; the path itself where absent. */
+  /** Returns the display name of a path. Defaults to the path itself. */
   label?(path: string): string;
-  /** Returns why a path could not be read, where more is known than that there is no such file: half a sentence. */
+  /** Returns why a path could not be read, as a sentence fragment, or `undefined` if the file simply does not exist. */
   failure?(path: string): string | undefined;
-  /** What stands before the path of an artifact's file in the graph; nothing where absent. */
+  /** The prefix for artifact paths in the Clout. Defaults to the empty string. */
   readonly artifactPrefix?: string;
   /** The paths of a profile's files. An artifact with another path is expected in the package of the template. */
   readonly profilePaths?: ReadonlySet<string>;
@@ -27,7 +27,7 @@ export interface ProfileSource {
   readonly entry: string;
 }
 
-/** Returns source files from memory. */
+/** Creates `SourceFiles` from in-memory contents. */
 export function memoryFiles(
   contents: ReadonlyMap<string, Uint8Array | string>,
   options: { readonly prefix?: string; readonly artifactPrefix?: string } = {},
@@ -45,9 +45,9 @@ export function memoryFiles(
 }
 
 /**
- * Returns the profiles among files: each file that says `profile: NAME` is the entry of that profile.
+ * Finds the profiles in a set of files. Each file with `profile: NAME` is the entry file of that profile.
  *
- * Only lines at the left margin are looked at, so that a hundred files cost nothing.
+ * For speed, files are matched with a regular expression instead of being parsed.
  */
 export function findProfiles(
   contents: ReadonlyMap<string, Uint8Array>,
@@ -64,7 +64,7 @@ export function findProfiles(
   return found;
 }
 
-/** Returns `path` as seen from the folder of `from`, with `.` and `..` resolved; it may begin with `../`. */
+/** Resolves `path` relative to the folder of `from` and normalises `.` and `..`. The result may start with `../`. */
 export function joinPath(from: string, path: string): string {
   const isRooted = path.startsWith("/");
   const parts = isRooted ? [] : from.split("/").slice(0, -1);

@@ -13,18 +13,18 @@ import type { NodeType } from "./node_type.ts";
 import type { Parameter } from "./parameters.ts";
 import type { RelationshipType } from "./relationship_type.ts";
 
-/** A node template with what it copies laid under it. */
+/** A resolved node template, with `copy` applied. */
 export interface Template {
   readonly name: string;
   readonly key: YamlNode;
   readonly toscaFile: ToscaFile;
   readonly definition: NodeTemplateDefinition;
-  /** Nothing where the type is unknown, which was reported. */
+  /** `undefined` if the node type is unknown, which was already reported. */
   readonly type: NodeType | undefined;
   readonly directives: readonly ("create" | "select" | "substitute")[];
 }
 
-/** A relationship template with what it copies laid under it. */
+/** A resolved relationship template, with `copy` applied. */
 export interface RelationshipTemplate {
   readonly name: string;
   readonly key: YamlNode;
@@ -32,7 +32,7 @@ export interface RelationshipTemplate {
   readonly type: RelationshipType | undefined;
 }
 
-/** Returns the node templates of a service template. */
+/** Resolves the node templates of a service template. */
 export function readTemplates(
   model: Model,
   toscaFile: ToscaFile,
@@ -54,7 +54,7 @@ export function readTemplates(
   return templates;
 }
 
-/** Returns the relationship templates of a service template. */
+/** Resolves the relationship templates of a service template. */
 export function readRelationshipTemplates(
   model: Model,
   toscaFile: ToscaFile,
@@ -80,8 +80,8 @@ export function readRelationshipTemplates(
 const merged = ["properties", "attributes", "capabilities", "interfaces", "artifacts"] as const;
 
 /**
- * Lays a template over the one that it copies (TOSCA 2.0, sections 7.2 and 7.4): maps merge by key one level below the
- * keyname, everything else is replaced.
+ * Applies a template's `copy` keyname (TOSCA 2.0, sections 7.2 and 7.4). Maps are merged one level deep, and all other
+ * values replace the copied values.
  */
 function withCopy<D extends { readonly copy?: Text; readonly at: YamlNode }>(
   model: Model,
@@ -154,14 +154,14 @@ function readDirectives(
   return known.length > 0 ? known : ["create"];
 }
 
-/** What a service template is, before it is made into a graph. */
+/** A resolved service template, before instantiation. */
 export interface ServiceParts {
   readonly model: Model;
   readonly toscaFile: ToscaFile;
   readonly definition: ServiceTemplateDefinition;
   readonly templates: ReadonlyMap<string, Template>;
   readonly relationshipTemplates: ReadonlyMap<string, RelationshipTemplate>;
-  /** Inputs. */
+  /** The service template's inputs. */
   readonly parameters: ReadonlyMap<string, Parameter>;
   readonly outputs: ReadonlyMap<string, Parameter>;
   readonly functions: ReadonlyMap<string, CustomFunction>;

@@ -2,16 +2,16 @@ import type { Findings } from "../read/report.ts";
 import type { ResolvedImport, ToscaFile } from "./load_files.ts";
 import { type ParsedFile, parseFile } from "./parsed_file.ts";
 
-/** A group of files whose types are all made and checked, with what was found. */
+/** A group of files with fully resolved and checked types, and the problems found in them. */
 export interface CheckedGroup {
   readonly toscaFiles: readonly ToscaFile[];
   readonly findings: Findings;
-  /** Imports of these files through which they found something. */
+  /** The imports through which these files resolved at least one name. */
   readonly used: readonly ResolvedImport[];
 }
 
 export interface ToscaFileCacheOptions {
-  /** How long all files may be together; with all that is made of a byte of text, about 17 are held. */
+  /** The maximum total size of the cached source files. Each source byte uses about 17 bytes of memory. */
   readonly bytesMax?: number;
   readonly filesMax?: number;
 }
@@ -23,21 +23,20 @@ interface KeptFile {
 }
 
 interface KeptGroup extends CheckedGroup {
-  /** Groups that import this one: they hold its files and types. */
+  /** The cached groups that import this group. They reference its types, so they are evicted with it. */
   readonly importers: Set<KeptGroup>;
   readonly imports: ReadonlySet<KeptGroup>;
 }
 
 /**
- * Remembers files between the runs of a process, so that a warm run does anew only what a change has reached: the text of a
- * file that is as it was is not read again, and types are not made again where neither their file nor any that it imports,
- * directly or not, has changed.
+ * An LRU cache of parsed files and resolved types, for incremental compilation. An unchanged file is not parsed again,
+ * and its types are reused if none of its transitive imports changed.
  *
- * One text is kept for each file name. What was used longest ago goes first, and with it the types of whatever imports
- * it; so nothing is held but by files that are kept.
+ * The cache holds one version per file name. Evicting a file also evicts the types of its importers, so that no
+ * references keep evicted files in memory.
  */
 export class ToscaFileCache {
-  /** Least recently used first. */
+  /** The cached files, least recently used first. */
   readonly #files = new Map<string, KeptFile>();
   readonly #bytesMax: number;
   readonly #filesMax: number;
@@ -48,12 +47,12 @@ export class ToscaFileCache {
     this.#filesMax = filesMax;
   }
 
-  /** How many files are kept. */
+  /** The number of cached files. */
   get size(): number {
     return this.#files.size;
   }
 
-  /** Returns a file as its bytes say it. */
+  /** Parses a file, or returns the cached result if the bytes are unchanged. */
   read(file: string, bytes: Uint8Array): ParsedFile {
     const known = this.#files.get(file);
     if (known && isSame(known.bytes, bytes)) {
@@ -69,12 +68,12 @@ export class ToscaFileCache {
     return parsed;
   }
 
-  /** Returns the group that a file was checked in, if that is known for the text that it has now. */
+  /** Returns the checked group that contains the cached version of a file, if any. */
   groupOf(file: string): CheckedGroup | undefined {
     return this.#files.get(file)?.group;
   }
 
-  /** Keeps a checked group, where all its files and all that they import are kept. */
+  /** Caches a checked group, provided that all its files and imports are still cached. */
   keep(group: CheckedGroup): void {
     const imports = new Set<KeptGroup>();
     for (const toscaFile of group.toscaFiles) {
@@ -114,7 +113,7 @@ export class ToscaFileCache {
     this.#bytes -= known.bytes.length;
   }
 
-  /** Lets go of a group and of all that import it. */
+  /** Evicts a group and, transitively, all groups that import it. */
   #drop(start: KeptGroup): void {
     const dropped = [start];
     for (let group = dropped.pop(); group; group = dropped.pop()) {
@@ -129,7 +128,7 @@ export class ToscaFileCache {
   }
 }
 
-/** Whether two texts are equal; four bytes at a time where they lie so, which takes a quarter of the time. */
+/** Whether two byte arrays are equal. Aligned arrays are compared as 32-bit words, which is four times faster. */
 function isSame(one: Uint8Array, two: Uint8Array): boolean {
   if (one.length !== two.length) return false;
   const words = one.byteOffset % 4 === 0 && two.byteOffset % 4 === 0 ? one.length >> 2 : 0;

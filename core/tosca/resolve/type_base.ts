@@ -6,7 +6,7 @@ import type { ToscaFile } from "./load_files.ts";
 import type { Model } from "./model.ts";
 import { type Section, sections } from "./names.ts";
 
-/** What all type definitions have. */
+/** The keynames that all type definitions have in common. */
 export interface TypeDefinition {
   readonly at: YamlNode;
   readonly isPartial?: boolean;
@@ -18,37 +18,37 @@ export interface TypeDefinition {
   readonly capabilities?: ReadonlyMap<string, unknown>;
 }
 
-/** A type of any kind: where it is defined, and from what it derives (TOSCA 2.0, section 6.4). */
+/** The common base of all resolved types: name, defining file and parent (TOSCA 2.0, section 6.4). */
 export abstract class TypeBase<D extends TypeDefinition> {
   #model: Model | undefined;
-  /** How many types there are on the way to the farthest ancestor, with this one. */
+  /** The length of the derivation chain, including this type. */
   depth = 1;
 
   constructor(
     model: Model | undefined,
     readonly section: Section,
-    /** The file that defines it; nothing for built-in types. */
+    /** The defining file; `undefined` for built-in types. */
     readonly toscaFile: ToscaFile | undefined,
     readonly entry: Entry<D>,
     readonly parent: TypeBase<D> | undefined,
-    /** Whether an ancestor could not be found: what it would have brought is unknown. */
+    /** Whether the type or an ancestor could not be fully resolved, so that some definitions are unknown. */
     readonly isPartial: boolean,
   ) {
     this.#model = model;
   }
 
-  /** The run that makes the type. */
+  /** The model of the run that resolves the type. Unavailable after `seal`. */
   protected get model(): Model {
     assert(this.#model, `all of ${this.label} is worked out before it is sealed`);
     return this.#model;
   }
 
-  /** Lets go of the run that made the type, once all of it is worked out: a value that later runs may use. */
+  /** Drops the reference to the model after the type is fully resolved, so that the type can be cached across runs. */
   seal(): void {
     this.#model = undefined;
   }
 
-  /** The parent, which is of the same kind. */
+  /** The parent type, typed as the same class. */
   protected get above(): this | undefined {
     return this.parent as this | undefined;
   }
@@ -61,36 +61,39 @@ export abstract class TypeBase<D extends TypeDefinition> {
     return this.entry.value;
   }
 
-  /** Where the name stands; nothing for built-in types. */
+  /** The YAML node of the type's name; `undefined` for built-in types. */
   get key(): YamlNode | undefined {
     return this.toscaFile && this.entry.key;
   }
 
-  /** For messages: `node type "Server"`. */
+  /** The type's name in messages, such as `node type "Server"`. */
   get label(): string {
     return `${sections[this.section]} "${this.name}"`;
   }
 
-  /** `profile::Name`, or the name alone outside of profiles. */
+  /** The qualified name, `profile::Name`, or the plain name for a type outside any profile. */
   get fullName(): string {
     const profile = this.toscaFile?.profile;
     return profile === undefined ? this.name : `${profile}::${this.name}`;
   }
 
-  /** The name, in full where another type that a message names has the same. */
+  /**
+   * Returns the name for a message that also mentions another type: the qualified name if both types have the same
+   * name.
+   */
   nameBeside({ name }: TypeBase<D>): string {
     return name === this.name ? this.fullName : this.name;
   }
 
-  /** Full names of the type and its ancestors, nearest first. */
+  /** The qualified names of the type and its ancestors, nearest first. */
   get lineage(): readonly string[] {
     return this.#lineage ??= [this.fullName, ...this.parent?.lineage ?? []];
   }
   #lineage: readonly string[] | undefined;
 
   /**
-   * Whether it may inherit definitions that nobody knows, since an ancestor could not be found: what refines nothing that is
-   * known may refine one of those.
+   * Whether the type may inherit unknown definitions from an unresolved ancestor. Refinements of unknown names are then
+   * not reported.
    */
   get mayInheritMore(): boolean {
     if (this.parent) return this.parent.mayInheritMore;
@@ -98,13 +101,13 @@ export abstract class TypeBase<D extends TypeDefinition> {
     return Boolean(isPartial) || at.kind === "map" && at.entry("derived_from") !== undefined;
   }
 
-  /** Whether this or an ancestor defines something under a keyname, be it wrong. */
+  /** Whether this type or an ancestor declares a name under a keyname, even if the declaration is invalid. */
   defines(keyname: "interfaces" | "capabilities", name: string): boolean {
     const written: TypeDefinition = this.definition;
     return written[keyname]?.has(name) || (this.parent?.defines(keyname, name) ?? false);
   }
 
-  /** Whether this is `other` or derives from it: a matter of identity, not of content. */
+  /** Whether this type is `other` or derives from `other`. Types are compared by identity, not by content. */
   derivesFrom(other: TypeBase<D>): boolean {
     return this === other || (this.parent?.derivesFrom(other) ?? false);
   }

@@ -5,16 +5,17 @@ import type { ToscaFile } from "./load_files.ts";
 import type { AnyType, Model } from "./model.ts";
 import type { TypeSection } from "./names.ts";
 
-/** A list of admitted types; where it is absent, all types are. */
+/** A list of valid types, such as `valid_source_node_types`. An absent list allows all types. */
 export interface ValidTypes<T extends AnyType = AnyType> {
   readonly types: readonly T[];
   readonly at: YamlNode | undefined;
 }
 
 /**
- * Returns a list such as `valid_source_node_types` or `members`, narrowed from the inherited one.
+ * Resolves a list of valid types, such as `valid_source_node_types` or `members`.
  *
- * Each entry must equal or derive from an inherited entry (TOSCA 2.0, sections 7.3, 8.1, 16).
+ * A refinement may only narrow the list: each entry must equal or derive from an inherited entry (TOSCA 2.0, sections
+ * 7.3, 8.1, 16).
  */
 export function resolveValidTypes<T extends AnyType>(
   model: Model,
@@ -51,13 +52,13 @@ export function resolveValidTypes<T extends AnyType>(
       } or types derived from them`,
     });
   }
-  // What an unknown entry would have admitted is unknown, which was reported.
+  // If an entry is unknown, which was already reported, allow all types to avoid follow-up errors.
   return hasUnknown ? undefined : { types, at: written[0]?.node };
 }
 
-/** Whether a list admits a type: it is absent, or has the type or an ancestor of it. */
+/** Whether a list of valid types allows a type: the list is absent, or contains the type or one of its ancestors. */
 export function admits(list: ValidTypes | undefined, type: AnyType): boolean {
-  // An empty list admits nothing that was said; it is taken as written.
+  // An empty list allows no type.
   // deno-lint-ignore no-explicit-any
   return !list || list.types.some((each) => (type as any).derivesFrom(each));
 }

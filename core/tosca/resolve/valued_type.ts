@@ -9,23 +9,23 @@ import { type Property, resolveAttributes, resolveProperties } from "./propertie
 import { TypeBase, type TypeDefinition } from "./type_base.ts";
 import { resolveValidTypes, type ValidTypes } from "./valid_types.ts";
 
-/** What definitions of types with properties have. */
+/** The definition of a type that has properties. */
 export interface PropertiedDefinition extends TypeDefinition {
   readonly properties?: Entries<PropertyDefinition>;
 }
 
-/** What definitions of types with properties and attributes have. */
+/** The definition of a type that has properties and attributes. */
 export interface ValuedDefinition extends PropertiedDefinition {
   readonly attributes?: Entries<AttributeDefinition>;
 }
 
-/** A type whose instances have properties, and which may list the types that it goes with. */
+/** A resolved type that has properties. */
 export abstract class PropertiedType<D extends PropertiedDefinition> extends TypeBase<D> {
   #properties: ReadonlyMap<string, Property> | undefined;
   #own: readonly string[] | undefined;
   readonly #validTypes = new Map<string, ValidTypes | undefined>();
 
-  /** Properties: those that the type itself writes, then those that it inherits as they are. */
+  /** The properties: first those that the type defines or refines, then those inherited unchanged. */
   get properties(): ReadonlyMap<string, Property> {
     return this.#properties ??= withFirst(
       this.definition.properties?.keys() ?? [],
@@ -42,12 +42,15 @@ export abstract class PropertiedType<D extends PropertiedDefinition> extends Typ
     );
   }
 
-  /** Properties and attributes whose names a profile has gained with another meaning, and that this type or an ancestor defines. */
+  /**
+   * The names of the properties and attributes, defined by this type or an ancestor, that shadow later additions to a
+   * profile.
+   */
   get own(): readonly string[] {
     return this.#own ??= [...ownOf(this), ...this.above?.own ?? []];
   }
 
-  /** Returns the types that are listed under a keyname, narrowed from the inherited list; nothing where all are admitted. */
+  /** Resolves and caches the list of valid types under a keyname. Returns `undefined` if all types are valid. */
   protected validTypes<T extends AnyType>(
     keyname: keyof D & string,
     sections: readonly TypeSection[],
@@ -67,11 +70,11 @@ export abstract class PropertiedType<D extends PropertiedDefinition> extends Typ
   }
 }
 
-/** A type whose instances have properties and attributes. */
+/** A resolved type that has properties and attributes. */
 export abstract class ValuedType<D extends ValuedDefinition> extends PropertiedType<D> {
   #attributes: ReadonlyMap<string, Property> | undefined;
 
-  /** Attributes, inherited ones first. */
+  /** The attributes, with inherited attributes first. */
   get attributes(): ReadonlyMap<string, Property> {
     return this.#attributes ??= resolveAttributes(
       this.model,
@@ -87,7 +90,7 @@ export abstract class ValuedType<D extends ValuedDefinition> extends PropertiedT
   }
 }
 
-/** Returns the same properties, those of these names first. */
+/** Reorders properties so that the named properties come first. */
 function withFirst(
   names: Iterable<string>,
   properties: ReadonlyMap<string, Property>,

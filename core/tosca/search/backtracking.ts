@@ -3,17 +3,17 @@ import { tolerance } from "./first_fit.ts";
 import type { SearchOption, SearchProblem, SearchResult } from "./search.ts";
 import { alikeVariables, PlaceLikeness } from "./search_symmetry.ts";
 
-/** Which variable is decided next. */
+/** The heuristic that selects the next variable to assign. */
 export type SearchOrder = "in order" | "most constrained first" | "largest first";
 
-/** More variables than this are looked at less closely: a look at all of them would take longer than a wrong way. */
+/** Waste pruning is disabled for problems with more variables than this, because it would cost more than it saves. */
 const closeLookMax = 200;
 
 /**
- * Tries options until all variables have one, and takes back what leads nowhere.
+ * Backtracking search that assigns one option to each variable.
  *
- * What is not tried has no solution, for one of three reasons: some variable would have no option left; a kind of
- * resource could not be filled as far as it has to be (see `Fill`); or it is the mirror image of what was tried.
+ * A branch is pruned only if it has no solution: a variable has no options left, the branch would waste too much
+ * capacity (see `WasteBound`), or the branch is symmetric to a failed branch.
  */
 export class Backtracking {
   readonly #left: number[];
@@ -22,9 +22,9 @@ export class Backtracking {
   readonly #sizes: readonly number[];
   readonly #fills: readonly Fill[];
   readonly #likeness: PlaceLikeness;
-  /** For each variable the number of the class of those that are like it. */
+  /** The equivalence class of each variable (see `variableClasses`). */
   readonly #alike: readonly number[];
-  /** For each class how often an option is known to lead nowhere on the present way. */
+  /** For each variable class, the number of times each option has failed on the current search path. */
   readonly #dead = new Map<number, Map<number, number>>();
   #work = 0;
   #isSpent = false;
@@ -32,7 +32,7 @@ export class Backtracking {
   constructor(
     readonly problem: SearchProblem,
     readonly order: SearchOrder,
-    /** In looks at an option. */
+    /** The work budget, measured in option checks. */
     readonly workMax: number,
   ) {
     const { variables, capacities } = problem;
@@ -75,7 +75,7 @@ export class Backtracking {
     return false;
   }
 
-  /** Returns the variable to decide, with the options that may lead somewhere; nothing where some variable has none. */
+  /** Selects the next variable and its viable options. Returns `undefined` if any variable has no viable option. */
   #next(): { readonly index: number; readonly viable: readonly number[] } | undefined {
     const open = new Map<number, number[]>();
     for (const [index, each] of this.#choice.entries()) {
@@ -123,7 +123,7 @@ export class Backtracking {
     return best;
   }
 
-  /** Puts first what leaves the least over, unless the order of the problem is wanted. */
+  /** Sorts options by best fit (least remaining capacity first), unless the search order is "in order". */
   #sorted(index: number, viable: readonly number[]): readonly number[] {
     if (this.order === "in order") return viable;
     const { options } = this.problem.variables[index];
@@ -161,7 +161,10 @@ export class Backtracking {
     for (const { resource, amount } of option.takes) this.#left[resource] += amount;
   }
 
-  /** An option that leads nowhere for a variable leads nowhere for those like it, as long as the way there stands. */
+  /**
+   * Marks or unmarks an option as failed for a class of equivalent variables. The mark holds until the search
+   * backtracks.
+   */
   #bury(alike: number, at: number, by: 1 | -1): void {
     let dead = this.#dead.get(alike);
     if (!dead) this.#dead.set(alike, dead = new Map());

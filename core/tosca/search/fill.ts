@@ -1,17 +1,16 @@
 import type { SearchOption, SearchProblem } from "./search.ts";
 
-/** Larger amounts than so many times their common measure are not summed up one by one. */
+/** Waste pruning is disabled if a capacity exceeds this multiple of the amounts' greatest common divisor. */
 const cellsMax = 4_096;
 
 /**
- * How far the resources of one kind can still be filled.
+ * Prunes the search by bounding the wasted capacity of one resource kind.
  *
- * What all variables need must be taken from somewhere: so no more may go to waste than there is to spare. Of each
- * resource goes to waste what no sum of the amounts that may still be taken from it can fill. An option after which
- * more would go to waste than there is to spare leads nowhere.
+ * The slack is the total capacity minus the total demand. A resource wastes the capacity that no subset sum of the
+ * remaining amounts can fill. An option is pruned if choosing it would waste more than the slack.
  */
 export class Fill {
-  /** Whether there is too little, whatever is chosen. */
+  /** Whether the capacity is insufficient for every possible assignment. */
   isShort = false;
   readonly #needs: readonly number[];
   readonly #bits = new Map<number, Uint32Array>();
@@ -20,7 +19,7 @@ export class Fill {
   private constructor(
     readonly problem: SearchProblem,
     readonly resources: readonly number[],
-    /** The measure that all amounts are multiples of. */
+    /** The greatest common divisor of all amounts. */
     readonly measure: number,
     readonly isOfKind: (resource: number) => boolean,
   ) {
@@ -33,7 +32,7 @@ export class Fill {
     }
   }
 
-  /** Returns the kinds of a problem that can be reckoned with: whole amounts, not too large. */
+  /** Creates a bound for each resource kind whose amounts and capacities are sufficiently small integers. */
   static ofProblem(problem: SearchProblem): readonly Fill[] {
     const { variables, capacities, kinds } = problem;
     const used = new Set<number>();
@@ -58,7 +57,7 @@ export class Fill {
     });
   }
 
-  /** Takes away options that lead nowhere, from the lists of the variables that are open. Returns how much work it was. */
+  /** Removes infeasible options from the lists of the unassigned variables. Returns the amount of work done. */
   narrow(open: ReadonlyMap<number, number[]>, left: readonly number[]): number {
     let spare = 0;
     for (const each of this.resources) spare += left[each];
@@ -85,7 +84,7 @@ export class Fill {
     return work;
   }
 
-  /** Marks for each resource the sums that the options of open variables can come to. */
+  /** Computes, for each resource, a bitset of the subset sums that the unassigned variables can reach. */
   #sumUp(open: ReadonlyMap<number, readonly number[]>, left: readonly number[]): number {
     let work = 0;
     for (const bits of this.#bits.values()) {
@@ -106,7 +105,7 @@ export class Fill {
     return work;
   }
 
-  /** Returns the largest sum of at most so many cells that a resource can be filled to. */
+  /** Returns the largest reachable subset sum of a resource that does not exceed `cells` units. */
   #reached(resource: number, cells: number): number {
     const bits = this.#bits.get(resource)!;
     for (let word = cells >> 5; word >= 0; word--) {
@@ -117,7 +116,7 @@ export class Fill {
     return 0;
   }
 
-  /** Whether the resources of an option can be filled beside it, so that no more goes to waste than may. */
+  /** Whether choosing an option keeps the additional waste within `allowance`. */
   #isWorthwhile({ takes }: SearchOption, left: readonly number[], allowance: number): boolean {
     for (const { resource, amount } of takes) {
       if (!this.isOfKind(resource)) continue;
@@ -135,7 +134,7 @@ export class Fill {
   }
 }
 
-/** Marks what is marked once more, so many cells further up. */
+/** Subset-sum step: computes `bits |= bits << by` on a multi-word bitset. */
 function addShifted(bits: Uint32Array, by: number, words: number): void {
   const [whole, part] = [by >> 5, by & 31];
   for (let word = words - 1; word >= whole; word--) {
@@ -145,7 +144,10 @@ function addShifted(bits: Uint32Array, by: number, words: number): void {
   }
 }
 
-/** Returns the greatest number that all amounts of a kind are multiples of; 0 where they are not whole, or all 0. */
+/**
+ * Returns the greatest common divisor of a resource kind's amounts, or 0 if an amount is not a non-negative integer or
+ * all are 0.
+ */
 function commonMeasure(problem: SearchProblem, isOfKind: (resource: number) => boolean): number {
   let measure = 0;
   for (const { options } of problem.variables) {

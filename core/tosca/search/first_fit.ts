@@ -1,26 +1,26 @@
-/** Options that several variables share, with what each takes. */
+/** A list of options that several variables can share. */
 export interface OptionList {
   readonly length: number;
-  /** Returns the place of an option: variables of one group take different ones. */
+  /** Returns the place of an option. Variables in the same group must choose different places. */
   placeAt(at: number): number;
-  /** Whether there is enough left for an option. */
+  /** Whether the remaining capacities are sufficient for an option. */
   fitsAt(at: number, left: readonly number[]): boolean;
-  /** Takes what an option takes from what is left. */
+  /** Subtracts an option's amounts from the remaining capacities. */
   takeAt(at: number, left: number[]): void;
 }
 
-/** A variable that is to get an option of its list. */
+/** A variable for the first-fit algorithm. */
 export interface FitVariable {
-  /** Guests with the same list are served faster than variables with equal ones. */
+  /** The variable's options. First fit is faster if variables share one list object instead of having equal copies. */
   readonly list: OptionList;
   readonly group: number;
-  /** A place that it does not take. */
+  /** A place that the variable must not choose. */
   readonly avoids?: number;
 }
 
 /**
- * Takes for each variable the first option that fits; returns nothing where that leads nowhere. It is linear where
- * lists are shared, and finds a solution in most cases.
+ * First fit: assigns each variable the first option with enough capacity. Returns `undefined` if a variable has no such
+ * option. Runs in linear time if option lists are shared, and solves most problems.
  */
 export function firstFit(
   variables: readonly FitVariable[],
@@ -34,14 +34,16 @@ export function firstFit(
   return choice;
 }
 
-/** Yields for each variable the first option for which those before it have left room, or nothing where there is none. */
+/** Yields each variable's first option with enough remaining capacity, or `undefined` if the variable has none. */
 export function* firstFits(
   variables: readonly FitVariable[],
   capacities: readonly number[],
 ): Generator<number | undefined> {
   const left = [...capacities];
   const taken = new Map<number, Set<number>>();
-  /** Where the options of a list begin to fit: what was full once stays full. */
+  /**
+   * The first option of each list that may still fit. Capacity only shrinks, so earlier options are never rechecked.
+   */
   const starts = new Map<OptionList, number>();
   for (const { list, group, avoids } of variables) {
     let places = taken.get(group);
@@ -62,12 +64,12 @@ export function* firstFits(
   }
 }
 
-/** Whether an amount fits into what is left. */
+/** Whether an amount fits into the remaining capacity, allowing for floating-point error. */
 export function fitsInto(amount: number, left: number): boolean {
   return amount <= left || amount <= left + tolerance(left);
 }
 
-/** Sums of floats are not exact: 0.1 + 0.2 fits into 0.3. */
+/** Returns the tolerance for floating-point error, so that 0.1 + 0.2 fits into 0.3. */
 export function tolerance(value: number): number {
   return Number.isInteger(value) ? 0 : Math.abs(value) * 1e-9;
 }

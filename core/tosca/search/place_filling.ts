@@ -1,18 +1,18 @@
 import type { SearchProblem, SearchResult } from "./search.ts";
 
-/** Places with more room than so many cells, over both kinds, are not filled cell by cell. */
+/** Bin completion is skipped if the product of a place's two capacities exceeds this limit. */
 const cellsMax = 200_000;
 
-/** How many ways to fill a place are tried before those that were filled earlier are filled in another way. */
+/** The number of ways to fill a place that are tried before backtracking to the previous place. */
 const waysMax = 24;
 
-/** A place with its two resources: of the second kind there may be none. */
+/** A place with its capacities for up to two resource kinds. */
 interface Room {
   readonly place: number;
   readonly capacity: readonly [number, number];
 }
 
-/** What a variable takes of a place. */
+/** The amounts that a variable would allocate from a place. */
 interface Piece {
   readonly index: number;
   readonly at: number;
@@ -20,11 +20,10 @@ interface Piece {
 }
 
 /**
- * Fills one place after the other, each as far as it has to be filled: where next to nothing may be left over, one can see
- * from the sums that the open variables can come to which of them to take. It finds solutions that deciding variable by
- * variable would reach only by luck; that there is none it cannot tell.
+ * Bin completion: fills one place at a time, using subset sums to choose variables that leave little waste. This finds
+ * tight packings that variable-by-variable backtracking rarely reaches, but cannot prove that no solution exists.
  *
- * It knows problems of whole amounts in which each place has resources of its own, of two kinds at most.
+ * Supports only integer amounts, at most two resource kinds, and resources that are not shared between places.
  */
 export class PlaceFilling {
   readonly #problem: SearchProblem;
@@ -54,7 +53,7 @@ export class PlaceFilling {
     return this.#fill(rooms, 0, spare) ? { choice: this.#choice } : { failed: "budget" };
   }
 
-  /** Returns the places, smallest first; nothing where the problem is of another form. */
+  /** Returns the places, smallest first, or `undefined` if bin completion does not support the problem. */
   #findRooms(): Room[] | undefined {
     const { variables, capacities, kinds } = this.#problem;
     const resources = new Map<number, [number, number]>();
@@ -113,7 +112,7 @@ export class PlaceFilling {
     return false;
   }
 
-  /** Returns what the open variables would take of a place, the largest first. */
+  /** Returns the amounts that each unassigned variable would allocate from a place, largest first. */
   #piecesFor(place: number): Piece[] {
     const pieces: Piece[] = [];
     for (const [index, { options }] of this.#problem.variables.entries()) {
@@ -125,7 +124,7 @@ export class PlaceFilling {
     return pieces.sort((a, b) => sizeOf(b) - sizeOf(a) || a.index - b.index);
   }
 
-  /** Takes pieces that come to exactly so much, in every way until one leads on. */
+  /** Tries each subset of pieces that sums to exactly `goal`, until `goOn` succeeds. */
   #take(
     pieces: readonly Piece[],
     sums: Sums,
@@ -148,7 +147,7 @@ export class PlaceFilling {
       this.#take(pieces, sums, from + 1, goal, goOn, isSpent);
   }
 
-  /** Whether another variable of the same group is at the place. */
+  /** Whether another variable of the same group already occupies the piece's place. */
   #isTaken(index: number, { at }: Piece): boolean {
     const { variables } = this.#problem;
     const { group, options } = variables[index];
@@ -163,7 +162,7 @@ export class PlaceFilling {
   }
 }
 
-/** Which sums the last pieces of a list can come to, in two kinds at once, as bits. */
+/** Bitsets of the two-dimensional subset sums of each suffix of a list of pieces. */
 class Sums {
   work = 0;
   readonly #width: number;
@@ -185,13 +184,13 @@ class Sums {
     }
   }
 
-  /** Whether the pieces from one on can come to exactly so much. */
+  /** Whether some subset of the pieces starting at index `from` has exactly the given sum. */
   has(from: number, [first, second]: readonly [number, number]): boolean {
     if (first < 0 || second < 0) return false;
     return (this.#bits[from][first * this.#width + (second >> 5)] >>> (second & 31) & 1) === 1;
   }
 
-  /** Yields what all pieces can come to that leaves no more than may be left, the least left first. */
+  /** Yields the reachable sums whose waste is within `spare`, least waste first. */
   *goals(spare: readonly [number, number]): Iterable<readonly [number, number]> {
     const [first, second] = this.capacity;
     const most = Math.min(spare[0], first) + Math.min(spare[1], second);
@@ -207,7 +206,7 @@ class Sums {
     }
   }
 
-  /** Returns the sums with one more piece: those without it, and those moved by it. */
+  /** Extends a subset-sum bitset with one more piece. */
   #with(bits: Uint32Array, [first, second]: readonly [number, number]): Uint32Array {
     const made = bits.slice();
     const width = this.#width;

@@ -3,43 +3,46 @@ import { firstFit, fitsInto, type OptionList } from "./first_fit.ts";
 import { PlaceFilling } from "./place_filling.ts";
 
 /**
- * The search for targets as a problem of numbers alone: variables with domains, capacities, and sets of variables that
- * must differ. It knows nothing of TOSCA, so that it can be tested against brute force.
+ * Target selection as a numeric constraint problem: variables with options, resource capacities, and groups of
+ * variables that must differ. The problem is independent of TOSCA, so the search can be tested against brute force.
  */
 export interface SearchProblem {
-  /** For each variable the options it may take, best first. */
+  /** The variables. Each lists its options in order of preference. */
   readonly variables: readonly SearchVariable[];
-  /** For each resource how much there is. */
+  /** The capacity of each resource. */
   readonly capacities: readonly number[];
-  /** For each resource of which kind it is, where there are several: amounts of different kinds have nothing in common. */
+  /** The kind of each resource, if there are several kinds. Amounts of different kinds are not comparable. */
   readonly kinds?: readonly number[];
 }
 
 export interface SearchVariable {
   readonly options: readonly SearchOption[];
-  /** Variables of one group take options of different `place`s. */
+  /** Variables in the same group must choose options with different `place` values. */
   readonly group: number;
 }
 
 export interface SearchOption {
-  /** What must differ within a group. */
+  /** Identifies the option's target. The place must be unique within a group of variables. */
   readonly place: number;
-  /** How much of each resource it takes. */
+  /** The amount that the option allocates from each resource. */
   readonly takes: readonly { readonly resource: number; readonly amount: number }[];
 }
 
-/** For each variable the index of its option; or why there is none. */
+/** The chosen option index for each variable, or the reason for failure. */
 export type SearchResult =
   | { readonly choice: readonly number[] }
   | { readonly failed: "unsatisfiable" | "budget" };
 
 /**
- * Work that one search may take for each variable, in looks at an option: past it the answer is "budget", never
- * "unsatisfiable". Some 50 variables come to a twentieth of a second.
+ * The search budget per variable, in option checks. Exceeding the budget yields "budget", never "unsatisfiable". With
+ * 50 variables, the budget lasts about 50 ms.
  */
 const searchWorkMax = 8_000;
 
-/** How the work is shared out: what one order does not find, another may find at once. */
+/**
+ * The search strategies and their shares of the budget. A problem that is hard for one strategy is often easy for
+ * another.
+ */
 const attempts: readonly (readonly [SearchOrder | "place by place", number])[] = [
   ["in order", 0.15],
   ["place by place", 0.25],
@@ -48,8 +51,8 @@ const attempts: readonly (readonly [SearchOrder | "place by place", number])[] =
 ];
 
 /**
- * Returns the first assignment in the order of variables and options, if it is found soon; else any assignment that a
- * search in another order finds. The same problem has the same answer everywhere.
+ * Returns the lexicographically first solution if that is found quickly, and otherwise any solution that another
+ * strategy finds. The search is deterministic.
  */
 export function search(
   problem: SearchProblem,
@@ -67,7 +70,7 @@ export function search(
   return { failed: "budget" };
 }
 
-/** Whether a problem is soon seen to have no solution. */
+/** Whether a short search proves that a problem has no solution. */
 export function isUnsatisfiable(problem: SearchProblem): boolean {
   if (firstOptions(problem) || problem.variables.length > variablesMax) return false;
   const workMax = 80 * problem.variables.length;
@@ -75,10 +78,10 @@ export function isUnsatisfiable(problem: SearchProblem): boolean {
   return "failed" in found && found.failed === "unsatisfiable";
 }
 
-/** Larger problems are solved where the first options that fit are a solution, and not searched else. */
+/** Problems with more variables than this are attempted only with first fit. */
 export const variablesMax = 1_500;
 
-/** Returns the first options that fit, where that leads to a solution. */
+/** Tries to solve a problem with first fit. */
 function firstOptions({ variables, capacities }: SearchProblem): number[] | undefined {
   const lists = new Map<readonly SearchOption[], OptionList>();
   const listOf = (options: readonly SearchOption[]) => {

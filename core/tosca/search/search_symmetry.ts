@@ -1,8 +1,8 @@
 import type { SearchOption, SearchProblem } from "./search.ts";
 
 /**
- * Returns for each variable the number of its class. Variables of one class may change their options with each other: they
- * have the same, and are of one group, or each alone in its group.
+ * Returns the equivalence class of each variable. Variables are interchangeable if they have the same options and are
+ * either in the same group or each alone in a group.
  */
 export function alikeVariables({ variables }: SearchProblem): readonly number[] {
   const sizes = groupSizes(variables);
@@ -30,8 +30,9 @@ function groupSizes(variables: SearchProblem["variables"]): ReadonlyMap<number, 
 }
 
 /**
- * Tells places that are mirror images of each other: every variable may go to both and takes the same there, nothing of them
- * belongs to another place, and as much is left of each. What leads nowhere in one leads nowhere in the other.
+ * Symmetry breaking for places. Two places are equivalent if every variable allocates the same amounts at both, neither
+ * shares a resource with another place, and both have the same remaining capacity. A choice that fails at one place
+ * also fails at the other.
  */
 export class PlaceLikeness {
   readonly #classes = new Map<number, number>();
@@ -39,7 +40,7 @@ export class PlaceLikeness {
 
   constructor({ variables, kinds }: SearchProblem) {
     if (variables.some((each, index) => index > 0 && each.group === variables[index - 1].group)) {
-      return; // Of a group one place may be taken and the other not.
+      return; // Within a group, one of two equal places may already be taken.
     }
     const kindOf = (resource: number) => kinds?.[resource] ?? 0;
     const owners = new Map<number, number>();
@@ -53,7 +54,7 @@ export class PlaceLikeness {
         const text = sorted.map(({ resource, amount }) => `${kindOf(resource)}-${amount}`).join();
         texts.set(place, [...texts.get(place) ?? [], `${listed.get(options)}:${text}`]);
         for (const { resource } of sorted) {
-          if ((owners.get(resource) ?? place) !== place) return; // Shared: no place stands for itself.
+          if ((owners.get(resource) ?? place) !== place) return; // Places that share a resource are not independent.
           owners.set(resource, place);
         }
       }
@@ -78,7 +79,7 @@ export class PlaceLikeness {
     }
   }
 
-  /** Returns a mark that is equal for places that are alike; nothing where none can be. */
+  /** Returns a key that is equal for equivalent places, or `undefined` if symmetry breaking does not apply. */
   markOf(place: number, left: readonly number[]): string | undefined {
     const known = this.#classes.get(place);
     if (known === undefined) return undefined;

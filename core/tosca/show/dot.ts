@@ -1,6 +1,6 @@
 import type { Clout, Vertex } from "../../clout/mod.ts";
 
-/** Returns the graph in Graphviz's language: vertexes with their type, edges with their requirement. */
+/** Renders a Clout in Graphviz DOT format. Vertexes are labelled with their type, and edges with their requirement. */
 export function toDot(clout: Clout): string {
   const lines = [
     "digraph service {",
@@ -19,7 +19,7 @@ export function toDot(clout: Clout): string {
   return `${lines.join("\n")}\n}\n`;
 }
 
-/** Returns the graph in Mermaid's language. */
+/** Renders a Clout as a Mermaid flowchart. */
 export function toMermaid(clout: Clout): string {
   const names = new Map([...clout.vertexes.keys()].map((id, index) => [id, `v${index}`]));
   const lines = ["flowchart LR"];
@@ -40,7 +40,7 @@ export function toMermaid(clout: Clout): string {
   return `${lines.join("\n")}\n`;
 }
 
-/** Returns a vertex's type without its profile. */
+/** Returns a vertex's type name without the profile prefix. */
 export function shortType({ types }: Pick<Vertex, "types">): string {
   return types[0]?.replace(/^.*::/, "") ?? "";
 }

@@ -19,14 +19,14 @@ import {
 } from "../../clout/mod.ts";
 import type { Writable } from "../../yaml/mod.ts";
 
-/** A map that is written in the order of its keys. */
+/** A YAML map whose keys are written in insertion order. */
 type Tree = { readonly [key: string]: Writable };
 
 /**
- * Returns a Clout of version 1.0 as Puccini writes it, for tools that read those: every value wrapped (`$primitive`,
- * `$list`, `$map`, `$functionCall`), types as maps by name, relationships as `edgesOut`.
+ * Converts a Clout to Puccini's Clout 1.0 format, for tools that read that format. Values are wrapped (`$primitive`,
+ * `$list`, `$map`, `$functionCall`), types are maps by name, and relationships are `edgesOut`.
  *
- * Identifiers are ours, so that the same template gives the same text.
+ * The output uses Khutulun's stable ids, so the same template always produces the same text.
  */
 export function toPucciniClout(clout: Clout): Tree {
   const { service, vertexes } = clout;
@@ -73,7 +73,7 @@ function namedParts(it: Group | Policy): Tree {
   };
 }
 
-/** A workflow, its steps and their activities are vertexes, each with edges to what it leads to. */
+/** Converts a workflow. Puccini represents the workflow, each step and each activity as a vertex. */
 function workflowVertexes(clout: Clout, { name, description, steps }: Workflow): [string, Tree][] {
   const stepId = (step: string) => `workflow:${name}.${step}`;
   return [
@@ -120,7 +120,9 @@ function activity({ kind: what, name, inputs }: Activity): Tree {
   return { metadata, properties: {}, edgesOut: [edgeTo(`workflow:${name}`, edgeKind)] };
 }
 
-/** Puccini knows triggers that lead to a workflow. */
+/**
+ * Returns the edges from a policy to the workflows that its triggers inline. Puccini has no form for other activities.
+ */
 function triggeredBy({ triggers }: Policy): Tree[] {
   return (triggers ?? []).flatMap(({ action }) =>
     action.filter((each) => each.kind === "inline").map(({ name }) =>
@@ -250,7 +252,7 @@ function wrapMap(values: ValueMap): Tree {
 
 function wrap(value: Value): Writable {
   if (value instanceof Call) {
-    // A path is the first arguments there, one by one, and not a list of its own.
+    // Puccini expects the steps of a path as separate leading arguments, not as a nested list.
     const isGraphCall = Array.isArray(value.args[0]) && readGraphCall(value) !== undefined;
     const args = isGraphCall ? (value.args as readonly Value[]).flat() as Value[] : value.args;
     return {

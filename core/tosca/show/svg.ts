@@ -13,7 +13,7 @@ const sizes: LayerSizes<Vertex> = {
   margin: 20,
   widthOf: (vertex) =>
     Math.ceil(Math.max(vertex.id.length, shortType(vertex).length) * characterWidth) + 24,
-  // Room for the names of what leaves it, one below the other.
+  // Leave room for the stacked labels of the outgoing edges.
   heightOf: ({ edges }) => Math.max(44, new Set(edges.map(({ target }) => target)).size * 11 + 10),
   gapAfter: (vertexes) => {
     const names = vertexes.flatMap(({ edges }) => edges.map(({ name }) => name.length));
@@ -22,9 +22,9 @@ const sizes: LayerSizes<Vertex> = {
 };
 
 /**
- * Returns a picture of the graph: sources on the left, what they depend on to the right, edges with their requirement.
+ * Renders a Clout as SVG, with dependencies to the right and each edge labelled with its requirement.
  *
- * Edges of one requirement that leave a node side by side have its name once.
+ * Adjacent edges of the same requirement share one label.
  */
 export function toSvg(clout: Clout): string {
   const { spots, routes, width, height } = layOut(clout.vertexes, sizes);
@@ -94,8 +94,8 @@ function drawRoutes(routes: readonly Route[]): string[] {
 }
 
 /**
- * Returns a function that says how far below its line a route's label is, in lines of text; nothing where the route
- * above it, out of the same box, has the same name.
+ * Returns a function that gives the vertical offset of a route's label, in text lines. The function returns `undefined`
+ * if the route above, from the same box, has the same label.
  */
 function labeller(routes: readonly Route[]) {
   const bySource = new Map<Spot, Route[]>();
@@ -127,7 +127,7 @@ function forwardPath([first, ...rest]: readonly Point[]): string {
   let path = `M${round(first.x)},${round(first.y)}`;
   let at = first;
   for (const [index, next] of rest.entries()) {
-    // Every second point is the end of a lane: a straight line through the column.
+    // Every second point ends a lane, which is drawn as a straight line through the column.
     const middle = (at.x + next.x) / 2;
     path += index % 2 === 1
       ? ` L${round(next.x)},${round(next.y)}`
@@ -139,7 +139,7 @@ function forwardPath([first, ...rest]: readonly Point[]): string {
   return path;
 }
 
-/** An edge of a circle, or within a column, bends round on the right. */
+/** Returns the path of a back edge or an edge within one column, drawn as a curve on the right side. */
 function backPath([from, to]: readonly Point[]): string {
   const far = Math.max(from.x, to.x) + 45;
   return `M${round(from.x)},${round(from.y)} C${far},${round(from.y)} ${far},${round(to.y)} ${
@@ -147,7 +147,7 @@ function backPath([from, to]: readonly Point[]): string {
   },${round(to.y)}`;
 }
 
-/** Spots on the other end of a box's edges, from top to bottom: their edges leave or arrive apart in that order. */
+/** Returns each slot's neighbours on one side, from top to bottom. Edges attach to the box in this order. */
 function sides(
   routes: readonly Route[],
   ends: (spots: readonly Spot[]) => readonly [Spot, Spot],

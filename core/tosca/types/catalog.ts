@@ -25,28 +25,28 @@ import {
   type ValueDefinition,
 } from "./views.ts";
 
-/** Where types are looked for. */
+/** The profiles whose types are listed or described. */
 export interface TypeSources {
   readonly profiles: readonly ProfileSource[];
-  /** What earlier runs of the same process have read and checked. */
+  /** A cache of parsed and checked files, shared between compilations. */
   readonly cache?: ToscaFileCache;
 }
 
-/** A type with how templates know it. */
+/** A type with its kind and the profile that provides it. */
 export interface CatalogedType {
   readonly kind: TypeKind;
   readonly profile: string;
   readonly type: AnyType;
 }
 
-/** Returns the types that a template may use by importing a profile: by profile, as their files have them. */
+/** Lists the types of all profiles, sorted by profile, then by kind, then in source order. */
 export async function listTypes(sources: TypeSources): Promise<TypeSummary[]> {
   return (await catalogOf(sources)).map(summaryOf);
 }
 
 /**
- * Describes the types of a name, which is that of the type alone or has its profile before it
- * (`org.khutulun:1.0::Process`): one, several where profiles or kinds share it, or none.
+ * Describes the types that match a plain or qualified name (`org.khutulun:1.0::Process`). A plain name can match
+ * several types in different profiles or of different kinds.
  */
 export async function describeTypes(
   sources: TypeSources,
@@ -81,7 +81,7 @@ async function catalogOf({ profiles, cache }: TypeSources): Promise<CatalogedTyp
     );
 }
 
-/** Returns the types of a profile that a file sees under their own names when it imports it. */
+/** Returns the types of a profile that are visible without a namespace prefix after importing the profile. */
 function typesOf(model: Model, profile: string, entry: ToscaFile): CatalogedType[] {
   const toscaFiles = new Set<ToscaFile>([entry]);
   for (const toscaFile of toscaFiles) {
@@ -142,7 +142,7 @@ function detailOf(cataloged: CatalogedType): TypeDetail {
   };
 }
 
-/** Describes a property as it is assigned. */
+/** Describes a property, including whether a template must assign it. */
 export function propertyView(property: Property): ValueDefinition {
   const { isRequired, default: standard, fixed } = property;
   return { ...valueView(property), required: isRequired && !standard && !fixed };

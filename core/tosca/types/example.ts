@@ -12,12 +12,12 @@ import { admits } from "../resolve/valid_types.ts";
 import type { CatalogedType, TypeSources } from "./catalog.ts";
 import { sampleProperties, sampleValue } from "./samples.ts";
 
-/** How far requirements of nodes that are there for requirements are followed. */
+/** The maximum depth to which an example adds target nodes for mandatory requirements. */
 const depthMax = 8;
 
 type Part = Record<string, Writable>;
 
-/** Returns a small template that uses a type, if it is valid: what is not, is no example. */
+/** Generates a minimal template that uses a type. Returns `undefined` if the generated template does not validate. */
 export async function exampleOf(
   wanted: CatalogedType,
   all: readonly CatalogedType[],
@@ -30,7 +30,7 @@ export async function exampleOf(
   return hasErrors(problems) ? undefined : template;
 }
 
-/** A template in the making: what is wanted, and what that needs. */
+/** Builds an example template for a type, including the nodes that the type requires. */
 class ExampleTemplate {
   readonly #all: readonly CatalogedType[];
   readonly #profiles = new Set<string>();
@@ -53,7 +53,7 @@ class ExampleTemplate {
     });
   }
 
-  /** Returns what stands in the file and in its service template, besides nodes. */
+  /** Returns the file-level and service-level sections that use the type. Node templates are collected in `#nodes`. */
   #use({ kind, type }: CatalogedType): { readonly definitions?: Part; readonly service?: Part } {
     const { name } = type;
     const define = (keyname: string, value: Writable) => ({
@@ -98,7 +98,7 @@ class ExampleTemplate {
     }
   }
 
-  /** Adds a node, with those that it cannot do without; returns its name. */
+  /** Adds a node template and the targets of its mandatory requirements. Returns the template's name. */
   #add(type: NodeType, depth: number): string {
     const base = nameFor(type.name);
     let name = base;
@@ -123,7 +123,10 @@ class ExampleTemplate {
     return name;
   }
 
-  /** Returns a type whose nodes a requirement takes: the one that it names, or the first that offers what it wants. */
+  /**
+   * Returns a target type for a requirement: the required node type if it matches, or else the first type with the
+   * required capability.
+   */
   #targetOf({ node, capability }: Requirement): NodeType | undefined {
     const offers = (type: NodeType) =>
       capability === undefined ||
@@ -134,7 +137,7 @@ class ExampleTemplate {
     return this.#all.map(({ type }) => type).find(isFitting);
   }
 
-  /** Returns a capability type that a relationship type goes with. */
+  /** Returns the name of a capability type that is valid for a relationship type. */
   #capabilityFor(relationship: AnyType): string {
     const list = "validCapabilities" in relationship ? relationship.validCapabilities : undefined;
     const found = this.#all.find((each) =>
@@ -145,7 +148,7 @@ class ExampleTemplate {
   }
 }
 
-/** Returns the properties that have to be assigned, as a part of a template. */
+/** Returns a `properties` section with sample values for the required properties. */
 function assigned(
   holder: { readonly properties: ReadonlyMap<string, Property> } | undefined,
 ): Part {
@@ -153,7 +156,7 @@ function assigned(
   return Object.keys(properties).length > 0 ? { properties } : {};
 }
 
-/** `HealthCheck` → `health-check`. */
+/** Converts a type name to kebab case: `HealthCheck` becomes `health-check`. */
 function nameFor(type: string): string {
   return type.replaceAll(/([a-z0-9])([A-Z])/g, "$1-$2").toLowerCase();
 }

@@ -6,7 +6,7 @@ import type { Parameter } from "../resolve/parameters.ts";
 import type { Schema } from "../resolve/schema.ts";
 import type { InputDefinition } from "./views.ts";
 
-/** Describes the inputs of a service template, in their order there; none where it cannot be read. */
+/** Describes a service template's inputs in source order. Returns an empty list if the template cannot be read. */
 export async function describeInputs(request: CompileRequest): Promise<InputDefinition[]> {
   const { parts } = (await survey(request)).value ?? {};
   const written = parts?.definition.inputs;
@@ -29,7 +29,7 @@ function inputView(parameter: Parameter, description: string | undefined): Input
   };
 }
 
-/** Returns the values that a schema allows, where it lists them: a choice that people can be offered. */
+/** Returns the values of a schema's `$valid_values` clause, if any, so that a form can offer them as choices. */
 function allowedBy({ type, clauses }: Schema): Json[] | undefined {
   const lists = [...type.clauses, ...clauses]
     .flatMap(({ expression }) => comparisonsIn(expression) ?? [])

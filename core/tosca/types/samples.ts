@@ -5,17 +5,17 @@ import type { Expression } from "../read/expression.ts";
 import type { Property } from "../resolve/properties.ts";
 import type { Schema } from "../resolve/schema.ts";
 
-/** How deep a value may be made of others. */
+/** The maximum nesting depth of a sample value. */
 const depthMax = 6;
 
-/** Texts that patterns ask for; the first that fits is taken. */
+/** Candidate strings for sample values. The first string that satisfies the validation clauses is used. */
 const texts = [
   ...["example", "Example", "EXAMPLE", "example.org", "/srv/example", "https://example.org/"],
   ...["user@example.org", "1", "0755", "1.0", "1.0.0", "10.0.0.1", "10.0.0.0/8", "1:2", "1G", "a1"],
   "6f1ed002-ab5d-4b6e-9d7c-0e8f3f1a2b3c",
 ];
 
-/** What properties of these names hold wherever there are such: more telling than any text. */
+/** Realistic sample values for well-known property names. */
 const usual: Readonly<Record<string, Json>> = {
   command: ["sleep", "infinity"],
   image: "registry.example.org/web:1",
@@ -23,10 +23,10 @@ const usual: Readonly<Record<string, Json>> = {
   url: "https://example.org/",
 };
 
-/** May be left out, and are given all the same: without them little runs. */
+/** Optional properties that examples set anyway, because the node would not run without them. */
 const telling = ["image"];
 
-/** Returns values for the properties that have to be assigned, or that an example should not be without. */
+/** Returns sample values for the required properties without defaults, and for those in `alwaysSampled`. */
 export function sampleProperties(
   properties: Iterable<Property>,
   depth = 0,
@@ -39,7 +39,7 @@ export function sampleProperties(
   return found;
 }
 
-/** Returns a value that a schema most likely admits. Whoever uses it has it checked. */
+/** Returns a sample value that probably satisfies a schema. The caller must validate the value. */
 export function sampleValue(schema: Schema, name = "", depth = 0): Writable {
   const { type, entry, clauses } = schema;
   const wanted = [...type.clauses, ...clauses]
@@ -109,7 +109,7 @@ function sampleText(wanted: readonly Comparison[]): string {
   return affixed.find(isFitting) ?? affixed[0];
 }
 
-/** Patterns are RE2's, which are nearly all JavaScript's too. */
+/** Tests an RE2 pattern with JavaScript's `RegExp`, which accepts nearly the same syntax. */
 function isMatching(pattern: string, text: string): boolean {
   try {
     return new RegExp(pattern).test(text);
@@ -118,7 +118,7 @@ function isMatching(pattern: string, text: string): boolean {
   }
 }
 
-/** Returns a small number within the bounds that comparisons say. */
+/** Returns a small number within the bounds of the validation clauses. */
 function sampleNumber(wanted: readonly Comparison[], step: number): number {
   const bound = (name: string) => {
     const found = wanted.find((each) => each.name === name && each.of === "value");

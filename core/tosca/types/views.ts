@@ -15,35 +15,35 @@ export const typeKinds = {
 
 export type TypeKind = keyof typeof typeKinds;
 
-/** A type that templates may use. */
+/** A summary of a type that templates can use. */
 export interface TypeSummary {
   readonly kind: TypeKind;
   readonly name: string;
-  /** The profile that brings it, with its version: `org.khutulun:1.0`. */
+  /** The name and version of the type's profile, such as `org.khutulun:1.0`. */
   readonly profile: string;
   readonly description?: string;
-  /** The full name of its parent: `org.khutulun:1.0::Dependency`. */
+  /** The qualified name of the parent type, such as `org.khutulun:1.0::Dependency`. */
   readonly derivedFrom?: string;
 }
 
-/** A property or an attribute. */
+/** A description of a property or attribute. */
 export interface ValueDefinition {
   readonly name: string;
-  /** In words: `string`, `list of string`. */
+  /** The data type in words, such as `string` or `list of string`. */
   readonly type: string;
   readonly description?: string;
-  /** Whether it has to be assigned: it is required, and has no default. Absent for attributes. */
+  /** Whether a template must assign the property, because it is required and has no default. Absent for attributes. */
   readonly required?: boolean;
   readonly default?: Json;
-  /** A value that nobody may change. */
+  /** A fixed value, which templates cannot override. */
   readonly fixed?: Json;
-  /** In words: `at least 1`, `one of tcp, udp`; as it is written where there are none. */
+  /** The validation clauses in words, such as `at least 1`. Clauses without an English form appear as source text. */
   readonly constraints: readonly string[];
 }
 
 /** An input of a service template. */
 export interface InputDefinition extends ValueDefinition {
-  /** The values that it can have, where the template lists them. */
+  /** The valid values of the input, if the template enumerates them. */
   readonly allowed?: readonly Json[];
 }
 
@@ -56,13 +56,13 @@ export interface CapabilityView {
 export interface RequirementView {
   readonly name: string;
   readonly description?: string;
-  /** The type of the node that it wants, where it wants one. */
+  /** The required node type of the target, if any. */
   readonly node?: string;
   readonly capability?: string;
   readonly relationship?: string;
-  /** How many relationships it has to have. */
+  /** The minimum number of relationships. */
   readonly min: number;
-  /** Absent where there may be any number. */
+  /** The maximum number of relationships; absent if unbounded. */
   readonly max?: number;
 }
 
@@ -72,19 +72,19 @@ export interface InterfaceView {
   readonly operations: readonly { readonly name: string; readonly description?: string }[];
 }
 
-/** All that is to be known of a type to use it. */
+/** The full description of a type. */
 export interface TypeDetail extends TypeSummary {
-  /** Full names of what it derives from, nearest first. */
+  /** The qualified names of the type's ancestors, nearest first. */
   readonly ancestors: readonly string[];
   readonly properties: readonly ValueDefinition[];
   readonly attributes: readonly ValueDefinition[];
   readonly capabilities: readonly CapabilityView[];
   readonly requirements: readonly RequirementView[];
   readonly interfaces: readonly InterfaceView[];
-  /** Of a data type: what its values must fulfil. */
+  /** The validation clauses of a data type, in words. */
   readonly constraints: readonly string[];
-  /** Of a data type with units. */
+  /** The units of a scalar data type. */
   readonly units?: readonly string[];
-  /** A small template that uses it, and that is valid; absent where none was found. */
+  /** A minimal valid template that uses the type; absent if none could be generated. */
   readonly example?: string;
 }

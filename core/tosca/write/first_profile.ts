@@ -1,6 +1,6 @@
 import type { ToscaFile } from "../resolve/load_files.ts";
 
-/** Whether a template is written for the included profile as it was released, which had no type `Workload`. */
+/** Whether a template imports the first release of the built-in profile, which had no `Workload` type. */
 export function usesFirstProfile(template: ToscaFile): boolean {
   const seen = new Set([template]);
   for (const { imports } of seen) for (const { toscaFile } of imports) seen.add(toscaFile);

@@ -35,7 +35,7 @@ import { joinPath } from "../resolve/source_files.ts";
 import { usesFirstProfile } from "./first_profile.ts";
 import { toTriggers, workflowsOf } from "./workflows_to_clout.ts";
 
-/** Returns the graph as a Clout: every value is evaluated, and what fails is reported. */
+/** Converts a representation graph to a Clout. Evaluates every value and reports evaluation errors. */
 export function toClout(service: Instantiation): Clout {
   const vertexes = new Map<string, Vertex>();
   for (const node of service.allNodes()) {
@@ -129,7 +129,7 @@ function toEdge(service: Instantiation, edge: GraphEdge): Edge {
     each.key === edge.at
   );
   const metadata = edge.type ? typeMetadata(edge.type) : nothing;
-  // Where a relationship leads to one node in any case, the target says it all.
+  // `isExact` matters only for relationship types that can cover several nodes. Otherwise the target id is sufficient.
   const isExact = metadata.has("khutulun.leads_to") && written?.value.node?.kind === "list";
   return withOwn({
     name: edge.name,
@@ -153,12 +153,15 @@ function toEdge(service: Instantiation, edge: GraphEdge): Edge {
   }, edge.type?.own ?? []);
 }
 
-/** Every property is an attribute of the same name, whose first value it is (TOSCA 2.0, section 9.7). */
+/**
+ * Returns the initial attribute values. Every property is reflected as an attribute of the same name (TOSCA 2.0,
+ * section 9.7).
+ */
 function firstAttributes(slots: LazyValues, properties: ValueMap): ValueMap {
   return slots.size === 0 ? properties : new Map([...properties, ...valuesOf(slots)]);
 }
 
-/** What is empty, as most parts of most vertexes and edges are: one for all of them, as nobody may change it. */
+/** A shared, immutable empty map, which saves memory because most maps in vertexes and edges are empty. */
 const nothing: ReadonlyMap<string, never> = new Map<string, never>();
 
 function valuesOf(slots: LazyValues): ValueMap {
@@ -184,7 +187,7 @@ function withMetadata(below: ValueMap, own: YamlNode | undefined): ValueMap {
   return own ? new Map([...below, ...metadataOf(own)]) : below;
 }
 
-/** Returns metadata as it was written: it never changes what happens, and holds no calls. */
+/** Converts metadata verbatim. Function calls in metadata are not evaluated. */
 function metadataOf(node: YamlNode | undefined): ValueMap {
   return node?.kind === "map" ? plainValue(node) as ValueMap : nothing;
 }
@@ -246,7 +249,7 @@ function toArtifact(
   };
 }
 
-/** Returns where an artifact's file is: a URL, or a path from the root of the package. */
+/** Returns the location of an artifact's file: a URL, or a path from the package root. */
 function filePath(definition: ArtifactDefinition, toscaFile: ToscaFile): string {
   const file = definition.file?.value ?? "";
   const repository = definition.repository &&
@@ -272,7 +275,7 @@ function interfacesOf(
     for (const operation of slot.operations.values()) {
       operations.set(operation.name, toOperation(service, self, slot, operation, own));
     }
-    // Of what a profile has gained, the graph has what its template uses.
+    // Omit an interface that a later profile version added, unless the template uses the interface.
     const isGained = slot.type.toscaFile?.added.has(slot.type.name) ?? false;
     if (isGained && ![...operations.values()].some(saysAnything)) continue;
     interfaces.set(slot.name, { types: slot.type.lineage, operations });
@@ -338,7 +341,9 @@ function toOperation(
   };
 }
 
-/** Returns the attribute of its own node that an output is mapped to; nothing where it is that of something else. */
+/**
+ * Returns the node's own attribute that an output is mapped to, or `undefined` if the mapping refers to another entity.
+ */
 function targetOf(mapping: YamlNode, { type }: GraphNode): OutputTarget | undefined {
   const words = plainValue(mapping);
   if (!Array.isArray(words) || !words.every((each) => typeof each === "string")) return undefined;

@@ -15,7 +15,7 @@ import type { Report } from "../read/report.ts";
 import type { ActivityDefinition, StepDefinition, WorkflowDefinition } from "../read/workflow.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
 
-/** Returns the workflows of a service template. Nothing in them is evaluated: that is done when they run. */
+/** Converts the workflows of a service template. Their expressions stay unevaluated until the workflow runs. */
 export function workflowsOf({ definition, model }: ServiceParts): Workflow[] {
   return [...definition.workflows?.values() ?? []].map((each) => toWorkflow(each, model.report));
 }
@@ -81,7 +81,7 @@ function toActivity(definition: ActivityDefinition, report: Report): Activity[] 
     : [];
 }
 
-/** Returns what a policy does at events: its type's triggers, then its own. */
+/** Converts a policy's triggers. Their conditions and inputs stay unevaluated. */
 export function toTriggers(
   triggers: Iterable<Entry<TriggerDefinition>>,
   report: Report,
@@ -101,7 +101,7 @@ function all(inputs: Entries<YamlNode> | undefined, report: Report): ValueMap {
   );
 }
 
-/** Returns a value with its calls as they were written. */
+/** Converts a YAML value to a Clout value without evaluating its function calls. */
 function written(node: YamlNode, report: Report): Value {
   const expression = parseExpression(node, report);
   return expression ? valueOf(expression) : null;

@@ -109,7 +109,7 @@ function remainder(a: Content, b: bigint): Content {
   throw new Refusal("its first argument must be an integer or a scalar");
 }
 
-/** A scalar that counts in integers stays one where the result is whole. */
+/** Keeps the result of arithmetic on an integer scalar an integer if the result is a whole number. */
 function keepKind(like: Number, value: Number): Number {
   if (typeof like !== "bigint" || typeof value === "bigint") return value;
   return globalThis.Number.isInteger(value.value) ? checked(BigInt(value.value)) : value;

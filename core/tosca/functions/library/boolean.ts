@@ -121,7 +121,10 @@ function keys({ content }: Datum): readonly Datum[] {
 
 const patterns = new Map<string, RE2JS>();
 
-/** Returns a compiled pattern (RE2 syntax: it runs in linear time); refuses one that is malformed. */
+/**
+ * Compiles and caches an RE2 pattern, which matches in linear time. Throws `EvaluationError` if the pattern is
+ * malformed.
+ */
 export function compilePattern(pattern: string): RE2JS {
   const known = patterns.get(pattern);
   if (known) return known;

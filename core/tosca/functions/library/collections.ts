@@ -84,7 +84,7 @@ export const collectionFunctions: Readonly<Record<string, BuiltIn>> = {
   },
 };
 
-/** What values that are made of each other may grow to: a few doublings more would fill any memory. */
+/** Size limits for function results, because repeated concatenation grows exponentially and could exhaust memory. */
 const textLengthMax = 4 * 1024 * 1024;
 const entriesMax = 1_000_000;
 
@@ -124,7 +124,7 @@ function distinct(all: readonly Datum[]): Content {
   return new DatumList(kept);
 }
 
-/** Returns the entries of lists, which must be of one type. What is written as a string may be of several. */
+/** Concatenates lists whose entries must have one type. All types that are written as strings count as one type. */
 function entriesOf(lists: readonly Datum[]): readonly Datum[] {
   const count = lists.reduce((sum, each) => sum + items(each).length, 0);
   if (count > entriesMax) throw new Refusal(`the result has more than ${entriesMax} entries`);

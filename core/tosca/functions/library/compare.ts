@@ -4,7 +4,7 @@ import { type Datum, DatumList, DatumMap } from "../datum.ts";
 import { compareTimestamps, compareVersions } from "../text_types.ts";
 import { Refusal } from "./signature.ts";
 
-/** Whether two values are equal: of one type and of equal content, maps in any order. */
+/** Whether two values have the same type and content. The order of map keys is ignored. */
 export function equal(a: Datum, b: Datum): boolean {
   const [one, two] = [a.content, b.content];
   if (one instanceof DatumList) {
@@ -32,7 +32,10 @@ export function equal(a: Datum, b: Datum): boolean {
   return one === two;
 }
 
-/** Returns the sign of a comparison; nothing where the two have no order (NaN, versions of other qualifiers). */
+/**
+ * Returns the sign of a comparison, or `undefined` if the values are unordered (NaN, or versions with different
+ * qualifiers).
+ */
 export function compare(a: Datum, b: Datum): number | undefined {
   const [one, two] = [a.content, b.content];
   if (isNumeric(one) && isNumeric(two)) return compareNumbers(one, two);

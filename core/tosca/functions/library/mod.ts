@@ -1,4 +1,7 @@
-/** The functions that TOSCA defines, other than those that look into the graph. */
+/**
+ * The built-in functions of TOSCA (`builtInFunctions`). Graph query functions are only listed here, because they need a
+ * graph.
+ */
 import { arithmeticFunctions } from "./arithmetic.ts";
 import { booleanFunctions } from "./boolean.ts";
 import { collectionFunctions } from "./collections.ts";
@@ -8,12 +11,12 @@ export { compilePattern } from "./boolean.ts";
 export { compare, equal, numberOf } from "./compare.ts";
 export { type BuiltIn, describeKind, fitsKind, type Kind, Refusal } from "./signature.ts";
 
-/** By name, without `$`. */
+/** The built-in functions, keyed by name without `$`. */
 export const builtInFunctions: ReadonlyMap<string, BuiltIn> = new Map(
   Object.entries({ ...booleanFunctions, ...collectionFunctions, ...arithmeticFunctions }),
 );
 
-/** Functions that look into the graph or the context of a value. */
+/** The names of the functions that query the graph or the evaluation context. */
 export const graphFunctions: readonly string[] = [
   "get_input",
   "get_property",

@@ -1,7 +1,7 @@
 import type { Base } from "../../resolve/data_type.ts";
 import type { Content, Datum } from "../datum.ts";
 
-/** What an argument may be. A kind stands for one or several bases of data types. */
+/** The kind of a function parameter. Each kind accepts one or more base types. */
 export type Kind =
   | "any"
   | Base
@@ -12,24 +12,24 @@ export type Kind =
   | "sized"
   | "collection";
 
-/** What a function gives, as far as its arguments tell. */
+/** The result type of a function: a base type, or a rule that derives the type from the arguments. */
 export type ResultKind = Base | "first" | "same" | "number" | "any";
 
-/** A function that TOSCA defines. */
+/** The signature and implementation of a built-in TOSCA function. */
 export interface BuiltIn {
-  /** What each argument may be; the last one stands for all that follow. */
+  /** The kind of each parameter. The last kind applies to all further arguments. */
   readonly params: readonly Kind[];
   readonly min: number;
-  /** Infinite where the last parameter repeats. */
+  /** The maximum number of arguments; `Infinity` for variadic functions. */
   readonly max: number;
   readonly result: ResultKind;
   /** Whether all arguments must be of one type. */
   readonly isUniform?: boolean;
-  /** Returns the result; throws a `Refusal` where there is none for these arguments. */
+  /** Computes the result. Throws `EvaluationError` if the arguments are invalid. */
   readonly run: (args: readonly Datum[]) => Content;
 }
 
-/** Why a function has no result: half a sentence, shown to the user with the call's place. */
+/** Thrown if a function cannot compute a result. `why` is a sentence fragment that is reported at the call. */
 export class Refusal extends Error {
   constructor(readonly why: string) {
     super(why);
@@ -45,17 +45,17 @@ const kinds: Readonly<Record<string, readonly Base[]>> = {
   collection: ["list", "map"],
 };
 
-/** Whether a value of a base may be an argument of a kind. */
+/** Whether a parameter kind accepts values of a base type. */
 export function fitsKind(base: Base, kind: Kind): boolean {
   if (kind === "any" || kind === base) return true;
   if (base === "complex") return kind === "map" || kind === "collection" || kind === "sized";
   if (kind === "float") return base === "integer";
-  // Strings that are checked further are still strings.
+  // Bytes, timestamps and versions are strings with additional validation.
   if (kind === "string") return base === "bytes" || base === "timestamp" || base === "version";
   return kinds[kind]?.includes(base) ?? false;
 }
 
-/** Returns a kind for people: `a list or a map`. */
+/** Describes a parameter kind for messages, such as "a list or a map". */
 export function describeKind(kind: Kind): string {
   const names = kinds[kind] ?? [kind];
   const articled = names.map((each) => /^[aei]/.test(each) ? `an ${each}` : `a ${each}`);
