@@ -35,7 +35,7 @@ function changed(edit: (json: string) => string) {
   return difference(shop, after);
 }
 
-Deno.test("apply() of a difference gives the other graph, whatever the two are", () => {
+Deno.test("applying the diff of any two Clouts to the first Clout yields the second", () => {
   const plain = (text: ReturnType<typeof jsonToClout>) =>
     JSON.parse(writeClout(text, { withoutSources: true }));
   fc.assert(
@@ -48,21 +48,21 @@ Deno.test("apply() of a difference gives the other graph, whatever the two are",
   );
 });
 
-Deno.test("difference() names the one property that changed", () => {
+Deno.test("difference() reports only the property that changed", () => {
   const { changed: [web, ...others], ...rest } = changed((json) => json.replace("8080", "8081"));
   assert.deepEqual(web.changes, [{ path: ["properties", "port"], from: 8080, to: 8081 }]);
   assert.equal(web.isReplaced, false);
   assert.deepEqual([others, rest.added, rest.removed, rest.service], [[], [], [], []]);
 });
 
-Deno.test("difference() tells an edge that leads elsewhere, and a vertex of another type", () => {
+Deno.test("difference() detects a changed edge target and a changed vertex type", () => {
   const moved = changed((json) => json.replace(`"target": "http"`, `"target": "web"`));
   assert.deepEqual(moved.changed[0].changes[0].path, ["edges", "port.0", "target"]);
   const replaced = changed((json) => json.replace(`"Process"`, `"Container"`));
   assert.equal(replaced.changed[0].isReplaced, true);
 });
 
-Deno.test("difference() takes a tagged value as one", () => {
+Deno.test("difference() compares a tagged value as a whole", () => {
   const { changed: [web] } = changed((json) => json.replace(`"1.0"`, `"2.0"`));
   assert.deepEqual(web.changes, [{
     path: ["properties", "ratio"],
@@ -71,7 +71,7 @@ Deno.test("difference() takes a tagged value as one", () => {
   }]);
 });
 
-Deno.test("CloutIndex finds incoming edges, templates and what a policy is for", () => {
+Deno.test("CloutIndex finds incoming edges, node templates and policy targets", () => {
   const index = new CloutIndex(shop);
   assert.deepEqual(index.incoming("http").map(({ source }) => source.id), ["web"]);
   assert.deepEqual(index.ofType("Root").map(({ id }) => id), ["web"]);

@@ -50,12 +50,12 @@ function standIn(
   return { template: "inner.yaml", service, capabilities: new Map(ends) };
 }
 
-Deno.test("flatten() leaves a graph without substitutions as it is", () => {
+Deno.test("flatten() returns a Clout without substitutions unchanged", () => {
   const clout = graph([vertex("web")]);
   equal(flatten(clout), clout);
 });
 
-Deno.test("flatten() puts inner nodes among the others, and leads edges to what capabilities are mapped to", () => {
+Deno.test("flatten() inlines inner nodes and redirects edges to the mapped capabilities", () => {
   const deep = graph([vertex("db.store.disk")]);
   const inner = graph([
     vertex("db.store", { substitution: standIn(deep, { host: ["db.store.disk", "room"] }) }),
@@ -85,7 +85,7 @@ Deno.test("flatten() puts inner nodes among the others, and leads edges to what 
   equal(flat.vertexes.get("db")!.substitution?.template, "inner.yaml");
 });
 
-Deno.test("flatten() keeps names apart, and policies for a substituted node are for those that stand in", () => {
+Deno.test("flatten() prefixes inner names and retargets a substituted node's policies to its inner nodes", () => {
   const types = ["P"];
   const inner = (index: number) =>
     standIn(graph([vertex(`db[${index}].disk`)], {

@@ -35,7 +35,7 @@ function read(json: JsonObject) {
     .map((each) => [[...each.properties.keys()], [...ownNames(each)]]);
 }
 
-Deno.test("jsonToClout() puts apart what a graph of the release has under names that mean something else since", () => {
+Deno.test("jsonToClout() separates user-defined values in a first-release Clout from later profile properties of the same name", () => {
   assert.deepEqual(read(graph([type("Process")])), [
     [["user"], ["cpu_limit"]],
     [[], ["content"]],
@@ -46,7 +46,7 @@ Deno.test("jsonToClout() puts apart what a graph of the release has under names 
   assert.deepEqual(whole(clout.vertexes.get("web")!).properties.get("cpu_limit"), 2n);
 });
 
-Deno.test("jsonToClout() puts nothing apart in a graph of today but what it names", () => {
+Deno.test("jsonToClout() separates only the values listed under `own` in a Clout of the current profile", () => {
   const today = [type("Process"), type("Workload")];
   assert.deepEqual(read(graph(today)), [
     [["cpu_limit", "user"], []],
@@ -56,7 +56,7 @@ Deno.test("jsonToClout() puts nothing apart in a graph of today but what it name
   assert.deepEqual(read(graph(today, { own: ["cpu_limit"] }))[0], [["user"], ["cpu_limit"]]);
 });
 
-Deno.test("jsonToClout() knows a graph of the release that has no process", () => {
+Deno.test("jsonToClout() recognises a first-release Clout even if it has no Process node", () => {
   const { vertexes: [, site], ...rest } = graph([]) as { vertexes: JsonObject[] };
   const released = { ...rest, vertexes: [site] };
   assert.deepEqual(read(released)[0], [[], ["content"]]);

@@ -11,7 +11,7 @@ function check(value: Value, expected: string): void {
   assert.deepEqual(jsonToValue(JSON.parse(expected)), value);
 }
 
-Deno.test("valueToJson() tells integers from floats and keeps what JSON cannot say", () => {
+Deno.test("valueToJson() distinguishes integers from floats and preserves values that JSON cannot represent", () => {
   check(1n, "1");
   check(new Float(1), `{"$.float":"1.0"}`);
   check(new Float(1.5), "1.5");
@@ -22,7 +22,7 @@ Deno.test("valueToJson() tells integers from floats and keeps what JSON cannot s
   check(new Scalar(new Float(1), "GB"), `{"$.scalar":[{"$.float":"1.0"},"GB"]}`);
 });
 
-Deno.test("valueToJson() tells calls from maps and strings that begin with a dollar", () => {
+Deno.test("valueToJson() distinguishes function calls from map keys and strings that start with a dollar sign", () => {
   check("$get_input", `"$get_input"`);
   check(new Call("get_attribute", ["web", "pid"]), `{"$get_attribute":["web","pid"]}`);
   check(new Map([["$get_attribute", ["web"]]]), `{"$$get_attribute":["web"]}`);
@@ -30,20 +30,20 @@ Deno.test("valueToJson() tells calls from maps and strings that begin with a dol
   check(new Map([["$$", null]]), `{"$$$":null}`);
 });
 
-Deno.test("valueToJson() keeps the order of a map whose keys look like indexes", () => {
+Deno.test("valueToJson() preserves the order of a map with numeric keys", () => {
   const map = new Map<string, Value>([["10", 1n], ["2", 2n]]);
   check(map, `{"$.map":[["10",1],["2",2]]}`);
   assert.deepEqual([...(jsonToValue(valueToJson(map)) as Map<string, Value>).keys()], ["10", "2"]);
 });
 
-Deno.test("jsonToClout() gives back what cloutToJson() was given, through text too", () => {
+Deno.test("any Clout survives a round trip through writeClout() and readClout()", () => {
   fc.assert(fc.property(arbitraryClout(), (clout) => {
     assert.deepEqual(readClout(writeClout(clout)), clout);
     assert.equal(writeClout(readClout(writeClout(clout))), writeClout(clout));
   }));
 });
 
-Deno.test("jsonToValue() gives back any value with its map order", () => {
+Deno.test("any value survives a JSON round trip, including its map order", () => {
   fc.assert(fc.property(arbitraryValue(), (value) => {
     const again = jsonToValue(JSON.parse(JSON.stringify(valueToJson(value))));
     assert.deepEqual(again, value);
@@ -51,7 +51,7 @@ Deno.test("jsonToValue() gives back any value with its map order", () => {
   }));
 });
 
-Deno.test("writeClout() leaves sources out where asked", () => {
+Deno.test("cloutToJson() omits source positions if withoutSources is set", () => {
   fc.assert(fc.property(arbitraryClout(), (clout) => {
     assert.doesNotMatch(JSON.stringify(cloutToJson(clout, { withoutSources: true })), /"source":/);
   }));
@@ -66,7 +66,7 @@ function checkRefused(text: string, expected: RegExp): void {
   });
 }
 
-Deno.test("readClout() names the part that is wrong", () => {
+Deno.test("readClout() reports the path of an invalid field", () => {
   checkRefused("nonsense", /not JSON/);
   checkRefused("[]", /not a map/);
   checkRefused(`{"format": 99}`, /format is 99/);
@@ -79,6 +79,6 @@ Deno.test("readClout() names the part that is wrong", () => {
   checkRefused(`{"format": 1, "vertexes": [{"id": "a", "name": "a", "index": 1.5}]}`, /an integer/);
 });
 
-Deno.test("jsonToClout() takes a graph with nothing in it", () => {
+Deno.test("jsonToClout() accepts an empty Clout", () => {
   assert.equal(jsonToClout({ format: 1 }).vertexes.size, 0);
 });

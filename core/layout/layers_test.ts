@@ -10,7 +10,7 @@ const sizes: LayerSizes<Drawn> = {
   gapAfter: () => 50,
 };
 
-/** `a>b b>c` is two edges; a name alone is a box without. */
+/** Parses a graph such as `a>b b>c`, which has two edges. A name without `>` is a box without edges. */
 function graph(text: string): Map<string, Drawn> {
   const boxes = new Map<string, { id: string; edges: { target: string }[] }>();
   const box = (id: string) => {
@@ -30,7 +30,7 @@ function columns(text: string): Record<string, number> {
   return Object.fromEntries(spots.flatMap(({ box, column }) => box ? [[box.id, column]] : []));
 }
 
-Deno.test("layOut() puts what depends on others left of them", () => {
+Deno.test("layOut() places each box to the left of its dependencies", () => {
   deepEqual(columns("web>api api>db web>db"), { web: 0, api: 1, db: 2 });
   deepEqual(columns("web>api api>db clock>db alone"), {
     web: 0,
@@ -41,20 +41,20 @@ Deno.test("layOut() puts what depends on others left of them", () => {
   });
 });
 
-Deno.test("layOut() keeps a circle as narrow as a chain, cut where it is entered", () => {
+Deno.test("layOut() breaks a cycle at its entry point and lays it out like a chain", () => {
   deepEqual(columns("a>b b>c c>a"), { a: 0, b: 1, c: 2 });
   deepEqual(columns("a>b b>c c>a in>b"), { in: 0, b: 1, c: 2, a: 3 });
   deepEqual(columns("a>b b>a c>d d>c b>c"), { a: 0, b: 1, c: 2, d: 3 });
   deepEqual(columns("a>a a>b"), { a: 0, b: 1 });
 });
 
-Deno.test("layOut() lays out long chains and nothing", () => {
+Deno.test("layOut() handles a very long chain and an empty graph", () => {
   const chain = Array.from({ length: 2_000 }, (_, at) => `n${at}>n${at + 1}`).join(" ");
   equal(columns(chain).n2000, 2_000);
   deepEqual(layOut(new Map(), sizes).spots, []);
 });
 
-Deno.test("layOut() lets no boxes of a column touch", () => {
+Deno.test("layOut() never overlaps the boxes in a column", () => {
   const { spots } = layOut(graph("a>x a>y a>z b>x b>z c>y x>q y>q z>q"), sizes);
   for (const one of spots) {
     for (const other of spots) {

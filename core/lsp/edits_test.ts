@@ -14,7 +14,7 @@ service_template:
   node_templates:
 `;
 
-/** Long enough that what is around a change is looked at apart. */
+/** Enough node templates that the server checks only an excerpt around each edit. */
 const nodes = Array.from(
   { length: 500 },
   (_, at) =>
@@ -25,7 +25,7 @@ const nodes = Array.from(
 `,
 ).join("");
 
-Deno.test("after any edits the problems of a long text are those of the text as it is", async () => {
+Deno.test("after random edits to a long document, the diagnostics match a fresh validation", async () => {
   const random = seeded(11);
   const pick = (below: number) => Math.floor(random() * below);
   const pieces = ["x", "", "\n", "  ", "port: 1\n", "#", "n3", "    new: { type: Wab }\n", "}"];

@@ -20,7 +20,7 @@ service_template:
 
 const files = { "/home/me/My shop/types.yaml": types };
 
-Deno.test("the server tells problems as they change, and offers their fixes", async () => {
+Deno.test("the server publishes updated diagnostics and offers quick fixes", async () => {
   const editor = new MemoryEditor(files);
   await editor.open(shop);
   deepEqual(await editor.problems(), ["TOSCA_UNDEFINED 7:20-23"]);
@@ -38,7 +38,7 @@ Deno.test("the server tells problems as they change, and offers their fixes", as
   equal(await editor.over, 0);
 });
 
-Deno.test("lines may end as on Windows, and characters count in UTF-16", async () => {
+Deno.test("the server accepts CRLF line endings and counts characters in UTF-16 code units", async () => {
   const editor = new MemoryEditor(files);
   await editor.open(shop.replace("prt: 80", 'port: "🐟", prt: 1').replaceAll("\n", "\r\n"));
   deepEqual(await editor.problems(), ["TOSCA_VALUE_TYPE 7:26-30", "TOSCA_UNDEFINED 7:32-35"]);
@@ -47,7 +47,7 @@ Deno.test("lines may end as on Windows, and characters count in UTF-16", async (
   await editor.leave();
 });
 
-Deno.test("problems of an imported file are told as well, as the editor has it", async () => {
+Deno.test("the server publishes diagnostics for an imported file, using its unsaved content if it is open", async () => {
   const wrong = {
     "/home/me/My shop/types.yaml": types.replace("{ Link: {} }", "{ Link: { x: 1 } }"),
   };
@@ -61,7 +61,7 @@ Deno.test("problems of an imported file are told as well, as the editor has it",
   await editor.leave();
 });
 
-Deno.test("a node is renamed wherever it is meant, and nothing else of its name", async () => {
+Deno.test("renaming a node template changes all references but not unrelated uses of the same word", async () => {
   const editor = new MemoryEditor(files);
   await editor.open(`${shop}      requirements: [ db: data ]
   outputs:
@@ -82,7 +82,7 @@ Deno.test("a node is renamed wherever it is meant, and nothing else of its name"
   await editor.leave();
 });
 
-Deno.test("a text that is being written has answers: empty, broken, or no TOSCA at all", async () => {
+Deno.test("the server handles completion in empty, invalid and non-TOSCA documents", async () => {
   const editor = new MemoryEditor(files);
   const labels = async (line: number, character: number) => {
     const result = await editor.complete({ line, character });
@@ -102,7 +102,7 @@ Deno.test("a text that is being written has answers: empty, broken, or no TOSCA 
   await editor.leave();
 });
 
-Deno.test("what is no message, or unknown, is refused, and a broken stream ends the server", async () => {
+Deno.test("invalid JSON and unknown methods get error responses, and a framing error stops the server", async () => {
   const editor = new MemoryEditor();
   equal((await editor.ask("textDocument/hover")).error.code, -32002);
   await editor.ask("initialize");

@@ -5,7 +5,7 @@ import { readWithLibrary } from "./read.ts";
 import { SourceText } from "./source_text.ts";
 import type { YamlNode } from "./tree.ts";
 
-/** Returns a tree as data with the place of every node's beginning. */
+/** Converts a tree to plain data that includes the start offset of every node. */
 function dump(node: YamlNode): unknown {
   if (node.kind === "scalar") return [node.value === null ? "null" : node.start, node.value];
   if (node.kind === "list") return { at: node.start, items: node.items.map(dump) };
@@ -15,7 +15,9 @@ function dump(node: YamlNode): unknown {
   };
 }
 
-/** Whether the quick reader takes a text; where it does, its answer must be the library's. */
+/**
+ * Returns whether the fast-path parser accepts a text, and asserts that an accepted text matches the library's result.
+ */
 function agrees(text: string): boolean {
   const quick = readQuickly(new SourceText("t.yaml", text));
   if (!quick) return false;
@@ -38,11 +40,11 @@ const usual = [
   "url: http://x.y:80/z#q\ntime: 12:30\n- : 1\n",
 ];
 
-Deno.test("readQuickly() gives the library's tree for what is usual", () => {
+Deno.test("readQuickly() returns the same tree as the library for common YAML", () => {
   for (const text of usual.slice(0, 5)) ok(agrees(text), text);
 });
 
-Deno.test("readQuickly() leaves what is unusual to the library", () => {
+Deno.test("readQuickly() declines unsupported YAML syntax", () => {
   for (
     const text of [
       "a: &x 1\n",
@@ -63,7 +65,7 @@ Deno.test("readQuickly() leaves what is unusual to the library", () => {
   }
 });
 
-Deno.test("readQuickly() agrees with the library wherever it answers", () => {
+Deno.test("readQuickly() agrees with the library on every random text that it accepts", () => {
   const pieces = fc.constantFrom(
     ..."a b c: d:1 - [ ] { } , : # ' \" | > |- >- \n \n\n \\n $f $ ~ 1 1.5 true null ? & * ! % @ ` << ---"
       .split(" "),
@@ -94,7 +96,7 @@ Deno.test("readQuickly() agrees with the library wherever it answers", () => {
   );
 });
 
-Deno.test("readQuickly() leaves merge keys to the library, also in a list of one-key maps", () => {
+Deno.test("readQuickly() declines merge keys, including in a flow list of single-key maps", () => {
   for (const text of ["a: [ <<: { b: c } ]\n", "a: { <<: { b: c } }\n"]) {
     ok(!agrees(text), text);
   }

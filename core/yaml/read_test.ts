@@ -26,7 +26,7 @@ Deno.test("parseYaml() reads numbers of the core schema exactly", () => {
   equal(scalar("1_000"), "1_000");
 });
 
-Deno.test("parseYaml() takes only lower-case booleans and leaves timestamps strings", () => {
+Deno.test("parseYaml() accepts only lower-case booleans and keeps timestamps as strings", () => {
   equal(scalar("true"), true);
   equal(scalar("True"), "True");
   equal(scalar("yes"), "yes");
@@ -34,7 +34,7 @@ Deno.test("parseYaml() takes only lower-case booleans and leaves timestamps stri
   equal(scalar("~"), null);
 });
 
-Deno.test("parseYaml() gives every value its place", () => {
+Deno.test("parseYaml() records the source position of every value", () => {
   const { value } = parseYaml("a:\n  - one\n  - {b: two}\n", "t.yaml");
   const list = (value as YamlMap).get("a") as { items: YamlNode[] } & YamlNode;
   deepEqual(positionOf(list.items[0]), {
@@ -48,7 +48,7 @@ Deno.test("parseYaml() gives every value its place", () => {
   equal(positionOf(inner).column, 9);
 });
 
-Deno.test("parseYaml() names both places of a key that stands twice, and goes on", () => {
+Deno.test("parseYaml() reports each duplicate key and continues parsing", () => {
   deepEqual(codes("a: 1\nb: 2\na: 3\nb: 4\n"), [
     "YAML_DUPLICATE_KEY@3:1",
     "YAML_DUPLICATE_KEY@4:1",
@@ -62,7 +62,7 @@ Deno.test("parseYaml() resolves aliases to the anchored value and remembers the 
   equal(b.alias?.name, "x");
 });
 
-Deno.test("parseYaml() merges maps with the map's own keys first", () => {
+Deno.test("parseYaml() gives a map's own keys precedence over merged keys", () => {
   deepEqual(parseData("x: &x {a: 1, b: 2}\ny: {<<: *x, b: 3}\nz: {<<: [{a: 5}, *x]}\n"), {
     x: { a: 1, b: 2 },
     y: { b: 3, a: 1 },
@@ -70,7 +70,7 @@ Deno.test("parseYaml() merges maps with the map's own keys first", () => {
   });
 });
 
-Deno.test("parseYaml() reports an alias without anchor, a foreign tag, a bad merge", () => {
+Deno.test("parseYaml() reports an alias without an anchor, an unsupported tag and an invalid merge", () => {
   deepEqual(codes("a: *nothing\n"), ["YAML_ALIAS@1:4"]);
   deepEqual(codes("a: &a [*a]\n"), ["YAML_ALIAS@1:8"]);
   deepEqual(codes("a: !!binary aGk=\n"), ["YAML_TAG@1:13"]);
@@ -78,12 +78,12 @@ Deno.test("parseYaml() reports an alias without anchor, a foreign tag, a bad mer
   deepEqual(codes("a: {<<: 3}\n"), ["YAML_MERGE@1:9"]);
 });
 
-Deno.test("parseYaml() reports one mistake of syntax once", () => {
+Deno.test("parseYaml() reports only the first syntax error", () => {
   equal(codes("a: [1, 2\nb: 3\nc: ]\n").length, 1);
   equal(codes("a: 1\n---\nb: 2\n").length, 1);
 });
 
-Deno.test("parseYaml() refuses alias bombs and deep nesting in bounded time", () => {
+Deno.test("parseYaml() rejects alias bombs and deep nesting in bounded time", () => {
   const bomb = ["a0: &a0 [x, x, x, x, x, x, x, x, x, x]"];
   for (let i = 1; i < 12; i++) {
     bomb.push(`a${i}: &a${i} [${Array(10).fill(`*a${i - 1}`).join(", ")}]`);
@@ -92,7 +92,7 @@ Deno.test("parseYaml() refuses alias bombs and deep nesting in bounded time", ()
   deepEqual(codes("[".repeat(20_000) + "]".repeat(20_000)), ["YAML_LIMIT@1:1"]);
 });
 
-Deno.test("parseData() gives plain values and keeps awkward keys", () => {
+Deno.test("parseData() returns JSON values and preserves numeric and __proto__ keys", () => {
   deepEqual(parseData("a: 1\nb: 1.5\n'__proto__': x\n3: y\n"), {
     a: 1,
     b: 1.5,
@@ -102,12 +102,12 @@ Deno.test("parseData() gives plain values and keeps awkward keys", () => {
   equal(parseData(""), null);
 });
 
-Deno.test("parseYaml() takes quoted scalars that go on at the left margin", () => {
+Deno.test("parseYaml() accepts quoted scalars whose continuation lines are not indented", () => {
   deepEqual(parseData('a:\n  b: "one\ntwo"\nc: 1\n'), { a: { b: "one two" }, c: 1 });
   equal(codes('a: "one\nb: 2\n').length, 1);
 });
 
-Deno.test("parseYaml() takes keys that are lists one below the other", () => {
+Deno.test("parseYaml() accepts consecutive map keys that are lists", () => {
   for (
     const text of [
       "[ a, b ]: 1\n[ a, c ]: 2\n[ a, d ]: 3\n",
@@ -123,14 +123,14 @@ Deno.test("parseYaml() takes keys that are lists one below the other", () => {
   deepEqual(codes("m:\n  [ a ]: 1\n  [ b ]: 2\n  [ c: 3\nd: 4\n").length, 1);
 });
 
-Deno.test("parseYaml() takes a carriage return alone as the end of a line", () => {
+Deno.test("parseYaml() treats a lone carriage return as a line ending", () => {
   const { value, problems } = parseYaml("a: 1\rb:\r  - x\r\nc: |\r  d\r", "a.yaml");
   deepEqual(problems, []);
   deepEqual(toJson(value!), { a: 1, b: ["x"], c: "d\n" });
   equal(parseYaml("a: 1\rb: [\r", "a.yaml").problems[0].where?.position?.line, 3);
 });
 
-Deno.test("parseYaml() names a no-break space where it stands in place of a blank", () => {
+Deno.test("parseYaml() identifies a no-break space that is used instead of a space", () => {
   const { problems: [found] } = parseYaml("a:\n  b:\u00a01\n  c: 2\n", "a.yaml");
   deepEqual(
     [found.where?.position?.line, found.where?.position?.column, found.fix],

@@ -37,7 +37,7 @@ const json = fc.letrec<{ value: Json }>((tie) => ({
   ),
 })).value;
 
-/** What the reader of all of YAML makes of a text; nothing where it finds a problem. */
+/** Parses a text with the full YAML parser. Returns `undefined` if the text has a problem. */
 function readSlowly(written: string): { value: Json } | undefined {
   const { value, problems } = parseYaml(written, "x.yaml");
   if (problems.length > 0) return undefined;
@@ -48,7 +48,7 @@ function readSlowly(written: string): { value: Json } | undefined {
   }
 }
 
-Deno.test("readWritten() reads what writeYaml() wrote", () => {
+Deno.test("readWritten() parses the output of writeYaml()", () => {
   fc.assert(
     fc.property(json, (value) => {
       const found = readWritten(writeYaml(value));
@@ -59,7 +59,7 @@ Deno.test("readWritten() reads what writeYaml() wrote", () => {
   );
 });
 
-Deno.test("readWritten() reads no text in another way than the reader of all of YAML", () => {
+Deno.test("readWritten() agrees with the full YAML parser on every text that it accepts", () => {
   const piece = fc.constantFrom(
     ...[
       "a",
@@ -117,7 +117,7 @@ Deno.test("readWritten() reads no text in another way than the reader of all of 
   );
 });
 
-Deno.test("readWritten() leaves what a person may write and we do not", () => {
+Deno.test("readWritten() declines valid YAML that writeYaml() never produces", () => {
   const others = [
     "",
     "a: 1",

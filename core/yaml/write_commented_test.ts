@@ -6,7 +6,7 @@ import { parseData } from "./data.ts";
 import type { Writable } from "./write.ts";
 import { type Layout, pathKey, writeCommented } from "./write_commented.ts";
 
-Deno.test("writeCommented() lays a value out as a person would, with its comments", () => {
+Deno.test("writeCommented() produces a readable layout with the given comments", () => {
   const layout = new Map<string, Layout>([
     [pathKey(["web", "ports", 1]), { above: ["for the office"] }],
     [pathKey(["web", "image"]), { beside: "fixed" }],
@@ -39,7 +39,7 @@ db:
   );
 });
 
-Deno.test("writeCommented() then parseData() is the identity, wherever comments stand", () => {
+Deno.test("any value survives a round trip through writeCommented() and parseData(), with comments at any position", () => {
   const text = fc.oneof(
     fc.string({ unit: "grapheme", maxLength: 12 }),
     fc.stringMatching(/^[-?:,\[\]{}#&*!|>'"%@\`\s~<=a0.\n]{0,8}$/),
@@ -79,7 +79,7 @@ function placesOf(value: Json, path: readonly (string | number)[] = []): (string
   return entries.flatMap(([key, each]) => [[...path, key], ...placesOf(each, [...path, key])]);
 }
 
-Deno.test("commentsOf() finds comments, and no others", () => {
+Deno.test("commentsOf() finds all comments and ignores # inside scalars", () => {
   const text = `# top
 a: b # beside
 c: "# none" #

@@ -4,7 +4,7 @@ import { Float, type Json } from "../base/mod.ts";
 import { parseData } from "./data.ts";
 import { type Writable, writeYaml } from "./write.ts";
 
-Deno.test("writeYaml() writes what a person would", () => {
+Deno.test("writeYaml() produces conventional block-style YAML", () => {
   equal(
     writeYaml({
       format: 1,
@@ -40,11 +40,11 @@ nothing: null
   );
 });
 
-Deno.test("writeYaml() tells floats from integers", () => {
+Deno.test("writeYaml() distinguishes floats from integers", () => {
   equal(writeYaml([1n, new Float(1), new Float(Infinity)]), "- 1\n- 1.0\n- .inf\n");
 });
 
-Deno.test("writeYaml() then parseData() is the identity", () => {
+Deno.test("any value survives a round trip through writeYaml() and parseData()", () => {
   const text = fc.oneof(
     fc.string({ unit: "binary" }),
     fc.string({ unit: "grapheme" }),

@@ -1,10 +1,10 @@
 /**
- * The profile `org.khutulun:1.0` gains types, and its types gain properties and the like. Templates that were written before
- * they were there keep their meaning.
+ * Backward compatibility of the profile `org.khutulun:1.0`: existing templates keep their meaning when the profile
+ * gains types, properties or other members.
  *
- * `tests/golden/released_names.txt` has the names of its release, a section and a name on each line, and what its types
- * define or inherit, as `node_types Port properties from`. It is never changed. `released_names_6d3d4ea0.txt` has the
- * names that the second release added.
+ * `tests/golden/released_names.txt` lists the names in the first release and must never change. Each line has a section
+ * and a name, optionally followed by a defined or inherited member (`node_types Port properties from`).
+ * `released_names_6d3d4ea0.txt` lists the names that the second release added.
  */
 import { deepEqual } from "node:assert/strict";
 import { firstNames, ownNames, whole } from "../../core/clout/mod.ts";
@@ -22,7 +22,7 @@ interface ProfileFile {
 
 type Definitions = Readonly<Record<string, object | readonly object[]>>;
 
-/** Returns what a file defines, as `node_types Process`. */
+/** Returns a file's definitions, named like `node_types Process`. */
 function definitionsOf(file: ProfileFile): (readonly [name: string, definition: Definitions])[] {
   return Object.entries(file)
     .filter(([section]) => section.endsWith("_types") || section === "functions")
@@ -35,10 +35,13 @@ function definitionsOf(file: ProfileFile): (readonly [name: string, definition: 
 
 const keynames = ["properties", "attributes", "capabilities", "requirements", "interfaces"];
 
-/** Returns what a type defines or inherits, as `properties command`, each with the types that define it. */
+/**
+ * Returns a type's own and inherited members, named like `properties command`, each with the types that define the
+ * member.
+ */
 function membersOf(all: ReadonlyMap<string, Definitions>, name: string): Map<string, string[]> {
   const type = all.get(name);
-  if (!type) return new Map(); // Built in.
+  if (!type) return new Map(); // A built-in type.
   const [section, ownName] = name.split(" ");
   const members = membersOf(all, `${section} ${type.derived_from}`);
   for (const keyname of keynames) {
@@ -50,7 +53,7 @@ function membersOf(all: ReadonlyMap<string, Definitions>, name: string): Map<str
   return members;
 }
 
-Deno.test("the profile marks each name that it has gained since its release, and has lost none", async () => {
+Deno.test("the profile marks every name added since its first release and keeps every released name", async () => {
   const text = await Deno.readTextFile(`${root}/tests/golden/released_names.txt`);
   const released = new Set(text.trimEnd().split("\n"));
   const files = new Map<string, ProfileFile>();
@@ -116,7 +119,7 @@ policy_types:
   Slowly: { derived_from: Update, properties: { min_uptime: { type: integer, required: false } } }
 `;
 
-Deno.test("a template with types of its own gives the graph that it gave at the release, and is as quiet", async () => {
+Deno.test("a template whose own types shadow later profile additions compiles as in the first release, without problems", async () => {
   const { value: clout, problems } = await compile({
     files: memoryFiles(new Map([["service.yaml", service], ["types.yaml", types]])),
     entry: "service.yaml",
@@ -129,7 +132,7 @@ Deno.test("a template with types of its own gives the graph that it gave at the 
     properties.get("image") ?? properties.get("content") ?? properties.get("fronts"),
     ...edges.map(({ name, target, capability }) => `${name}: ${target}.${capability}`),
   ]);
-  // As the released commit compiles it; a Process has a parent since.
+  // The graph that the first release produced, except that Process has gained a parent type.
   deepEqual(graph, [
     ["box", "Container Workload", "shop", "runner: engine.feature", "link: lan.net"],
     ["job", "Workload", "job", "runner: engine.feature"],
@@ -142,7 +145,10 @@ Deno.test("a template with types of its own gives the graph that it gave at the 
   deepEqual([...properties.keys()], ["parallel", "pause", "rollback"]);
 });
 
-/** Returns the properties and attributes that types have gained, as `node_types Directory properties content`. */
+/**
+ * Returns the properties and attributes added since the first release, named like `node_types Directory properties
+ * content`.
+ */
 async function gainedValues(): Promise<string[]> {
   const gained: string[] = [];
   for await (const { name } of Deno.readDir(folder)) {
@@ -162,7 +168,7 @@ async function gainedValues(): Promise<string[]> {
   return gained;
 }
 
-/** What a process requires so that there are relationships of these types. */
+/** For each relationship type, the name of the Process requirement that creates such a relationship. */
 const requirementOf: Readonly<Record<string, string>> = {
   Connection: "connection",
   Dependency: "dependency",
@@ -170,7 +176,7 @@ const requirementOf: Readonly<Record<string, string>> = {
   Uses: "directory",
 };
 
-Deno.test("what a type has gained is never read from a template whose own type has that name", async () => {
+Deno.test("a user-defined property is never mistaken for a later profile property of the same name", async () => {
   const gained = (await gainedValues()).map((each) => each.split(" "));
   const service = {
     tosca_definitions_version: "tosca_2_0",
@@ -240,7 +246,7 @@ Deno.test("what a type has gained is never read from a template whose own type h
   }
 });
 
-Deno.test("a graph of the release is known by the names that types had then, none of which they gain", async () => {
+Deno.test("the list of first-release property names matches the golden file and overlaps no added name", async () => {
   const text = await Deno.readTextFile(`${root}/tests/golden/released_names.txt`);
   const released = text.split("\n").map((each) => each.split(" "))
     .filter(([, , keyname]) => keyname === "properties" || keyname === "attributes");
@@ -248,12 +254,12 @@ Deno.test("a graph of the release is known by the names that types had then, non
   deepEqual((await gainedValues()).filter((each) => firstNames.has(each.split(" ")[3])), []);
 });
 
-Deno.test("with the released profile a directory's own property is none of the profile's, without a process too", async () => {
+Deno.test("with the first-release profile, a directory's user-defined property is kept separate, even without a Process node", async () => {
   const released = await Deno.readFile(`${root}/tests/golden/released_nodes.yaml`);
   const tree = await readTree(`${root}/profiles`);
   const folder = "org.khutulun/1.0";
   const entry = new TextDecoder().decode(tree.get(`${folder}/profile.yaml`));
-  // These files have come since, and derive from what has come with them.
+  // Remove the files that were added after the first release, because they derive from added types.
   const without = new TextEncoder().encode(entry.replaceAll(/- (workloads|machines)\.yaml\n/g, ""));
   tree.set(`${folder}/profile.yaml`, without).set(`${folder}/nodes.yaml`, released);
   for (const name of ["workloads", "machines"]) tree.delete(`${folder}/${name}.yaml`);
@@ -272,7 +278,7 @@ service_template: { node_templates: { site: { type: Pages } } }
   deepEqual([site.properties.has("content"), [...ownNames(site)]], [false, ["content"]]);
 });
 
-Deno.test("a problem names types in full where the profile's and the file's own have one name", async () => {
+Deno.test("a problem uses qualified type names if the profile and the file define types of the same name", async () => {
   const profile = `tosca_definitions_version: tosca_2_0
 profile: org.example:1.0
 metadata: { khutulun.added: [ Network ] }
@@ -305,7 +311,7 @@ service_template:
   ]]);
 });
 
-Deno.test("scripts of a relationship are those of its own type or template, whatever the profile's types have gained", async () => {
+Deno.test("a relationship runs the scripts of its own type or template, regardless of interfaces added to the profile", async () => {
   const service = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]
 interface_types: { Mine: { operations: { add_source: {} } } }

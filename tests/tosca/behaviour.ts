@@ -1,7 +1,7 @@
 import { Float } from "../../core/base/mod.ts";
 import { type Clout, Scalar, type Value } from "../../core/clout/mod.ts";
 
-/** Returns what a compiled graph shows of one key of an expected result, in the form in which it is expected. */
+/** Extracts the part of a Clout that corresponds to one key of an expected result, in the format of that result. */
 export function behaviourOf(clout: Clout, key: string, wanted: unknown): unknown {
   switch (key) {
     case "outputs":
@@ -69,7 +69,7 @@ function substitutions(clout: Clout) {
   );
 }
 
-/** Returns a value as the expected results write it; floats that are whole are told from integers. */
+/** Converts a value to the format of the expected results, which distinguishes whole floats from integers. */
 function plain(value: Value): unknown {
   if (typeof value === "bigint") return Number(value);
   if (value instanceof Float) {

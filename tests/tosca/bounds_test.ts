@@ -13,7 +13,7 @@ async function codesOf(files: Readonly<Record<string, string>>): Promise<string[
 const service = (text: string) =>
   codesOf({ "main.yaml": `${version}node_types: { A: {} }\nservice_template:\n${text}` });
 
-Deno.test("compile() answers a count beyond all measure with a problem", async () => {
+Deno.test("compile() reports a huge node count as a problem", async () => {
   for (const count of ["100001", "9223372036854775807", "99999999999999999999999999"]) {
     deepEqual(
       await service(`  node_templates: { a: { type: A, count: ${count} } }\n`),
@@ -23,7 +23,7 @@ Deno.test("compile() answers a count beyond all measure with a problem", async (
   }
 });
 
-Deno.test("compile() answers texts that are too long, too deep or too many with a problem", async () => {
+Deno.test("compile() reports oversized, deeply nested and alias-bomb YAML as a problem", async () => {
   const long = `${version}description: "${"x".repeat(33 * 1024 * 1024)}"\n`;
   deepEqual(await codesOf({ "main.yaml": long }), ["YAML_LIMIT"]);
   const deep = `${version}metadata: { a: ${"[".repeat(5_000)}${"]".repeat(5_000)} }\n`;
@@ -35,7 +35,7 @@ Deno.test("compile() answers texts that are too long, too deep or too many with 
   deepEqual(await codesOf({ "main.yaml": `${bomb.join("\n")}\n` }), ["YAML_LIMIT"]);
 });
 
-Deno.test("compile() takes files that import each other, and reads each once", async () => {
+Deno.test("compile() accepts files that import each other and reads each file once", async () => {
   const files = {
     "main.yaml":
       `${version}imports: [ b.yaml ]\nservice_template: { node_templates: { a: { type: B } } }\n`,
@@ -54,7 +54,7 @@ Deno.test("compile() matches patterns in linear time", async () => {
   equal(codes.length, 0);
 });
 
-Deno.test("compile() ends where expressions nest deeply", async () => {
+Deno.test("compile() terminates on deeply nested expressions", async () => {
   const nested = `${"{ $not: [ ".repeat(90)}true${" ] }".repeat(90)}`;
   equal(
     (await service(
@@ -64,7 +64,7 @@ Deno.test("compile() ends where expressions nest deeply", async () => {
   );
 });
 
-Deno.test("compile() bounds what values that are made of each other grow to", async () => {
+Deno.test("compile() limits the size of values that grow by repeated concatenation", async () => {
   const doubled = (first: string, type: string) => {
     const lines = [`      p0: { ${type}, default: ${first} }`];
     for (let i = 1; i < 60; i++) {
@@ -80,12 +80,12 @@ Deno.test("compile() bounds what values that are made of each other grow to", as
   deepEqual(await doubled("[ 1, 2 ]", "type: list, entry_schema: integer"), ["TOSCA_EVALUATION"]);
 });
 
-Deno.test("compile() bounds the nodes of all templates together", async () => {
+Deno.test("compile() limits the total number of nodes in a service", async () => {
   const templates = Array.from({ length: 20 }, (_, i) => `a${i}: { type: A, count: 90000 }`);
   deepEqual(await service(`  node_templates: { ${templates.join(", ")} }\n`), ["TOSCA_COUNT"]);
 });
 
-Deno.test("compile() says what is wrong with texts that are no text", async () => {
+Deno.test("compile() reports UTF-16 files, control characters and other malformed text", async () => {
   const wide = new Uint8Array([0xff, 0xfe, 0x74, 0x00]);
   const files = memoryFiles(new Map([["main.yaml", wide]]));
   const { problems } = await compile({ files, entry: "main.yaml", profiles: [] });
@@ -97,8 +97,8 @@ Deno.test("compile() says what is wrong with texts that are no text", async () =
   ]);
 });
 
-Deno.test("compile() says that a search has ended at its budget, and not that there is no solution", async () => {
-  // Thirty things that together need nearly all of ten unlike places: nothing tells quickly whether they fit.
+Deno.test("compile() reports an exhausted search budget instead of claiming that no solution exists", async () => {
+  // A hard packing problem: thirty items that nearly fill ten targets of different sizes.
   let drawn = 7;
   const sizes = Array.from({ length: 30 }, () => {
     drawn = (drawn * 1_103_515_245 + 12_345) % 2_147_483_648;
@@ -126,7 +126,7 @@ ${places.join("")}${things.join("")}`,
 
 const numbers = (count: number) => Array.from({ length: count }, (_, index) => index);
 
-Deno.test("compile() answers lines of thousands of derivations, values and imports", async () => {
+Deno.test("compile() handles chains of thousands of derivations, values and imports", async () => {
   const [count, last] = [3_000, 2_999];
   const line = (text: (index: number) => string) => numbers(count).map(text).join("\n");
   const derived = (section: string, root: string) =>
@@ -155,7 +155,7 @@ Deno.test("compile() answers lines of thousands of derivations, values and impor
   deepEqual(await codesOf(Object.fromEntries(files)), []);
 });
 
-Deno.test("compile() answers types that contain each other by the thousand, once", async () => {
+Deno.test("compile() reports a cycle of thousands of data types only once", async () => {
   const types = (next: (index: number) => string) =>
     `${version}data_types:\n${
       numbers(2_000).map((index) => `  T${index}: { properties: ${next(index)} }`).join("\n")
@@ -174,7 +174,7 @@ Deno.test("compile() answers types that contain each other by the thousand, once
   deepEqual([...new Set(codes)], ["TOSCA_LIMIT"]);
 });
 
-Deno.test("compile() tells of names that meet among thousands of files, once each", async () => {
+Deno.test("compile() reports each name collision among thousands of files only once", async () => {
   const files = numbers(2_000).map((index) => [
     index === 0 ? "main.yaml" : `f${index}.yaml`,
     index === 0
@@ -186,7 +186,7 @@ Deno.test("compile() tells of names that meet among thousands of files, once eac
   equal(codes.filter((each) => each === "TOSCA_NAME_COLLISION").length, 999);
 });
 
-Deno.test("validate() lets thousands of templates share machines in little more time than with named ones", async () => {
+Deno.test("validate() chooses hosts for thousands of templates almost as fast as it checks explicit hosts", async () => {
   const machines = Array.from({ length: 300 }, (_, at) => `    m${at}: { type: Machine }\n`);
   const serviceOf = (hostOf: (at: number) => string) =>
     memoryFiles(
@@ -209,7 +209,7 @@ ${machines.join("")}` +
   const filter = "{ $greater_or_equal: [ { $get_property: [ SELF, CAPABILITY, slots ] }, 4 ] }";
   const named = serviceOf((at) => `node: m${Math.floor(at / 9)}, `);
   const timeOf = async (files: SourceFiles) => {
-    // Processor time, so that other work on the machine does not change the ratio.
+    // Measure CPU time, so that other load on the machine does not affect the ratio.
     const before = cpuUsage();
     const { value, problems } = await validate({ files, entry: "main.yaml", profiles: [] });
     deepEqual([value?.relationships, problems], [2_700, []]);

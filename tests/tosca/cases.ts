@@ -1,30 +1,30 @@
 /**
- * Small templates with what is to be said of them, worked out from the standard. A file holds many:
+ * A small template with its expected verdict, derived from the specification. Each case file has many cases:
  *
- *     === valid: what is shown
+ *     === valid: the title
  *     node_types: {}
  *     === problem TOSCA_KIND: one mistake, at the marked line
  *     node_types: #!
  *     --- other.yaml
- *     …another file that the first imports
+ *     …another file, which the first file imports
  *
- * `warning` instead of `problem` where it is one. After a title: `(validate)` or `(compile)` alone, `(warns)` where a valid
- * template has warnings, `inputs={…}`. A text after `=== shared NAME` belongs to each case. The version line is added,
- * unless a text begins with `$RAW`.
+ * Use `warning` instead of `problem` for a warning. A title may be followed by `(validate)` or `(compile)` to run only
+ * that mode, `(warns)` if a valid template has warnings, and `inputs={…}`. A file after `=== shared NAME` is added to
+ * every later case. The version line is prepended unless a text starts with `$RAW`.
  */
 export interface Case {
   readonly kind: "valid" | "problem" | "warning";
   readonly title: string;
   readonly code: string | undefined;
   readonly files: ReadonlyMap<string, string>;
-  /** Where the mistake is, as `file:line`; nothing where any place will do. */
+  /** The expected position as `file:line`, or `undefined` if any position is accepted. */
   readonly place: string | undefined;
   readonly modes: readonly ("validate" | "compile")[];
   readonly warns: boolean;
   readonly inputs: { readonly [name: string]: string | number };
 }
 
-/** Reads the cases of a text. */
+/** Parses a case file. */
 export function readCases(text: string): Case[] {
   const shared: [string, string][] = [];
   const cases: Case[] = [];

@@ -17,7 +17,7 @@ for (
   ]
 ) {
   for (const each of readCases(await Deno.readTextFile(new URL(`${name}.txt`, folder)))) {
-    Deno.test(`validate() and compile() judge ${name}: ${each.kind}: ${each.title}`, async () => {
+    Deno.test(`validate() and compile() give the expected verdict for ${name}: ${each.kind}: ${each.title}`, async () => {
       for (const mode of each.modes) judge(each, mode, await problemsOf(each, mode));
     });
   }
@@ -45,11 +45,11 @@ async function problemsOf({ files, inputs }: Case, mode: string): Promise<readon
   };
   const { problems } =
     await (mode === "validate" ? validate(request) : compile({ ...request, inputs }));
-  // A file of types alone is validated here; that it cannot be compiled is not the point.
+  // Cases may have only types, so ignore the error about the missing service template.
   return problems.filter(({ what }) => !what.startsWith("Cannot compile a file without"));
 }
 
-/** Holds what was found against what the case says: nothing, or one problem at the line that is marked. */
+/** Asserts that the problems match the case: no problem, or one problem at the marked line. */
 function judge({ kind, code, place, warns }: Case, mode: string, found: readonly Problem[]): void {
   const shown = `${mode}:\n${found.map(formatProblem).join("\n")}`;
   if (kind === "valid") {

@@ -10,7 +10,7 @@ import { folderFiles } from "./files.ts";
 
 const corpus = new URL("./corpus", import.meta.url).pathname;
 
-/** Returns the name and the expected result of each case of a set. */
+/** Returns the name and the expected result of each case in a corpus folder. */
 function casesOf(set: string, ending: string) {
   const paths = [...walkFiles(corpus, [set], ending)];
   ok(paths.length > 0, `the set "${set}" is empty`);
@@ -20,7 +20,7 @@ function casesOf(set: string, ending: string) {
   }));
 }
 
-/** An archive is committed as a folder with the archive's name, and packed here. */
+/** Packs a corpus archive, which is committed as a folder with the archive's name. */
 async function pack(name: string) {
   const folder = `${corpus}/csar/${name}`;
   const files = [...walkFiles(folder, ["."], "")].map((path) =>
@@ -93,7 +93,7 @@ for (const { name, expected } of casesOf("csar", ".expect")) {
   });
 }
 
-Deno.test("compile() gives the same bytes for the same files", async () => {
+Deno.test("compile() produces identical bytes for identical files", async () => {
   const files = memoryFiles(
     new Map([[
       "a.yaml",

@@ -6,7 +6,7 @@ import { readTree } from "./files.ts";
 const root = new URL("../..", import.meta.url).pathname;
 const page = `${root}/docs/tosca.md`;
 
-Deno.test("validate() says of ten mistakes what the page on TOSCA shows", async () => {
+Deno.test("the output of validate() for ten mistakes matches the example in the TOSCA documentation", async () => {
   const text = await Deno.readTextFile(page);
   const template = text.match(/```yaml\n([\s\S]*?)```/)![1];
   const shown = text.match(/```text\n([\s\S]*?)```/)![1];

@@ -1,4 +1,4 @@
-/** Forms of earlier TOSCA versions are named as such, with their replacement. */
+/** Tests that syntax from earlier TOSCA versions is identified as such and that the fix shows the TOSCA 2.0 syntax. */
 import { match, ok } from "node:assert/strict";
 import { formatProblem } from "../../core/base/mod.ts";
 import { compile, memoryFiles } from "../../core/tosca/mod.ts";
@@ -49,7 +49,7 @@ const forms: readonly (readonly [text: string, fix: RegExp])[] = [
   ],
 ];
 
-Deno.test("compile() names the forms of earlier TOSCA versions, and shows the 2.0 form", async () => {
+Deno.test("compile() identifies syntax from earlier TOSCA versions and shows the 2.0 syntax", async () => {
   const head = "tosca_definitions_version: tosca_2_0\n";
   for (const [text, fix] of forms) {
     const files = memoryFiles(

@@ -1,7 +1,7 @@
-/** Reads templates from the disk. */
+/** Test helpers that read templates from disk. */
 import type { SourceFiles } from "../../core/tosca/mod.ts";
 
-/** Returns the files of a folder as a source for the processor. */
+/** Returns `SourceFiles` that read from a folder. */
 export function folderFiles(folder: string): SourceFiles {
   return {
     async read(path) {
@@ -14,7 +14,7 @@ export function folderFiles(folder: string): SourceFiles {
   };
 }
 
-/** Reads all YAML files below a folder, by path from there. */
+/** Reads all YAML files under a folder, keyed by relative path. */
 export async function readTree(folder: string): Promise<Map<string, Uint8Array>> {
   const files = new Map<string, Uint8Array>();
   const visit = async (at: string) => {

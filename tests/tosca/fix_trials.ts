@@ -1,4 +1,4 @@
-/** Puts random mistakes into valid templates, and checks the fixes that the processor offers. */
+/** Injects random mistakes into valid templates and checks the automatic fixes that the processor offers. */
 import { deepEqual, equal } from "node:assert/strict";
 import fc from "fast-check";
 import { formatProblem, hasErrors, nearest, type Problem } from "../../core/base/mod.ts";
@@ -9,28 +9,29 @@ import { offsetOf, withFix, withFixes } from "./fixes.ts";
 import { type Slipped, slips } from "./slips.ts";
 import { requestOf, type SourceService } from "./source_services.ts";
 
-/** What a problem is, wherever it has moved to. */
+/** Identifies a problem independently of its position. */
 const nameOf = ({ code, what }: Problem) => `${code}: ${what}`;
 
-/** A service with a slip in its main file. */
+/** A service with one injected mistake in its main file. */
 class Trial {
   constructor(readonly service: SourceService, readonly slipped: Slipped) {}
 
-  /** Does what each fix says that offers text, and looks at the result; returns how many there are. */
+  /** Applies each automatic fix and checks the result. Returns the number of automatic fixes. */
   async run(): Promise<number> {
     const known = await this.#problemsOf(this.slipped.meant);
-    if (hasErrors(known)) return 0; // Another string than the one that was there is not always right.
+    if (hasErrors(known)) return 0; // The substituted string may itself be invalid.
     const found = await this.#problemsOf(this.slipped.text);
     const offers = this.#offersAmong(found);
     for (const each of offers) if (this.#isAtSlip(each)) await this.#checkFix(each, known);
     const others = offers.filter((each) => !this.#isAtSlip(each));
-    // Where an added type has given way to a name, it takes that back after a slip: not every use shows the slip then.
+    // Skip shadowed profile types: after a typo in the shadowing definition, references silently resolve to the
+    // profile's type.
     const isShadowing = this.service.files.has("added.yaml");
     if (others.length > 0 && !isShadowing) await this.#checkOthers(others, known);
     return offers.length;
   }
 
-  /** Where the slip is, its fix brings back what was meant. */
+  /** Checks that the fix at the mistake's position restores the intended template. */
   async #checkFix(it: Problem, known: readonly Problem[]): Promise<void> {
     const { text, meant, names: [right, wrong] = [] } = this.slipped;
     const said = `${this.service.title}:\n${formatProblem(it)}`;
@@ -44,14 +45,17 @@ class Trial {
     equal(await this.#graphOf(fixed), await this.#graphOf(meant), said);
   }
 
-  /** A slip in a definition shows wherever that is named: with its new name put in there, all is as right as before. */
+  /**
+   * Checks the fixes for a typo in a definition, which is reported at each reference. Applying them all must leave no
+   * new problems.
+   */
   async #checkOthers(offers: readonly Problem[], known: readonly Problem[]): Promise<void> {
     const said = `${this.service.title}:\n${offers.map(formatProblem).join("\n")}`;
     const [right = "", wrong = ""] = this.slipped.names ?? [];
     const before = known.map((each) => nameOf(each).replaceAll(right, wrong));
     let { text } = this.slipped;
     let found: readonly Problem[] = offers;
-    // Behind one problem there may be another of the same cause.
+    // Fixing one problem may reveal another problem with the same cause.
     for (let round = 0; round < 5 && this.#offersAmong(found).length > 0; round++) {
       text = withFixes(text, this.#offersAmong(found));
       found = await this.#problemsOf(text);
@@ -75,7 +79,7 @@ class Trial {
     return (await validate(requestOf(this.service, text))).problems;
   }
 
-  /** Returns the graph without the columns of its sources: quotes may have come or gone. */
+  /** Compiles a text and removes the source columns from the result, because a fix may add or remove quotes. */
   async #graphOf(text: string): Promise<string | undefined> {
     const { value } = await compile(requestOf(this.service, text));
     return value && writeClout(value).replaceAll(/"(column|endColumn)": \d+/g, "");
@@ -88,7 +92,7 @@ const trials = fc.record({
   draw: fc.nat(),
 });
 
-/** Tries drawn slips; returns how many fixes offered text. */
+/** Runs trials with random mistakes. Returns the total number of automatic fixes. */
 export async function tryAll(services: readonly SourceService[], numRuns: number): Promise<number> {
   let offered = 0;
   await fc.assert(

@@ -11,19 +11,19 @@ async function problemsOf(files: ReadonlyMap<string, string>): Promise<readonly 
   return (await validate({ files: memoryFiles(files), entry, profiles: [] })).problems;
 }
 
-/** Whether two texts differ in one word: then the right one is known. */
+/** Whether two texts differ in exactly one word, in which case the correct fix is known. */
 function isOneWord(right: string, wrong: string): boolean {
   const [one, other] = [right, wrong].map((each) => each.split(/[^\w$.]+/));
   return one.length === other.length &&
     one.filter((word, index) => word !== other[index]).length === 1;
 }
 
-/** "Machins" is as near to "Machine" as to "Machines", and both would do. */
+/** Mistakes with two equally good fixes: "Machins" is as close to "Machine" as to "Machines". */
 const ambiguous: readonly string[] = ["unknown targets type"];
 
 const withoutQuotes = (text: string) => text.replaceAll(/"([\w$.]+)"/g, "$1");
 
-Deno.test("validate() offers text that mends each mistake and changes nothing else", async () => {
+Deno.test("automatic fixes repair each common mistake without changing anything else", async () => {
   let offered = 0;
   for (const [title, right, wrong] of mistakes) {
     const file = rightTemplate.replace(right, () => wrong);
@@ -39,12 +39,12 @@ Deno.test("validate() offers text that mends each mistake and changes nothing el
   ok(offered > 90, `${offered} of ${mistakes.length} mistakes have such a fix`);
 });
 
-/** Small templates with a second mistake behind the first. */
+/** The cases in which fixing the first mistake reveals a second mistake. */
 const twofold: readonly string[] = ["input type unknown", "output unknown function"];
 
 const folder = new URL("./cases/", import.meta.url);
 
-Deno.test("validate() offers text that mends each small template that has a problem", async () => {
+Deno.test("automatic fixes repair the invalid templates in the case files", async () => {
   const cases: Case[] = [];
   for await (const { name } of Deno.readDir(folder)) {
     cases.push(...readCases(await Deno.readTextFile(new URL(name, folder))));
@@ -64,7 +64,7 @@ Deno.test("validate() offers text that mends each small template that has a prob
   ok(offered > 50, `${offered} small templates have such a fix`);
 });
 
-/** What people write without quotes where a string is wanted: postal codes, releases, modes, switches. */
+/** Generates unquoted scalars that users write in place of strings: postal codes, versions, file modes and switches. */
 const plainScalars = fc.oneof(
   fc.stringMatching(/^[-+]?[0-9]{1,24}$/),
   fc.stringMatching(/^[-+]?[0-9]{0,5}\.[0-9]{1,5}(e[-+]?[0-9]{1,2})?$/),
@@ -73,7 +73,7 @@ const plainScalars = fc.oneof(
   fc.constantFrom("true", "false", ".inf", "-.INF", ".nan", "1.10", "01234", "0644"),
 );
 
-Deno.test("validate() offers as a string exactly what was written", async () => {
+Deno.test("the fix that quotes a scalar preserves its exact spelling", async () => {
   await fc.assert(
     fc.asyncProperty(plainScalars, async (scalar) => {
       const file = `tosca_definitions_version: tosca_2_0
@@ -94,7 +94,7 @@ service_template: { node_templates: { shop: { type: Shop, properties: { code: ${
   );
 });
 
-/** Returns, for each problem of a template, what it underlines and the text that it offers for that. */
+/** Returns the underlined text and the suggested replacement of each problem in a template. */
 async function offersOf(text: string): Promise<(readonly [string, string | undefined])[]> {
   const file = `tosca_definitions_version: tosca_2_0\n${text}`;
   const problems = await problemsOf(new Map([["shop.yaml", file]]));
@@ -108,7 +108,7 @@ async function offersOf(text: string): Promise<(readonly [string, string | undef
   });
 }
 
-Deno.test("validate() underlines the name that a call does not find, not the call", async () => {
+Deno.test("validate() underlines the unknown name in a call, not the whole call", async () => {
   deepEqual(
     await offersOf(`node_types:
   Shop:
@@ -121,7 +121,7 @@ service_template: { node_templates: { shop: { type: Shop, properties: { least: 1
   );
 });
 
-Deno.test("validate() keeps the quotes of a key, whose value may stand right behind it", async () => {
+Deno.test("the fix for a misspelt quoted key keeps the quotes, because the value may directly follow the colon", async () => {
   deepEqual(
     await offersOf(`node_types: { Shop: {} }
 service_template: { node_templates: { shop: { "typ":Shop } } }
@@ -130,7 +130,7 @@ service_template: { node_templates: { shop: { "typ":Shop } } }
   );
 });
 
-Deno.test("validate() keeps the number of a call that has one in its key", async () => {
+Deno.test("the fix for a misspelt function name keeps the key's numeric suffix", async () => {
   deepEqual(
     await offersOf(`service_template:
   node_templates: {}
@@ -140,7 +140,7 @@ Deno.test("validate() keeps the number of a call that has one in its key", async
   );
 });
 
-Deno.test("validate() offers no number for a text with zeros before it", async () => {
+Deno.test("validate() does not suggest unquoting a number with leading zeros", async () => {
   const codeOf = (code: string) =>
     `node_types: { Shop: { properties: { code: { type: integer } } } }
 service_template: { node_templates: { shop: { type: Shop, properties: { code: ${code} } } } }
@@ -149,7 +149,7 @@ service_template: { node_templates: { shop: { type: Shop, properties: { code: ${
   deepEqual(await offersOf(codeOf('"0644"')), [['"0644"', undefined]]);
 });
 
-Deno.test("validate() offers no text for an anchored value that others take as well", async () => {
+Deno.test("validate() offers no automatic fix for an anchored value that aliases share", async () => {
   deepEqual(
     await offersOf(
       `node_types: { Shop: { properties: { code: { type: string }, size: { type: integer } } } }
@@ -161,7 +161,7 @@ service_template:
   );
 });
 
-Deno.test("validate() offers the line that says the version, or mends the one that is there", async () => {
+Deno.test("validate() offers to add a missing version line or to correct a misspelt one", async () => {
   const offerFor = async (text: string) => {
     const [{ replacement }, ...others] = await problemsOf(new Map([["shop.yaml", text]]));
     deepEqual(others, []);

@@ -1,6 +1,6 @@
 /**
- * Changes valid and invalid templates and archives at random, in bytes, in tokens and in the tree, and looks that the
- * processor neither crashes nor hangs. A failure names the seed and the run that replay it.
+ * A fuzzer that mutates templates and archives at the byte, token and line level, and checks that the processor neither
+ * crashes nor hangs. A failure reports the seed and run number for replay.
  */
 import { gzipSync, zipSync } from "fflate";
 import { packTar } from "modern-tar";
@@ -8,14 +8,14 @@ import { compile, findProfiles, memoryFiles, openArchive, validate } from "../..
 import { readTree } from "./files.ts";
 import { ownServices } from "./source_services.ts";
 
-/** How long one run may take: a guard, not a measure. */
+/** The time limit for one run. It detects hangs and is not a performance target. */
 const guardMs = 8_000;
 const root = new URL("../..", import.meta.url).pathname;
 
 export interface FuzzOptions {
   readonly runs: number;
   readonly seed: number;
-  /** Replays this run alone. */
+  /** If set, replays only the run with this number. */
   readonly only?: number;
 }
 
@@ -24,7 +24,7 @@ export interface FuzzFigures {
   readonly slowestMs: number;
 }
 
-/** Makes the runs; throws at the first that crashes or hangs. */
+/** Runs the fuzzer. Throws at the first run that crashes or hangs. */
 export async function fuzz({ runs, seed, only }: FuzzOptions): Promise<FuzzFigures> {
   const profiles = findProfiles(await readTree(`${root}/profiles`));
   const seeds = await readSeeds();
@@ -70,11 +70,11 @@ export async function fuzz({ runs, seed, only }: FuzzOptions): Promise<FuzzFigur
 interface Seed {
   readonly path: string;
   readonly text: string;
-  /** The files beside it. */
+  /** The other files in the template's folder. */
   readonly files: ReadonlyMap<string, Uint8Array | string>;
 }
 
-/** Reads the templates of the example, the profile, the corpus and the valid cases. */
+/** Reads the seed templates from the examples, the profile, the corpus and the valid cases. */
 async function readSeeds(): Promise<Seed[]> {
   const folders = [
     "examples/hello-world",
@@ -104,7 +104,7 @@ function mutate(text: string, random: () => number, words: readonly string[]): s
   return changed;
 }
 
-/** Changes an archive where its headers and contents are told apart by single bytes. */
+/** Overwrites random bytes of an archive and sometimes truncates the archive. */
 function mutateArchive(archive: Uint8Array, random: () => number): Uint8Array {
   const end = random() < 0.2 ? Math.floor(random() * archive.length) : archive.length;
   const changed = archive.slice(0, end);
@@ -143,7 +143,7 @@ function mutateTokens(text: string, random: () => number, words: readonly string
   return tokens.join("");
 }
 
-/** Moves, doubles, drops and indents lines: what a tree becomes when somebody edits it. */
+/** Deletes, duplicates or re-indents random lines, to imitate manual edits of the YAML structure. */
 function mutateLines(text: string, random: () => number): string {
   const lines = text.split("\n");
   const at = Math.floor(random() * lines.length);
@@ -162,7 +162,7 @@ function pick<T>(random: () => number, all: readonly T[]): T {
   return all[Math.floor(random() * all.length)];
 }
 
-/** A small generator of good enough quality (mulberry32): the same seed gives the same runs everywhere. */
+/** Returns a seeded pseudo-random generator (mulberry32), so that runs are reproducible on any machine. */
 function randomOf(start: number): () => number {
   let state = start >>> 0;
   return () => {

@@ -4,6 +4,6 @@ import { fuzz } from "./fuzz.ts";
 
 const runs = testSize({ sample: 1_000, full: 10_000 });
 
-Deno.test(`compile(), validate() and openArchive() neither crash nor hang in ${runs} changed templates`, async () => {
+Deno.test(`compile(), validate() and openArchive() neither crash nor hang on ${runs} mutated templates`, async () => {
   equal((await fuzz({ runs, seed: 2 })).runs, runs);
 });

@@ -14,7 +14,7 @@ async function helloWorld(inputs = {}) {
   });
 }
 
-Deno.test("compile() makes the example's graph without problems", async () => {
+Deno.test("the hello-world example compiles to the expected graph without problems", async () => {
   const { value: clout, problems } = await helloWorld({ greeting: "Good morning" });
   deepEqual(problems, []);
   ok(clout);
@@ -29,7 +29,7 @@ Deno.test("compile() makes the example's graph without problems", async () => {
   ok(isDeferred(environment.get("PORT")!));
 });
 
-Deno.test("evaluateValue() gives values as attributes arrive, and says what it waits for", async () => {
+Deno.test("evaluateValue() reports the missing attribute, then returns the value once the attribute is available", async () => {
   const { value: clout } = await helloWorld();
   const visitor = clout!.vertexes.get("visitor")!;
   const environment = visitor.properties.get("environment")!;
@@ -50,7 +50,7 @@ Deno.test("evaluateValue() gives values as attributes arrive, and says what it w
   deepEqual(url, { value: "http://10.0.0.7:9001/" });
 });
 
-Deno.test("evaluateValue() stops at values that depend on themselves", () => {
+Deno.test("evaluateValue() reports a value that depends on itself", () => {
   const call = graphCall({
     function: "get_attribute",
     path: { vertex: "a" },

@@ -7,15 +7,15 @@ import { folderFiles, readTree } from "./files.ts";
 const root = new URL("../..", import.meta.url).pathname;
 const profiles = [
   ...findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" }),
-  // Its users register it.
+  // Users of this example register its profile themselves.
   ...findProfiles(await readTree(`${root}/examples/served-plugin`), { prefix: "examples/" }),
 ];
-/** What a script of an example makes, and what is not committed. */
+/** Files that an example's script generates and that are not committed. */
 const made = ["busybox.tar"];
-/** This page has a template with mistakes. */
+/** This page deliberately shows an invalid template. */
 const mistaken = "docs/tosca.md";
 
-Deno.test("every example is valid, and has its files", async () => {
+Deno.test("every example validates and includes its artifact files", async () => {
   const entries = [...walkFiles(root, ["examples"], ".yaml")]
     .filter((path) => !path.endsWith("/plugin.yaml"));
   for (const path of entries) {
@@ -27,7 +27,7 @@ Deno.test("every example is valid, and has its files", async () => {
   assert.ok(entries.length >= 3, "the examples were found");
 });
 
-Deno.test("every whole template of the manual is valid", async () => {
+Deno.test("every complete template in the manual validates", async () => {
   let count = 0;
   for (const page of walkFiles(root, ["README.md", "docs"], ".md")) {
     const text = await Deno.readTextFile(root + page);

@@ -4,7 +4,7 @@ import { formatProblem, type Problem } from "../../core/base/mod.ts";
 import { type Clout, flatten } from "../../core/clout/mod.ts";
 import { compile, memoryFiles, validate } from "../../core/tosca/mod.ts";
 
-/** An inner node template: what range its requirement has, how that is assigned, and how many nodes it makes. */
+/** An inner node template: the count range of its requirement, the form of the assignment, and its node count. */
 interface Inner {
   readonly min: number;
   readonly more: number;
@@ -13,10 +13,10 @@ interface Inner {
   readonly count: number;
 }
 
-/** A client with its servers, and a template that stands in for it. */
+/** A generated test case: a client node with its servers, and a template that substitutes the client. */
 interface Drawn {
   readonly certain: number;
-  /** Each of the client's relationships: whether it goes to a big server. */
+  /** For each relationship of the client, whether the target is a server of the derived "big" type. */
   readonly targets: readonly boolean[];
   readonly inner: readonly Inner[];
   readonly mappings: readonly { readonly count: string; readonly ends: readonly number[] }[];
@@ -82,7 +82,7 @@ ${servers.join("")}    client: { type: Client, directives: [ substitute ], requi
 `;
 }
 
-/** The last end of a mapping may be a template that selects. */
+/** Renders the substituting template. A destination index past the inner templates means the selectable template. */
 function innerOf({ inner, mappings }: Drawn): string {
   const end = (at: number) => at < inner.length ? `[ i${at}, service ]` : "chosen";
   const written = mappings.map(({ count, ends }, index) => {
@@ -110,7 +110,7 @@ ${
 const errorsOf = (problems: readonly Problem[]) =>
   problems.filter(({ severity }) => severity === "error");
 
-Deno.test("compile() connects every target of a substituted node to what stands in for it, or says why not", async () => {
+Deno.test("compile() connects every target of a substituted node to an inner node, or reports why it cannot", async () => {
   let connected = 0;
   await fc.assert(
     fc.asyncProperty(pairs, async (drawn) => {
@@ -137,7 +137,10 @@ Deno.test("compile() connects every target of a substituted node to what stands 
   ok(connected > 30, `only ${connected} targets were connected`);
 });
 
-/** What is valid by itself fails for a target of the wrong type alone, as what it needs is certain to be there. */
+/**
+ * Checks the errors. A valid substituting template can fail only on a target of the wrong type, because its mandatory
+ * targets always exist.
+ */
 function checkErrors(
   { inner }: Drawn,
   isValid: boolean,
@@ -150,7 +153,7 @@ function checkErrors(
   ok(inner.some(({ wants }) => wants === "Big"), said);
 }
 
-/** Returns how many targets inner nodes are connected to. */
+/** Checks the compiled graph and returns the number of targets that inner nodes are connected to. */
 function checkGraph(
   { inner, targets, mappings }: Drawn,
   clout: Clout,
@@ -171,7 +174,7 @@ function checkGraph(
     ),
   );
   const servers = targets.map((_, index) => `s${index}`);
-  // What a selecting template stands for is handed on, though nothing inside is connected to it here.
+  // A target mapped to a selectable template counts as mapped, although no inner node connects to it in this test.
   const isSelected = mappings.some(({ ends }) => ends.some((each) => each >= inner.length));
   const missing = servers.filter((each) => !reached.has(each));
   const named = problems.filter(({ code }) => code === "TOSCA_UNMAPPED").map(({ what }) =>
@@ -182,16 +185,16 @@ function checkGraph(
   return servers.length - missing.length;
 }
 
-/** A client that others use by its capabilities, and a template that stands in for it. */
+/** A generated test case: a client whose capabilities other nodes use, and a template that substitutes the client. */
 interface Used {
-  /** Each of the client's capabilities: its type, and the inner node template and capability that it is mapped to. */
+  /** For each capability of the client, its type and the inner node template and capability that it is mapped to. */
   readonly capabilities: readonly {
     readonly type: "Service" | "Fast";
     readonly end: readonly [template: number, capability: "plain" | "fast"] | undefined;
   }[];
-  /** How many nodes each inner node template makes. */
+  /** The node count of each inner node template. */
   readonly counts: readonly number[];
-  /** Which capability each user wants. */
+  /** For each user node, the index of the capability that it requires. */
   readonly users: readonly number[];
 }
 
@@ -246,7 +249,7 @@ node_types:
   ]);
 }
 
-Deno.test("compile() leads every relationship to a substituted node on to what its capability is mapped to, or says why not", async () => {
+Deno.test("compile() redirects every relationship to a substituted node to the mapped capability, or reports why it cannot", async () => {
   let led = 0;
   await fc.assert(
     fc.asyncProperty(uses, async (drawn) => {
@@ -260,7 +263,7 @@ Deno.test("compile() leads every relationship to a substituted node on to what i
         substitutes,
       });
       const said = `${[...texts.values()].join("\n")}\n${problems.map(formatProblem).join("\n")}`;
-      // What stands in gives at least what the capability promises.
+      // The inner capability must have the outer capability's type or a derived type.
       const isWrong = drawn.capabilities.some(({ type, end }) =>
         type === "Fast" && end?.[1] === "plain"
       );

@@ -3,15 +3,15 @@ import { formatProblem } from "../../core/base/mod.ts";
 import { flatten } from "../../core/clout/mod.ts";
 import { compile, memoryFiles } from "../../core/tosca/mod.ts";
 
-/** What becomes of a client that another template stands in for. */
+/** The expected result of substituting the client node. */
 interface Expected {
-  /** Relationships of inner nodes, and those that lead to them: `source requirement target`. */
+  /** The relationships from and to inner nodes, formatted as `source requirement target`. */
   readonly edges?: readonly string[];
-  /** Problems, as `severity CODE file:line`. */
+  /** The problems, formatted as `severity CODE file:line`. */
   readonly problems?: readonly string[];
-  /** The type of the client; else `Client`. */
+  /** The client's node type. Defaults to `Client`. */
   readonly type?: string;
-  /** More node templates beside the client. */
+  /** Additional node templates in the outer service. */
   readonly beside?: string;
 }
 
@@ -38,7 +38,7 @@ node_types:
 `;
 const head = `${version}imports: [ types.yaml ]\nservice_template:\n`;
 
-/** Registers a test of what an inner template makes of a client with so many servers. */
+/** Registers a test that substitutes a client, which has the given servers, with an inner template. */
 function maps(
   title: string,
   servers: number | string,
@@ -84,10 +84,10 @@ ${beside}`;
   });
 }
 
-// 15.5: what is mapped to what.
+// Section 15.5: requirement mappings.
 
 maps(
-  "gives an inner requirement the outer target, though nothing is assigned there",
+  "connects a mapped inner requirement to the outer target, even without an inner assignment",
   1,
   `    requirements: [ service: [ a, service ] ]
   node_templates: { a: { type: Any } }
@@ -96,7 +96,7 @@ maps(
 );
 
 maps(
-  "gives all targets to a mapping that is alone",
+  "gives all outer targets to a requirement's only mapping",
   3,
   `    requirements: [ service: [ a, service ] ]
   node_templates: { a: { type: Any } }
@@ -105,7 +105,7 @@ maps(
 );
 
 maps(
-  "gives one target to each of several mappings, and says which one is left",
+  "gives each of several mappings one target and warns about the leftover target",
   3,
   `    requirements: [ service: [ a, service ], service: [ b, service ] ]
   node_templates: { a: { type: Any }, b: { type: Any } }
@@ -117,7 +117,7 @@ maps(
 );
 
 maps(
-  "counts the targets of a mapping, and gives the rest to an unbounded one",
+  "honours a mapping's count and gives the remaining targets to an UNBOUNDED mapping",
   5,
   `    requirements: [ [ service, 2 ]: [ a, service ], service: [ b, service ], [ service, UNBOUNDED ]: [ a, service ] ]
   node_templates: { a: { type: Any }, b: { type: Any } }
@@ -134,7 +134,7 @@ maps(
 );
 
 maps(
-  "gives one target to each requirement of a list, and to a template that selects",
+  "gives the same target to each inner requirement and selectable template in a mapping's list",
   1,
   `    requirements: [ service: [ [ a, service ], chosen, [ b, service ] ] ]
   node_templates:
@@ -147,14 +147,14 @@ maps(
 );
 
 maps(
-  "says that a requirement is mapped to nothing",
+  "warns about an outer requirement that is not mapped",
   1,
   "  node_templates: { a: { type: Any } }\n",
   { edges: [], problems: ["warning TOSCA_UNMAPPED outer.yaml:8"] },
 );
 
 maps(
-  "passes on what is mapped to a template that makes no nodes",
+  "passes targets to the next mapping if the mapped template has a count of 0",
   1,
   `    requirements: [ service: [ a, service ], service: [ b, service ] ]
   node_templates: { a: { type: Any, count: 0 }, b: { type: Any } }
@@ -162,10 +162,10 @@ maps(
   { edges: ["client.b service s"] },
 );
 
-// 15.5.4, rule 1: an inner requirement that is mapped is dangling.
+// Section 15.5.4, rule 1: a mapped inner requirement must be dangling.
 
 maps(
-  "gives a target to that assignment alone which has none",
+  "gives the outer target only to the inner assignment that has no target",
   1,
   `    requirements: [ service: [ a, service ] ]
   node_templates:
@@ -176,7 +176,7 @@ maps(
 );
 
 maps(
-  "refuses to map to a requirement all of whose assignments have targets",
+  "rejects a mapping to an inner requirement whose assignments all have targets",
   1,
   `    requirements: [ service: [ a, service ] ]
   node_templates:
@@ -186,28 +186,28 @@ maps(
   { problems: ["error TOSCA_SUBSTITUTION inner.yaml:6"] },
 );
 
-// 15.5.4, rule 2: what inner nodes cannot do without is certain to be there.
+// Section 15.5.4, rule 2: mandatory inner requirements must be guaranteed a target.
 
 const spareAndCore = `    requirements: [ service: [ spare, service ], service: [ core, service ] ]
   node_templates: { spare: { type: Spare }, core: { type: Core } }
 `;
 
 maps(
-  "gives the only target to the requirement that is mandatory",
+  "gives a single outer target to the mandatory inner requirement",
   1,
   spareAndCore,
   { edges: ["client.core service s"], type: "Sure" },
 );
 
 maps(
-  "leaves the mandatory requirement its target when there is another one",
+  "keeps the mandatory inner requirement's target when a second outer target is added",
   2,
   spareAndCore,
   { edges: ["client.spare service s[1]", "client.core service s[0]"], type: "Sure" },
 );
 
 maps(
-  "takes a requirement for mandatory that is assigned as not optional",
+  "treats an inner requirement with `optional: false` as mandatory",
   1,
   `    requirements: [ service: [ a, service ], service: [ b, service ] ]
   node_templates: { a: { type: Spare }, b: { type: Spare, requirements: [ service: { optional: false } ] } }
@@ -216,7 +216,7 @@ maps(
 );
 
 maps(
-  "refuses a template that needs more targets than are certain",
+  "rejects a substituting template that needs more targets than the outer count range guarantees",
   2,
   `    requirements: [ service: [ a, service ], service: [ b, service ] ]
   node_templates: { a: { type: Core }, b: { type: Spare, requirements: [ service: { optional: false } ] } }
@@ -225,7 +225,7 @@ maps(
 );
 
 maps(
-  "counts all that one inner requirement needs",
+  "counts every mandatory target of an inner requirement against the outer count range",
   2,
   `    requirements: [ [ service, 2 ]: [ a, service ] ]
   node_templates: { a: { type: Pair } }
@@ -233,10 +233,10 @@ maps(
   { problems: ["error TOSCA_SUBSTITUTION inner.yaml:6"], type: "Sure" },
 );
 
-// 15.5.4, rule 3: no inner requirement has more targets than its range allows.
+// Section 15.5.4, rule 3: an inner requirement must not exceed its count range.
 
 maps(
-  "gives a requirement no more targets than it takes",
+  "never gives an inner requirement more targets than its count range allows",
   3,
   `    requirements: [ service: [ a, service ] ]
   node_templates: { a: { type: Core } }
@@ -248,10 +248,10 @@ maps(
   },
 );
 
-// 8.5: a target fits the requirement that gets it.
+// Section 8.5: a target must match the inner requirement that receives it.
 
 maps(
-  "gives a requirement a target of the type that it wants",
+  "accepts an outer target of the type that the inner requirement needs",
   "[ service: big ]",
   `    requirements: [ service: [ a, service ] ]
   node_templates: { a: { type: NeedsBig } }
@@ -260,7 +260,7 @@ maps(
 );
 
 maps(
-  "refuses a target that is not of the type that is wanted inside",
+  "rejects an outer target whose type does not match the inner requirement",
   1,
   `    requirements: [ service: [ a, service ] ]
   node_templates: { a: { type: NeedsBig } }
@@ -275,15 +275,15 @@ const filtered = `    requirements: [ service: [ a, service ] ]
       requirements: [ service: { node_filter: { $greater_than: [ { $get_property: [ SELF, TARGET, size ] }, 3 ] } } ]
 `;
 
-maps("gives a requirement a target that its filter admits", "[ service: big ]", filtered, {
+maps("accepts an outer target that passes the inner requirement's node filter", "[ service: big ]", filtered, {
   edges: ["client.a service big"],
 });
 
-maps("refuses a target that the filter inside does not admit", 1, filtered, {
+maps("rejects an outer target that fails the inner requirement's node filter", 1, filtered, {
   problems: ["error TOSCA_UNFULFILLED inner.yaml:10"],
 });
 
-// 15.5.3: templates that select.
+// Section 15.5.3: selectable node templates.
 
 const selecting = (more: string, user = "Any") =>
   `    requirements: [ service: chosen ]
@@ -293,14 +293,14 @@ const selecting = (more: string, user = "Any") =>
 `;
 
 maps(
-  "refuses a target that is not of the type of the template that selects it",
+  "rejects an outer target whose type does not match the selectable template",
   1,
   selecting("Big, directives: [ select"),
   { problems: ["error TOSCA_TARGET outer.yaml:8"] },
 );
 
 maps(
-  "refuses a target that the filter of the template that selects it does not admit",
+  "rejects an outer target that fails the selectable template's node filter",
   1,
   selecting(
     "Server, node_filter: { $greater_than: [ { $get_property: [ SELF, size ] }, 3 ] }, directives: [ select",
@@ -309,27 +309,27 @@ maps(
 );
 
 maps(
-  "makes the node that a template may create where there is none to select",
+  "falls back to `create` if a selectable template receives no outer target",
   0,
   selecting("Server, directives: [ select, create"),
   { edges: ["client.a service client.chosen"] },
 );
 
 maps(
-  "leaves out what is connected to a node that nobody hands on, where it may be",
+  "omits an optional relationship to a selectable template that receives no outer target",
   0,
   selecting("Server, directives: [ select"),
   { edges: [] },
 );
 
 maps(
-  "says that a selected node is missing which an inner node needs",
+  "reports a missing outer target for a selectable template that an inner node requires",
   0,
   selecting("Server, directives: [ select", "Core"),
   { problems: ["error TOSCA_UNFULFILLED outer.yaml:8"] },
 );
 
-// 15.4: relationships to the node that is substituted.
+// Section 15.4: relationships that target the substituted node.
 
 const user =
   "    user: { type: User, requirements: [ use: { node: client, capability: front } ] }\n";
@@ -339,7 +339,7 @@ const used = (mapping: string, count = 1) =>
 `;
 
 maps(
-  "leads a relationship on to the node whose capability is mapped",
+  "redirects a relationship to the inner node whose capability is mapped",
   0,
   used("front: [ a, own ]"),
   {
@@ -348,14 +348,14 @@ maps(
   },
 );
 
-maps("says that a capability which is used is not mapped", 0, used("back: [ a, own ]"), {
+maps("warns about a capability that is in use but not mapped", 0, used("back: [ a, own ]"), {
   edges: ["user use client"],
   problems: ["warning TOSCA_UNMAPPED outer.yaml:9"],
   beside: user,
 });
 
 maps(
-  "says that a capability is mapped to a node that is not made",
+  "warns about a capability that is mapped to a template with a count of 0",
   0,
   used("front: [ a, own ]", 0),
   {

@@ -4,7 +4,7 @@ import { readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
-/** Returns what is said of a template: for each problem its line, and the fix. */
+/** Returns the line and the fix of each problem in a template. */
 async function fixesOf(text: string): Promise<string[]> {
   const { problems } = await validate({
     files: memoryFiles(new Map([["main.yaml", `tosca_definitions_version: tosca_2_0\n${text}`]])),
@@ -24,7 +24,7 @@ async function codesOf(text: string): Promise<string[]> {
   return problems.map(({ where, code }) => `${where?.position?.line} ${code}`);
 }
 
-Deno.test("validate() names built-in data types, also by the words of other languages", async () => {
+Deno.test("validate() suggests built-in data types for typos and for type names from other languages", async () => {
   const properties = ["String", "int", "bool", "flaot", "datetime", "array", "scaler", "number"];
   deepEqual(
     await fixesOf(`data_types:
@@ -48,7 +48,7 @@ ${properties.map((type, at) => `      p${at}: { type: ${type} }`).join("\n")}
   );
 });
 
-Deno.test("validate() offers no parent that would lead back to the type itself", async () => {
+Deno.test("validate() does not suggest a parent type that would create a derivation cycle", async () => {
   deepEqual(
     await fixesOf(
       "node_types:\n  Machine: { derived_from: Machin }\n  Machina: { derived_from: Machine }\n",
@@ -57,7 +57,7 @@ Deno.test("validate() offers no parent that would lead back to the type itself",
   );
 });
 
-Deno.test("validate() says of types of earlier versions that none is built in", async () => {
+Deno.test("validate() explains that the normative types of earlier TOSCA versions are not built in", async () => {
   deepEqual(
     await fixesOf(`node_types: { A: { derived_from: Root } }
 service_template:
@@ -70,7 +70,7 @@ service_template:
   );
 });
 
-Deno.test("validate() offers a call that makes a string, where one is imported", async () => {
+Deno.test("validate() suggests a string conversion function if one is imported", async () => {
   const service = `service_template:
   inputs: { port: { type: integer, default: 80 } }
   node_templates: {}
@@ -114,7 +114,7 @@ Deno.test("validate() says how many arguments to add or remove", async () => {
   );
 });
 
-Deno.test("validate() takes the type of a template from the one that it copies", async () => {
+Deno.test("a template with `copy` inherits the type of the copied template", async () => {
   const text = (parts: string) =>
     `node_types: { Server: { properties: { name: { type: string } } } }
 relationship_types: { Mount: { properties: { path: { type: string } } } }
@@ -137,7 +137,7 @@ ${parts}`;
   ]);
 });
 
-Deno.test("validate() holds outputs that read attributes against their types", async () => {
+Deno.test("validate() checks an output's type against the attribute that the output reads", async () => {
   deepEqual(
     await codesOf(`node_types: { Machine: { attributes: { ip: { type: string } } } }
 service_template:
@@ -151,7 +151,7 @@ service_template:
   );
 });
 
-Deno.test("validate() tells a refinement with a mistake from a fixed value", async () => {
+Deno.test("validate() distinguishes a malformed refinement from a fixed value", async () => {
   const text = (refinement: string) =>
     `data_types:
   Meta: { properties: { name: { type: string }, zone: { type: string, required: false } } }
@@ -169,7 +169,7 @@ service_template:
   deepEqual(await codesOf(text("{ name: one }")), ["9 TOSCA_FIXED"]);
 });
 
-Deno.test("validate() reports a clause that is wrong, and no value that it cannot judge", async () => {
+Deno.test("validate() reports an invalid validation clause without also rejecting the values it applies to", async () => {
   deepEqual(
     await codesOf(`node_types:
   A: { properties: { w: { type: string, validation: { $equal: [ $value, 5 ] } } } }
@@ -181,7 +181,7 @@ service_template:
   );
 });
 
-/** Definitions of all kinds that refine what a parent defines. */
+/** Definitions of every kind that refine a definition of their parent type. */
 const refining = `data_types:
   Text: { derived_from: BaseText, validation: { $greater_than: [ { $length: [ $value ] }, 2 ] } }
   Size: { derived_from: BaseSize, units: { B: 1 }, canonical_unit: B }
@@ -235,20 +235,20 @@ service_template:
   outputs: { a: { value: { $get_property: [ one, text ] } }, b: { value: { $special: [ 1 ] } } }
 `;
 
-Deno.test("validate() reports an import that is missing, and nothing that follows from it", async () => {
+Deno.test("validate() reports a missing import without follow-up errors", async () => {
   deepEqual(await codesOf(`imports: [ missing.yaml ]\n${refining}`), ["2 TOSCA_IMPORT_NOT_FOUND"]);
   deepEqual(await codesOf(`imports: [ { profile: org.none } ]\n${refining}`), [
     "2 TOSCA_PROFILE_UNKNOWN",
   ]);
 });
 
-Deno.test("validate() reports a parent that is not there, and nothing that follows from it", async () => {
+Deno.test("validate() reports an unknown parent type without follow-up errors", async () => {
   const text = refining.replace(", b: { value: { $special: [ 1 ] } }", "");
   const lines = text.split("\n").flatMap((line, at) => /derived_from/.test(line) ? [at + 2] : []);
   deepEqual(await codesOf(text), lines.map((line) => `${line} TOSCA_TYPE_UNKNOWN`));
 });
 
-Deno.test("validate() names a no-break space where it makes a value of a key", async () => {
+Deno.test("validate() identifies a no-break space that turns a map entry into a string", async () => {
   const text = (line: string) =>
     `node_types: { A: { properties: { port: { type: integer } } } }
 service_template:
@@ -264,7 +264,7 @@ service_template:
   deepEqual(await fixesOf(text("port: 80").replaceAll("\n", "\r")), []);
 });
 
-Deno.test("validate() says in words which values are allowed", async () => {
+Deno.test("validate() describes the allowed values in English", async () => {
   const { problems } = await validate({
     files: memoryFiles(
       new Map([[
@@ -287,7 +287,7 @@ service_template:
   ]);
 });
 
-Deno.test("validate() completes a name of which only the beginning was written", async () => {
+Deno.test("validate() suggests the full name if only its prefix was written", async () => {
   deepEqual(
     await fixesOf(`imports: [{ profile: org.khutulun:1.0 }]
 service_template:

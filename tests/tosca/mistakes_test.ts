@@ -8,12 +8,12 @@ async function problemsOf(text: string) {
   return (await compile({ files, entry: "shop.yaml", profiles: [] })).problems;
 }
 
-Deno.test("compile() finds nothing wrong with the template that mistakes are made in", async () => {
+Deno.test("the base template for the mistake tests compiles without problems", async () => {
   deepEqual(await problemsOf(rightTemplate), []);
 });
 
 for (const [title, right, wrong, finds] of mistakes) {
-  Deno.test(`compile() finds one problem, with a fix: ${title}`, async () => {
+  Deno.test(`compile() reports exactly one problem, with a fix: ${title}`, async () => {
     ok(rightTemplate.includes(right), "the mistake has a place in the template");
     const problems = await problemsOf(rightTemplate.replace(right, () => wrong));
     const found = problems.map(({ code, where }) => `${code} ${where?.position?.line}`);

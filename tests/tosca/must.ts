@@ -2,10 +2,10 @@ import { ok } from "node:assert/strict";
 import { formatProblem, type ProblemCode, problemCodes } from "../../core/base/mod.ts";
 import { compile, memoryFiles, type ProfileSource } from "../../core/tosca/mod.ts";
 
-/** One check that a processor has to make: a template that breaks it, and one like it that does not. */
+/** A test case for a mandatory check: a template that violates the rule, and a similar template that does not. */
 export interface MustCase {
   readonly bad: string;
-  /** The code, with where it is found as `line` or `file:line`; `warning` where it is none of the errors. */
+  /** The expected problem code, optionally followed by `line`, `file:line` or `warning`. */
   readonly finds: ProblemCode | `${ProblemCode} ${string}`;
   readonly good: string;
   readonly files?: Readonly<Record<string, string>>;
@@ -13,7 +13,7 @@ export interface MustCase {
   readonly goodInputs?: { readonly [name: string]: string | number };
 }
 
-/** Types and templates to build on; a case's text stands after it where it asks for them by `$BASE`. */
+/** Shared type definitions, prepended to each case whose text starts with `$BASE`. */
 const base = `tosca_definitions_version: tosca_2_0
 capability_types: { Host: { properties: { slots: { type: integer, default: 2 } } }, Link: {} }
 relationship_types: { HostedOn: { properties: { rank: { type: integer, default: 0 } } }, LinksTo: { valid_capability_types: [ Link ] } }
@@ -30,7 +30,7 @@ function textOf(text: string): string {
   return version + text;
 }
 
-/** Registers the test of one numbered check of the digest of the standard. */
+/** Registers the test for one numbered conformance check, derived from the TOSCA 2.0 specification. */
 export function must(number: number, title: string, ...cases: readonly MustCase[]): void {
   Deno.test(`check ${number}: ${title}`, async () => {
     for (const each of cases) await check(each);
@@ -90,6 +90,6 @@ async function run(text: string, each: MustCase, inputs: MustCase["inputs"] = {}
     inputs,
     substitutes,
   });
-  // A file of types alone is validated here; that it cannot be compiled is not the point.
+  // Cases may have only types, so ignore the error about the missing service template.
   return problems.filter((problem) => !problem.what.startsWith("Cannot compile a file without"));
 }

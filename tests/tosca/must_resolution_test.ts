@@ -5,7 +5,7 @@ const one = "    machine: { type: Machine }\n";
 const program = (host: string) =>
   `    program: { type: Program, requirements: [ host: ${host} ] }\n`;
 
-must(88, "a mandatory requirement that nothing fulfils", {
+must(88, "an unfulfilled mandatory requirement is reported", {
   bad: nodes(program("{}")),
   finds: "TOSCA_UNFULFILLED 9",
   good: nodes(one + program("{}")),
@@ -28,12 +28,12 @@ must(88, "a mandatory requirement that nothing fulfils", {
   finds: "TOSCA_UNFULFILLED 10",
   good: nodes(one + program("{ allocation: { slots: 3 }, optional: true }")),
 });
-must(89, "more allocated of a fixed target than it has", {
+must(89, "over-allocating an explicit target is reported", {
   bad: nodes(one + program("{ node: machine, allocation: { slots: 3 } }")),
   finds: "TOSCA_ALLOCATION_EXCEEDED 10",
   good: nodes(one + program("{ node: machine, allocation: { slots: 2 } }")),
 });
-must(90, "a node filter that a fixed target does not pass", {
+must(90, "an explicit target that fails the node filter is reported", {
   bad: nodes(
     one +
       program(
@@ -48,7 +48,7 @@ must(90, "a node filter that a fixed target does not pass", {
       ),
   ),
 });
-must(90, "a node filter that needs what is known only at run time", {
+must(90, "a node filter that depends on runtime values is reported", {
   bad: nodes(
     one +
       program("{ node_filter: { $equal: [ { $get_attribute: [ SELF, TARGET, address ] }, x ] } }"),
@@ -80,12 +80,12 @@ const roomy = (count: number) =>
   `    machine: { type: Machine, count: ${count} }\n    program: { type: Program, count: 3, requirements: [ ${
     asks(2, 1)
   } ] }\n`;
-must(88, "node filters that ask what is left after others took their part", {
+must(88, "node filters on available allocations account for earlier allocations", {
   bad: nodes(roomy(2)),
   finds: "TOSCA_UNFULFILLED 10",
   good: nodes(roomy(3)),
 }, {
-  // Taken in order, "small" would go to the large machine, and nothing would be left for "big".
+  // First fit would put "small" on the large machine and leave no capacity for "big".
   bad: nodes(uneven(4)),
   finds: "TOSCA_UNFULFILLED 12",
   good: nodes(uneven(3)),
@@ -94,17 +94,20 @@ const waiting = (filter: string) =>
   nodes(
     `${one}    a: { type: Program, requirements: [ host: { node_filter: { $equal: [ { $get_property: [ ${filter}, RELATIONSHIP, host, rank ] }, 0 ] } } ] }\n    b: { type: Program, requirements: [ host: { node_filter: { $equal: [ { $get_property: [ a, RELATIONSHIP, host, rank ] }, 0 ] } } ] }\n    c: { type: Program, requirements: [ host: {} ] }\n`,
   );
-must(91, "filters that wait for each other", {
+must(91, "node filters that depend on each other are reported", {
   bad: waiting("b"),
   finds: "TOSCA_EVALUATION_CYCLE 10",
   good: waiting("c"),
 });
-must(92, "a template that selects nothing", {
+must(92, "a selectable node template that matches no node is reported", {
   bad: nodes("    a: { type: Machine, directives: [ select ] }\n"),
   finds: "TOSCA_SELECT 9",
   good: nodes(`${one}    a: { type: Machine, directives: [ select ] }\n`),
 });
-/** Types are identical only where they come from one file: here the outer and inner template import it. */
+/**
+ * The outer and inner templates import the same file, because types are identical only if they have the same
+ * definition.
+ */
 const shared = {
   "types.yaml": "node_types: { Machine: { properties: { name: { type: string, default: m } } } }\n",
   "inner.yaml":
@@ -112,7 +115,7 @@ const shared = {
 };
 const outer =
   "imports: [ types.yaml ]\nservice_template: { node_templates: { a: { type: Machine, directives: [ substitute ] } } }\n";
-must(93, "a node that nothing substitutes", {
+must(93, "a node without a substituting template is reported", {
   bad: nodes("    a: { type: Machine, directives: [ substitute ] }\n"),
   finds: "TOSCA_SUBSTITUTE 9",
   good: nodes("    a: { type: Machine, directives: [ substitute, create ] }\n"),
@@ -137,7 +140,7 @@ const mappings = (text: string, more = "") =>
   nodes(`${one}    program: { type: Program }\n`) + `  substitution_mappings: { ${text} }\n${more}`;
 must(
   94,
-  "mappings of what does not exist",
+  "substitution mappings of nonexistent names are reported",
   {
     bad: mappings("node_type: Machin"),
     finds: "TOSCA_TYPE_UNKNOWN 11",
@@ -173,13 +176,13 @@ must(
     ),
   },
 );
-must(95, "a required input that is not mapped", {
+must(95, "a required input of a substituting template must be mapped", {
   bad: mappings("node_type: Machine", "  inputs: { i: { type: string } }\n"),
   finds: "TOSCA_SUBSTITUTION 12",
   good: mappings("node_type: Machine", "  inputs: { i: { type: string, default: a } }\n"),
   inputs: { i: "x" },
 });
-must(96, "mapped values of different types", {
+must(96, "mapped values must have compatible types", {
   bad: mappings(
     "node_type: Machine, properties: { name: i }",
     "  inputs: { i: { type: integer } }\n",
@@ -195,7 +198,7 @@ must(96, "mapped values of different types", {
 const required = (text: string, assigned = "") =>
   nodes(`${one}    program: { type: Program${assigned} }\n`) +
   `  substitution_mappings: { node_type: Program, requirements: [ ${text} ] }\n`;
-must(97, "a requirement mapped to one that has a target", {
+must(97, "a requirement must not be mapped to an inner requirement that already has a target", {
   bad: required("host: [ program, host ]", ", requirements: [ host: machine ]"),
   finds: "TOSCA_SUBSTITUTION 11",
   good: required("host: [ program, host ]"),
@@ -208,12 +211,12 @@ must(97, "a requirement mapped to one that has a target", {
 });
 const counted = (range: string, inner: string) =>
   `capability_types: { C: {} }\nrelationship_types: { R: {} }\nnode_types: { O: { requirements: [ r: { capability: C, relationship: R, count_range: ${range} } ] }, I: { requirements: [ r: { capability: C, relationship: R, count_range: ${inner} } ] } }\nservice_template:\n  node_templates: { i: { type: I }, j: { type: I } }\n  substitution_mappings: { node_type: O, requirements: [ r: [ i, r ], r: [ j, r ] ] }\n`;
-must(98, "more mappings than the range allows", {
+must(98, "requirement mappings must not exceed the count range", {
   bad: counted("[ 1, 1 ]", "[ 0, 1 ]"),
   finds: "TOSCA_SUBSTITUTION 7",
   good: counted("[ 1, 2 ]", "[ 0, 1 ]"),
 });
-must(99, "a mapping after an unbounded one", {
+must(99, "no requirement mapping may follow an UNBOUNDED mapping", {
   bad: required("[ host, UNBOUNDED ]: [ program, host ], host: [ program, host ]"),
   finds: "TOSCA_SUBSTITUTION 11",
   good: required("host: [ program, host ], [ host, UNBOUNDED ]: [ program, host ]"),
@@ -222,7 +225,7 @@ must(99, "a mapping after an unbounded one", {
   finds: "TOSCA_SUBSTITUTION 11",
   good: required("[ host, 1 ]: [ program, host ]"),
 });
-must(100, "substitutions that nest without end", {
+must(100, "endlessly nested substitutions are reported", {
   bad: outer,
   finds: "TOSCA_SUBSTITUTION_DEPTH",
   good: "imports: [ types.yaml ]\nservice_template: { node_templates: { a: { type: Machine } } }\n",

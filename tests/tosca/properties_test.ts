@@ -18,7 +18,9 @@ relationship_types: { On: {} }
 node_types:
 `;
 
-/** Services of a few templates, with counts, allocations, values and links to earlier templates. */
+/**
+ * Generates services of a few node templates with counts, allocations, values and relationships to earlier templates.
+ */
 const services: fc.Arbitrary<Drawn> = fc.array(
   fc.record({
     count: fc.integer({ min: 0, max: 3 }),
@@ -54,11 +56,11 @@ async function compiled(text: string) {
   return await compile({ files, entry: "main.yaml", profiles: [] });
 }
 
-Deno.test("compile() then writeClout() and readClout() is the identity, and compiling again gives the same bytes", async () => {
+Deno.test("a compiled Clout survives a serialisation round trip, and recompiling produces identical bytes", async () => {
   await fc.assert(
     fc.asyncProperty(services, async (drawn) => {
       const { value: clout } = await compiled(textOf(drawn));
-      if (!clout) return; // The texts that were drawn may begin with a function's sign.
+      if (!clout) return; // A generated string may start with `$` and be rejected as a function call.
       const written = writeClout(clout);
       const read = readClout(written);
       equal(writeClout(read), written);
@@ -69,7 +71,7 @@ Deno.test("compile() then writeClout() and readClout() is the identity, and comp
   );
 });
 
-Deno.test("compile() gives the same bytes for repeated runs of the example", async () => {
+Deno.test("compiling the example repeatedly produces identical bytes", async () => {
   const options = {
     files: folderFiles(`${root}/examples/hello-world`),
     entry: "hello-world.yaml",
@@ -81,7 +83,7 @@ Deno.test("compile() gives the same bytes for repeated runs of the example", asy
   equal(seen.size, 1);
 });
 
-Deno.test("compile() does not care in which order keynames and types stand", async () => {
+Deno.test("the order of keynames and types does not affect the compiled graph", async () => {
   const one = `tosca_definitions_version: tosca_2_0
 node_types:
   A: { properties: { p: { type: integer, default: 1 }, q: { type: string, default: x } } }

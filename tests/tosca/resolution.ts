@@ -3,26 +3,26 @@ import { Float, formatProblem } from "../../core/base/mod.ts";
 import { type Clout, isDeferred, Scalar, type Value } from "../../core/clout/mod.ts";
 import { compile, memoryFiles } from "../../core/tosca/mod.ts";
 
-/** What a template must come to, worked out from the standard by hand. */
+/** The expected result of compiling a template, derived from the specification. */
 export interface Resolution {
-  /** Files beside it: those named `inner….yaml` may stand in for its nodes. */
+  /** Additional files. Files whose names start with `inner` are available for substitution. */
   readonly files?: Readonly<Record<string, string>>;
   readonly inputs?: Readonly<Record<string, string | number>>;
-  /** Relationships as `source requirement target`, in their order. */
+  /** The relationships in order, formatted as `source requirement target`. */
   readonly edges?: readonly string[];
-  /** How many nodes each template makes. */
+  /** The node count of each node template. */
   readonly counts?: Readonly<Record<string, number>>;
-  /** Outputs; `?` for what is known at run time alone. */
+  /** The output values, with `?` for a value that is deferred to run time. */
   readonly outputs?: Readonly<Record<string, unknown>>;
-  /** Templates that stand in for nodes, and the edges inside, as `node: template` and `node.source requirement target`. */
+  /** The substitutions (`node: template`) and their inner relationships (`node.source requirement target`). */
   readonly inside?: readonly string[];
-  /** Codes of the errors, each once, in order; none where this is left out. */
+  /** The error codes, in order. If omitted, no errors are expected. */
   readonly errors?: readonly string[];
-  /** Codes of warnings that must be there. */
+  /** The warning codes that must be reported. */
   readonly warns?: readonly string[];
 }
 
-/** Types to build on. */
+/** The type definitions that every test template imports. */
 const types = `tosca_definitions_version: tosca_2_0
 capability_types:
   Host: { properties: { slots: { type: integer, default: 2 }, memory: { type: float, default: 4.0 } }, attributes: { load: { type: float } } }
@@ -50,7 +50,7 @@ node_types:
 const head =
   "tosca_definitions_version: tosca_2_0\nimports: [ { url: types.yaml } ]\nservice_template:\n";
 
-/** Registers a test of what a template resolves to. */
+/** Registers a test that compiles a template and compares the result with `wanted`. */
 export function resolves(title: string, template: string, wanted: Resolution): void {
   Deno.test(`compile() ${title}`, async () => {
     const found = await resolve(template, wanted);

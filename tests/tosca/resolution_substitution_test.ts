@@ -7,7 +7,7 @@ const inner = (node: string, more = "") => `
 `;
 
 resolves(
-  "substitutes a node by the template whose filter is true",
+  "substitutes a node with the template whose substitution filter is true",
   `
   node_templates:
     eu: { type: Machine, directives: [ substitute ] }
@@ -29,7 +29,7 @@ resolves(
 );
 
 resolves(
-  "makes a node where nothing substitutes it and it may",
+  "falls back to `create` if no template substitutes a node",
   `
   node_templates:
     m: { type: Machine, directives: [ substitute, create ], properties: { zone: mars } }
@@ -47,7 +47,7 @@ resolves(
 );
 
 resolves(
-  "makes a node rather than substitute it where it is to be made first",
+  "creates a node if `create` precedes `substitute` in its directives",
   `
   node_templates:
     m: { type: Machine, directives: [ create, substitute ] }
@@ -56,7 +56,7 @@ resolves(
 );
 
 resolves(
-  "refuses a node that nothing substitutes",
+  "rejects a `substitute` node for which no template matches",
   `
   node_templates:
     m: { type: Machine, directives: [ substitute ], properties: { zone: mars } }
@@ -73,7 +73,7 @@ resolves(
 );
 
 resolves(
-  "prefers a template of exactly the type to one of a derived type",
+  "prefers a substituting template of the exact node type over a derived type",
   `
   node_templates:
     m: { type: Machine, directives: [ substitute ] }
@@ -88,7 +88,7 @@ resolves(
 );
 
 resolves(
-  "takes a template of a derived type where there is no other",
+  "uses a substituting template of a derived type if no exact match exists",
   `
   node_templates:
     m: { type: Machine, directives: [ substitute ] }
@@ -100,7 +100,7 @@ resolves(
 );
 
 resolves(
-  "passes over a template one of whose inputs the node does not give",
+  "skips a substituting template if the node has no value for a required input",
   `
   node_templates:
     p: { type: Program, directives: [ substitute ] }
@@ -125,7 +125,7 @@ resolves(
 );
 
 resolves(
-  "gives outputs of what stands in to the attributes of the node",
+  "maps the substituting template's outputs to the node's attributes",
   `
   node_templates:
     m: { type: Machine, directives: [ substitute ], properties: { name: outer } }
@@ -148,7 +148,7 @@ resolves(
 );
 
 resolves(
-  "gives what stands in the targets of the node's requirements",
+  "passes the targets of a substituted node's requirements to the inner service",
   `
   node_templates:
     m: { type: Machine }
@@ -168,7 +168,7 @@ resolves(
 );
 
 resolves(
-  "gives each of several targets to its mapping",
+  "distributes several outer targets over their mappings",
   `
   node_templates:
     m: { type: Machine, count: 3 }
@@ -188,7 +188,7 @@ resolves(
 );
 
 resolves(
-  "takes a target of the outer node for an inner template that selects",
+  "resolves an inner selectable template to a target of the outer node",
   `
   node_templates:
     m: { type: Machine, properties: { zone: mars } }
@@ -209,7 +209,7 @@ resolves(
 );
 
 resolves(
-  "substitutes the nodes of what stands in, with filters that see what was handed down",
+  "applies nested substitutions, whose filters see the mapped values",
   `
   node_templates:
     p: { type: Program, directives: [ substitute ], properties: { port: 90 } }
@@ -236,7 +236,7 @@ resolves(
 );
 
 resolves(
-  "substitutes each node of a template by itself",
+  "substitutes each node of a template separately",
   `
   node_templates:
     m: { type: Machine, count: 2, directives: [ substitute ], properties: { size: $node_index } }
@@ -257,7 +257,7 @@ resolves(
 );
 
 resolves(
-  "ends at substitutions without end",
+  "stops at endlessly nested substitutions",
   `
   node_templates:
     m: { type: Machine, directives: [ substitute ] }
@@ -275,7 +275,7 @@ resolves(
 );
 
 resolves(
-  "maps a property of a capability and of a relationship to inputs",
+  "maps capability and relationship properties to inputs",
   `
   node_templates:
     m: { type: Machine, count: 2 }

@@ -1,7 +1,7 @@
 import { resolves } from "./resolution.ts";
 
 resolves(
-  "takes the first node that fits where nothing is named",
+  "chooses the first matching node if a requirement names no target",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -11,7 +11,7 @@ resolves(
 );
 
 resolves(
-  "makes each of several relationships to another node",
+  "connects each relationship of an assignment to a different node",
   `
   node_templates:
     m: { type: Machine, count: 3 }
@@ -21,7 +21,7 @@ resolves(
 );
 
 resolves(
-  "refuses more relationships than there are nodes to end at",
+  "rejects a relationship count that exceeds the number of matching nodes",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -31,7 +31,7 @@ resolves(
 );
 
 resolves(
-  "refuses more relationships to a named template than it has nodes",
+  "rejects a relationship count that exceeds the node count of the named template",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -41,7 +41,7 @@ resolves(
 );
 
 resolves(
-  "counts by an input",
+  "takes a count from an input",
   `
   inputs: { n: { type: integer } }
   node_templates:
@@ -52,7 +52,7 @@ resolves(
 );
 
 resolves(
-  "makes nothing of a template whose count is 0",
+  "creates no nodes for a template with a count of 0",
   `
   inputs: { n: { type: integer, default: 0 } }
   node_templates:
@@ -63,7 +63,7 @@ resolves(
 );
 
 resolves(
-  "counts by a property of a node that is defined later",
+  "takes a count from a property of a node that is defined later",
   `
   node_templates:
     p: { type: Program, count: { $get_property: [ config, size ] } }
@@ -73,7 +73,7 @@ resolves(
 );
 
 resolves(
-  "reports templates whose counts need each other",
+  "reports node templates whose counts depend on each other",
   `
   node_templates:
     a: { type: Machine, count: { $get_property: [ b, size ] } }
@@ -83,7 +83,7 @@ resolves(
 );
 
 resolves(
-  "gives a named template of several nodes to each by search, not to the first that asks",
+  "assigns the nodes of a named target template by search, not first come first served",
   `
   inputs: { slots: { type: list, entry_schema: integer, default: [ 3, 1 ] } }
   node_templates:
@@ -98,7 +98,7 @@ resolves(
 );
 
 resolves(
-  "fulfils what is optional after all that is mandatory, named targets too",
+  "fulfils optional requirements after all mandatory requirements, even if they name a target",
   `
   node_templates:
     m: { type: Machine, capabilities: { host: { properties: { slots: 2 } } } }
@@ -109,7 +109,7 @@ resolves(
 );
 
 resolves(
-  "drops what is optional and has no target, without a word",
+  "silently drops an optional requirement that has no target",
   `
   node_templates:
     m: { type: Machine }
@@ -119,7 +119,7 @@ resolves(
 );
 
 resolves(
-  "gives an optional requirement what is left",
+  "gives an optional requirement the remaining capacity",
   `
   node_templates:
     m: { type: Machine, count: 2, capabilities: { host: { properties: { slots: 1 } } } }
@@ -130,7 +130,7 @@ resolves(
 );
 
 resolves(
-  "waits with a filter for an optional requirement that it looks at",
+  "postpones a node filter until the optional requirement that it reads is fulfilled",
   `
   node_templates:
     eu: { type: Machine }
@@ -146,7 +146,7 @@ resolves(
 );
 
 resolves(
-  "waits with a filter for another requirement of the same node",
+  "postpones a node filter until another requirement of the same node is fulfilled",
   `
   node_templates:
     eu: { type: Machine }
@@ -164,7 +164,7 @@ resolves(
 );
 
 resolves(
-  "reports filters that wait for each other, with the circle",
+  "reports the cycle if node filters depend on each other",
   `
   node_templates:
     m: { type: Machine }
@@ -180,7 +180,7 @@ resolves(
 );
 
 resolves(
-  "adds the filter of an assignment to that of the definition",
+  "applies both the assignment's and the definition's node filter",
   `
   node_templates:
     a: { type: Machine, properties: { zone: us, size: 4 } }
@@ -195,7 +195,7 @@ resolves(
 );
 
 resolves(
-  "takes nodes of a named type, and of types derived from it",
+  "matches nodes of a named node type and of its derived types",
   `
   node_templates:
     small: { type: Machine }
@@ -207,7 +207,7 @@ resolves(
 );
 
 resolves(
-  "lets an allocation be computed from the node that asks",
+  "computes an allocation from the source node's values",
   `
   node_templates:
     m: { type: Machine, count: 2, capabilities: { host: { properties: { slots: 5 } } } }
@@ -220,7 +220,7 @@ resolves(
 );
 
 resolves(
-  "lets an allocation follow another requirement of the node",
+  "computes an allocation from the target of another requirement of the same node",
   `
   node_templates:
     big: { type: Big, properties: { size: 2 } }
@@ -250,7 +250,7 @@ resolves(
 );
 
 resolves(
-  "fills machines to the last with floats",
+  "allocates a float capacity completely, despite rounding errors",
   `
   node_templates:
     m: { type: Machine, capabilities: { host: { properties: { memory: 0.3 } } } }
@@ -261,7 +261,7 @@ resolves(
 );
 
 resolves(
-  "names what conflicts where not all fit",
+  "names the conflicting requirements if capacity is insufficient",
   `
   node_templates:
     m: { type: Machine, capabilities: { host: { properties: { slots: 2 } } } }
@@ -271,7 +271,7 @@ resolves(
 );
 
 resolves(
-  "sends relationships of one requirement to different nodes though one has room for all",
+  "connects one assignment's relationships to different nodes, even if one node has capacity for all",
   `
   node_templates:
     m: { type: Machine, count: 2, capabilities: { host: { properties: { slots: 9 } } } }
@@ -281,7 +281,7 @@ resolves(
 );
 
 resolves(
-  "lets two assignments of one requirement end at one node",
+  "lets two assignments of one requirement target the same node",
   `
   node_templates:
     m: { type: Machine }
@@ -291,7 +291,7 @@ resolves(
 );
 
 resolves(
-  "keeps relationships in the order of their assignments, whichever was found first",
+  "orders relationships by assignment, regardless of the order of fulfilment",
   `
   node_templates:
     m: { type: Machine }
@@ -307,7 +307,7 @@ resolves(
 );
 
 resolves(
-  "pairs nodes by their index",
+  "pairs source and target nodes by index",
   `
   node_templates:
     m: { type: Machine, count: 3 }
@@ -317,7 +317,7 @@ resolves(
 );
 
 resolves(
-  "pairs nodes around a ring",
+  "connects nodes in a ring by computed index",
   `
   node_templates:
     p:
@@ -329,7 +329,7 @@ resolves(
 );
 
 resolves(
-  "connects the nodes of one template with each other and not with themselves",
+  "connects the nodes of one template to each other but not to themselves",
   `
   node_templates:
     p: { type: Program, count: 3, requirements: [ peer: { node: p, count: 2 } ] }
@@ -347,7 +347,7 @@ resolves(
 );
 
 resolves(
-  "has no candidate for an index outside of the target's count",
+  "rejects a target index that exceeds the target template's count",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -357,7 +357,7 @@ resolves(
 );
 
 resolves(
-  "drops an optional pair whose index is outside",
+  "drops an optional requirement whose target index is out of range",
   `
   node_templates:
     m: { type: Machine, count: 1 }
@@ -367,7 +367,7 @@ resolves(
 );
 
 resolves(
-  "fills by what is left",
+  "chooses targets with a node filter on the available allocation",
   `
   node_templates:
     a: { type: Machine, capabilities: { host: { properties: { slots: 2 } } } }
@@ -397,7 +397,7 @@ resolves(
 );
 
 resolves(
-  "selects a node by what it has a relationship to",
+  "selects a node with a filter on its relationships",
   `
   node_templates:
     eu: { type: Machine }
@@ -411,7 +411,7 @@ resolves(
 );
 
 resolves(
-  "makes a node where none can be selected and it may",
+  "falls back to `create` if no node can be selected",
   `
   node_templates:
     a: { type: Machine }
@@ -421,7 +421,7 @@ resolves(
 );
 
 resolves(
-  "does not select a node where it makes it first",
+  "creates a node if `create` precedes `select` in its directives",
   `
   node_templates:
     a: { type: Machine }
@@ -431,7 +431,7 @@ resolves(
 );
 
 resolves(
-  "refuses to select what is not there",
+  "rejects a selectable template that matches no node",
   `
   node_templates:
     b: { type: Machine, directives: [ select ] }
@@ -440,7 +440,7 @@ resolves(
 );
 
 resolves(
-  "refuses a fixed target that the relationship does not admit",
+  "rejects an explicit target that the relationship type does not allow",
   `
   node_templates:
     m: { type: Machine }
@@ -450,7 +450,7 @@ resolves(
 );
 
 resolves(
-  "takes a relationship template",
+  "applies a relationship template to a requirement",
   `
   relationship_templates:
     fast: { type: HostedOn, properties: { rank: 7 } }
@@ -476,7 +476,7 @@ resolves(
 );
 
 resolves(
-  "makes the requirements that a definition implies, as many as it wants at least",
+  "creates the minimum number of implicit relationships from a requirement's count range",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -487,7 +487,7 @@ resolves(
 
 for (const [n, errors] of [[0, 1], [1, 0], [2, 0], [3, 1]]) {
   resolves(
-    `checks the range of a count that is computed: ${n}`,
+    `checks a computed count against the count range: ${n}`,
     `
   inputs: { n: { type: integer } }
   node_templates:
@@ -499,7 +499,7 @@ for (const [n, errors] of [[0, 1], [1, 0], [2, 0], [3, 1]]) {
 }
 
 resolves(
-  "does not count optional relationships towards what a definition wants at least",
+  "does not count optional relationships towards the minimum of the count range",
   `
   node_templates:
     m: { type: Machine }
@@ -509,7 +509,7 @@ resolves(
 );
 
 resolves(
-  "takes an index from another requirement",
+  "computes a target index from the target of another requirement",
   `
   node_templates:
     m: { type: Machine, count: 3 }
@@ -520,7 +520,7 @@ resolves(
 );
 
 resolves(
-  "takes no count from a relationship",
+  "rejects a count that depends on a relationship",
   `
   node_templates:
     m: { type: Machine, count: 3 }
@@ -531,7 +531,7 @@ resolves(
 );
 
 resolves(
-  "reports allocations that need each other's targets",
+  "reports allocations that depend on each other's targets",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -542,7 +542,7 @@ resolves(
 );
 
 resolves(
-  "reports a selection that needs a relationship to what is selected",
+  "reports a selection whose filter depends on a relationship to the selected node",
   `
   node_templates:
     m: { type: Machine }
@@ -553,7 +553,7 @@ resolves(
 );
 
 resolves(
-  "gives what a template makes that could not select its own requirements",
+  "fulfils the requirements of a node that was created because selection failed",
   `
   node_templates:
     m: { type: Machine }
@@ -564,7 +564,7 @@ resolves(
 );
 
 resolves(
-  "gives optional relationships beside mandatory ones of the same requirement",
+  "combines optional and mandatory assignments of the same requirement",
   `
   node_templates:
     m: { type: Machine, capabilities: { host: { properties: { slots: 1 } } } }
@@ -576,7 +576,7 @@ resolves(
 );
 
 resolves(
-  "takes a capability by its name or by its type",
+  "resolves a target capability by name or by type",
   `
   node_templates:
     m: { type: Machine }
@@ -588,7 +588,7 @@ resolves(
 );
 
 resolves(
-  "keeps every choice where an unrelated node is added after them",
+  "keeps all chosen targets when an unrelated node template is appended",
   `
   node_templates:
     m: { type: Machine, count: 2, capabilities: { host: { properties: { slots: 3 } } } }
@@ -602,7 +602,7 @@ const loaded = (load: string) =>
   `{ $less_than: [ { $get_attribute: [ SELF, TARGET, load ] }, ${load} ] }`;
 
 resolves(
-  "takes a target that surely fits before one of which that is known only at run time",
+  "prefers a certain match over a target whose filter depends on runtime values",
   `
   node_templates:
     unknown: { type: Machine }
@@ -615,7 +615,7 @@ resolves(
 );
 
 resolves(
-  "decides as much of a filter as can be before anything runs",
+  "evaluates as much of a node filter as possible at compile time",
   `
   node_templates:
     us: { type: Machine, properties: { zone: us } }
@@ -628,7 +628,7 @@ resolves(
 );
 
 resolves(
-  "selects no node by what is known only at run time",
+  "does not select a node with a filter that depends on runtime values",
   `
   node_templates:
     a: { type: Machine }
@@ -644,7 +644,7 @@ for (const count of ["0", "{ $get_input: n }"]) {
     m: { type: Machine, count: ${count} }
     p: { type: Program, requirements: [ host: { node: m, optional: ${optional} } ] }
 `;
-  resolves(`refuses a mandatory requirement whose target has the count ${count}`, template(false), {
+  resolves(`rejects a mandatory requirement whose target has the count ${count}`, template(false), {
     errors: ["TOSCA_UNFULFILLED"],
   });
   resolves(`skips an optional requirement whose target has the count ${count}`, template(true), {

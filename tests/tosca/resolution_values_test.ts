@@ -1,7 +1,7 @@
 import { resolves } from "./resolution.ts";
 
 resolves(
-  "follows relationships backward, all of them and one",
+  "follows a path to incoming relationships, with ALL or an index",
   `
   node_templates:
     m: { type: Machine }
@@ -15,7 +15,7 @@ resolves(
 );
 
 resolves(
-  "flattens several ALL into one list",
+  "flattens a path with several ALL steps into one list",
   `
   node_templates:
     m: { type: Machine, count: 2, properties: { size: { $sum: [ 10, $node_index ] } } }
@@ -27,7 +27,7 @@ resolves(
 );
 
 resolves(
-  "gives an empty list where ALL finds nothing",
+  "returns an empty list if ALL matches nothing",
   `
   node_templates:
     m: { type: Machine }
@@ -39,7 +39,7 @@ resolves(
 );
 
 resolves(
-  "takes the first node of a template where no index is given",
+  "uses the first node of a template if a path has no index",
   `
   node_templates:
     m: { type: Machine, count: 2, properties: { size: { $sum: [ 10, $node_index ] } } }
@@ -52,7 +52,7 @@ resolves(
 );
 
 resolves(
-  "refuses an index that no node has",
+  "rejects a path whose node index is out of range",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -62,7 +62,7 @@ resolves(
 );
 
 resolves(
-  "reads a capability of a target, and of the relationship that ends at it",
+  "reads a capability through the target node and through the relationship",
   `
   node_templates:
     m: { type: Machine, capabilities: { host: { properties: { slots: 5 } } } }
@@ -76,7 +76,7 @@ resolves(
 );
 
 resolves(
-  "walks from a node over its neighbour's neighbours",
+  "follows a path across several relationships",
   `
   node_templates:
     m: { type: Machine, properties: { zone: mars } }
@@ -90,7 +90,7 @@ resolves(
 );
 
 resolves(
-  "takes what is in a list or map of an input",
+  "reads nested list and map entries of an input",
   `
   inputs: { ports: { type: list, entry_schema: integer, default: [ 7, 8, 9 ] } }
   node_templates:
@@ -117,7 +117,7 @@ resolves(
 );
 
 resolves(
-  "allocates by the number of the relationship",
+  "computes an allocation from the relationship index",
   `
   node_templates:
     m: { type: Machine, count: 2, capabilities: { host: { properties: { slots: { $sum: [ 2, { $product: [ -1, $node_index ] } ] } } } } }
@@ -129,7 +129,7 @@ resolves(
 );
 
 resolves(
-  "tells what is left after all have taken their part",
+  "evaluates $available_allocation after all allocations",
   `
   node_templates:
     m: { type: Machine, capabilities: { host: { properties: { slots: 5 } } } }
@@ -140,7 +140,7 @@ resolves(
 );
 
 resolves(
-  "leaves to run time what an attribute decides, and no more",
+  "defers only the parts of a value that depend on attributes",
   `
   node_templates:
     m: { type: Machine }
@@ -153,7 +153,7 @@ resolves(
 );
 
 resolves(
-  "keeps a property that reads an attribute for run time though a filter saw its first value",
+  "keeps a property that reads an attribute deferred, even after a filter used the attribute's initial value",
   `
   node_templates:
     m: { type: Machine, properties: { name: { $get_attribute: [ SELF, address ] } }, attributes: { address: first } }
@@ -165,7 +165,7 @@ resolves(
 );
 
 resolves(
-  "lets and, or be decided by what is known",
+  "short-circuits $and and $or if a known argument decides the result",
   `
   node_templates:
     m: { type: Machine }
@@ -178,7 +178,7 @@ resolves(
 );
 
 resolves(
-  "reports properties that need each other",
+  "reports properties that depend on each other",
   `
   node_templates:
     a: { type: Machine, properties: { name: { $get_property: [ b, name ] } } }
@@ -188,7 +188,7 @@ resolves(
 );
 
 resolves(
-  "lets a property of one node depend on one of a node that is defined later",
+  "lets a property depend on a property of a node that is defined later",
   `
   node_templates:
     a: { type: Machine, properties: { name: { $concat: [ a, { $get_property: [ b, name ] } ] } } }
@@ -200,7 +200,7 @@ resolves(
 );
 
 resolves(
-  "reads a property of a relationship, its default and what is assigned",
+  "reads the default and assigned properties of a relationship",
   `
   node_templates:
     m: { type: Machine }
@@ -214,7 +214,7 @@ resolves(
 );
 
 resolves(
-  "sees source and target from a relationship",
+  "resolves SOURCE and TARGET from a relationship",
   `
   node_templates:
     m: { type: Machine, properties: { name: big } }
@@ -229,7 +229,7 @@ resolves(
 );
 
 resolves(
-  "copies a template and lays its own values over it",
+  "copies a node template and overrides the copied values",
   `
   node_templates:
     m: { type: Machine, properties: { name: one, size: 7 } }
@@ -242,7 +242,7 @@ resolves(
 );
 
 resolves(
-  "refuses an unassigned optional property where it is read",
+  "rejects reading an optional property that has no value",
   `
   node_templates:
     p: { type: Program }
@@ -252,7 +252,7 @@ resolves(
 );
 
 resolves(
-  "refuses to read a relationship that an optional requirement did not get",
+  "rejects reading the relationship of an unfulfilled optional requirement",
   `
   node_templates:
     p: { type: Program, requirements: [ host: { optional: true } ] }
@@ -262,7 +262,7 @@ resolves(
 );
 
 resolves(
-  "refuses a node that has too many neighbours by a filter that looks back",
+  "skips a target with too many incoming relationships, using a node filter",
   `
   node_templates:
     m: { type: Machine, count: 2 }
@@ -276,7 +276,7 @@ resolves(
 );
 
 resolves(
-  "keeps what looks back for when all are there, though a filter asked before",
+  "evaluates a path to incoming relationships only after all relationships exist, even if a filter reads it earlier",
   `
   node_templates:
     m: { type: Machine, properties: { size: { $length: [ { $get_property: [ SELF, CAPABILITY, host, RELATIONSHIP, ALL, SOURCE, port ] } ] } } }
@@ -291,7 +291,7 @@ const optional =
   "  inputs: { text: { type: string, required: false }, n: { type: integer, required: false } }\n";
 
 resolves(
-  "leaves out what takes its value from an optional input that is not given",
+  "omits values that come from an optional input that is not given",
   `${optional}  outputs: { label: { value: { $get_input: text } }, zone: { value: { $get_property: [ m, zone ] } } }
   node_templates:
     m: { type: Machine, count: { $get_input: n }, properties: { zone: { $get_input: text } } }
@@ -304,7 +304,7 @@ resolves(
 );
 
 resolves(
-  "takes the value of an optional input that is given",
+  "uses the value of an optional input that is given",
   `${optional}  outputs: { label: { value: { $get_input: text } }, zone: { value: { $get_property: [ m, zone ] } } }
   node_templates:
     m: { type: Machine, properties: { zone: { $get_input: text } } }
@@ -313,7 +313,7 @@ resolves(
 );
 
 resolves(
-  "refuses to compute with an optional input that is not given",
+  "rejects a computation with an optional input that is not given",
   `${optional}  node_templates:
     p: { type: Program, properties: { label: { $concat: [ a, { $get_input: text } ] } } }
 `,

@@ -27,7 +27,7 @@ async function helloWorld() {
   return (await compile(await options())).value!;
 }
 
-/** Compares with a golden file; `UPDATE_GOLDEN=1` renews it. */
+/** Compares text with a golden file. `UPDATE_GOLDEN=1` rewrites the file. */
 async function golden(name: string, text: string): Promise<void> {
   const path = `${root}/tests/golden/tosca/${name}`;
   if (Deno.env.get("UPDATE_GOLDEN")) {
@@ -44,7 +44,7 @@ Deno.test("toDot(), toMermaid() and toSvg() draw the example's graph", async () 
   await golden("hello-world.svg", toSvg(clout));
 });
 
-Deno.test("toSvg() draws graphs with circles and without anything", async () => {
+Deno.test("toSvg() draws cyclic and empty graphs", async () => {
   const clout = await helloWorld();
   const web = clout.vertexes.get("web")!;
   const visitor = clout.vertexes.get("visitor")!;
@@ -57,7 +57,7 @@ Deno.test("toSvg() draws graphs with circles and without anything", async () => 
   match(toSvg({ ...clout, vertexes: new Map() }), /^<svg /);
 });
 
-Deno.test("toPucciniClout() writes the example as Puccini does", async () => {
+Deno.test("toPucciniClout() writes the example in Puccini's format", async () => {
   await golden("hello-world.puccini.yaml", writeYaml(toPucciniClout(await helloWorld())));
 });
 
@@ -72,7 +72,7 @@ Deno.test("toPucciniClout() writes groups, policies and workflows as vertexes", 
   }
 });
 
-Deno.test("compile() carries workflows and triggers into the graph, with calls as they are written", async () => {
+Deno.test("compile() stores workflows and triggers in the Clout with their calls unevaluated", async () => {
   const files = memoryFiles(new Map([["shop.yaml", rightTemplate]]));
   const { value } = await compile({ files, entry: "shop.yaml", profiles: [] });
   deepEqual(
@@ -90,7 +90,7 @@ Deno.test("compile() carries workflows and triggers into the graph, with calls a
   equal(step?.value, "call_operation life.start");
 });
 
-Deno.test("explain() tells where each value came from", async () => {
+Deno.test("explain() reports the origin of each value", async () => {
   const { value: { nodes }, problems } = await explain(await options(), "web");
   deepEqual(problems, []);
   const find = (path: string) => nodes?.[0].values.find((each) => each.path === path);

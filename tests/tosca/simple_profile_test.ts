@@ -1,4 +1,4 @@
-/** The community's Simple Profile 2.0, as templates import it. */
+/** Tests of importing the TOSCA community's Simple Profile 2.0. */
 import { deepEqual } from "node:assert/strict";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { readTree } from "./files.ts";
@@ -15,7 +15,7 @@ async function compileWith(text: string) {
   });
 }
 
-Deno.test("the Simple Profile is found by its name and by its address", async () => {
+Deno.test("the Simple Profile can be imported by name and by URL", async () => {
   for (const each of ["profile: org.oasis-open.simple:2.0", `url: ${url}`]) {
     const { value, problems } = await compileWith(`tosca_definitions_version: tosca_2_0
 imports: [ { ${each} } ]
@@ -30,7 +30,7 @@ service_template:
   }
 });
 
-Deno.test("types may define what their parents have beyond the Simple Profile as something else", async () => {
+Deno.test("a derived type may redefine members that its parent has in addition to the Simple Profile", async () => {
   const { value, problems } = await compileWith(`tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.oasis-open.simple:2.0 } ]
 node_types:
@@ -51,7 +51,7 @@ service_template:
   ]);
 });
 
-Deno.test("what a script gives is in the attribute of its node that the template maps it to", async () => {
+Deno.test("a script's output is mapped to the node attribute that the template names", async () => {
   const { value, problems } = await compileWith(`tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.oasis-open.simple:2.0 } ]
 node_types: { Site: { derived_from: WebServer, attributes: { url: { type: string } } } }

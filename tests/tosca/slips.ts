@@ -1,21 +1,21 @@
-/** What people get wrong when they write a template, as changes of one scalar of a file that is right. */
+/** Mutations that imitate typical user mistakes, mostly by changing one scalar of a valid file. */
 import { parseYaml, type YamlNode, YamlScalar } from "../../core/yaml/mod.ts";
 
-/** A file with a slip in it. */
+/** A file with one injected mistake. */
 export interface Slipped {
   readonly text: string;
-  /** The file that was meant; the one without the slip, unless another string was. */
+  /** The intended file. This is the original file, unless the mutation also substituted another string. */
   readonly meant: string;
-  /** Where the scalar is that the slip has changed. */
+  /** The offset of the mutated scalar. */
   readonly start: number;
-  /** The name that was meant there and the one that was written, where the slip is one of spelling. */
+  /** For a spelling mistake, the correct name and the misspelt name. */
   readonly names?: readonly [right: string, wrong: string];
 }
 
-/** Makes a slip somewhere in a file; nothing where it cannot happen. */
+/** Injects a mistake into a file. Returns `undefined` if the file has no suitable position. */
 export type Slip = (text: string, draw: number) => Slipped | undefined;
 
-/** Returns what a slip makes of a scalar as it is written, or nothing where it cannot happen there. */
+/** Returns the mutated source text of a scalar, or `undefined` if the mutation does not apply. */
 type ScalarSlip = (
   scalar: YamlScalar,
   draw: number,
@@ -23,14 +23,14 @@ type ScalarSlip = (
 
 const isName = ({ value }: YamlScalar) => typeof value === "string" && /^[$\w:.-]{3,}$/.test(value);
 
-/** Makes a slip of the spelling of names. */
+/** Creates a mutation that misspells names. */
 const spelling = (change: (name: string, at: number) => string): ScalarSlip => (scalar, draw) => {
   if (!isName(scalar)) return undefined;
   const name = scalar.value as string;
   return JSON.stringify(change(name, draw % (name.length - 1)));
 };
 
-/** Scalars that are no strings where nobody puts them into quotes, and others that only look so. */
+/** Strings that look like numbers, dates or booleans. YAML reads only some of them as strings if they are unquoted. */
 const likeNumbers = [
   "0644",
   "1.10",
@@ -85,7 +85,7 @@ const scalarSlips: Readonly<Record<string, ScalarSlip>> = {
     typeof value === "string" ? { string: likeNumbers[draw % likeNumbers.length] } : undefined,
 };
 
-/** By what went wrong, what makes it so. */
+/** All mutations, keyed by a description of the mistake. */
 export const slips: Readonly<Record<string, Slip>> = {
   ...Object.fromEntries(
     Object.entries(scalarSlips).map((
@@ -96,7 +96,7 @@ export const slips: Readonly<Record<string, Slip>> = {
   "the version is missing": withoutVersion,
 };
 
-/** Makes a slip at one of the scalars where it can happen. */
+/** Applies a mutation to a randomly chosen scalar that supports it. */
 function slipIn(text: string, slip: ScalarSlip, draw: number): Slipped | undefined {
   const { value: root } = parseYaml(text, "");
   const made = (root ? scalarsOf(root) : []).flatMap((scalar) => {
@@ -115,7 +115,7 @@ function slipIn(text: string, slip: ScalarSlip, draw: number): Slipped | undefin
   return { text: put(written), meant: text, start, ...(isName ? { names } : {}) };
 }
 
-/** Leaves out an import: another one is named twice. */
+/** Removes an import by replacing it with a duplicate of another import. */
 function withoutImport(text: string, draw: number): Slipped | undefined {
   const { value: root } = parseYaml(text, "");
   const imports = root?.kind === "map" ? root.get("imports") : undefined;
@@ -128,7 +128,7 @@ function withoutImport(text: string, draw: number): Slipped | undefined {
   return { text: changed, meant: text, start };
 }
 
-/** Leaves out the version of the file. */
+/** Removes the `tosca_definitions_version` line. */
 function withoutVersion(meant: string): Slipped | undefined {
   const text = meant.replace(/^tosca_definitions_version: .*\n/m, "");
   const { value: root } = parseYaml(text, "");
@@ -136,7 +136,7 @@ function withoutVersion(meant: string): Slipped | undefined {
   return { text, meant, start: root.entries[0].key.start };
 }
 
-/** Returns the keys and values that stand on one line, those taken by alias left out. */
+/** Returns all single-line scalar keys and values, excluding aliases. */
 function scalarsOf(node: YamlNode): YamlScalar[] {
   if (node.alias) return [];
   if (node instanceof YamlScalar) {

@@ -1,4 +1,4 @@
-/** Services that are right, for tests that change them. */
+/** Valid services that mutation tests use as their starting point. */
 import { type CompileOptions, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { readCases } from "./cases.ts";
 import { readTree } from "./files.ts";
@@ -6,7 +6,7 @@ import { rightTemplate } from "./mistakes/mod.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
-/** A service as texts, which can be changed. */
+/** A service's source files as editable text. */
 export interface SourceService {
   readonly title: string;
   readonly files: ReadonlyMap<string, string>;
@@ -15,7 +15,7 @@ export interface SourceService {
   readonly profiles: CompileOptions["profiles"];
 }
 
-/** Returns what compiles a service with another text in its main file. */
+/** Returns the options for compiling a service with its main file replaced by `text`. */
 export function requestOf(
   { files, entry, inputs = {}, profiles }: SourceService,
   text: string,
@@ -31,7 +31,7 @@ export function requestOf(
   };
 }
 
-/** Returns the project's own: small templates of each kind, the examples and the profile. */
+/** Returns the repository's valid services: the test cases, the examples and the profile's files. */
 export async function ownServices(): Promise<SourceService[]> {
   const found: SourceService[] = [{
     title: "the right template",

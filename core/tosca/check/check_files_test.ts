@@ -6,8 +6,8 @@ import { memoryFiles } from "../resolve/source_files.ts";
 import { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 
 /**
- * Files that import each other in layers and in a circle, with lines whose loss or change is felt elsewhere: derivations
- * across files, refinements, defaults that a user of the type makes wrong, functions, namespaces.
+ * Files with layered and cyclic imports. Their lines affect other files through derivation, refinement, inherited
+ * defaults, functions and namespaces.
  */
 const original: Readonly<Record<string, string>> = {
   "base.yaml": `tosca_definitions_version: tosca_2_0
@@ -72,7 +72,7 @@ service_template:
 `,
 };
 
-/** A change of one line: it goes, is doubled, moves down, or a word of it becomes another. */
+/** An edit that deletes, duplicates or moves one line, or replaces a word in the line. */
 interface Edit {
   readonly file: string;
   readonly line: number;
@@ -119,7 +119,7 @@ async function outcomes(files: ReadonlyMap<string, string>, entry: string, cache
   return { graph: value && writeClout(value), problems, validated: await validate(request) };
 }
 
-Deno.test("compile() and validate() say the same in a warm process as in a cold one, whatever was edited before", async () => {
+Deno.test("compile() and validate() give the same results with and without the cache, after any sequence of edits", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(
@@ -143,13 +143,13 @@ Deno.test("compile() and validate() say the same in a warm process as in a cold 
   );
 });
 
-Deno.test("compile() of the files that the warm test edits finds nothing wrong with them", async () => {
+Deno.test("the unedited files of the cache test compile without problems", async () => {
   const { problems, graph } = await outcomes(new Map(Object.entries(original)), "main.yaml");
   deepEqual(problems, []);
   equal(graph?.includes("Own"), true);
 });
 
-Deno.test("validate() reports a fault of an imported file as long as it is there, whoever imports it", async () => {
+Deno.test("validate() reports an error in a cached import for every importer until the error is fixed", async () => {
   const cache = new ToscaFileCache();
   const bad = original["base.yaml"].replace("derived_from: integer", "derived_from: nothing");
   const files = new Map(Object.entries({ ...original, "base.yaml": bad }));

@@ -40,7 +40,7 @@ Deno.test("openArchive() opens zip, tar and gzipped tar, with and without TOSCA.
   equal(value?.entry, "only.yml");
 });
 
-Deno.test("check 101: what is no archive, and two TOSCA.meta", async () => {
+Deno.test("check 101: a file that is not an archive, or an archive with two TOSCA.meta files, is rejected", async () => {
   deepEqual(await codes(strToU8("no archive")), ["TOSCA_ARCHIVE"]);
   deepEqual(await codes(zip({ "main.yaml": template }).subarray(0, 60)), ["TOSCA_ARCHIVE"]);
   deepEqual(
@@ -51,7 +51,7 @@ Deno.test("check 101: what is no archive, and two TOSCA.meta", async () => {
   );
 });
 
-Deno.test("check 102: malformed lines and a wrong or missing version in TOSCA.meta", async () => {
+Deno.test("check 102: a malformed line or a wrong or missing version in TOSCA.meta is rejected", async () => {
   const open = (text: string) => codes(zip({ "TOSCA.meta": text, "main.yaml": template }));
   deepEqual(await open("no line\nCSAR-Version: 2.0\n"), ["TOSCA_ARCHIVE_META 1"]);
   deepEqual(await open("CSAR-Version: 1.1\n"), ["TOSCA_ARCHIVE_META 1"]);
@@ -59,7 +59,7 @@ Deno.test("check 102: malformed lines and a wrong or missing version in TOSCA.me
   deepEqual(await open("CSAR-Version:\n 2.0\nEntry-Definitions: main.yaml\n\nName: x\n"), []);
 });
 
-Deno.test("check 103: definitions that are not there", async () => {
+Deno.test("check 103: TOSCA.meta must not name definition files that are missing from the archive", async () => {
   const open = (text: string) =>
     codes(zip({ "TOSCA.meta": text, "main.yaml": template, "a b.yaml": template }));
   deepEqual(await open("CSAR-Version: 2.0\nEntry-Definitions: mian.yaml\n"), [
@@ -69,12 +69,12 @@ Deno.test("check 103: definitions that are not there", async () => {
   deepEqual(await open(`${meta}Other-Definitions: "a b.yaml"\n`), []);
 });
 
-Deno.test("check 104: no TOSCA.meta and not exactly one YAML file at the root", async () => {
+Deno.test("check 104: an archive without TOSCA.meta must have exactly one YAML file at its root", async () => {
   deepEqual(await codes(zip({ "a.yaml": template, "b.yaml": template })), ["TOSCA_ARCHIVE_ENTRY"]);
   deepEqual(await codes(zip({ "sub/a.yaml": template })), ["TOSCA_ARCHIVE_ENTRY"]);
 });
 
-Deno.test("check 105: names and links that leave the archive", async () => {
+Deno.test("check 105: entry names and links that escape the archive are rejected", async () => {
   for (const name of ["../a.yaml", "/a.yaml", "b/../../a.yaml", "b\\a.yaml"]) {
     deepEqual(
       await codes(zip({ "main.yaml": template, [name]: template })),
@@ -89,7 +89,7 @@ Deno.test("check 105: names and links that leave the archive", async () => {
   deepEqual(await codes(linked), ["TOSCA_ARCHIVE"]);
 });
 
-Deno.test("openArchive() refuses names that are there twice, and bombs before they go off", async () => {
+Deno.test("openArchive() rejects duplicate entry names and decompression bombs", async () => {
   const doubled = zip({ "a.yaml": template, "b.yaml": template });
   const text = new TextDecoder("latin1").decode(doubled).replaceAll("b.yaml", "a.yaml");
   deepEqual(await codes(Uint8Array.from(text, (each) => each.charCodeAt(0))), ["TOSCA_ARCHIVE"]);
@@ -102,7 +102,7 @@ Deno.test("openArchive() refuses names that are there twice, and bombs before th
   ok(problems[0].why?.includes("larger than it says"));
 });
 
-Deno.test("openArchive() reads names over 100 characters, base 256, links to links and other ends of lines", async () => {
+Deno.test("openArchive() supports long names, base-256 sizes, chained links and CRLF line endings", async () => {
   const long = `${"folder/".repeat(30)}types.yaml`;
   const archive = await packTar([
     { header: { name: "./", size: 0, type: "directory" } },
@@ -114,7 +114,7 @@ Deno.test("openArchive() reads names over 100 characters, base 256, links to lin
   ]);
   for (const bytes of [archive, gzipSync(archive)]) {
     const { problems } = await openArchive(bytes, "a");
-    // Two templates at the root: the link is one as well.
+    // The link counts as a second YAML file at the root.
     deepEqual(problems.map((each) => each.code), ["TOSCA_ARCHIVE_ENTRY"]);
     ok(problems[0].why?.includes("main.yaml, a.yaml"), problems[0].why);
   }
@@ -126,7 +126,7 @@ Deno.test("openArchive() reads names over 100 characters, base 256, links to lin
   deepEqual([...opened.value!.members.keys()], ["TOSCA.meta", "main.yaml"]);
 });
 
-Deno.test("openArchive() tells what is cut off or damaged, in every format", async () => {
+Deno.test("openArchive() reports truncated and corrupt archives in every format", async () => {
   const body = `${template}# ${"x".repeat(3_000)}\n`;
   const files = { "main.yaml": body };
   const tarred = await tar(files);
@@ -141,7 +141,7 @@ Deno.test("openArchive() tells what is cut off or damaged, in every format", asy
   deepEqual(await codes(stored), ["TOSCA_ARCHIVE"]);
 });
 
-Deno.test("openArchive() refuses devices, an archive that says too much, and what is encrypted", async () => {
+Deno.test("openArchive() rejects device entries, oversized entries and encrypted entries", async () => {
   const device = await packTar([{
     header: { name: "disk", size: 0, type: "block-device" },
   }, { header: { name: "main.yaml", size: template.length }, body: template }]);
@@ -156,7 +156,7 @@ Deno.test("openArchive() refuses devices, an archive that says too much, and wha
   deepEqual(await codes(secret), ["TOSCA_ARCHIVE"]);
 });
 
-Deno.test("openArchiveFrom() reads of a large archive what is asked for, and no more", async () => {
+Deno.test("openArchiveFrom() reads only the requested files of a large archive", async () => {
   const large = { "main.yaml": template, "disk.img": "y".repeat(3_000_000) };
   const stored = zipSync(
     Object.fromEntries(

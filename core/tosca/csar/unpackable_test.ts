@@ -8,7 +8,7 @@ const file = (name: string, size = 3) => ({
   body: "x".repeat(size),
 });
 
-/** Cuts bytes into pieces as they come from a disk. */
+/** Splits bytes into chunks, like a file that is streamed from disk. */
 function piecesOf(bytes: Uint8Array, length = 700): Uint8Array[] {
   const pieces: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; at += length) pieces.push(bytes.slice(at, at + length));
@@ -18,7 +18,7 @@ function piecesOf(bytes: Uint8Array, length = 700): Uint8Array[] {
 const tarOf = async (...names: string[]) => await packTar(names.map((name) => file(name, 2_000)));
 const why = (bytes: Uint8Array) => whyNotUnpackable(piecesOf(bytes));
 
-Deno.test("whyNotUnpackable() takes tar archives, packed or not, and zip archives", async () => {
+Deno.test("whyNotUnpackable() accepts plain tar, compressed tar and zip archives", async () => {
   const tar = await tarOf("app/run", `app/${"long/".repeat(40)}name`);
   equal(await why(tar), undefined);
   equal(await why(gzipSync(tar)), undefined);
@@ -26,7 +26,7 @@ Deno.test("whyNotUnpackable() takes tar archives, packed or not, and zip archive
   equal(await why(Uint8Array.fromHex("fd377a585a000004")), undefined);
 });
 
-Deno.test("whyNotUnpackable() says what is no archive, is cut off, or leads out of the folder", async () => {
+Deno.test("whyNotUnpackable() rejects non-archives, truncated archives and entries that escape the folder", async () => {
   const tar = await tarOf("app/run", "app/more");
   const neither = "It is neither a tar nor a zip archive";
   const page = new TextEncoder().encode("<html>".repeat(300));
@@ -43,7 +43,7 @@ Deno.test("whyNotUnpackable() says what is no archive, is cut off, or leads out 
   }
 });
 
-Deno.test("whyNotUnpackable() finds what comes after large files", async () => {
+Deno.test("whyNotUnpackable() finds an unsafe entry that follows a large file", async () => {
   const large = new Uint8Array(18 * 1024 * 1024);
   const zip = zipSync({ large, "../run": new Uint8Array(9) }, { level: 0 });
   const tar = await packTar([
@@ -56,7 +56,7 @@ Deno.test("whyNotUnpackable() finds what comes after large files", async () => {
   }
 });
 
-/** Returns a tar archive whose first header was changed, with blocks after that. */
+/** Returns a tar archive with a modified first header, followed by extra blocks. */
 async function changedTar(change: (header: Uint8Array) => void, blocks = new Uint8Array()) {
   const tar = await tarOf("app/disk", "app/run");
   const [header, rest] = [tar.slice(0, 512), tar.slice(512)];
@@ -66,8 +66,8 @@ async function changedTar(change: (header: Uint8Array) => void, blocks = new Uin
   return new Uint8Array(await new Blob([header, blocks, rest]).arrayBuffer());
 }
 
-Deno.test("whyNotUnpackable() takes sparse files with many holes, as tar --sparse packs them", async () => {
-  // Two more blocks say where its holes are.
+Deno.test("whyNotUnpackable() accepts sparse files with many holes, as created by tar --sparse", async () => {
+  // Two extension blocks continue the sparse map.
   const sparse = await changedTar((header) => {
     header[156] = "S".charCodeAt(0);
     header[482] = 1;
@@ -75,6 +75,6 @@ Deno.test("whyNotUnpackable() takes sparse files with many holes, as tar --spars
   equal(await why(sparse), undefined);
 });
 
-Deno.test("whyNotUnpackable() takes archives without a magic word, as automake packs them", async () => {
+Deno.test("whyNotUnpackable() accepts tar archives without a magic field, as created by Automake", async () => {
   equal(await why(await changedTar((header) => header.fill(0, 257))), undefined);
 });

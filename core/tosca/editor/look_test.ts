@@ -30,7 +30,7 @@ service_template:
       type: Port
 `;
 
-/** What is offered at `|`. */
+/** Returns the completions at the cursor, which is marked with `|`. */
 async function offered(rest: string, looker = new Looker()): Promise<string[]> {
   const text = head + rest;
   const offset = text.indexOf("|");
@@ -61,7 +61,7 @@ Deno.test("completion offers types, properties, keynames and values", async () =
   ]);
 });
 
-Deno.test("completion offers inputs, and nodes that fit as targets of a requirement", async () => {
+Deno.test("completion offers input names, and only matching nodes as requirement targets", async () => {
   deepEqual(await offered(`${web}      count: { $get_input: rep| }`), ["replicas"]);
   deepEqual(await offered(`${web}      count: { $get_input: | }`), ["replicas"]);
   const targets = await offered(`${web}      requirements:\n        - port: |`);
@@ -77,7 +77,7 @@ Deno.test("completion offers inputs, and nodes that fit as targets of a requirem
   );
 });
 
-Deno.test("completion begins a list where one belongs, and writes values as their type has them", async () => {
+Deno.test("completion starts a list if the grammar expects one, and formats values according to their type", async () => {
   equal((await offered(`${web}      requirements:\n        po|`))[0], "- port: ");
   const policy = "  policies:\n    - alive:\n        type: HealthCheck\n        targets:";
   equal((await offered(`${web}${policy} w|`))[0], "[ web ]");
@@ -89,7 +89,7 @@ node_types:
   deepEqual(await offered(own), ["1", "2"]);
 });
 
-Deno.test("completion follows the arguments of a call, before its brackets are closed too", async () => {
+Deno.test("completion follows the path arguments of a call, even before its brackets are closed", async () => {
   const property = `${web}      requirements: [ port: http ]\n      properties:\n        command: `;
   const path = `${property}[ a, { $get_property: [ SELF, RELATIONSHIP, port, TARGET, `;
   deepEqual((await offered(`${path}| ] } ]`)).slice(0, 2), ["port", "from"]);
@@ -100,7 +100,7 @@ Deno.test("completion follows the arguments of a call, before its brackets are c
   ok((await offered(`  outputs:\n    x: { $get_attribute: [ http, |`)).includes("port"));
 });
 
-Deno.test("hover and jump know where a name is defined", async () => {
+Deno.test("hover and go-to-definition find the definition of a name", async () => {
   const type = await explained("    web:\n      type: Proc|ess\n");
   equal(type?.at?.file, "org.khutulun:1.0/nodes.yaml");
   const property = await explained(`${web}      properties:\n        comm|and: [ a ]\n`);
@@ -112,7 +112,7 @@ Deno.test("hover and jump know where a name is defined", async () => {
   match(input?.candidate.description?.() ?? "", /How many there are\.\n\nDefault: `2`/);
 });
 
-/** The text after the fix of its first problem of a code. */
+/** Returns the text after applying the quick fix for the first problem with the given code. */
 async function fixed(rest: string, code: string): Promise<string> {
   const text = head + rest;
   const file = edited(text);
@@ -127,7 +127,7 @@ async function fixed(rest: string, code: string): Promise<string> {
     text.slice(offsetOf(at.endLine!, at.endColumn!))).slice(head.length);
 }
 
-Deno.test("fixes put in the word that was meant, and properties that are missing", async () => {
+Deno.test("quick fixes correct a misspelt name and add missing properties", async () => {
   const code = "TOSCA_PROPERTY_MISSING";
   equal(
     await fixed(`${web}      properties:\n        comand: [ a ]\n`, "TOSCA_UNDEFINED"),
@@ -147,7 +147,7 @@ Deno.test("fixes put in the word that was meant, and properties that are missing
   );
 });
 
-Deno.test("outlineOf() names what a file defines", () => {
+Deno.test("outlineOf() lists the sections and names that a file defines", () => {
   const names = (entries: readonly OutlineEntry[]): unknown[] =>
     entries.map(({ name, children }) => children.length > 0 ? [name, names(children)] : name);
   deepEqual(

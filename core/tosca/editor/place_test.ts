@@ -2,7 +2,7 @@ import { deepEqual, equal } from "node:assert/strict";
 import { changeNodeBlocks, findNodeBlocks } from "./node_blocks.ts";
 import { placeAt } from "./place.ts";
 
-/** The place at `|` in a text, as `path role word`. */
+/** Describes the context at the `|` in a text, formatted as `path role word`. */
 function at(text: string): string | undefined {
   const offset = text.indexOf("|");
   const plain = text.slice(0, offset) + text.slice(offset + 1);
@@ -17,7 +17,7 @@ const head = `service_template:
       type: Process
 `;
 
-Deno.test("placeAt() finds keys and values by indentation, in broken text as well", () => {
+Deno.test("placeAt() finds keys and values by indentation, even in invalid YAML", () => {
   const in_ = "service_template.node_templates.web";
   const found = (rest: string) => at(head + rest);
   equal(found("      prop|"), `${in_} either prop`);
@@ -39,7 +39,7 @@ Deno.test("placeAt() finds keys and values by indentation, in broken text as wel
   equal(found("    |"), "service_template.node_templates either ");
 });
 
-Deno.test("placeAt() follows flow collections, over several lines as well", () => {
+Deno.test("placeAt() finds positions in flow collections, including multi-line collections", () => {
   equal(at("a: { type: Pro|, b: c }"), "a.type value Pro");
   equal(at("a: { type: P, properties: { co| } }"), "a.properties key co");
   equal(at("a:\n  b: {\n    c: [ 1,\n    x: y|"), "a.b.c.1.x value y");
@@ -50,12 +50,12 @@ Deno.test("placeAt() follows flow collections, over several lines as well", () =
   equal(at("- a: { b: c }\n- d: { e| }"), "1.d key e");
 });
 
-Deno.test("placeAt() has nothing to say in texts of several lines", () => {
+Deno.test("placeAt() returns undefined inside a block scalar", () => {
   const text = "a: |\n  some te\n";
   deepEqual(placeAt(text, text.length - 2), undefined);
 });
 
-Deno.test("changeNodeBlocks() finds what findNodeBlocks() finds after any change", () => {
+Deno.test("incrementally updated node template ranges match a full rescan after any edit", () => {
   const random = seeded(7);
   const pieces = ["x", "\n", "    new: { type: A }\n", "  ", "#", "\n  outputs: {}\n", ":", "- "];
   for (let round = 0; round < 100; round++) {

@@ -12,7 +12,7 @@ const clout = jsonToClout({
   })).concat({ id: "db", name: "db", index: 0, count: 1, types: ["Db"], edges: [] }),
 });
 
-/** Returns where a value is read, as `db's sql: port`, or why it cannot be. */
+/** Binds a value and returns the location that it reads, or the reason why binding failed. */
 function bound(value: Parameters<typeof jsonToValue>[0], self?: string): string {
   const inputs = new Map([["to", jsonToValue({ path: "/srv" })]]);
   const place = { clout, inputs, ...(self && { self: clout.vertexes.get(self) }) };
@@ -28,7 +28,7 @@ function bound(value: Parameters<typeof jsonToValue>[0], self?: string): string 
   return read.length > 0 ? read.join(", ") : JSON.stringify("value" in result && result.value);
 }
 
-Deno.test("bindWritten() leads paths as they are written to vertexes of a graph", () => {
+Deno.test("bindWritten() resolves TOSCA Paths to vertexes of the Clout", () => {
   assert.equal(bound({ $get_attribute: ["SELF", "port"] }, "web[1]"), "web[1] port");
   assert.equal(bound({ $get_property: ["web", 1, "port"] }), "web[1] port");
   const toTarget = ["SELF", "RELATIONSHIP", "uses", "TARGET", "port"];
@@ -43,12 +43,12 @@ Deno.test("bindWritten() leads paths as they are written to vertexes of a graph"
   assert.equal(bound({ $get_attribute: users }), "web[1] port");
 });
 
-Deno.test("bindWritten() puts inputs and indexes in their places, inside of other calls too", () => {
+Deno.test("bindWritten() substitutes inputs and node indexes, including inside other calls", () => {
   assert.equal(bound({ $get_input: ["to", "path"] }), '"/srv"');
   assert.equal(bound({ $equal: [{ $node_index: [] }, 1] }, "web[1]"), "true");
 });
 
-Deno.test("bindWritten() says what has no meaning", () => {
+Deno.test("bindWritten() reports unknown inputs, a missing SELF and paths that match no node", () => {
   assert.equal(bound({ $get_input: ["from"] }), 'the input "from" has no value');
   assert.match(bound({ $get_attribute: ["SELF", "port"] }), /SELF means nothing here/);
   assert.match(bound({ $get_attribute: ["nobody", "port"] }), /leads nowhere/);

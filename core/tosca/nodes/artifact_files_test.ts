@@ -4,7 +4,10 @@ import { compile, findProfiles, memoryFiles, validate } from "../mod.ts";
 
 const root = new URL("../../../", import.meta.url).pathname;
 
-/** Returns what is said of the artifact `run` of a process, which its command names or not. */
+/**
+ * Returns the problems for a process's artifact `run`. `isNamed` sets whether the process's command refers to the
+ * artifact.
+ */
 async function said(artifact: string, files: Record<string, string>, isNamed = true) {
   const run = isNamed ? "{ $get_artifact: [ SELF, run ] }" : "hello";
   const template = `tosca_definitions_version: tosca_2_0
@@ -37,7 +40,7 @@ service_template:
 
 const hello = "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824";
 
-Deno.test("compile() says which file of an artifact is missing: in vain where a value names it", async () => {
+Deno.test("a missing artifact file is an error if a value refers to the artifact, and otherwise a warning", async () => {
   const files = { "run.sh": "hello" };
   deepEqual(await said("file: run.sh", files), []);
   const [missing, ...others] = await said("file: runn.sh", files);
@@ -48,7 +51,7 @@ Deno.test("compile() says which file of an artifact is missing: in vain where a 
   deepEqual(await said("file: 'oci://example.org/a'", files), []);
 });
 
-Deno.test("compile() holds an artifact against its checksum", async () => {
+Deno.test("compile() verifies an artifact's checksum", async () => {
   const files = { "run.sh": "hello" };
   const summed = (sum: string, algorithm = "SHA-256") =>
     said(`file: run.sh, checksum: "${sum}", checksum_algorithm: ${algorithm}`, files);

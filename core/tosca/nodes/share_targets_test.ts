@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { inOrderOfNeed, type MappedEnd, type Share, shareTargets } from "./share_targets.ts";
 
-/** How much an end needs, asks for and takes at most. */
+/** The minimum, requested and maximum number of targets of a mapping's destination. */
 type Numbers = readonly [needed: number, asked: number, max: number];
 
 function endOf([needed, asked, max]: Numbers): MappedEnd {
@@ -13,7 +13,7 @@ function share(limit: number, ...ends: readonly MappedEnd[]): Share {
   return { limit, ends, count: 0, wanted: 0 };
 }
 
-/** Returns how many targets each mapping gets of so many. */
+/** Distributes `available` targets and returns the number that each mapping receives. */
 function shared(available: number, ...shares: readonly Share[]): number[] {
   shareTargets(shares, available);
   return shares.map(({ count }) => count);
@@ -23,32 +23,32 @@ const optional: Numbers = [0, 0, 1];
 const mandatory: Numbers = [1, 1, 1];
 const any: Numbers = [0, 0, Infinity];
 
-Deno.test("shareTargets() gives each mapping one, in their order", () => {
+Deno.test("shareTargets() gives each mapping one target, in order", () => {
   deepEqual(shared(2, share(1, endOf(any)), share(1, endOf(any)), share(1, endOf(any))), [1, 1, 0]);
 });
 
-Deno.test("shareTargets() serves what is needed before what is not, whatever the order", () => {
+Deno.test("shareTargets() serves mandatory requirements before optional requirements, regardless of order", () => {
   deepEqual(shared(1, share(1, endOf(optional)), share(1, endOf(mandatory))), [0, 1]);
   deepEqual(shared(2, share(1, endOf(optional)), share(1, endOf(mandatory))), [1, 1]);
 });
 
-Deno.test("shareTargets() serves what an assignment asks for before what nothing asks for", () => {
+Deno.test("shareTargets() serves explicitly assigned requirements before unassigned requirements", () => {
   deepEqual(shared(1, share(1, endOf(any)), share(1, endOf([0, 1, Infinity]))), [0, 1]);
   deepEqual(shared(1, share(1, endOf([0, 1, 1])), share(1, endOf(mandatory))), [0, 1]);
 });
 
-Deno.test("shareTargets() gives an unbounded mapping all that are left, and no end more than it takes", () => {
+Deno.test("shareTargets() gives an unbounded mapping all remaining targets, up to the destination's maximum", () => {
   const first = endOf(any);
   deepEqual(shared(5, share(1, first), share(1, endOf(any)), share(Infinity, first)), [1, 1, 3]);
   deepEqual(shared(3, share(Infinity, endOf(optional))), [1]);
 });
 
-Deno.test("shareTargets() passes on what the ends of a mapping do not take", () => {
+Deno.test("shareTargets() passes targets that one mapping cannot accept to the next mapping", () => {
   deepEqual(shared(2, share(2, endOf(optional)), share(1, endOf(any))), [1, 1]);
   deepEqual(shared(1, share(1, endOf([0, 0, 0])), share(1, endOf(any))), [0, 1]);
 });
 
-Deno.test("inOrderOfNeed() keeps the order where there is a target for each, else puts first what is needed", () => {
+Deno.test("inOrderOfNeed() keeps the order if every mapping has a target, and otherwise puts mandatory mappings first", () => {
   const [spare, core] = [share(1, endOf(optional)), share(1, endOf(mandatory))];
   const rest = share(Infinity, endOf(any));
   shareTargets([spare, core, rest], 2);
@@ -70,7 +70,7 @@ const mappings = fc.array(
   { minLength: 1, maxLength: 4 },
 );
 
-Deno.test("shareTargets() leaves a need open, or a target over, only where no other way to share does better", () => {
+Deno.test("shareTargets() finds a distribution that is as good as the best one found by brute force", () => {
   fc.assert(
     fc.property(ends, mappings, fc.nat(6), (numbers, drawn, available) => {
       const all = numbers.map(endOf);
@@ -89,7 +89,7 @@ Deno.test("shareTargets() leaves a need open, or a target over, only where no ot
   );
 });
 
-/** Returns every way to give mappings so many targets. */
+/** Enumerates every distribution of `available` targets over mappings with the given limits. */
 function ways([limit, ...rest]: readonly number[], available: number): number[][] {
   if (limit === undefined) return [[]];
   return Array.from({ length: Math.min(limit, available) + 1 }, (_, count) => count).flatMap(
@@ -97,7 +97,10 @@ function ways([limit, ...rest]: readonly number[], available: number): number[][
   );
 }
 
-/** Returns how much of what is needed, asked for and possible a way brings, in this order of weight. */
+/**
+ * Scores a distribution by how much of the minimum, requested and maximum counts it satisfies, in that order of
+ * priority.
+ */
 function worth(
   way: readonly number[],
   endsOfWay: readonly number[],

@@ -9,7 +9,7 @@ function bytes(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** A line of files, each of which imports the next. */
+/** Returns a chain of files in which each file imports the next. */
 function chainOf(length: number): Map<string, string> {
   return new Map(Array.from({ length }, (_, at) => [
     `f${at}.yaml`,
@@ -19,7 +19,7 @@ function chainOf(length: number): Map<string, string> {
   ]));
 }
 
-Deno.test("read() gives the same file for the same bytes, wherever they lie, and another for others", () => {
+Deno.test("read() returns the cached file for equal bytes at any memory offset, and parses changed bytes again", () => {
   const cache = new ToscaFileCache();
   const first = cache.read("a.yaml", bytes(head));
   const shifted = bytes(` ${head}`).subarray(1);
@@ -28,7 +28,7 @@ Deno.test("read() gives the same file for the same bytes, wherever they lie, and
   equal(cache.read("a.yaml", bytes(head)) === first, false);
 });
 
-Deno.test("read() does not see what becomes of the bytes later", () => {
+Deno.test("the file cache is not affected if the caller later modifies the bytes", () => {
   const cache = new ToscaFileCache();
   const text = bytes(head);
   const first = cache.read("a.yaml", text);
@@ -36,7 +36,7 @@ Deno.test("read() does not see what becomes of the bytes later", () => {
   equal(cache.read("a.yaml", bytes(head)), first);
 });
 
-Deno.test("read() lets go of what was used longest ago, beyond a number of files or of bytes", () => {
+Deno.test("the file cache evicts the least recently used file when it exceeds its file or byte limit", () => {
   const few = new ToscaFileCache({ filesMax: 2 });
   const first = few.read("a.yaml", bytes(head));
   few.read("b.yaml", bytes(head));
@@ -49,7 +49,7 @@ Deno.test("read() lets go of what was used longest ago, beyond a number of files
   equal(small.size, 2);
 });
 
-Deno.test("keep() makes types again for the file that changed and for those that import it", async () => {
+Deno.test("the file cache resolves types again only for a changed file and its importers", async () => {
   const cache = new ToscaFileCache();
   const files = chainOf(5);
   const run = () => validate({ files: memoryFiles(files), entry: "f0.yaml", profiles: [], cache });
@@ -63,7 +63,7 @@ Deno.test("keep() makes types again for the file that changed and for those that
   equal(groups().every((each) => each !== undefined), true);
 });
 
-Deno.test("keep() holds nothing that imports a file which is not kept", async () => {
+Deno.test("the file cache keeps no types of a file whose import was evicted", async () => {
   const cache = new ToscaFileCache({ filesMax: 3 });
   const files = memoryFiles(chainOf(6));
   const { problems } = await validate({ files, entry: "f0.yaml", profiles: [], cache });
@@ -77,7 +77,7 @@ Deno.test("keep() holds nothing that imports a file which is not kept", async ()
   );
 });
 
-Deno.test("validate() takes a chain of hundreds of imports and a circle of them", async () => {
+Deno.test("validate() accepts a chain of hundreds of imports, even if the chain is cyclic", async () => {
   const chain = chainOf(400);
   const run = () => validate({ files: memoryFiles(chain), entry: "f0.yaml", profiles: [] });
   equal((await run()).problems.length, 0);

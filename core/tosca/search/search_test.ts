@@ -3,7 +3,7 @@ import { deepEqual, equal, ok } from "node:assert/strict";
 import { PlaceFilling } from "./place_filling.ts";
 import { search, type SearchProblem, type SearchResult } from "./search.ts";
 
-/** Tries everything. */
+/** Decides by exhaustive search whether a problem has a solution. */
 function bruteForce({ variables, capacities }: SearchProblem): boolean {
   const left = [...capacities];
   const taken = new Map<number, Set<number>>();
@@ -66,7 +66,7 @@ const problems: fc.Arbitrary<SearchProblem> = fc.record({
   return { variables, capacities: places };
 });
 
-/** Two kinds of which variables take one or both, from places that are often alike and have hardly anything to spare. */
+/** Generates tight problems with two resource kinds and many identical places. Each variable uses one or both kinds. */
 const twoKinds: fc.Arbitrary<SearchProblem> = fc.record({
   places: fc.array(fc.record({ first: fc.nat(5), second: fc.nat(5) }), {
     minLength: 1,
@@ -94,7 +94,7 @@ const twoKinds: fc.Arbitrary<SearchProblem> = fc.record({
   };
 });
 
-Deno.test("search() agrees with brute force where there are two kinds of resources", () => {
+Deno.test("search() agrees with brute force on problems with two resource kinds", () => {
   fc.assert(
     fc.property(twoKinds, (problem) => {
       const result = search(problem);
@@ -116,14 +116,14 @@ Deno.test("search() agrees with brute force", () => {
   );
 });
 
-Deno.test("search() takes the first options where nothing stands against it", () => {
+Deno.test("search() chooses the first options if they have enough capacity", () => {
   const options = [0, 1].map((place) => ({ place, takes: [{ resource: place, amount: 1 }] }));
   const variables = [0, 1, 2].map((group) => ({ options, group }));
   deepEqual(search({ variables, capacities: [2, 2] }), { choice: [0, 0, 1] });
 });
 
-Deno.test("search() says when it has not tried all", () => {
-  // Three into two rooms of one, hidden behind rooms that are all alike but in size: the bound on the sum does not see it.
+Deno.test("search() returns \"budget\" if it runs out of work before deciding", () => {
+  // An infeasible problem with many similar places, which the bound on total capacity does not detect.
   const rooms = Array.from({ length: 12 }, (_, index) => 2 + index % 2);
   const options = rooms.map((_, place) => ({
     place,
@@ -134,7 +134,7 @@ Deno.test("search() says when it has not tried all", () => {
   equal("failed" in result && result.failed, "budget");
 });
 
-Deno.test("PlaceFilling finds only what is a solution", () => {
+Deno.test("bin completion returns only valid solutions", () => {
   for (const each of [problems, twoKinds]) {
     fc.assert(
       fc.property(each, (problem) => {
@@ -146,7 +146,7 @@ Deno.test("PlaceFilling finds only what is a solution", () => {
   }
 });
 
-/** Things that fill their places to the last in two kinds at once. */
+/** Generates problems whose variables exactly fill all places in both resource kinds. */
 const full: fc.Arbitrary<SearchProblem> = fc.record({
   places: fc.integer({ min: 2, max: 6 }),
   things: fc.array(
@@ -176,7 +176,7 @@ const full: fc.Arbitrary<SearchProblem> = fc.record({
   return { variables, capacities, kinds: capacities.map((_, index) => index % 2) };
 });
 
-Deno.test("search() fills places to the last in two kinds at once, the same way each time", () => {
+Deno.test("search() deterministically solves exact packings with two resource kinds", () => {
   fc.assert(
     fc.property(full, (problem) => {
       const result = search(problem);

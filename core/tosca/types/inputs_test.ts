@@ -14,7 +14,7 @@ service_template:
     names: { type: list, entry_schema: string, required: false }
 `;
 
-Deno.test("describeInputs() says what each input takes, in the order of the template", async () => {
+Deno.test("describeInputs() describes the type and constraints of each input, in source order", async () => {
   const files = memoryFiles(new Map([["service.yaml", template]]));
   deepEqual(await describeInputs({ files, entry: "service.yaml", profiles: [] }), [
     {
@@ -44,7 +44,7 @@ Deno.test("describeInputs() says what each input takes, in the order of the temp
   ]);
 });
 
-Deno.test("describeInputs() finds none in a file that cannot be read", async () => {
+Deno.test("describeInputs() returns no inputs for a file that does not parse", async () => {
   const files = memoryFiles(new Map([["service.yaml", "a: [\n"]]));
   deepEqual(await describeInputs({ files, entry: "service.yaml", profiles: [] }), []);
 });

@@ -5,7 +5,7 @@ import { describeTypes, listTypes } from "./catalog.ts";
 
 const own = new URL("../../../profiles/org.khutulun/1.0/", import.meta.url);
 
-/** A profile whose types want what a small example has to give. */
+/** A profile whose types have required properties and requirements that generated examples must satisfy. */
 const acme = `
 tosca_definitions_version: tosca_2_0
 profile: org.acme:2.1
@@ -47,7 +47,7 @@ async function sources() {
   return { profiles: findProfiles(files) };
 }
 
-Deno.test("listTypes() lists the types of each profile under their own names", async () => {
+Deno.test("listTypes() lists the types of each profile by their unqualified names", async () => {
   const types = await listTypes(await sources());
   const named = (kind: string, profile: string) =>
     types.filter((each) => each.kind === kind && each.profile === profile).map(({ name }) => name);
@@ -61,7 +61,7 @@ Deno.test("listTypes() lists the types of each profile under their own names", a
   ]);
 });
 
-Deno.test("describeTypes() gives every type an example that is valid as it stands", async () => {
+Deno.test("describeTypes() generates a valid example for every type", async () => {
   const all = await sources();
   for (const { kind, profile, name } of await listTypes(all)) {
     const [{ example }] = await describeTypes(all, `${profile}::${name}`, kind);
@@ -73,12 +73,12 @@ Deno.test("describeTypes() gives every type an example that is valid as it stand
   }
 });
 
-Deno.test("describeTypes() gives an example of a container that says what to run", async () => {
+Deno.test("the generated example of a Container sets an image", async () => {
   const [{ example }] = await describeTypes(await sources(), "Container");
   assert.match(example ?? "", /^ +image: ./m);
 });
 
-Deno.test("describeTypes() lists what a type itself says first, then what it inherits", async () => {
+Deno.test("describeTypes() lists a type's own properties before its inherited properties", async () => {
   const all = await sources();
   const names = async (type: string) =>
     (await describeTypes(all, type))[0].properties.map(({ name }) => name);
@@ -96,7 +96,7 @@ Deno.test("describeTypes() lists what a type itself says first, then what it inh
   ]);
 });
 
-Deno.test("describeTypes() says what a type takes, inherited or not, and in words what it admits", async () => {
+Deno.test("describeTypes() describes own and inherited members, with constraints in English", async () => {
   const [lamp] = await describeTypes(await sources(), "Lamp");
   const property = (name: string) => lamp.properties.find((each) => each.name === name);
   assert.deepEqual(property("colour"), {

@@ -1,9 +1,9 @@
 import type { Mistake } from "./right_template.ts";
 
-/** Things that lead back to themselves. */
+/** Mistakes that create dependency cycles. */
 export const circles: readonly Mistake[] = [
   [
-    "cap cycle",
+    "capability cycle",
     "  Link: {}",
     "  Link: { derived_from: Link2 }\n  Link2: { derived_from: Link }",
     "TOSCA_TYPE_CYCLE 14",

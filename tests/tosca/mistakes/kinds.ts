@@ -1,22 +1,22 @@
 import type { Mistake } from "./right_template.ts";
 
-/** Text that is not YAML, and values of another YAML kind. */
+/** YAML syntax errors, and values of the wrong YAML kind. */
 export const kinds: readonly Mistake[] = [
-  ["props a list", "properties: { name: m }", "properties: [ name: m ]", "TOSCA_KIND 57"],
+  ["properties a list", "properties: { name: m }", "properties: [ name: m ]", "TOSCA_KIND 57"],
   [
-    "reqs a map",
+    "requirements a map",
     "      requirements:\n        - host: machine",
     "      requirements:\n        host: machine",
     "TOSCA_KIND 62",
   ],
   [
-    "reqs a map in type",
+    "requirements a map in type",
     "    requirements:\n      - host:",
     "    requirements:\n        host:",
     "TOSCA_KIND 46",
   ],
   ["policies a map", "    - spread: {", "    spread: {", "TOSCA_KIND 68"],
-  ["caps list", "capabilities: { host: Host }", "capabilities: [ host: Host ]", "TOSCA_KIND 39"],
+  ["capabilities list", "capabilities: { host: Host }", "capabilities: [ host: Host ]", "TOSCA_KIND 39"],
   [
     "node template string",
     "    machine:\n      type: Machine\n      properties: { name: m }",
@@ -59,12 +59,12 @@ export const kinds: readonly Mistake[] = [
   ["interface null type", "        type: Life\n", "        type:\n", "TOSCA_KIND 49"],
   ["version misspelt", "tosca_2_0\n", "tosca_2_1\n", "TOSCA_VERSION 1"],
   [
-    "dup requirement def",
+    "duplicate requirement definition",
     "      - host: {",
     "      - host: { capability: Host, relationship: HostedOn }\n      - host: {",
     "YAML_DUPLICATE_KEY 47",
   ],
-  ["dup type", "  LinksTo: {}", "  LinksTo: {}\n  HostedOn: {}", "YAML_DUPLICATE_KEY 29"],
+  ["duplicate type", "  LinksTo: {}", "  LinksTo: {}\n  HostedOn: {}", "YAML_DUPLICATE_KEY 29"],
   [
     "tab indentation",
     "    program:\n      type: Program\n",

@@ -1,4 +1,4 @@
-/** Mistakes that people make, by what kind of mistake it is. */
+/** Common mistakes in templates, grouped by category. */
 import { circles } from "./circles.ts";
 import { drafts } from "./drafts.ts";
 import { kinds } from "./kinds.ts";

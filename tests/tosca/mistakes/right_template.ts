@@ -1,10 +1,10 @@
 /**
- * Mistakes that people make, each in a template that is right otherwise: what of it is replaced by what, and the one
- * problem that is to be found, with its line.
+ * A common mistake: replacing `right` with `wrong` in the valid base template must cause exactly the problem `finds`,
+ * given as a code and a line.
  */
 export type Mistake = readonly [title: string, right: string, wrong: string, finds: string];
 
-/** The template that is right. */
+/** The valid base template into which mistakes are injected. */
 export const rightTemplate = `tosca_definitions_version: tosca_2_0
 repositories:
   store: { url: "https://example.org/" }

@@ -1,6 +1,6 @@
 import type { Mistake } from "./right_template.ts";
 
-/** Keynames that are misspelt. */
+/** Misspelt keynames. */
 export const spelling: readonly Mistake[] = [
   ["misspelt top section", "node_types:\n", "node_type:\n", "TOSCA_KEYNAME_UNKNOWN 33"],
   [
@@ -65,7 +65,7 @@ export const spelling: readonly Mistake[] = [
     "TOSCA_KEYNAME_UNKNOWN 18",
   ],
   [
-    "misspelt operations in interface def",
+    "misspelt operations in interface definition",
     "        operations: { start: { implementation: run } }",
     "        operation: { start: { implementation: run } }",
     "TOSCA_KEYNAME_UNKNOWN 50",
@@ -94,7 +94,7 @@ export const spelling: readonly Mistake[] = [
     "TOSCA_KEYNAME_UNKNOWN 46",
   ],
   [
-    "misspelt node kw",
+    "misspelt node keyname",
     "Host, node: Machine, rel",
     "Host, nod: Machine, rel",
     "TOSCA_KEYNAME_UNKNOWN 46",
@@ -120,7 +120,7 @@ export const spelling: readonly Mistake[] = [
   ],
   ["misspelt validation", "validation: { $less", "validaton: { $less", "TOSCA_KEYNAME_UNKNOWN 7"],
   [
-    "misspelt type in prop",
+    "misspelt type in property",
     "      name: { type: string }",
     "      name: { typ: string }",
     "TOSCA_KEYNAME_UNKNOWN 36",
@@ -184,7 +184,7 @@ export const spelling: readonly Mistake[] = [
     "one: { traget: machine",
     "TOSCA_KEYNAME_UNKNOWN 72",
   ],
-  ["misspelt url repo", '{ url: "https', '{ uri: "https', "TOSCA_KEYNAME_UNKNOWN 3"],
+  ["misspelt url repository", '{ url: "https', '{ uri: "https', "TOSCA_KEYNAME_UNKNOWN 3"],
   [
     "misspelt valid_cap",
     "valid_capability_types: [ Host ]",
@@ -199,19 +199,19 @@ export const spelling: readonly Mistake[] = [
   ],
   ["misspelt mime", "mime_type: text", "mimetype: text", "TOSCA_KEYNAME_UNKNOWN 5"],
   [
-    "rel kw",
+    "relationship keyname",
     "        - host: machine",
     "        - host: { node: machine, relationshp: HostedOn }",
     "TOSCA_KEYNAME_UNKNOWN 62",
   ],
   [
-    "node kw",
+    "node keyname",
     "        - host: machine",
     "        - host: { nod: machine }",
     "TOSCA_KEYNAME_UNKNOWN 62",
   ],
   [
-    "substitution kw",
+    "substitution keyname",
     "  groups:\n",
     "  substitution_mappings: { node_typ: Machine }\n  groups:\n",
     "TOSCA_KEYNAME_UNKNOWN 65",

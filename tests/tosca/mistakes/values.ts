@@ -1,16 +1,16 @@
 import type { Mistake } from "./right_template.ts";
 
-/** Values, counts and contexts that do not fit. */
+/** Invalid values and counts, and functions used in the wrong context. */
 export const values: readonly Mistake[] = [
-  ["missing prop", "properties: { name: m }", "properties: {}", "TOSCA_PROPERTY_MISSING 55"],
+  ["missing property", "properties: { name: m }", "properties: {}", "TOSCA_PROPERTY_MISSING 55"],
   [
-    "wrong type prop",
+    "wrong type property",
     "properties: { port: 80 }",
     'properties: { port: "80" }',
     "TOSCA_VALUE_TYPE 60",
   ],
   [
-    "validation prop",
+    "validation property",
     "properties: { port: 80 }",
     "properties: { port: 80000 }",
     "TOSCA_VALIDATION 60",
@@ -59,7 +59,7 @@ export const values: readonly Mistake[] = [
     "TOSCA_COUNT_RANGE 46",
   ],
   [
-    "count neg",
+    "count negative",
     "      type: Program\n",
     "      type: Program\n      count: -1\n",
     "TOSCA_COUNT 60",
@@ -77,13 +77,13 @@ export const values: readonly Mistake[] = [
     "TOSCA_DIRECTIVE 60",
   ],
   [
-    "prop and attr differ",
+    "property and attribute differ",
     "attributes: { address: { type: string } }",
     "attributes: { address: { type: string }, cores: { type: string } }",
     "TOSCA_REFINEMENT 38",
   ],
   [
-    "req cap unadmitted",
+    "requirement capability unadmitted",
     "host: { capability: Host, node: Machine, rel",
     "host: { capability: Link, node: Machine, rel",
     "TOSCA_REQUIREMENT_DEFINITION 46",
@@ -101,13 +101,13 @@ export const values: readonly Mistake[] = [
     "TOSCA_REQUIREMENT_COUNT 62",
   ],
   [
-    "func args",
+    "function arguments",
     "{ $get_attribute: [ machine, address ] }",
     "{ $concat: [ a, 1 ] }",
     "TOSCA_ARGUMENTS 64",
   ],
   [
-    "func no args",
+    "function no arguments",
     "{ $get_attribute: [ machine, address ] }",
     "{ $token: [ a, b ] }",
     "TOSCA_ARGUMENTS 64",
@@ -119,7 +119,7 @@ export const values: readonly Mistake[] = [
     "TOSCA_VALUE_TYPE 57",
   ],
   [
-    "func two keys",
+    "function two keys",
     "properties: { name: m }",
     "properties: { name: { $get_input: p, x: 1 } }",
     "TOSCA_CALL_MALFORMED 57",
@@ -138,7 +138,7 @@ export const values: readonly Mistake[] = [
     "TOSCA_ALLOCATION_EXCEEDED 62",
   ],
   [
-    "rel prop wrong",
+    "relationship property wrong",
     "        - host: machine",
     "        - host: { node: machine, relationship: { properties: { rank: a } } }",
     "TOSCA_VALUE_TYPE 62",
@@ -151,25 +151,25 @@ export const values: readonly Mistake[] = [
     "TOSCA_VALUE_TYPE 62",
   ],
   [
-    "op input wrong",
+    "operation input wrong",
     "      requirements:\n        - host: machine",
     "      requirements:\n        - host: machine\n      interfaces: { life: { operations: { start: { inputs: { speed: fast } } } } }",
     "TOSCA_VALUE_TYPE 63",
   ],
   [
-    "cap prop wrong",
+    "capability property wrong",
     "      properties: { name: m }",
     "      properties: { name: m }\n      capabilities: { host: { properties: { slots: three } } }",
     "TOSCA_VALUE_TYPE 58",
   ],
   [
-    "attr wrong",
+    "attribute wrong",
     "      properties: { name: m }",
     "      properties: { name: m }\n      attributes: { address: 5 }",
     "TOSCA_VALUE_TYPE 58",
   ],
   [
-    "policy prop",
+    "policy property",
     "spread: { type: Spread,",
     "spread: { properties: { weight: heavy }, type: Spread,",
     "TOSCA_VALUE_TYPE 68",
