@@ -41,7 +41,7 @@ export function difference(before: Clout, after: Clout): CloutDifference {
     return other === undefined || other === vertex ? [] : vertexDifference(vertex, other);
   });
   const order = [...after.vertexes.keys()];
-  const told = [
+  const impliedOrder = [
     ...[...before.vertexes.keys()].filter((id) => after.vertexes.has(id)),
     ...added.map(({ id }) => id),
   ];
@@ -50,26 +50,26 @@ export function difference(before: Clout, after: Clout): CloutDifference {
     added,
     removed,
     changed,
-    ...(!sameJson(order, told) && { order }),
+    ...(!sameJson(order, impliedOrder) && { order }),
   };
 }
 
-export function isEmptyDifference(it: CloutDifference): boolean {
-  return it.order === undefined &&
-    [it.service, it.added, it.removed, it.changed].every((each) => each.length === 0);
+export function isEmptyDifference(diff: CloutDifference): boolean {
+  return diff.order === undefined &&
+    [diff.service, diff.added, diff.removed, diff.changed].every((each) => each.length === 0);
 }
 
 /** Applies a diff: `apply(difference(before, after), before)` equals `after`. */
-export function apply({ service, ...it }: CloutDifference, before: Clout): Clout {
-  const removed = new Set(it.removed);
-  const changed = new Map(it.changed.map((each) => [each.id, each]));
+export function apply({ service, ...diff }: CloutDifference, before: Clout): Clout {
+  const removed = new Set(diff.removed);
+  const changed = new Map(diff.changed.map((each) => [each.id, each]));
   const vertexes = [...before.vertexes.values()].filter(({ id }) => !removed.has(id))
     .map((vertex) => {
       const change = changed.get(vertex.id);
       return change === undefined ? vertex : applyToVertex(change, vertex);
     });
-  const byId = new Map([...vertexes, ...it.added].map((vertex) => [vertex.id, vertex]));
-  const order = it.order ?? [...byId.keys()];
+  const byId = new Map([...vertexes, ...diff.added].map((vertex) => [vertex.id, vertex]));
+  const order = diff.order ?? [...byId.keys()];
   return {
     service: jsonToClout(applyToTree(service, serviceTree(before))).service,
     vertexes: new Map(order.map((id) => [id, byId.get(id)!])),
@@ -80,8 +80,8 @@ function vertexDifference(before: Vertex, after: Vertex): VertexDifference[] {
   const changes = treeChanges(vertexTree(before), vertexTree(after), []);
   const order = after.edges.map(edgeKey);
   const kept = before.edges.map(edgeKey).filter((key) => order.includes(key));
-  const told = [...kept, ...order.filter((key) => !kept.includes(key))];
-  const isReordered = !sameJson(order, told);
+  const impliedOrder = [...kept, ...order.filter((key) => !kept.includes(key))];
+  const isReordered = !sameJson(order, impliedOrder);
   if (changes.length === 0 && !isReordered) return [];
   return [{
     id: after.id,
@@ -103,8 +103,8 @@ function applyToVertex({ changes, edgeOrder }: VertexDifference, before: Vertex)
   );
 }
 
-function withSource<T extends Vertex | Edge>(it: T, source: T["source"]): T {
-  return source === undefined ? it : { ...it, source };
+function withSource<T extends Vertex | Edge>(element: T, source: T["source"]): T {
+  return source === undefined ? element : { ...element, source };
 }
 
 function serviceTree(clout: Clout): JsonObject {

@@ -16,7 +16,7 @@ export function flatten(clout: Clout): Clout {
   const groups: Group[] = [];
   const policies: Policy[] = [];
   const workflows: Workflow[] = [];
-  const standIns = new Map<string, string[]>();
+  const innerNames = new Map<string, string[]>();
   const add = (graph: Clout, prefix: string): string[] => {
     const names: string[] = [];
     for (const vertex of graph.vertexes.values()) {
@@ -30,7 +30,7 @@ export function flatten(clout: Clout): Clout {
       if (!vertex.substitution) names.push(name);
       if (!service) continue;
       const inner = add(service, `${vertex.count === 1 ? name : `${name}-${vertex.index}`}.`);
-      standIns.set(name, [...standIns.get(name) ?? [], ...inner]);
+      innerNames.set(name, [...innerNames.get(name) ?? [], ...inner]);
       names.push(...inner);
     }
     const { service } = graph;
@@ -48,18 +48,18 @@ export function flatten(clout: Clout): Clout {
     return names;
   };
   add(clout, "");
-  const meant = (names: readonly string[]) => [
-    ...new Set(names.flatMap((name) => standIns.get(name) ?? [name])),
+  const expand = (names: readonly string[]) => [
+    ...new Set(names.flatMap((name) => innerNames.get(name) ?? [name])),
   ];
   for (const [id, vertex] of vertexes) {
-    const edges = vertex.edges.map((edge) => leadOn(edge, vertexes));
+    const edges = vertex.edges.map((edge) => followMappings(edge, vertexes));
     vertexes.set(id, { ...vertex, edges });
   }
   return {
     service: {
       ...clout.service,
-      groups: groups.map((each) => ({ ...each, members: meant(each.members) })),
-      policies: policies.map((each) => ({ ...each, targets: meant(each.targets) })),
+      groups: groups.map((each) => ({ ...each, members: expand(each.members) })),
+      policies: policies.map((each) => ({ ...each, targets: expand(each.targets) })),
       ...(workflows.length > 0 ? { workflows } : {}),
     },
     vertexes,
@@ -83,7 +83,7 @@ function withPrefix(workflow: Workflow, prefix: string): Workflow {
 }
 
 /** Redirects an edge from a mapped capability to the inner capability, following nested mappings. */
-function leadOn(edge: Edge, vertexes: ReadonlyMap<string, Vertex>): Edge {
+function followMappings(edge: Edge, vertexes: ReadonlyMap<string, Vertex>): Edge {
   let { target, capability } = edge;
   const seen = new Set<string>();
   while (!seen.has(target)) {

@@ -17,7 +17,7 @@ export type {
   OutputTarget,
   OwnValues,
   Policy,
-  ServiceFacts,
+  ServiceInfo,
   Substitution,
   Trigger,
   Vertex,
@@ -34,7 +34,13 @@ export {
   type VertexDifference,
 } from "./difference.ts";
 export { CloutIndex, edgeKey, hasType, type IncomingEdge } from "./query.ts";
-export { firstNames, ownNames, whole, withFirstNames, withOwn } from "./own.ts";
+export {
+  firstReleaseNames,
+  ownNames,
+  separateFirstReleaseValues,
+  separateOwnValues,
+  whole,
+} from "./own.ts";
 export { jsonToClout, jsonToValue, jsonToVertex, readClout } from "./read.ts";
 export {
   cloutFormat,

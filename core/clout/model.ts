@@ -8,13 +8,13 @@ import type { Value, ValueMap } from "./value.ts";
  * Placement on hosts is not part of the Clout; `plan/` decides placement.
  */
 export interface Clout {
-  readonly service: ServiceFacts;
+  readonly service: ServiceInfo;
   /** The vertexes by id, ordered by node template and then by index. */
   readonly vertexes: ReadonlyMap<string, Vertex>;
 }
 
 /** The service-level parts of a Clout: everything except the vertexes. */
-export interface ServiceFacts {
+export interface ServiceInfo {
   readonly description?: string;
   readonly metadata: ValueMap;
   readonly inputs: ValueMap;

@@ -15,27 +15,27 @@ export function ownNames({ own }: Pick<Holder, "own">): ReadonlySet<string> {
 }
 
 /** Moves the named properties and attributes into `own` (see `OwnValues`). */
-export function withOwn<T extends Holder>(it: T, names: readonly string[]): T {
-  if (names.length === 0) return it;
-  const [properties, ownProperties] = split(it.properties, names);
-  const [attributes, ownAttributes] = split(it.attributes ?? none, names);
-  if (ownProperties.size + ownAttributes.size === 0) return it;
+export function separateOwnValues<T extends Holder>(element: T, names: readonly string[]): T {
+  if (names.length === 0) return element;
+  const [properties, ownProperties] = split(element.properties, names);
+  const [attributes, ownAttributes] = split(element.attributes ?? none, names);
+  if (ownProperties.size + ownAttributes.size === 0) return element;
   return {
-    ...it,
+    ...element,
     properties,
-    ...(it.attributes && { attributes }),
+    ...(element.attributes && { attributes }),
     own: { properties: ownProperties, attributes: ownAttributes },
   };
 }
 
 /** Merges `own` back into the properties and attributes, for callers that look up values by the template's names. */
-export function whole<T extends Holder>(it: T): T {
-  const { own } = it;
-  if (own === undefined) return it;
+export function whole<T extends Holder>(element: T): T {
+  const { own } = element;
+  if (own === undefined) return element;
   return {
-    ...it,
-    properties: new Map([...it.properties, ...own.properties]),
-    ...(it.attributes && { attributes: new Map([...it.attributes, ...own.attributes]) }),
+    ...element,
+    properties: new Map([...element.properties, ...own.properties]),
+    ...(element.attributes && { attributes: new Map([...element.attributes, ...own.attributes]) }),
   };
 }
 
@@ -54,7 +54,7 @@ const profile = "org.khutulun:1.0::";
  * The property and attribute names in the first release of the built-in profile. In a Clout compiled with that release,
  * every other name is user-defined.
  */
-export const firstNames: ReadonlySet<string> = new Set(
+export const firstReleaseNames: ReadonlySet<string> = new Set(
   [
     "address command count cpus delay environment exclusive from group host hosts interval keep",
     "label labels limit max memory min mode on_isolation owner parallel path pause pid plugin port",
@@ -68,19 +68,22 @@ export const firstNames: ReadonlySet<string> = new Set(
  * needed because such services can run for years without a deploy, and hosts that are not upgraded still compile such
  * Clouts.
  */
-export function withFirstNames(clout: Clout): Clout {
-  const apart = <T extends Vertex | Edge | Policy>(it: T): T => {
-    const isDerived = !it.types[0]?.startsWith(profile) &&
-      it.types.some((type) => type.startsWith(profile));
-    if (!isDerived) return it;
-    const names = [...it.properties.keys(), ...("attributes" in it ? it.attributes.keys() : [])];
-    return withOwn(it, names.filter((name) => !firstNames.has(name)));
+export function separateFirstReleaseValues(clout: Clout): Clout {
+  const separate = <T extends Vertex | Edge | Policy>(element: T): T => {
+    const isDerived = !element.types[0]?.startsWith(profile) &&
+      element.types.some((type) => type.startsWith(profile));
+    if (!isDerived) return element;
+    const names = [
+      ...element.properties.keys(),
+      ...("attributes" in element ? element.attributes.keys() : []),
+    ];
+    return separateOwnValues(element, names.filter((name) => !firstReleaseNames.has(name)));
   };
   const vertexes = [...clout.vertexes].map(([id, vertex]) =>
-    [id, apart({ ...vertex, edges: vertex.edges.map(apart) })] as const
+    [id, separate({ ...vertex, edges: vertex.edges.map(separate) })] as const
   );
   return {
-    service: { ...clout.service, policies: clout.service.policies.map(apart) },
+    service: { ...clout.service, policies: clout.service.policies.map(separate) },
     vertexes: new Map(vertexes),
   };
 }

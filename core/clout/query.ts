@@ -7,8 +7,8 @@ export interface IncomingEdge {
 }
 
 /** Whether a vertex, edge or other entity has the given type or a type derived from it. */
-export function hasType(it: { readonly types: readonly string[] }, type: string): boolean {
-  return it.types.includes(type);
+export function hasType(element: { readonly types: readonly string[] }, type: string): boolean {
+  return element.types.includes(type);
 }
 
 /** Returns the key that identifies an edge within its source vertex, such as `port.0`. */

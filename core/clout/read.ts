@@ -20,7 +20,7 @@ import type {
   Vertex,
   Workflow,
 } from "./model.ts";
-import { withFirstNames, withOwn } from "./own.ts";
+import { separateFirstReleaseValues, separateOwnValues } from "./own.ts";
 import { hasType } from "./query.ts";
 import { Call, Scalar, type Value, type ValueMap } from "./value.ts";
 import { cloutFormat } from "./write.ts";
@@ -30,37 +30,39 @@ import { cloutFormat } from "./write.ts";
  * input.
  */
 export function jsonToClout(json: Json): Clout {
-  const it = new Part(json, "");
-  const clout = readGraph(it);
-  return it.has("tellsOwn") || hasLaterTypes(clout) ? clout : withFirstNames(clout);
+  const fields = new JsonFields(json, "");
+  const clout = readGraph(fields);
+  return fields.has("tellsOwn") || usesLaterProfile(clout)
+    ? clout
+    : separateFirstReleaseValues(clout);
 }
 
 /**
  * Whether the Clout uses a newer profile. An agent of the first release compiles such a Clout if its cluster has that
  * profile.
  */
-function hasLaterTypes({ vertexes }: Clout): boolean {
+function usesLaterProfile({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some((each) => hasType(each, "org.khutulun:1.0::Workload"));
 }
 
-function readGraph(it: Part): Clout {
-  const format = it.integer("format");
+function readGraph(fields: JsonFields): Clout {
+  const format = fields.integer("format");
   if (format !== cloutFormat) {
     fail("CLOUT_FORMAT", {
       what: `Cannot read the graph: its format is ${format}, this version reads ${cloutFormat}`,
       fix: "Use the version of Khutulun that wrote it, or a newer one",
     });
   }
-  const vertexes = it.list("vertexes").map(readVertex);
+  const vertexes = fields.list("vertexes").map(readVertex);
   return {
     service: {
-      ...optional("description", it.optionalText("description")),
-      metadata: it.values("metadata"),
-      inputs: it.values("inputs"),
-      outputs: it.values("outputs"),
-      groups: it.list("groups").map(readGroup),
-      policies: it.list("policies").map(readPolicy),
-      ...(it.has("workflows") ? { workflows: it.list("workflows").map(readWorkflow) } : {}),
+      ...optional("description", fields.optionalText("description")),
+      metadata: fields.values("metadata"),
+      inputs: fields.values("inputs"),
+      outputs: fields.values("outputs"),
+      groups: fields.list("groups").map(readGroup),
+      policies: fields.list("policies").map(readPolicy),
+      ...(fields.has("workflows") ? { workflows: fields.list("workflows").map(readWorkflow) } : {}),
     },
     vertexes: new Map(vertexes.map((vertex) => [vertex.id, vertex])),
   };
@@ -87,74 +89,74 @@ export function jsonToValue(json: Json): Value {
 
 /** Deserialises the output of `vertexToJson`. */
 export function jsonToVertex(json: Json): Vertex {
-  return readVertex(new Part(json, ""));
+  return readVertex(new JsonFields(json, ""));
 }
 
-function readVertex(it: Part): Vertex {
-  return withOwn({
-    id: it.text("id"),
-    name: it.text("name"),
-    index: it.integer("index"),
-    count: it.integer("count"),
-    types: it.texts("types"),
-    metadata: it.values("metadata"),
-    properties: it.values("properties"),
-    attributes: it.values("attributes"),
-    capabilities: it.map("capabilities", readCapability),
-    artifacts: it.map("artifacts", readArtifact),
-    interfaces: it.map("interfaces", readInterface),
-    edges: it.list("edges").map(readEdge),
-    ...optional("substitution", readSubstitution(it.optionalPart("substitution"))),
-    ...optional("source", it.source()),
-  }, it.texts("own"));
+function readVertex(fields: JsonFields): Vertex {
+  return separateOwnValues({
+    id: fields.text("id"),
+    name: fields.text("name"),
+    index: fields.integer("index"),
+    count: fields.integer("count"),
+    types: fields.texts("types"),
+    metadata: fields.values("metadata"),
+    properties: fields.values("properties"),
+    attributes: fields.values("attributes"),
+    capabilities: fields.map("capabilities", readCapability),
+    artifacts: fields.map("artifacts", readArtifact),
+    interfaces: fields.map("interfaces", readInterface),
+    edges: fields.list("edges").map(readEdge),
+    ...optional("substitution", readSubstitution(fields.optionalPart("substitution"))),
+    ...optional("source", fields.source()),
+  }, fields.texts("own"));
 }
 
-function readSubstitution(it: Part | undefined): Substitution | undefined {
-  if (!it) return undefined;
-  const service = it.optionalPart("service");
+function readSubstitution(fields: JsonFields | undefined): Substitution | undefined {
+  if (!fields) return undefined;
+  const service = fields.optionalPart("service");
   return {
-    template: it.text("template"),
+    template: fields.text("template"),
     ...optional("service", service && readGraph(service)),
-    capabilities: it.map("capabilities", (each) => ({
+    capabilities: fields.map("capabilities", (each) => ({
       vertex: each.text("vertex"),
       capability: each.text("capability"),
     })),
   };
 }
 
-function readEdge(it: Part): Edge {
-  return withOwn({
-    name: it.text("name"),
-    index: it.integer("index"),
-    types: it.texts("types"),
-    metadata: it.values("metadata"),
-    target: it.text("target"),
-    ...(it.has("isExact") && { isExact: true }),
-    capability: it.text("capability"),
-    properties: it.values("properties"),
-    attributes: it.values("attributes"),
-    interfaces: it.map("interfaces", readInterface),
-    allocation: it.values("allocation"),
-    ...optional("filter", it.optionalValue("filter")),
-    ...optional("source", it.source()),
-  }, it.texts("own"));
+function readEdge(fields: JsonFields): Edge {
+  return separateOwnValues({
+    name: fields.text("name"),
+    index: fields.integer("index"),
+    types: fields.texts("types"),
+    metadata: fields.values("metadata"),
+    target: fields.text("target"),
+    ...(fields.has("isExact") && { isExact: true }),
+    capability: fields.text("capability"),
+    properties: fields.values("properties"),
+    attributes: fields.values("attributes"),
+    interfaces: fields.map("interfaces", readInterface),
+    allocation: fields.values("allocation"),
+    ...optional("filter", fields.optionalValue("filter")),
+    ...optional("source", fields.source()),
+  }, fields.texts("own"));
 }
 
-function readCapability(it: Part): Capability {
+function readCapability(fields: JsonFields): Capability {
   return {
-    types: it.texts("types"),
-    properties: it.values("properties"),
-    attributes: it.values("attributes"),
-    ...(it.has("isExternal") && { isExternal: true }),
+    types: fields.texts("types"),
+    properties: fields.values("properties"),
+    attributes: fields.values("attributes"),
+    ...(fields.has("isExternal") && { isExternal: true }),
   };
 }
 
-function readArtifact(it: Part): Artifact {
-  const checksum = it.optionalPart("checksum");
+function readArtifact(fields: JsonFields): Artifact {
+  const checksum = fields.optionalPart("checksum");
   return {
-    types: it.texts("types"),
-    file: it.text("file"),
-    properties: it.values("properties"),
+    types: fields.texts("types"),
+    file: fields.text("file"),
+    properties: fields.values("properties"),
     ...optional(
       "checksum",
       checksum && { algorithm: checksum.text("algorithm"), value: checksum.text("value") },
@@ -162,10 +164,10 @@ function readArtifact(it: Part): Artifact {
   };
 }
 
-function readInterface(it: Part): Interface {
+function readInterface(fields: JsonFields): Interface {
   return {
-    types: it.texts("types"),
-    operations: it.map("operations", (operation) => {
+    types: fields.texts("types"),
+    operations: fields.map("operations", (operation) => {
       const implementation = operation.optionalPart("implementation");
       const mapped = operation.texts("mapped");
       return {
@@ -189,24 +191,24 @@ function readInterface(it: Part): Interface {
   };
 }
 
-function readGroup(it: Part): Group {
+function readGroup(fields: JsonFields): Group {
   return {
-    name: it.text("name"),
-    types: it.texts("types"),
-    properties: it.values("properties"),
-    members: it.texts("members"),
+    name: fields.text("name"),
+    types: fields.texts("types"),
+    properties: fields.values("properties"),
+    members: fields.texts("members"),
   };
 }
 
-function readPolicy(it: Part): Policy {
-  return withOwn({
-    name: it.text("name"),
-    types: it.texts("types"),
-    properties: it.values("properties"),
-    targets: it.texts("targets"),
-    ...(it.has("triggers")
+function readPolicy(fields: JsonFields): Policy {
+  return separateOwnValues({
+    name: fields.text("name"),
+    types: fields.texts("types"),
+    properties: fields.values("properties"),
+    targets: fields.texts("targets"),
+    ...(fields.has("triggers")
       ? {
-        triggers: it.list("triggers").map((trigger) => ({
+        triggers: fields.list("triggers").map((trigger) => ({
           name: trigger.text("name"),
           event: trigger.text("event"),
           ...optional("condition", trigger.optionalValue("condition")),
@@ -215,17 +217,17 @@ function readPolicy(it: Part): Policy {
         })),
       }
       : {}),
-    ...optional("source", it.source()),
-  }, it.texts("own"));
+    ...optional("source", fields.source()),
+  }, fields.texts("own"));
 }
 
-function readWorkflow(it: Part): Workflow {
+function readWorkflow(fields: JsonFields): Workflow {
   return {
-    name: it.text("name"),
-    ...optional("description", it.optionalText("description")),
-    inputs: it.values("inputs"),
-    ...optional("precondition", it.optionalValue("precondition")),
-    steps: it.list("steps").map((step) => ({
+    name: fields.text("name"),
+    ...optional("description", fields.optionalText("description")),
+    inputs: fields.values("inputs"),
+    ...optional("precondition", fields.optionalValue("precondition")),
+    steps: fields.list("steps").map((step) => ({
       name: step.text("name"),
       target: step.text("target"),
       ...optional("requirement", step.optionalText("requirement")),
@@ -235,12 +237,14 @@ function readWorkflow(it: Part): Workflow {
       onFailure: step.texts("onFailure"),
       ...optional("source", step.source()),
     })),
-    ...optional("implementation", it.optionalText("implementation")),
-    ...(it.has("inputTypes") && {
-      inputTypes: new Map([...it.values("inputTypes")].map(([name, type]) => [name, String(type)])),
+    ...optional("implementation", fields.optionalText("implementation")),
+    ...(fields.has("inputTypes") && {
+      inputTypes: new Map(
+        [...fields.values("inputTypes")].map(([name, type]) => [name, String(type)]),
+      ),
     }),
-    ...(it.has("outputs") && { outputs: it.texts("outputs") }),
-    ...optional("source", it.source()),
+    ...(fields.has("outputs") && { outputs: fields.texts("outputs") }),
+    ...optional("source", fields.source()),
   };
 }
 
@@ -251,27 +255,33 @@ const activityKinds: readonly string[] = [
   "call_operation",
 ] satisfies Activity["kind"][];
 
-function readActivity(it: Part): Activity {
-  const kind = it.text("kind");
-  if (!activityKinds.includes(kind)) wrong(`${it.path}.kind`, "the kind of an activity", kind);
-  return { kind: kind as Activity["kind"], name: it.text("name"), inputs: it.values("inputs") };
+function readActivity(fields: JsonFields): Activity {
+  const kind = fields.text("kind");
+  if (!activityKinds.includes(kind)) {
+    failFormat(`${fields.path}.kind`, "the kind of an activity", kind);
+  }
+  return {
+    kind: kind as Activity["kind"],
+    name: fields.text("name"),
+    inputs: fields.values("inputs"),
+  };
 }
 
 /**
  * Typed access to the fields of a JSON object, with the object's path for error messages. Missing lists and maps read
  * as empty.
  */
-class Part {
+class JsonFields {
   readonly #json: JsonObject;
 
   constructor(json: Json, readonly path: string) {
-    if (!isObject(json)) wrong(path, "a map", json);
+    if (!isObject(json)) failFormat(path, "a map", json);
     this.#json = json;
   }
 
   text(key: string): string {
     const value = this.#json[key];
-    return typeof value === "string" ? value : wrong(this.#at(key), "a string", value);
+    return typeof value === "string" ? value : failFormat(this.#at(key), "a string", value);
   }
 
   has(key: string): boolean {
@@ -290,24 +300,26 @@ class Part {
   integer(key: string): number {
     const value = this.#json[key];
     if (typeof value === "number" && Number.isSafeInteger(value)) return value;
-    return wrong(this.#at(key), "an integer", value);
+    return failFormat(this.#at(key), "an integer", value);
   }
 
   texts(key: string): string[] {
     return this.#items(key).map((each, index) =>
-      typeof each === "string" ? each : wrong(`${this.#at(key)}[${index}]`, "a string", each)
+      typeof each === "string" ? each : failFormat(`${this.#at(key)}[${index}]`, "a string", each)
     );
   }
 
-  list(key: string): Part[] {
-    return this.#items(key).map((each, index) => new Part(each, `${this.#at(key)}[${index}]`));
+  list(key: string): JsonFields[] {
+    return this.#items(key).map((each, index) =>
+      new JsonFields(each, `${this.#at(key)}[${index}]`)
+    );
   }
 
-  map<T>(key: string, read: (part: Part) => T): ReadonlyMap<string, T> {
+  map<T>(key: string, read: (part: JsonFields) => T): ReadonlyMap<string, T> {
     return readMap(
       this.#json[key] ?? {},
       this.#at(key),
-      (json, path) => read(new Part(json, path)),
+      (json, path) => read(new JsonFields(json, path)),
     );
   }
 
@@ -315,28 +327,28 @@ class Part {
     return readMap(this.#json[key] ?? {}, this.#at(key), readValue);
   }
 
-  optionalPart(key: string): Part | undefined {
+  optionalPart(key: string): JsonFields | undefined {
     const value = this.#json[key];
-    return value === undefined ? undefined : new Part(value, this.#at(key));
+    return value === undefined ? undefined : new JsonFields(value, this.#at(key));
   }
 
   source(): SourcePosition | undefined {
-    const it = this.optionalPart("source");
-    if (!it) return undefined;
-    const end = it.#json.endLine === undefined
+    const fields = this.optionalPart("source");
+    if (!fields) return undefined;
+    const end = fields.#json.endLine === undefined
       ? {}
-      : { endLine: it.integer("endLine"), endColumn: it.integer("endColumn") };
+      : { endLine: fields.integer("endLine"), endColumn: fields.integer("endColumn") };
     return {
-      file: it.text("file"),
-      line: it.integer("line"),
-      column: it.integer("column"),
+      file: fields.text("file"),
+      line: fields.integer("line"),
+      column: fields.integer("column"),
       ...end,
     };
   }
 
   #items(key: string): readonly Json[] {
     const value = this.#json[key] ?? [];
-    return Array.isArray(value) ? value : wrong(this.#at(key), "a list", value);
+    return Array.isArray(value) ? value : failFormat(this.#at(key), "a list", value);
   }
 
   #at(key: string): string {
@@ -353,7 +365,7 @@ function readValue(json: Json, path: string): Value {
   const [key, ...more] = Object.keys(json);
   const isTagged = key?.startsWith("$") && !key.startsWith("$$") && key !== "$.map";
   if (!isTagged) return readMap(json, path, readValue);
-  if (more.length > 0) wrong(path, `"${key}" alone`, json);
+  if (more.length > 0) failFormat(path, `"${key}" alone`, json);
   return readTagged(key, (json as JsonObject)[key], path);
 }
 
@@ -370,7 +382,7 @@ function readTagged(key: string, json: Json, path: string): Value {
     const at = `${path}.${key}`;
     return new Call(key.slice(1), json.map((each, index) => readValue(each, `${at}[${index}]`)));
   }
-  return wrong(`${path}.${key}`, "what this tag holds", json);
+  return failFormat(`${path}.${key}`, "what this tag holds", json);
 }
 
 function readFloat(text: string, path: string): Float {
@@ -379,7 +391,7 @@ function readFloat(text: string, path: string): Float {
   if (text === "-.inf") return new Float(-Infinity);
   const value = Number(text);
   return text.trim() === "" || Number.isNaN(value)
-    ? wrong(path, "a float", text)
+    ? failFormat(path, "a float", text)
     : new Float(value);
 }
 
@@ -388,18 +400,18 @@ function readMap<T>(
   path: string,
   read: (json: Json, path: string) => T,
 ): ReadonlyMap<string, T> {
-  if (!isObject(json)) return wrong(path, "a map", json);
+  if (!isObject(json)) return failFormat(path, "a map", json);
   const pairs = "$.map" in json ? pairsOf(json["$.map"], path) : Object.entries(json)
     .map(([key, value]): [string, Json] => [key.startsWith("$$") ? key.slice(1) : key, value]);
   return new Map(pairs.map(([key, value]) => [key, read(value, `${path}.${key}`)]));
 }
 
 function pairsOf(json: Json, path: string): [string, Json][] {
-  if (!Array.isArray(json)) wrong(path, "a list of pairs", json);
+  if (!Array.isArray(json)) failFormat(path, "a list of pairs", json);
   return json.map((pair) =>
     Array.isArray(pair) && pair.length === 2 && typeof pair[0] === "string"
       ? [pair[0], pair[1]]
-      : wrong(path, "a pair", pair)
+      : failFormat(path, "a pair", pair)
   );
 }
 
@@ -411,7 +423,7 @@ function optional<K extends string, T>(key: K, value: T | undefined): { [key in 
   return value === undefined ? {} : { [key]: value } as { [key in K]: T };
 }
 
-function wrong(path: string, wanted: string, found: Json | undefined): never {
+function failFormat(path: string, wanted: string, found: Json | undefined): never {
   fail("CLOUT_FORMAT", {
     what: `Cannot read the graph: "${path}" is not ${wanted}`,
     where: { path },

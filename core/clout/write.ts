@@ -81,8 +81,8 @@ export function valueMapToJson(map: ValueMap): JsonObject {
 }
 
 /** Serialises a vertex and its edges. */
-export function vertexToJson(it: Vertex, options: CloutWriteOptions = {}): JsonObject {
-  const vertex = whole(it);
+export function vertexToJson(element: Vertex, options: CloutWriteOptions = {}): JsonObject {
+  const vertex = whole(element);
   return compact({
     id: vertex.id,
     name: vertex.name,
@@ -92,7 +92,7 @@ export function vertexToJson(it: Vertex, options: CloutWriteOptions = {}): JsonO
     metadata: valueMapToJson(vertex.metadata),
     properties: valueMapToJson(vertex.properties),
     attributes: valueMapToJson(vertex.attributes),
-    own: [...ownNames(it)],
+    own: [...ownNames(element)],
     capabilities: mapToJson(vertex.capabilities, capabilityToJson),
     artifacts: mapToJson(vertex.artifacts, artifactToJson),
     interfaces: mapToJson(vertex.interfaces, interfaceToJson),
@@ -102,16 +102,19 @@ export function vertexToJson(it: Vertex, options: CloutWriteOptions = {}): JsonO
   });
 }
 
-function substitutionToJson(it: Substitution, options: CloutWriteOptions): JsonObject {
+function substitutionToJson(element: Substitution, options: CloutWriteOptions): JsonObject {
   return compact({
-    template: it.template,
-    service: it.service && cloutToJson(it.service, options),
-    capabilities: mapToJson(it.capabilities, ({ vertex, capability }) => ({ vertex, capability })),
+    template: element.template,
+    service: element.service && cloutToJson(element.service, options),
+    capabilities: mapToJson(
+      element.capabilities,
+      ({ vertex, capability }) => ({ vertex, capability }),
+    ),
   });
 }
 
-function edgeToJson(it: Edge, options: CloutWriteOptions): JsonObject {
-  const edge = whole(it);
+function edgeToJson(element: Edge, options: CloutWriteOptions): JsonObject {
+  const edge = whole(element);
   return compact({
     name: edge.name,
     index: edge.index,
@@ -122,7 +125,7 @@ function edgeToJson(it: Edge, options: CloutWriteOptions): JsonObject {
     capability: edge.capability,
     properties: valueMapToJson(edge.properties),
     attributes: valueMapToJson(edge.attributes),
-    own: [...ownNames(it)],
+    own: [...ownNames(element)],
     interfaces: mapToJson(edge.interfaces, interfaceToJson),
     allocation: valueMapToJson(edge.allocation),
     filter: edge.filter === undefined ? undefined : valueToJson(edge.filter),
@@ -148,10 +151,10 @@ function artifactToJson(artifact: Artifact): JsonObject {
   });
 }
 
-function interfaceToJson(it: Interface): JsonObject {
+function interfaceToJson(element: Interface): JsonObject {
   return compact({
-    types: it.types,
-    operations: mapToJson(it.operations, operationToJson),
+    types: element.types,
+    operations: mapToJson(element.operations, operationToJson),
   });
 }
 
@@ -192,13 +195,15 @@ function policyToJson(policy: Policy, options: CloutWriteOptions): JsonObject {
   });
 }
 
-function workflowToJson(it: Workflow, options: CloutWriteOptions): JsonObject {
+function workflowToJson(element: Workflow, options: CloutWriteOptions): JsonObject {
   return compact({
-    name: it.name,
-    description: it.description,
-    inputs: valueMapToJson(it.inputs),
-    precondition: it.precondition === undefined ? undefined : valueToJson(it.precondition),
-    steps: it.steps.map((step) =>
+    name: element.name,
+    description: element.description,
+    inputs: valueMapToJson(element.inputs),
+    precondition: element.precondition === undefined
+      ? undefined
+      : valueToJson(element.precondition),
+    steps: element.steps.map((step) =>
       compact({
         name: step.name,
         target: step.target,
@@ -210,10 +215,10 @@ function workflowToJson(it: Workflow, options: CloutWriteOptions): JsonObject {
         source: sourceToJson(step, options),
       })
     ),
-    implementation: it.implementation,
-    inputTypes: it.inputTypes && valueMapToJson(it.inputTypes),
-    outputs: it.outputs,
-    source: sourceToJson(it, options),
+    implementation: element.implementation,
+    inputTypes: element.inputTypes && valueMapToJson(element.inputTypes),
+    outputs: element.outputs,
+    source: sourceToJson(element, options),
   });
 }
 

@@ -1,13 +1,13 @@
-import { withoutCircles } from "./circles.ts";
+import { withoutBackEdges } from "./circles.ts";
 
 /** A graph node to draw as a box. The layout depends only on its id and outgoing edges. */
-export interface Drawn {
+export interface LayoutNode {
   readonly id: string;
   readonly edges: readonly { readonly target: string }[];
 }
 
 /** The dimensions of boxes, lanes and gaps in the drawing. */
-export interface LayerSizes<Box extends Drawn> {
+export interface LayerSizes<Box extends LayoutNode> {
   readonly boxGap: number;
   readonly laneHeight: number;
   readonly margin: number;
@@ -18,7 +18,7 @@ export interface LayerSizes<Box extends Drawn> {
 }
 
 /** A position in a column, occupied by a box or by a lane through which edges cross the column. */
-export interface Spot<Box extends Drawn = Drawn> {
+export interface LayoutSlot<Box extends LayoutNode = LayoutNode> {
   readonly key: string;
   readonly column: number;
   /** `undefined` if the slot is a lane. */
@@ -31,13 +31,13 @@ export interface Spot<Box extends Drawn = Drawn> {
 }
 
 /** An edge and the slots that it passes through, from source to target. */
-export interface Route<Box extends Drawn = Drawn> {
+export interface Route<Box extends LayoutNode = LayoutNode> {
   readonly edge: Box["edges"][number];
-  readonly spots: readonly Spot<Box>[];
+  readonly spots: readonly LayoutSlot<Box>[];
 }
 
-export interface Layers<Box extends Drawn = Drawn> {
-  readonly spots: readonly Spot<Box>[];
+export interface Layers<Box extends LayoutNode = LayoutNode> {
+  readonly spots: readonly LayoutSlot<Box>[];
   readonly routes: readonly Route<Box>[];
   readonly width: number;
   readonly height: number;
@@ -47,20 +47,20 @@ export interface Layers<Box extends Drawn = Drawn> {
  * Layered (Sugiyama-style) graph layout: each box is placed to the left of its dependencies. Edges that span several
  * columns are routed through lanes, one per target, so that no edge passes behind a box.
  */
-export function layOut<Box extends Drawn>(
+export function layOut<Box extends LayoutNode>(
   boxes: ReadonlyMap<string, Box>,
   sizes: LayerSizes<Box>,
 ): Layers<Box> {
   const columns = assignColumns(boxes);
   const { spots, routes } = makeSpots(boxes, columns, sizes);
-  const byColumn: Spot<Box>[][] = [];
+  const byColumn: LayoutSlot<Box>[][] = [];
   for (const spot of spots) (byColumn[spot.column] ??= []).push(spot);
   const neighbours = neighboursOf(routes);
   const { boxGap } = sizes;
   stack(byColumn, boxGap);
   for (let sweep = 0; sweep < 12; sweep++) {
     const order = sweep % 2 === 0 ? byColumn : [...byColumn].reverse();
-    for (const column of order) sortByMiddle(column, neighbours, boxGap);
+    for (const column of order) sortByBarycenter(column, neighbours, boxGap);
   }
   for (let sweep = 0; sweep < 8; sweep++) {
     for (const column of byColumn) straighten(column, neighbours, boxGap);
@@ -86,8 +86,8 @@ export function layOut<Box extends Drawn>(
  * Assigns each box a column to the right of all its dependants. A box without dependants is placed next to its nearest
  * dependency.
  */
-function assignColumns(boxes: ReadonlyMap<string, Drawn>): ReadonlyMap<string, number> {
-  const targetsOf = withoutCircles(boxes);
+function assignColumns(boxes: ReadonlyMap<string, LayoutNode>): ReadonlyMap<string, number> {
+  const targetsOf = withoutBackEdges(boxes);
   const columns = new Map([...boxes.keys()].map((id) => [id, 0]));
   const sources = new Map([...boxes.keys()].map((id) => [id, 0]));
   for (const target of [...targetsOf.values()].flat()) {
@@ -110,13 +110,13 @@ function assignColumns(boxes: ReadonlyMap<string, Drawn>): ReadonlyMap<string, n
   return new Map([...columns].map(([id, column]) => [id, used.indexOf(column)]));
 }
 
-function makeSpots<Box extends Drawn>(
+function makeSpots<Box extends LayoutNode>(
   boxes: ReadonlyMap<string, Box>,
   columns: ReadonlyMap<string, number>,
   sizes: LayerSizes<Box>,
 ) {
-  const spots = new Map<string, Spot<Box>>();
-  const add = (key: string, column: number, height: number, box?: Box): Spot<Box> => {
+  const spots = new Map<string, LayoutSlot<Box>>();
+  const add = (key: string, column: number, height: number, box?: Box): LayoutSlot<Box> => {
     const known = spots.get(key);
     if (known) return known;
     const spot = { key, column, height, x: 0, y: 0, width: 0, ...(box ? { box } : {}) };
@@ -131,7 +131,7 @@ function makeSpots<Box extends Drawn>(
     for (const edge of box.edges) {
       const target = spots.get(edge.target);
       if (!target) continue;
-      const passed: Spot<Box>[] = [spots.get(box.id)!];
+      const passed: LayoutSlot<Box>[] = [spots.get(box.id)!];
       for (let column = passed[0].column + 1; column < target.column; column++) {
         passed.push(add(`${edge.target}\n${column}`, column, sizes.laneHeight));
       }
@@ -141,9 +141,9 @@ function makeSpots<Box extends Drawn>(
   return { spots: [...spots.values()], routes };
 }
 
-function neighboursOf(routes: readonly Route[]): ReadonlyMap<Spot, readonly Spot[]> {
-  const found = new Map<Spot, Spot[]>();
-  const add = (one: Spot, other: Spot) => {
+function neighboursOf(routes: readonly Route[]): ReadonlyMap<LayoutSlot, readonly LayoutSlot[]> {
+  const found = new Map<LayoutSlot, LayoutSlot[]>();
+  const add = (one: LayoutSlot, other: LayoutSlot) => {
     const known = found.get(one);
     if (known) known.push(other);
     else found.set(one, [other]);
@@ -157,12 +157,12 @@ function neighboursOf(routes: readonly Route[]): ReadonlyMap<Spot, readonly Spot
   return found;
 }
 
-function distance(above: Spot, below: Spot, boxGap: number): number {
+function distance(above: LayoutSlot, below: LayoutSlot, boxGap: number): number {
   const gap = above.box && below.box ? boxGap : boxGap / 2;
   return (above.height + below.height) / 2 + gap;
 }
 
-function stack(byColumn: readonly (readonly Spot[])[], boxGap: number): void {
+function stack(byColumn: readonly (readonly LayoutSlot[])[], boxGap: number): void {
   for (const column of byColumn) {
     column.forEach((spot, index) => {
       spot.y = index === 0 ? 0 : column[index - 1].y + distance(column[index - 1], spot, boxGap);
@@ -172,18 +172,21 @@ function stack(byColumn: readonly (readonly Spot[])[], boxGap: number): void {
   }
 }
 
-function wanted(spot: Spot, neighbours: ReadonlyMap<Spot, readonly Spot[]>): number {
+function barycenter(
+  spot: LayoutSlot,
+  neighbours: ReadonlyMap<LayoutSlot, readonly LayoutSlot[]>,
+): number {
   const known = neighbours.get(spot);
   if (!known) return spot.y;
   return known.reduce((sum, { y }) => sum + y, 0) / known.length;
 }
 
-function sortByMiddle(
-  column: Spot[],
-  neighbours: ReadonlyMap<Spot, readonly Spot[]>,
+function sortByBarycenter(
+  column: LayoutSlot[],
+  neighbours: ReadonlyMap<LayoutSlot, readonly LayoutSlot[]>,
   boxGap: number,
 ): void {
-  const sorted = column.map((spot, index) => ({ spot, index, at: wanted(spot, neighbours) }));
+  const sorted = column.map((spot, index) => ({ spot, index, at: barycenter(spot, neighbours) }));
   sorted.sort((a, b) => a.at - b.at || a.index - b.index);
   column.splice(0, column.length, ...sorted.map(({ spot }) => spot));
   stack([column], boxGap);
@@ -193,11 +196,11 @@ function sortByMiddle(
  * Moves each slot of a column towards the average height of its neighbours, without changing the order of the slots.
  */
 function straighten(
-  column: readonly Spot[],
-  neighbours: ReadonlyMap<Spot, readonly Spot[]>,
+  column: readonly LayoutSlot[],
+  neighbours: ReadonlyMap<LayoutSlot, readonly LayoutSlot[]>,
   boxGap: number,
 ): void {
-  const ends = column.map((spot) => wanted(spot, neighbours));
+  const ends = column.map((spot) => barycenter(spot, neighbours));
   const places: number[] = [];
   column.forEach((spot, index) => {
     const least = index === 0

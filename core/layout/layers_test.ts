@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { type Drawn, type LayerSizes, layOut } from "./mod.ts";
+import { type LayerSizes, layOut, type LayoutNode } from "./mod.ts";
 
-const sizes: LayerSizes<Drawn> = {
+const sizes: LayerSizes<LayoutNode> = {
   boxGap: 10,
   laneHeight: 4,
   margin: 5,
@@ -11,7 +11,7 @@ const sizes: LayerSizes<Drawn> = {
 };
 
 /** Parses a graph such as `a>b b>c`, which has two edges. A name without `>` is a box without edges. */
-function graph(text: string): Map<string, Drawn> {
+function graph(text: string): Map<string, LayoutNode> {
   const boxes = new Map<string, { id: string; edges: { target: string }[] }>();
   const box = (id: string) => {
     if (!boxes.has(id)) boxes.set(id, { id, edges: [] });

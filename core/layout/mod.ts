@@ -5,10 +5,10 @@
  * The layout uses only ids and edges, so `tosca graph` and the dashboard can share it.
  */
 export {
-  type Drawn,
   type Layers,
   type LayerSizes,
   layOut,
+  type LayoutNode,
+  type LayoutSlot,
   type Route,
-  type Spot,
 } from "./layers.ts";

@@ -1,5 +1,5 @@
 import { fail, type Problem } from "../base/mod.ts";
-import { fixFor, Looker, outlineOf, usesOf } from "../tosca/mod.ts";
+import { fixFor, LanguageService, outlineOf, usesOf } from "../tosca/mod.ts";
 import { completionOf, diagnosticOf, hoverOf, rangeOf, symbolsOf } from "./convert.ts";
 import type { OpenDocument } from "./document.ts";
 import type { OpenFiles } from "./open_files.ts";
@@ -12,9 +12,9 @@ const fixesMax = 20;
  * Handles the LSP requests for a single document: completion, hover, definition, references, rename, symbols and quick
  * fixes.
  */
-export class Answers {
+export class RequestHandler {
   readonly #files: OpenFiles;
-  readonly #lookers = new WeakMap<OpenDocument, Looker>();
+  readonly #services = new WeakMap<OpenDocument, LanguageService>();
 
   constructor(files: OpenFiles) {
     this.#files = files;
@@ -22,7 +22,7 @@ export class Answers {
 
   async complete(document: OpenDocument, position: Position): Promise<object> {
     const offset = document.offsetAt(position);
-    const found = await this.#looker(document).complete(this.#files.edited(document), offset);
+    const found = await this.#serviceFor(document).complete(this.#files.edited(document), offset);
     return completionOf(document, found);
   }
 
@@ -30,7 +30,7 @@ export class Answers {
     return hoverOf(document, await this.#explain(document, position));
   }
 
-  async define(document: OpenDocument, position: Position): Promise<object | null> {
+  async definition(document: OpenDocument, position: Position): Promise<object | null> {
     const found = await this.#explain(document, position);
     const uri = found?.at && await this.#files.locate(found.at.file);
     return uri ? { uri, range: rangeOf(found!.at!) } : null;
@@ -50,7 +50,7 @@ export class Answers {
   }
 
   /** Returns the range of the name to rename, or `null` if the position has no name that can be renamed. */
-  async renamed(document: OpenDocument, position: Position): Promise<Range | null> {
+  async prepareRename(document: OpenDocument, position: Position): Promise<Range | null> {
     const offset = document.offsetAt(position);
     const uses = await this.#uses(document, position);
     const own = uses?.find(({ start, end }) => start <= offset && offset <= end);
@@ -78,7 +78,7 @@ export class Answers {
 
   #uses(document: OpenDocument, position: Position) {
     const offset = document.offsetAt(position);
-    return usesOf(this.#looker(document), this.#files.edited(document), offset);
+    return usesOf(this.#serviceFor(document), this.#files.edited(document), offset);
   }
 
   symbols(document: OpenDocument): object[] {
@@ -91,7 +91,7 @@ export class Answers {
     range: Range,
     problems: readonly Problem[],
   ): Promise<object[]> {
-    const made: object[] = [];
+    const actions: object[] = [];
     for (const each of problems) {
       const place = rangeOf(each.where!.position!);
       if (place.end.line < range.start.line || place.start.line > range.end.line) continue;
@@ -99,26 +99,26 @@ export class Answers {
       const fix = await fixFor(this.#files.edited(document), each, offset);
       if (!fix) continue;
       const edits = fix.edits.map(({ at, text }) => ({ range: rangeOf(at), newText: text }));
-      made.push({
+      actions.push({
         title: fix.title,
         kind: "quickfix",
         diagnostics: [diagnosticOf(each)],
         isPreferred: true,
         edit: { changes: { [document.uri]: edits } },
       });
-      if (made.length === fixesMax) break;
+      if (actions.length === fixesMax) break;
     }
-    return made;
+    return actions;
   }
 
   #explain(document: OpenDocument, position: Position) {
     const offset = document.offsetAt(position);
-    return this.#looker(document).explain(this.#files.edited(document), offset);
+    return this.#serviceFor(document).explain(this.#files.edited(document), offset);
   }
 
-  #looker(document: OpenDocument): Looker {
-    let looker = this.#lookers.get(document);
-    if (!looker) this.#lookers.set(document, looker = new Looker());
-    return looker;
+  #serviceFor(document: OpenDocument): LanguageService {
+    let service = this.#services.get(document);
+    if (!service) this.#services.set(document, service = new LanguageService());
+    return service;
   }
 }

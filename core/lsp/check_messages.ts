@@ -15,7 +15,7 @@ export type CheckCommand =
   };
 
 /** A message from the validation worker to the language server. */
-export type CheckAnswer =
+export type CheckResponse =
   | {
     readonly kind: "read";
     readonly read: number;

@@ -1,6 +1,6 @@
 import { toProblem } from "../base/mod.ts";
 import { findProfiles, type ProfileSource, ToscaFileCache, validate } from "../tosca/mod.ts";
-import type { CheckAnswer, CheckCommand } from "./check_messages.ts";
+import type { CheckCommand, CheckResponse } from "./check_messages.ts";
 import type { ProfileFiles } from "./world.ts";
 
 /** The size limit of the file cache between validations. A template with 10,000 nodes has about 2 MB. */
@@ -11,7 +11,9 @@ const cacheBytesMax = 16 << 20;
  * runs in a worker because a long template takes about a second. The worker requests each file from the server, because
  * open files may have unsaved changes.
  */
-export function answerChecks(say: (answer: CheckAnswer) => void): (command: CheckCommand) => void {
+export function answerChecks(
+  respond: (answer: CheckResponse) => void,
+): (command: CheckCommand) => void {
   const cache = new ToscaFileCache({ bytesMax: cacheBytesMax });
   const waiting = new Map<number, (command: CheckCommand & { kind: "file" }) => void>();
   let profiles: readonly ProfileSource[] = [];
@@ -19,25 +21,25 @@ export function answerChecks(say: (answer: CheckAnswer) => void): (command: Chec
   const check = async (id: number, entry: string) => {
     const failures = new Map<string, string>();
     const known = new Map<string, Promise<Uint8Array | undefined>>();
-    const ask = async (path: string, isArtifact = false) => {
+    const requestFile = async (path: string, isArtifact = false) => {
       const { promise, resolve } = Promise.withResolvers<CheckCommand & { kind: "file" }>();
       waiting.set(++reads, resolve);
-      say({ kind: "read", read: reads, path, isArtifact });
+      respond({ kind: "read", read: reads, path, isArtifact });
       const { bytes, failure } = await promise;
       if (failure !== undefined) failures.set(path, failure);
       return bytes;
     };
     const read = (path: string) => {
-      const found = known.get(path) ?? ask(path);
+      const found = known.get(path) ?? requestFile(path);
       known.set(path, found);
       return found;
     };
     const files = { read, failure: (path: string) => failures.get(path) };
     const findArtifact = async (path: string) =>
-      /^https?:/i.test(path) || await ask(path, true) ? {} : undefined;
+      /^https?:/i.test(path) || await requestFile(path, true) ? {} : undefined;
     const problems = await validate({ files, entry, profiles, cache, findArtifact })
       .then((found) => found.problems, (error) => [toProblem(error, "check the template")]);
-    say({ kind: "checked", id, problems, files: [...known.keys()] });
+    respond({ kind: "checked", id, problems, files: [...known.keys()] });
   };
   return (command) => {
     if (command.kind === "profiles") profiles = profilesIn(command.profiles);

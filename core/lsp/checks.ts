@@ -1,13 +1,13 @@
 import type { Problem } from "../base/mod.ts";
-import { openDesk } from "../tosca/mod.ts";
-import type { CheckAnswer, CheckCommand } from "./check_messages.ts";
+import { openContext } from "../tosca/mod.ts";
+import type { CheckCommand, CheckResponse } from "./check_messages.ts";
 import type { ChangedLines, OpenDocument } from "./document.ts";
 import { type OpenFiles, pathFor } from "./open_files.ts";
-import { between, shifted } from "./problem_lines.ts";
+import { between, shiftProblems } from "./problem_lines.ts";
 import type { EditorWorld, Thread } from "./world.ts";
 
 /** The result of the last validation of an open file. */
-interface Checked {
+interface ValidationResult {
   /** The problems in the validated file and its imports, keyed by file. */
   readonly problems: Map<string, readonly Problem[]>;
   readonly files: ReadonlySet<string>;
@@ -22,22 +22,22 @@ interface Change {
  * In a document of at least this length, the region around a change is checked immediately, before the full background
  * validation.
  */
-const quickLengthMin = 50_000;
+const excerptCheckLengthMin = 50_000;
 
 /** Schedules validation and keeps the diagnostics of all open files and their imports up to date. */
-export class Checks {
-  readonly #world: EditorWorld;
+export class DiagnosticsManager {
+  readonly #env: EditorWorld;
   readonly #files: OpenFiles;
   readonly #publish: (path: string) => void;
-  readonly #checked = new Map<string, Checked>();
-  readonly #wanted = new Set<string>();
+  readonly #checked = new Map<string, ValidationResult>();
+  readonly #queue = new Set<string>();
   #thread: Thread | undefined;
   /** The running validation, and the edits made since it started. */
   #current: { readonly id: number; readonly path: string; readonly changes: Change[] } | undefined;
   #count = 0;
 
-  constructor(world: EditorWorld, files: OpenFiles, publish: (path: string) => void) {
-    this.#world = world;
+  constructor(env: EditorWorld, files: OpenFiles, publish: (path: string) => void) {
+    this.#env = env;
     this.#files = files;
     this.#publish = publish;
   }
@@ -65,7 +65,7 @@ export class Checks {
     this.#current?.changes.push({ path, lines });
     for (const { problems } of this.#checked.values()) {
       const known = problems.get(path);
-      if (known) problems.set(path, shifted(known, lines));
+      if (known) problems.set(path, shiftProblems(known, lines));
     }
   }
 
@@ -75,44 +75,44 @@ export class Checks {
    */
   async check(document: OpenDocument, line?: number): Promise<void> {
     const path = pathFor(document.uri);
-    if (line !== undefined && document.text.length >= quickLengthMin && document.isTosca) {
+    if (line !== undefined && document.text.length >= excerptCheckLengthMin && document.isTosca) {
       await this.#checkAround(document, line);
     }
     for (const [importer, { files }] of this.#checked) {
-      if (files.has(path)) this.#wanted.add(importer);
+      if (files.has(path)) this.#queue.add(importer);
     }
-    this.#wanted.delete(path);
-    const others = [...this.#wanted];
-    this.#wanted.clear();
-    for (const each of [path, ...others]) this.#wanted.add(each);
+    this.#queue.delete(path);
+    const others = [...this.#queue];
+    this.#queue.clear();
+    for (const each of [path, ...others]) this.#queue.add(each);
     this.#next();
   }
 
   /** Queues all open files for validation. */
   checkAll(): void {
-    for (const { uri } of this.#files.documents) this.#wanted.add(pathFor(uri));
+    for (const { uri } of this.#files.documents) this.#queue.add(pathFor(uri));
     this.#next();
   }
 
   forget(document: OpenDocument): void {
     const path = pathFor(document.uri);
-    this.#wanted.delete(path);
+    this.#queue.delete(path);
     for (const file of this.#replace(path, undefined)) this.#publish(file);
   }
 
-  tellProfiles(): void {
+  sendProfiles(): void {
     this.#thread?.send(this.#profiles());
   }
 
   async #checkAround(document: OpenDocument, line: number): Promise<void> {
     const path = pathFor(document.uri);
     const offset = document.offsetAt({ line, character: 0 });
-    const desk = await openDesk(this.#files.edited(document), offset);
+    const context = await openContext(this.#files.edited(document), offset);
     const checked = this.#checked.get(path);
-    if (!desk || !checked) return;
-    const { firstLine, lastLine } = desk.excerpt;
+    if (!context || !checked) return;
+    const { firstLine, lastLine } = context.excerpt;
     const isInside = between(firstLine, lastLine);
-    const found = desk.problems.filter((each) =>
+    const found = context.problems.filter((each) =>
       each.where?.position?.file === path && isInside(each)
     );
     const others = (checked.problems.get(path) ?? []).filter((each) => !isInside(each));
@@ -122,8 +122,8 @@ export class Checks {
 
   #next(): void {
     if (this.#current) return;
-    for (const path of this.#wanted) {
-      this.#wanted.delete(path);
+    for (const path of this.#queue) {
+      this.#queue.delete(path);
       const uri = this.#files.uriFor(path) ?? path;
       const document = this.#files.get(uri);
       if (!document) continue;
@@ -132,15 +132,15 @@ export class Checks {
         continue;
       }
       this.#current = { id: ++this.#count, path, changes: [] };
-      this.#tell({ kind: "check", id: this.#count, path });
+      this.#send({ kind: "check", id: this.#count, path });
       return;
     }
   }
 
-  #tell(command: CheckCommand): void {
+  #send(command: CheckCommand): void {
     if (!this.#thread) {
-      this.#thread = this.#world.startThread(
-        (answer) => void this.#hear(answer as CheckAnswer),
+      this.#thread = this.#env.startThread(
+        (response) => void this.#onWorkerMessage(response as CheckResponse),
         () => {
           this.#thread = undefined;
           this.#current = undefined;
@@ -156,27 +156,31 @@ export class Checks {
     return { kind: "profiles", profiles: this.#files.profileFiles };
   }
 
-  async #hear(answer: CheckAnswer): Promise<void> {
-    if (answer.kind === "read") {
-      const { read, path, isArtifact } = answer;
+  async #onWorkerMessage(response: CheckResponse): Promise<void> {
+    if (response.kind === "read") {
+      const { read, path, isArtifact } = response;
       const bytes = isArtifact
-        ? await this.#world.isFile(path) ? new Uint8Array() : undefined
+        ? await this.#env.isFile(path) ? new Uint8Array() : undefined
         : await this.#files.read(path);
-      const failure = bytes ? undefined : this.#world.failure(path);
+      const failure = bytes ? undefined : this.#env.failure(path);
       this.#thread?.send({ kind: "file", read, bytes, failure } satisfies CheckCommand);
       return;
     }
     const current = this.#current;
-    if (answer.id !== current?.id) return;
+    if (response.id !== current?.id) return;
     this.#current = undefined;
-    this.#take(current.path, answer, current.changes);
+    this.#storeResult(current.path, response, current.changes);
     this.#next();
   }
 
-  #take(path: string, answer: CheckAnswer & { kind: "checked" }, changes: readonly Change[]): void {
+  #storeResult(
+    path: string,
+    response: CheckResponse & { kind: "checked" },
+    changes: readonly Change[],
+  ): void {
     if (!this.#files.get(this.#files.uriFor(path) ?? path)) return;
     const problems = new Map<string, Problem[]>();
-    for (const each of answer.problems) {
+    for (const each of response.problems) {
       // A problem without a position is shown at the start of the file.
       const position = each.where?.position ?? { file: path, line: 1, column: 1 };
       const placed = { ...each, where: { ...each.where, position } };
@@ -186,14 +190,14 @@ export class Checks {
     }
     for (const { path: file, lines } of changes) {
       const found = problems.get(file);
-      if (found) problems.set(file, [...shifted(found, lines)]);
+      if (found) problems.set(file, [...shiftProblems(found, lines)]);
     }
-    const checked = { problems, files: new Set(answer.files) };
+    const checked = { problems, files: new Set(response.files) };
     for (const file of this.#replace(path, checked)) this.#publish(file);
   }
 
   /** Replaces a file's validation result and returns the files whose diagnostics may have changed. */
-  #replace(path: string, checked: Checked | undefined): ReadonlySet<string> {
+  #replace(path: string, checked: ValidationResult | undefined): ReadonlySet<string> {
     const before = this.#checked.get(path);
     if (checked) this.#checked.set(path, checked);
     else this.#checked.delete(path);

@@ -1,5 +1,5 @@
 import type { Problem, SourcePosition } from "../base/mod.ts";
-import type { CandidateKind, Completion, Explained, OutlineEntry } from "../tosca/mod.ts";
+import type { CandidateKind, Completion, HoverInfo, OutlineEntry } from "../tosca/mod.ts";
 import type { OpenDocument } from "./document.ts";
 import type { Diagnostic, Range } from "./protocol.ts";
 
@@ -60,7 +60,7 @@ export function completionOf(document: OpenDocument, found: Completion | undefin
   return { isIncomplete: found.isPartial, items };
 }
 
-export function hoverOf(document: OpenDocument, found: Explained | undefined): object | null {
+export function hoverOf(document: OpenDocument, found: HoverInfo | undefined): object | null {
   if (!found) return null;
   const { name, kind, detail, description } = found.candidate;
   const title = `**${name}** (${kind}${detail ? `: ${detail}` : ""})`;

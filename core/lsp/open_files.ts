@@ -8,12 +8,12 @@ import type { EditorWorld, ProfileFiles } from "./world.ts";
 export class OpenFiles {
   readonly #documents = new Map<string, OpenDocument>();
   readonly #cache = new ToscaFileCache();
-  readonly #world: EditorWorld;
+  readonly #env: EditorWorld;
   #profileFiles: ProfileFiles = new Map();
   #profiles: readonly ProfileSource[] = [];
 
-  constructor(world: EditorWorld) {
-    this.#world = world;
+  constructor(env: EditorWorld) {
+    this.#env = env;
   }
 
   get documents(): Iterable<OpenDocument> {
@@ -40,7 +40,7 @@ export class OpenFiles {
   /** Reads a file, including any unsaved changes in the editor. */
   async read(path: string): Promise<Uint8Array | undefined> {
     const document = this.#documents.get(path);
-    return document ? new TextEncoder().encode(document.text) : await this.#world.read(path);
+    return document ? new TextEncoder().encode(document.text) : await this.#env.read(path);
   }
 
   /** Converts a document to the input type of `tosca/editor`. */
@@ -51,7 +51,7 @@ export class OpenFiles {
       path: pathFor(document.uri),
       files: {
         read: (path) => this.read(path),
-        failure: (path) => this.#world.failure(path),
+        failure: (path) => this.#env.failure(path),
       },
       profiles: this.#profiles,
       cache: this.#cache,
@@ -74,7 +74,7 @@ export class OpenFiles {
     for (const [name, files] of this.#profileFiles) {
       const path = file.slice(name.length + 1);
       if (!file.startsWith(`${name}/`) || !files.has(path)) continue;
-      const folder = await this.#world.placeProfile(name, files);
+      const folder = await this.#env.placeProfile(name, files);
       return folder && uriOf(`${folder}/${path}`);
     }
   }

@@ -2,7 +2,7 @@ import type { Problem } from "../base/mod.ts";
 import type { ChangedLines } from "./document.ts";
 
 /** Adjusts problem positions after an edit. Problems on the edited line stay until the next validation. */
-export function shifted(
+export function shiftProblems(
   problems: readonly Problem[],
   { first, last, added }: ChangedLines,
 ): readonly Problem[] {

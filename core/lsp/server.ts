@@ -1,6 +1,6 @@
 import { toProblem } from "../base/mod.ts";
-import { Answers } from "./answers.ts";
-import { Checks } from "./checks.ts";
+import { RequestHandler } from "./answers.ts";
+import { DiagnosticsManager } from "./checks.ts";
 import { diagnosticOf } from "./convert.ts";
 import { type ChangedLines, OpenDocument } from "./document.ts";
 import { encodeMessage, readMessages } from "./framing.ts";
@@ -9,12 +9,12 @@ import { type ContentChange, errorCodes, type Message } from "./protocol.ts";
 import type { EditorWorld } from "./world.ts";
 
 /** Serves one editor until the editor sends `exit` or closes the stream. Returns the exit code. */
-export async function serveEditor(world: EditorWorld): Promise<number> {
-  const server = new Server(world);
-  for await (const message of readMessages(world.input)) {
-    if (message === undefined) server.refuse(null, errorCodes.parse, "The message is no JSON");
+export async function serveEditor(env: EditorWorld): Promise<number> {
+  const server = new Server(env);
+  for await (const message of readMessages(env.input)) {
+    if (message === undefined) server.sendError(null, errorCodes.parse, "The message is no JSON");
     else if (message.method === "exit") return server.isShutDown ? 0 : 1;
-    else await server.take(message);
+    else await server.handle(message);
   }
   return 0;
 }
@@ -37,67 +37,70 @@ type Params = any;
 class Server {
   isShutDown = false;
   #isReady = false;
-  readonly #world: EditorWorld;
+  readonly #env: EditorWorld;
   readonly #files: OpenFiles;
-  readonly #checks: Checks;
-  readonly #answers: Answers;
+  readonly #diagnostics: DiagnosticsManager;
+  readonly #handler: RequestHandler;
 
   /** The handlers of document requests, by LSP method. */
   readonly #requests: Readonly<
     Record<string, (document: OpenDocument, params: Params) => unknown>
   > = {
-    "textDocument/completion": (each, { position }) => this.#answers.complete(each, position),
-    "textDocument/hover": (each, { position }) => this.#answers.hover(each, position),
-    "textDocument/definition": (each, { position }) => this.#answers.define(each, position),
+    "textDocument/completion": (each, { position }) => this.#handler.complete(each, position),
+    "textDocument/hover": (each, { position }) => this.#handler.hover(each, position),
+    "textDocument/definition": (each, { position }) => this.#handler.definition(each, position),
     "textDocument/references": (each, { position, context }) =>
-      this.#answers.references(each, position, context?.includeDeclaration !== false),
-    "textDocument/prepareRename": (each, { position }) => this.#answers.renamed(each, position),
+      this.#handler.references(each, position, context?.includeDeclaration !== false),
+    "textDocument/prepareRename": (each, { position }) =>
+      this.#handler.prepareRename(each, position),
     "textDocument/rename": (each, { position, newName }) =>
-      this.#answers.rename(each, position, String(newName)),
-    "textDocument/documentSymbol": (each) => this.#answers.symbols(each),
+      this.#handler.rename(each, position, String(newName)),
+    "textDocument/documentSymbol": (each) => this.#handler.symbols(each),
     "textDocument/codeAction": (each, { range, context }) =>
       context?.only && !context.only.some((kind: string) => "quickfix".startsWith(kind))
         ? []
-        : this.#answers.fixes(each, range, this.#checks.problemsOf(pathFor(each.uri))),
+        : this.#handler.fixes(each, range, this.#diagnostics.problemsOf(pathFor(each.uri))),
   };
 
-  constructor(world: EditorWorld) {
-    this.#world = world;
-    this.#files = new OpenFiles(world);
-    this.#checks = new Checks(world, this.#files, (path) => this.#publish(path));
-    this.#answers = new Answers(this.#files);
+  constructor(env: EditorWorld) {
+    this.#env = env;
+    this.#files = new OpenFiles(env);
+    this.#diagnostics = new DiagnosticsManager(env, this.#files, (path) => this.#publish(path));
+    this.#handler = new RequestHandler(this.#files);
   }
 
   /** Handles one request or notification. */
-  async take({ id, method, params }: Message): Promise<void> {
+  async handle({ id, method, params }: Message): Promise<void> {
     if (method === undefined) return; // Ignore responses: the server sends no requests.
     try {
-      if (id === undefined) await this.#hear(method, params);
-      else await this.#answer(id, method, params);
+      if (id === undefined) await this.#handleNotification(method, params);
+      else await this.#handleRequest(id, method, params);
     } catch (error) {
       const { what, why } = toProblem(error, `answer "${method}"`);
       const text = why ? `${what}: ${why}` : what;
       if (id === undefined) this.#log(text);
-      else this.refuse(id, errorCodes.internal, text);
+      else this.sendError(id, errorCodes.internal, text);
     }
   }
 
-  refuse(id: Message["id"], code: number, message: string): void {
+  sendError(id: Message["id"], code: number, message: string): void {
     this.#send({ id, error: { code, message } });
   }
 
-  async #answer(id: Message["id"], method: string, params: Params): Promise<void> {
+  async #handleRequest(id: Message["id"], method: string, params: Params): Promise<void> {
     if (method === "initialize") return await this.#initialize(id);
     if (!this.#isReady) {
-      return this.refuse(id, errorCodes.notInitialized, '"initialize" comes first');
+      return this.sendError(id, errorCodes.notInitialized, '"initialize" comes first');
     }
-    if (this.isShutDown) return this.refuse(id, errorCodes.invalidRequest, "The server has ended");
+    if (this.isShutDown) {
+      return this.sendError(id, errorCodes.invalidRequest, "The server has ended");
+    }
     if (method === "shutdown") {
       this.isShutDown = true;
       return this.#send({ id, result: null });
     }
     if (!Object.hasOwn(this.#requests, method)) {
-      return this.refuse(id, errorCodes.methodUnknown, `"${method}" is unknown here`);
+      return this.sendError(id, errorCodes.methodUnknown, `"${method}" is unknown here`);
     }
     const document = this.#files.get(String(params?.textDocument?.uri));
     const result = document?.isTosca || document?.text.trim() === ""
@@ -107,35 +110,35 @@ class Server {
   }
 
   async #initialize(id: Message["id"]): Promise<void> {
-    this.#files.profileFiles = await this.#world.profiles();
+    this.#files.profileFiles = await this.#env.profiles();
     this.#isReady = true;
-    const serverInfo = { name: "khutulun", version: this.#world.version };
+    const serverInfo = { name: "khutulun", version: this.#env.version };
     this.#send({ id, result: { capabilities, serverInfo } });
     void this.#addRegisteredProfiles();
   }
 
   /** Loads the cluster's registered profiles in the background, because the agent may be slow or unreachable. */
   async #addRegisteredProfiles(): Promise<void> {
-    const registered = await this.#world.registeredProfiles();
+    const registered = await this.#env.registeredProfiles();
     const known = this.#files.profileFiles;
     const more = [...registered].filter(([name]) => !known.has(name));
     if (more.length === 0) return;
     this.#files.profileFiles = new Map([...known, ...more]);
-    this.#checks.tellProfiles();
-    this.#checks.checkAll();
+    this.#diagnostics.sendProfiles();
+    this.#diagnostics.checkAll();
   }
 
-  async #hear(method: string, params: Params): Promise<void> {
+  async #handleNotification(method: string, params: Params): Promise<void> {
     if (!this.#isReady) return;
     switch (method) {
       case "textDocument/didOpen": {
         const { uri, text, version } = params.textDocument;
         const document = new OpenDocument(uri, text, version);
         this.#files.open(document);
-        this.#world.allowFetching(document.text);
-        await this.#checks.check(document);
+        this.#env.allowFetching(document.text);
+        await this.#diagnostics.check(document);
         // Warm the profile cache, so that the first completion is as fast as later ones.
-        if (document.isTosca) await this.#answers.complete(document, document.positionAt(Infinity));
+        if (document.isTosca) await this.#handler.complete(document, document.positionAt(Infinity));
         return;
       }
       case "textDocument/didChange":
@@ -143,18 +146,18 @@ class Server {
       case "textDocument/didSave": {
         const document = this.#files.get(params.textDocument.uri);
         if (!document) return;
-        this.#world.allowFetching(document.text);
-        const isLacking = this.#checks.problemsOf(pathFor(document.uri))
+        this.#env.allowFetching(document.text);
+        const isLacking = this.#diagnostics.problemsOf(pathFor(document.uri))
           .some(({ code }) => code === "TOSCA_PROFILE_UNKNOWN");
         if (isLacking) void this.#addRegisteredProfiles();
-        return this.#checks.checkAll();
+        return this.#diagnostics.checkAll();
       }
       case "textDocument/didClose": {
         const document = this.#files.get(params.textDocument.uri);
         if (!document) return;
         this.#files.close(document.uri);
-        this.#checks.forget(document);
-        return this.#checks.checkAll();
+        this.#diagnostics.forget(document);
+        return this.#diagnostics.checkAll();
       }
     }
   }
@@ -169,16 +172,16 @@ class Server {
     let last: ChangedLines | undefined;
     for (const each of changes) {
       last = document.change(each);
-      this.#checks.move(document, last);
+      this.#diagnostics.move(document, last);
     }
-    if (last) await this.#checks.check(document, last.first);
+    if (last) await this.#diagnostics.check(document, last.first);
   }
 
   #publish(path: string): void {
     const uri = this.#files.uriFor(path);
     if (uri === undefined) return;
     const version = this.#files.get(uri)?.version;
-    const diagnostics = this.#checks.problemsOf(path).map(diagnosticOf);
+    const diagnostics = this.#diagnostics.problemsOf(path).map(diagnosticOf);
     const params = { uri, ...(typeof version === "number" && { version }), diagnostics };
     this.#send({ method: "textDocument/publishDiagnostics", params });
   }
@@ -188,6 +191,6 @@ class Server {
   }
 
   #send(message: object): void {
-    this.#world.send(encodeMessage(message));
+    this.#env.send(encodeMessage(message));
   }
 }

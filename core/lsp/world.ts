@@ -7,7 +7,7 @@ export interface Thread {
 }
 
 /** Starts a worker thread. `onMessage` receives the worker's messages, and `onEnd` is called if the worker exits. */
-export type StartThread = (hear: (message: unknown) => void, onEnd: () => void) => Thread;
+export type StartThread = (onMessage: (message: unknown) => void, onEnd: () => void) => Thread;
 
 /** The I/O that the language server needs from its host process. */
 export interface EditorWorld {

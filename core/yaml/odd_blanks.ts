@@ -21,14 +21,18 @@ const anywhere = new RegExp(odd);
 const misplaced = new RegExp(`(?<=:)${odd}|^[ \\t]*${odd}|${odd}(?=:?[ \\t]*$)`, "m");
 
 /** A Unicode space that appears where YAML needs an ASCII space. */
-export interface OddBlank {
+export interface LookalikeSpace {
   readonly start: number;
   /** The character's name in messages, such as `a no-break space (U+00A0)`. */
   readonly label: string;
 }
 
 /** Returns the first misplaced look-alike space in a range of text. */
-export function oddBlankIn(text: string, start: number, end: number): OddBlank | undefined {
+export function findLookalikeSpace(
+  text: string,
+  start: number,
+  end: number,
+): LookalikeSpace | undefined {
   const part = text.slice(start, end);
   const found = misplaced.exec(part);
   if (!found) return undefined;
@@ -39,23 +43,25 @@ export function oddBlankIn(text: string, start: number, end: number): OddBlank |
 }
 
 /** Returns the first misplaced look-alike space in a plain scalar. */
-export function oddBlankOf({ kind, source, start, end }: YamlNode): OddBlank | undefined {
+export function lookalikeSpaceOf(
+  { kind, source, start, end }: YamlNode,
+): LookalikeSpace | undefined {
   if (kind !== "scalar" || /["'|>]/.test(source.text.charAt(start))) return undefined;
-  return oddBlankIn(source.text, start, Math.min(end, start + lookedAtMax));
+  return findLookalikeSpace(source.text, start, Math.min(end, start + scanLengthMax));
 }
 
-const lookedAtMax = 1_000;
+const scanLengthMax = 1_000;
 
 /** Returns a problem for each map key that contains a misplaced look-alike space. */
-export function oddKeys(root: YamlNode): Problem[] {
+export function lookalikeSpaceProblems(root: YamlNode): Problem[] {
   if (!anywhere.test(root.source.text)) return [];
   const problems: Problem[] = [];
   const visit = (node: YamlNode) => {
     if (node.kind === "list") return node.items.forEach(visit);
     if (node.kind !== "map") return;
     for (const { key, value } of node.entries) {
-      const found = oddBlankOf(key);
-      if (found) problems.push(oddBlankProblem(key.source, found));
+      const found = lookalikeSpaceOf(key);
+      if (found) problems.push(lookalikeSpaceProblem(key.source, found));
       else visit(value);
     }
   };
@@ -64,7 +70,10 @@ export function oddKeys(root: YamlNode): Problem[] {
 }
 
 /** Creates the syntax problem for a misplaced look-alike space. */
-export function oddBlankProblem(source: SourceText, { start, label }: OddBlank): Problem {
+export function lookalikeSpaceProblem(
+  source: SourceText,
+  { start, label }: LookalikeSpace,
+): Problem {
   return problem("YAML_SYNTAX", {
     what: "Cannot read the YAML text",
     where: { position: source.position(start, start + 1) },

@@ -94,7 +94,7 @@ class QuickReader {
       let at = line.start + 1;
       while (at < line.end && this.#text.charCodeAt(at) === 0x20) at++;
       const dashEnd = line.start + 1;
-      const item = this.#item(line, at, indent, depth) ?? this.#nothing(dashEnd);
+      const item = this.#item(line, at, indent, depth) ?? this.#nullScalar(dashEnd);
       items.push(item);
       end = item.end;
     }
@@ -130,7 +130,7 @@ class QuickReader {
       const key = this.#key(line.start, colon);
       if (names.has(key.value)) throw bail;
       names.add(key.value);
-      const value = this.#entryValue(line, colon, indent, depth) ?? this.#nothing(key.end);
+      const value = this.#entryValue(line, colon, indent, depth) ?? this.#nullScalar(key.end);
       value.site = key;
       entries.push({ key, value });
       end = Math.max(value.end, colon + 1);
@@ -254,7 +254,7 @@ class QuickReader {
     if (rest < end && (this.#text.charCodeAt(rest) !== 0x23 || rest === at)) throw bail;
   }
 
-  #nothing(at: number): YamlScalar {
+  #nullScalar(at: number): YamlScalar {
     return new YamlScalar(null, this.source, at, at);
   }
 

@@ -59,9 +59,9 @@ export class FlowReader {
   #collection(depth: number): YamlNode {
     if (depth > depthMax) throw bail;
     this.#open++;
-    const made = this.text.charCodeAt(this.at) === 0x5b ? this.#list(depth) : this.#map(depth);
+    const result = this.text.charCodeAt(this.at) === 0x5b ? this.#list(depth) : this.#map(depth);
     this.#open--;
-    return made;
+    return result;
   }
 
   #list(depth: number): YamlNode {
@@ -184,7 +184,7 @@ export class FlowReader {
   /**
    * Whether an under-indented line is allowed: an empty line, or the outermost closing bracket aligned with its key.
    */
-  #mayStand(start: number): boolean {
+  #mayBeUnderIndented(start: number): boolean {
     const code = this.text.charCodeAt(start);
     const isClosing = code === 0x5d || code === 0x7d;
     const isOutermost = this.#open === 1;
@@ -199,7 +199,7 @@ export class FlowReader {
       else if (code === 0x0a) {
         let start = this.at + 1;
         while (this.text.charCodeAt(start) === 0x20) start++;
-        if (start - this.at - 1 <= this.indent && !this.#mayStand(start)) throw bail;
+        if (start - this.at - 1 <= this.indent && !this.#mayBeUnderIndented(start)) throw bail;
         this.at = start;
       } else if (code === 0x23 || Number.isNaN(code)) throw bail;
       else return;

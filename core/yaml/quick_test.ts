@@ -84,12 +84,12 @@ Deno.test("readQuickly() agrees with the library on every random text that it ac
     "[ a, b ]",
     "{ a: 1 }",
   );
-  const made = fc.array(pieces, { maxLength: 14 }).map((each) => each.join(""));
+  const result = fc.array(pieces, { maxLength: 14 }).map((each) => each.join(""));
   const changed = fc.tuple(fc.constantFrom(...usual), fc.nat(400), fc.nat(6), pieces).map((
     [text, at, cut, piece],
   ) => text.slice(0, at % text.length) + piece + text.slice(at % text.length + cut));
   fc.assert(
-    fc.property(fc.oneof(made, changed), (text) => {
+    fc.property(fc.oneof(result, changed), (text) => {
       agrees(text);
     }),
     { numRuns: 3_000 },

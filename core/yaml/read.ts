@@ -4,9 +4,9 @@ import { type Outcome, type Problem, problem, type ProblemCode } from "../base/m
 import { readNumber, readPlain } from "./core_schema.ts";
 import { parseCollectionKeys, type ParsedDocument, parseTolerantly } from "./tolerant.ts";
 import { readQuickly } from "./quick.ts";
-import { type OddBlank, oddBlankIn, oddBlankProblem } from "./odd_blanks.ts";
+import { findLookalikeSpace, type LookalikeSpace, lookalikeSpaceProblem } from "./odd_blanks.ts";
 import { SourceText } from "./source_text.ts";
-import { sentence, syntaxFault } from "./syntax_fault.ts";
+import { explainSyntaxError, sentence } from "./syntax_fault.ts";
 import {
   positionOf,
   type ScalarValue,
@@ -40,10 +40,13 @@ export function parseYaml(text: string, file: string): Outcome<YamlNode | undefi
     withLineFeeds(text.startsWith("\uFEFF") ? text.slice(1) : text),
   );
   if (text.length > yamlLimits.textLengthMax) {
-    return { value: undefined, problems: [tooMuch(source, `it has ${text.length} characters`)] };
+    return {
+      value: undefined,
+      problems: [limitProblem(source, `it has ${text.length} characters`)],
+    };
   }
-  const usual = readQuickly(source);
-  if (usual) return { value: usual, problems: [] };
+  const fastResult = readQuickly(source);
+  if (fastResult) return { value: fastResult, problems: [] };
   const control = controlCharacter.exec(source.text);
   return control
     ? { value: undefined, problems: [notPrintable(source, control)] }
@@ -109,11 +112,11 @@ class Reader {
         document = parseTolerantly(this.source.text, options) ?? document;
       }
       for (const error of document.errors) {
-        if (error.code === "RESOURCE_EXHAUSTION") throw new TooMuch("it nests too deeply");
-        const { start, end, why, fix } = syntaxFault(document, error);
-        const blank = this.#oddBlankNear(start, end);
+        if (error.code === "RESOURCE_EXHAUSTION") throw new LimitExceeded("it nests too deeply");
+        const { start, end, why, fix } = explainSyntaxError(document, error);
+        const blank = this.#lookalikeSpaceNear(start, end);
         if (blank) {
-          this.#problems.push(oddBlankProblem(this.source, blank));
+          this.#problems.push(lookalikeSpaceProblem(this.source, blank));
           break;
         }
         this.#report("YAML_SYNTAX", start, end, { what: "Cannot read the YAML text", why, fix });
@@ -124,28 +127,28 @@ class Reader {
       const value = root === null ? undefined : this.#node(root, 0);
       return { value, problems: this.#problems };
     } catch (error) {
-      if (error instanceof TooMuch) {
-        return { value: undefined, problems: [tooMuch(this.source, error.message)] };
+      if (error instanceof LimitExceeded) {
+        return { value: undefined, problems: [limitProblem(this.source, error.message)] };
       }
       if (error instanceof RangeError) {
-        return { value: undefined, problems: [tooMuch(this.source, "it nests too deeply")] };
+        return { value: undefined, problems: [limitProblem(this.source, "it nests too deeply")] };
       }
       throw error;
     }
   }
 
   /** Searches the lines of a syntax error, and the preceding line, for a look-alike space. */
-  #oddBlankNear(start: number, end: number): OddBlank | undefined {
+  #lookalikeSpaceNear(start: number, end: number): LookalikeSpace | undefined {
     const { text } = this.source;
     const line = text.lastIndexOf("\n", start - 1);
     const before = text.lastIndexOf("\n", line - 1) + 1;
     const after = text.indexOf("\n", end);
-    return oddBlankIn(text, Math.max(0, before), after < 0 ? text.length : after);
+    return findLookalikeSpace(text, Math.max(0, before), after < 0 ? text.length : after);
   }
 
   #node(node: LibraryNode, depth: number): YamlNode {
     if (depth > yamlLimits.depthMax) {
-      throw new TooMuch(`it nests deeper than ${yamlLimits.depthMax} levels`);
+      throw new LimitExceeded(`it nests deeper than ${yamlLimits.depthMax} levels`);
     }
     this.#add(1);
     if (node === null) return new YamlScalar(null, this.source, 0, 0);
@@ -153,12 +156,12 @@ class Reader {
     const anchor = node.anchor;
     const before = this.#count;
     if (anchor) this.#open.add(anchor);
-    const made = this.#content(node as Exclude<ParsedNode, Alias.Parsed>, depth);
+    const result = this.#content(node as Exclude<ParsedNode, Alias.Parsed>, depth);
     if (anchor) {
       this.#open.delete(anchor);
-      this.#anchors.set(anchor, { node: made, weight: this.#count - before + 1 });
+      this.#anchors.set(anchor, { node: result, weight: this.#count - before + 1 });
     }
-    return made;
+    return result;
   }
 
   #content(node: Exclude<ParsedNode, Alias.Parsed>, depth: number): YamlNode {
@@ -176,7 +179,7 @@ class Reader {
       const entries = this.#entries((node as YAMLMap.Parsed).items, depth, start);
       return new YamlMap(entries, this.source, start, end);
     }
-    throw new TooMuch("it holds a value of no known kind");
+    throw new LimitExceeded("it holds a value of no known kind");
   }
 
   #entries(pairs: readonly Pair[], depth: number, mapStart: number): YamlEntry[] {
@@ -301,9 +304,9 @@ class Reader {
       return nothing;
     }
     this.#add(target.weight);
-    const made = copyOf(target.node);
-    made.alias = { name, source: this.source, start, end };
-    return made;
+    const result = copyOf(target.node);
+    result.alias = { name, source: this.source, start, end };
+    return result;
   }
 
   #duplicate(name: string, key: YamlNode, first: YamlNode): void {
@@ -318,7 +321,7 @@ class Reader {
   #add(weight: number): void {
     this.#count += weight;
     if (this.#count > yamlLimits.nodesMax) {
-      throw new TooMuch(`it expands to more than ${yamlLimits.nodesMax} values`);
+      throw new LimitExceeded(`it expands to more than ${yamlLimits.nodesMax} values`);
     }
   }
 
@@ -336,9 +339,9 @@ class Reader {
 const tagPrefix = "tag:yaml.org,2002:";
 const strTag = `${tagPrefix}str`;
 
-class TooMuch extends Error {}
+class LimitExceeded extends Error {}
 
-function tooMuch(source: SourceText, why: string): Problem {
+function limitProblem(source: SourceText, why: string): Problem {
   return problem("YAML_LIMIT", {
     what: "Cannot read the YAML text within its limits",
     where: { position: source.position(0, 0) },

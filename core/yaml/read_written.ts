@@ -9,23 +9,23 @@ import { isPlain } from "./write.ts";
  * Khutulun reads its own documents very often, and this parser is many times faster than a full YAML parser.
  */
 export function readWritten(text: string): { readonly value: Json } | undefined {
-  if (!text.endsWith("\n") || notOurs.test(text)) return undefined;
+  if (!text.endsWith("\n") || alwaysEscaped.test(text)) return undefined;
   const lines = text.split("\n");
   lines.pop();
   try {
     return { value: new WrittenReader(lines).read() };
   } catch (error) {
-    if (error instanceof NotWritten) return undefined;
+    if (error instanceof UnsupportedFormat) return undefined;
     throw error;
   }
 }
 
 /** Thrown if the text is not in the format that `writeYaml` produces. */
-class NotWritten extends Error {}
+class UnsupportedFormat extends Error {}
 
 /** Matches characters that `writeYaml` always escapes. */
 // deno-lint-ignore no-control-regex
-const notOurs = /[\u0000-\u0008\u000b-\u001f\u007f-\u00a0\u2028\u2029\ufeff\ufffe\uffff]/;
+const alwaysEscaped = /[\u0000-\u0008\u000b-\u001f\u007f-\u00a0\u2028\u2029\ufeff\ufffe\uffff]/;
 
 /** The maximum nesting depth for this parser. Deeper documents fall back to `parseYaml` and its limits. */
 const depthMax = 100;
@@ -40,11 +40,11 @@ class WrittenReader {
 
   read(): Json {
     const first = this.#lines[0];
-    if (first === undefined) throw new NotWritten();
+    if (first === undefined) throw new UnsupportedFormat();
     const value = this.#lines.length === 1 && !isEntry(first)
       ? this.#single(first)
       : this.#block(0, 0);
-    if (this.#at !== this.#lines.length) throw new NotWritten();
+    if (this.#at !== this.#lines.length) throw new UnsupportedFormat();
     return value;
   }
 
@@ -55,9 +55,9 @@ class WrittenReader {
 
   /** Parses a map or list whose lines all start at `indent`. */
   #block(indent: number, depth: number): Json {
-    if (depth > depthMax) throw new NotWritten();
+    if (depth > depthMax) throw new UnsupportedFormat();
     const line = this.#lines[this.#at];
-    if (line === undefined || indentOf(line) !== indent) throw new NotWritten();
+    if (line === undefined || indentOf(line) !== indent) throw new UnsupportedFormat();
     return isItem(line, indent) ? this.#list(indent, depth) : this.#map(indent, depth);
   }
 
@@ -79,7 +79,7 @@ class WrittenReader {
     while (this.#isAt(indent)) {
       const line = this.#lines[this.#at];
       const { key, end } = readKey(line, indent);
-      if (key === "__proto__" || Object.hasOwn(object, key)) throw new NotWritten();
+      if (key === "__proto__" || Object.hasOwn(object, key)) throw new UnsupportedFormat();
       if (end === line.length) {
         this.#at++;
         object[key] = this.#block(indent + 2, depth + 1);
@@ -93,7 +93,7 @@ class WrittenReader {
     const line = this.#lines[this.#at];
     if (line === undefined) return false;
     const found = indentOf(line);
-    if (found > indent || line.length === 0) throw new NotWritten();
+    if (found > indent || line.length === 0) throw new UnsupportedFormat();
     return found === indent;
   }
 
@@ -112,7 +112,7 @@ class WrittenReader {
     }
     // The first line of a literal block determines its indentation, so that line must not start with whitespace.
     if (!/^[^ \t]/.test(body[0] ?? "") || body.some((line) => /[ \t]$/.test(line))) {
-      throw new NotWritten();
+      throw new UnsupportedFormat();
     }
     const text = `${body.join("\n")}\n`;
     if (header === "|+") return text;
@@ -141,16 +141,16 @@ function isEntry(text: string): boolean {
 function readKey(line: string, start: number): { key: string; end: number } {
   if (line[start] === '"') {
     const end = stringEnd(line, start);
-    if (!/^:( |$)/.test(line.slice(end, end + 2))) throw new NotWritten();
+    if (!/^:( |$)/.test(line.slice(end, end + 2))) throw new UnsupportedFormat();
     return { key: quoted(line.slice(start, end)), end: end + 1 };
   }
   let colon = line.indexOf(":", start);
   while (colon >= 0 && colon + 1 < line.length && line[colon + 1] !== " ") {
     colon = line.indexOf(":", colon + 1);
   }
-  if (colon < 0) throw new NotWritten();
+  if (colon < 0) throw new UnsupportedFormat();
   const key = line.slice(start, colon);
-  if (!isPlain(key)) throw new NotWritten();
+  if (!isPlain(key)) throw new UnsupportedFormat();
   return { key, end: colon + 1 };
 }
 
@@ -169,10 +169,10 @@ function scalar(text: string): Json {
   if (text.startsWith('"')) return quoted(text);
   if (isPlain(text)) return text;
   const value = /^[-+.0-9A-Za-z]+$/.test(text) ? readPlain(text) : text;
-  if (typeof value === "string") throw new NotWritten();
+  if (typeof value === "string") throw new UnsupportedFormat();
   if (value instanceof Float) return value.value;
   if (typeof value !== "bigint") return value;
-  if (!Number.isSafeInteger(Number(value))) throw new NotWritten();
+  if (!Number.isSafeInteger(Number(value))) throw new UnsupportedFormat();
   return Number(value);
 }
 
@@ -181,5 +181,5 @@ function quoted(text: string): string {
     const value: unknown = JSON.parse(text);
     if (typeof value === "string" && value.isWellFormed()) return value;
   } catch { /* Not JSON: the string has YAML-only escapes or is unterminated. */ }
-  throw new NotWritten();
+  throw new UnsupportedFormat();
 }

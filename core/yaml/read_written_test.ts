@@ -107,9 +107,9 @@ Deno.test("readWritten() agrees with the full YAML parser on every text that it 
       const start = at % (written.length + 1);
       return written.slice(0, start) + pieces.join("") + written.slice(start + cut);
     });
-  const made = fc.array(piece, { maxLength: 14 }).map((pieces) => `${pieces.join("")}\n`);
+  const result = fc.array(piece, { maxLength: 14 }).map((pieces) => `${pieces.join("")}\n`);
   fc.assert(
-    fc.property(fc.oneof(mutated, made), (each) => {
+    fc.property(fc.oneof(mutated, result), (each) => {
       const found = readWritten(each);
       if (found) deepEqual(found, readSlowly(each));
     }),

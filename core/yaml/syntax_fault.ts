@@ -2,14 +2,14 @@ import { isScalar, type Node, visit } from "yaml";
 import type { ParsedDocument } from "./tolerant.ts";
 
 /** A syntax error as reported by the `yaml` library. */
-interface LibraryFault {
+interface LibraryError {
   readonly code: string;
   readonly message: string;
   readonly pos: readonly [number, number];
 }
 
 /** The range, explanation and fix of a YAML syntax error. */
-export interface SyntaxFault {
+export interface SyntaxErrorInfo {
   readonly start: number;
   readonly end: number;
   readonly why: string;
@@ -35,7 +35,7 @@ const fixes: Readonly<Record<string, string>> = {
  * Explains a syntax error from the library. An unterminated string is reported at its opening quote, not at the end of
  * the file.
  */
-export function syntaxFault(document: ParsedDocument, fault: LibraryFault): SyntaxFault {
+export function explainSyntaxError(document: ParsedDocument, fault: LibraryError): SyntaxErrorInfo {
   const why = reasons[fault.code] ?? sentence(fault.message);
   const fix = fixes[fault.code] ?? "Check the quotes, brackets and indentation here";
   const [start, end] = fault.pos;

@@ -37,20 +37,20 @@ const entriesOfLineMax = 3;
  * The output parses back to the same value.
  */
 export function writeCommented(value: Writable, layout: ReadonlyMap<string, Layout>): string {
-  return new Page(layout).write(value);
+  return new CommentedWriter(layout).write(value);
 }
 
 type Path = readonly (string | number)[];
 
-class Page {
+class CommentedWriter {
   readonly #lines: string[] = [];
   /** The paths that have a descendant with a layout entry, and so must use block style. */
-  readonly #busy = new Set<string>();
+  readonly #blockPaths = new Set<string>();
 
   constructor(readonly layout: ReadonlyMap<string, Layout>) {
     for (const key of layout.keys()) {
       for (let at = key.lastIndexOf("\u0000"); at > 0; at = key.lastIndexOf("\u0000", at - 1)) {
-        this.#busy.add(key.slice(0, at));
+        this.#blockPaths.add(key.slice(0, at));
       }
     }
   }
@@ -122,7 +122,7 @@ class Page {
   #line(item: Writable, path: Path, start: string): string | undefined {
     if (!isCollection(item) || entryCount(item) === 0) return inline(item);
     const key = pathKey(path);
-    if (this.layout.get(key)?.isTall || this.#busy.has(key)) return undefined;
+    if (this.layout.get(key)?.isTall || this.#blockPaths.has(key)) return undefined;
     const line = flow(item);
     return line !== undefined && start.length + line.length <= columnsMax ? line : undefined;
   }

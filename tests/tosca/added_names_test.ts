@@ -7,7 +7,7 @@
  * `released_names_6d3d4ea0.txt` lists the names that the second release added.
  */
 import { deepEqual } from "node:assert/strict";
-import { firstNames, ownNames, whole } from "../../core/clout/mod.ts";
+import { firstReleaseNames, ownNames, whole } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { parseYaml, toJson } from "../../core/yaml/mod.ts";
 import { readTree } from "./files.ts";
@@ -250,8 +250,11 @@ Deno.test("the list of first-release property names matches the golden file and 
   const text = await Deno.readTextFile(`${root}/tests/golden/released_names.txt`);
   const released = text.split("\n").map((each) => each.split(" "))
     .filter(([, , keyname]) => keyname === "properties" || keyname === "attributes");
-  deepEqual([...firstNames].sort(), [...new Set(released.map(([, , , name]) => name))].sort());
-  deepEqual((await gainedValues()).filter((each) => firstNames.has(each.split(" ")[3])), []);
+  deepEqual(
+    [...firstReleaseNames].sort(),
+    [...new Set(released.map(([, , , name]) => name))].sort(),
+  );
+  deepEqual((await gainedValues()).filter((each) => firstReleaseNames.has(each.split(" ")[3])), []);
 });
 
 Deno.test("with the first-release profile, a directory's user-defined property is kept separate, even without a Process node", async () => {

@@ -6,7 +6,7 @@ import { writeClout } from "../../core/clout/mod.ts";
 import { compile, validate } from "../../core/tosca/mod.ts";
 import { parseData } from "../../core/yaml/mod.ts";
 import { offsetOf, withFix, withFixes } from "./fixes.ts";
-import { type Slipped, slips } from "./slips.ts";
+import { type MutatedFile, mutations } from "./slips.ts";
 import { requestOf, type SourceService } from "./source_services.ts";
 
 /** Identifies a problem independently of its position. */
@@ -14,7 +14,7 @@ const nameOf = ({ code, what }: Problem) => `${code}: ${what}`;
 
 /** A service with one injected mistake in its main file. */
 class Trial {
-  constructor(readonly service: SourceService, readonly slipped: Slipped) {}
+  constructor(readonly service: SourceService, readonly slipped: MutatedFile) {}
 
   /** Applies each automatic fix and checks the result. Returns the number of automatic fixes. */
   async run(): Promise<number> {
@@ -22,8 +22,8 @@ class Trial {
     if (hasErrors(known)) return 0; // The substituted string may itself be invalid.
     const found = await this.#problemsOf(this.slipped.text);
     const offers = this.#offersAmong(found);
-    for (const each of offers) if (this.#isAtSlip(each)) await this.#checkFix(each, known);
-    const others = offers.filter((each) => !this.#isAtSlip(each));
+    for (const each of offers) if (this.#isAtMistake(each)) await this.#checkFix(each, known);
+    const others = offers.filter((each) => !this.#isAtMistake(each));
     // Skip shadowed profile types: after a typo in the shadowing definition, references silently resolve to the
     // profile's type.
     const isShadowing = this.service.files.has("added.yaml");
@@ -34,15 +34,15 @@ class Trial {
   /** Checks that the fix at the mistake's position restores the intended template. */
   async #checkFix(it: Problem, known: readonly Problem[]): Promise<void> {
     const { text, meant, names: [right, wrong] = [] } = this.slipped;
-    const said = `${this.service.title}:\n${formatProblem(it)}`;
+    const details = `${this.service.title}:\n${formatProblem(it)}`;
     const offered = right === undefined ? right : parseData(it.replacement!);
     if (right !== undefined && offered !== right) {
-      equal(nearest(wrong!, [String(offered), right]), offered, `${said}\n"${right}" is nearer`);
+      equal(nearest(wrong!, [String(offered), right]), offered, `${details}\n"${right}" is nearer`);
       return;
     }
     const fixed = withFix(text, it);
-    deepEqual((await this.#problemsOf(fixed)).map(nameOf), known.map(nameOf), said);
-    equal(await this.#graphOf(fixed), await this.#graphOf(meant), said);
+    deepEqual((await this.#problemsOf(fixed)).map(nameOf), known.map(nameOf), details);
+    equal(await this.#graphOf(fixed), await this.#graphOf(meant), details);
   }
 
   /**
@@ -50,7 +50,7 @@ class Trial {
    * new problems.
    */
   async #checkOthers(offers: readonly Problem[], known: readonly Problem[]): Promise<void> {
-    const said = `${this.service.title}:\n${offers.map(formatProblem).join("\n")}`;
+    const details = `${this.service.title}:\n${offers.map(formatProblem).join("\n")}`;
     const [right = "", wrong = ""] = this.slipped.names ?? [];
     const before = known.map((each) => nameOf(each).replaceAll(right, wrong));
     let { text } = this.slipped;
@@ -61,7 +61,7 @@ class Trial {
       found = await this.#problemsOf(text);
     }
     const left = found.filter((each) => !before.includes(nameOf(each).replaceAll(right, wrong)));
-    deepEqual(left.map(formatProblem), [], said);
+    deepEqual(left.map(formatProblem), [], details);
   }
 
   #offersAmong(problems: readonly Problem[]): Problem[] {
@@ -70,7 +70,7 @@ class Trial {
     );
   }
 
-  #isAtSlip({ where }: Problem): boolean {
+  #isAtMistake({ where }: Problem): boolean {
     const { line, column } = where!.position!;
     return offsetOf(this.slipped.text, line, column) === this.slipped.start;
   }
@@ -88,7 +88,7 @@ class Trial {
 
 const trials = fc.record({
   service: fc.nat(),
-  slip: fc.constantFrom(...Object.keys(slips)),
+  slip: fc.constantFrom(...Object.keys(mutations)),
   draw: fc.nat(),
 });
 
@@ -98,7 +98,7 @@ export async function tryAll(services: readonly SourceService[], numRuns: number
   await fc.assert(
     fc.asyncProperty(trials, async ({ service: at, slip, draw }) => {
       const service = services[at % services.length];
-      const slipped = slips[slip](service.files.get(service.entry)!, draw);
+      const slipped = mutations[slip](service.files.get(service.entry)!, draw);
       if (slipped) offered += await new Trial(service, slipped).run();
     }),
     { numRuns },

@@ -4,7 +4,7 @@ import { formatProblem, type Problem } from "../../core/base/mod.ts";
 import { compile, memoryFiles, validate } from "../../core/tosca/mod.ts";
 import { type Case, readCases } from "./cases.ts";
 import { offsetOf, withFix } from "./fixes.ts";
-import { mistakes, rightTemplate } from "./mistakes/mod.ts";
+import { mistakes, validTemplate } from "./mistakes/mod.ts";
 
 async function problemsOf(files: ReadonlyMap<string, string>): Promise<readonly Problem[]> {
   const entry = files.keys().next().value!;
@@ -26,7 +26,7 @@ const withoutQuotes = (text: string) => text.replaceAll(/"([\w$.]+)"/g, "$1");
 Deno.test("automatic fixes repair each common mistake without changing anything else", async () => {
   let offered = 0;
   for (const [title, right, wrong] of mistakes) {
-    const file = rightTemplate.replace(right, () => wrong);
+    const file = validTemplate.replace(right, () => wrong);
     const [found] = await problemsOf(new Map([["shop.yaml", file]]));
     if (found?.replacement === undefined) continue;
     offered++;
@@ -34,7 +34,7 @@ Deno.test("automatic fixes repair each common mistake without changing anything 
     const left = await problemsOf(new Map([["shop.yaml", fixed]]));
     deepEqual(left.map(formatProblem), [], `${title}: ${found.fix}`);
     if (!isOneWord(right, wrong) || ambiguous.includes(title)) continue;
-    equal(withoutQuotes(fixed), withoutQuotes(rightTemplate), title);
+    equal(withoutQuotes(fixed), withoutQuotes(validTemplate), title);
   }
   ok(offered > 90, `${offered} of ${mistakes.length} mistakes have such a fix`);
 });

@@ -14,7 +14,7 @@ interface Inner {
 }
 
 /** A generated test case: a client node with its servers, and a template that substitutes the client. */
-interface Drawn {
+interface Generated {
   readonly certain: number;
   /** For each relationship of the client, whether the target is a server of the derived "big" type. */
   readonly targets: readonly boolean[];
@@ -24,7 +24,7 @@ interface Drawn {
 
 const unassigned = Array.from({ length: 6 }, () => undefined);
 const assignments = [...unassigned, "{}", "{}", "{ optional: true }", "{ optional: false }", "own"];
-const pairs: fc.Arbitrary<Drawn> = fc.record({
+const pairs: fc.Arbitrary<Generated> = fc.record({
   certain: fc.nat(3),
   targets: fc.array(fc.constantFrom(true, true, false), { maxLength: 5 }),
   inner: fc.array(
@@ -48,7 +48,7 @@ const pairs: fc.Arbitrary<Drawn> = fc.record({
 
 const version = "tosca_definitions_version: tosca_2_0\n";
 
-function typesOf({ certain, inner }: Drawn): string {
+function typesOf({ certain, inner }: Generated): string {
   const requirement = (range: string, node?: string) =>
     `requirements: [ service: { capability: Service, relationship: ServedBy, count_range: ${range}${
       node ? `, node: ${node}` : ""
@@ -68,7 +68,7 @@ ${
   }`;
 }
 
-function outerOf({ targets }: Drawn): string {
+function outerOf({ targets }: Generated): string {
   const servers = targets.map((isBig, index) =>
     `    s${index}: { type: ${isBig ? "Big" : "Server"} }\n`
   );
@@ -83,7 +83,7 @@ ${servers.join("")}    client: { type: Client, directives: [ substitute ], requi
 }
 
 /** Renders the substituting template. A destination index past the inner templates means the selectable template. */
-function innerOf({ inner, mappings }: Drawn): string {
+function innerOf({ inner, mappings }: Generated): string {
   const end = (at: number) => at < inner.length ? `[ i${at}, service ]` : "chosen";
   const written = mappings.map(({ count, ends }, index) => {
     const isLast = index === mappings.length - 1;
@@ -122,15 +122,15 @@ Deno.test("compile() connects every target of a substituted node to an inner nod
       const substitutes = [{ files, entry: "inner.yaml" }];
       const request = { files, entry: "outer.yaml", profiles: [], substitutes };
       const { value, problems } = await compile(request);
-      const said = `${texts.map(([, text]) => text).join("\n")}\n${
+      const details = `${texts.map(([, text]) => text).join("\n")}\n${
         problems.map(formatProblem).join("\n")
       }`;
-      ok(problems.every(({ why, fix }) => why && fix), said);
+      ok(problems.every(({ why, fix }) => why && fix), details);
       const alone = await validate({ files, entry: "inner.yaml", profiles: [] });
       const isValid = errorsOf(alone.problems).length === 0;
-      if (!value) return checkErrors(drawn, isValid, errorsOf(problems), said);
-      equal(isValid, true, said);
-      connected += checkGraph(drawn, value, problems, said);
+      if (!value) return checkErrors(drawn, isValid, errorsOf(problems), details);
+      equal(isValid, true, details);
+      connected += checkGraph(drawn, value, problems, details);
     }),
     { numRuns: 150 },
   );
@@ -142,31 +142,31 @@ Deno.test("compile() connects every target of a substituted node to an inner nod
  * targets always exist.
  */
 function checkErrors(
-  { inner }: Drawn,
+  { inner }: Generated,
   isValid: boolean,
   errors: readonly Problem[],
-  said: string,
+  details: string,
 ): void {
-  ok(errors.length > 0, said);
+  ok(errors.length > 0, details);
   if (!isValid) return;
-  ok(errors.every(({ code }) => code === "TOSCA_TARGET"), said);
-  ok(inner.some(({ wants }) => wants === "Big"), said);
+  ok(errors.every(({ code }) => code === "TOSCA_TARGET"), details);
+  ok(inner.some(({ wants }) => wants === "Big"), details);
 }
 
 /** Checks the compiled graph and returns the number of targets that inner nodes are connected to. */
 function checkGraph(
-  { inner, targets, mappings }: Drawn,
+  { inner, targets, mappings }: Generated,
   clout: Clout,
   problems: readonly Problem[],
-  said: string,
+  details: string,
 ): number {
   const vertexes = [...flatten(clout).vertexes.values()];
   for (const { id, name, edges } of vertexes) {
     const of = inner[Number(/^client\.i(\d)$/.exec(name)?.[1])];
     if (!of) continue;
-    ok(edges.length >= of.min && edges.length <= of.min + of.more, `${id}\n${said}`);
+    ok(edges.length >= of.min && edges.length <= of.min + of.more, `${id}\n${details}`);
     const isSmall = edges.some(({ target }) => targets[Number(target.slice(1))] === false);
-    ok(of.wants !== "Big" || !isSmall, `${id}\n${said}`);
+    ok(of.wants !== "Big" || !isSmall, `${id}\n${details}`);
   }
   const reached = new Set(
     vertexes.filter(({ id }) => id.startsWith("client.")).flatMap(({ edges }) =>
@@ -180,8 +180,8 @@ function checkGraph(
   const named = problems.filter(({ code }) => code === "TOSCA_UNMAPPED").map(({ what }) =>
     servers.filter((each) => what.includes(`"${each}"`))
   );
-  if (isSelected) ok(named.flat().every((each) => missing.includes(each)), said);
-  else deepEqual(named, missing.length > 0 ? [missing] : [], said);
+  if (isSelected) ok(named.flat().every((each) => missing.includes(each)), details);
+  else deepEqual(named, missing.length > 0 ? [missing] : [], details);
   return servers.length - missing.length;
 }
 
@@ -262,12 +262,14 @@ Deno.test("compile() redirects every relationship to a substituted node to the m
         profiles: [],
         substitutes,
       });
-      const said = `${[...texts.values()].join("\n")}\n${problems.map(formatProblem).join("\n")}`;
+      const details = `${[...texts.values()].join("\n")}\n${
+        problems.map(formatProblem).join("\n")
+      }`;
       // The inner capability must have the outer capability's type or a derived type.
       const isWrong = drawn.capabilities.some(({ type, end }) =>
         type === "Fast" && end?.[1] === "plain"
       );
-      equal(value === undefined, isWrong, said);
+      equal(value === undefined, isWrong, details);
       if (!value) return ok(errorsOf(problems).every((each) => each.code === "TOSCA_SUBSTITUTION"));
       const { vertexes } = flatten(value);
       const unled: string[] = [];
@@ -278,12 +280,12 @@ Deno.test("compile() redirects every relationship to a substituted node to the m
         if (count === 0) unled.push(`u${at}`);
         else led++;
         const inside = `client.i${end?.[0]}${count > 1 ? "[0]" : ""}`;
-        equal(target, count === 0 ? "client" : inside, said);
+        equal(target, count === 0 ? "client" : inside, details);
       }
       const named = problems.flatMap(({ code, what }) =>
         code === "TOSCA_UNMAPPED" ? what.match(/\bu\d/g) ?? [] : []
       );
-      deepEqual(named.toSorted(), unled, said);
+      deepEqual(named.toSorted(), unled, details);
     }),
     { numRuns: 150 },
   );

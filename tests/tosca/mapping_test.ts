@@ -275,9 +275,14 @@ const filtered = `    requirements: [ service: [ a, service ] ]
       requirements: [ service: { node_filter: { $greater_than: [ { $get_property: [ SELF, TARGET, size ] }, 3 ] } } ]
 `;
 
-maps("accepts an outer target that passes the inner requirement's node filter", "[ service: big ]", filtered, {
-  edges: ["client.a service big"],
-});
+maps(
+  "accepts an outer target that passes the inner requirement's node filter",
+  "[ service: big ]",
+  filtered,
+  {
+    edges: ["client.a service big"],
+  },
+);
 
 maps("rejects an outer target that fails the inner requirement's node filter", 1, filtered, {
   problems: ["error TOSCA_UNFULFILLED inner.yaml:10"],

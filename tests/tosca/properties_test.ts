@@ -7,7 +7,7 @@ import { folderFiles, readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
-interface Drawn {
+interface Generated {
   readonly types: readonly string[];
   readonly templates: readonly string[];
 }
@@ -21,7 +21,7 @@ node_types:
 /**
  * Generates services of a few node templates with counts, allocations, values and relationships to earlier templates.
  */
-const services: fc.Arbitrary<Drawn> = fc.array(
+const services: fc.Arbitrary<Generated> = fc.array(
   fc.record({
     count: fc.integer({ min: 0, max: 3 }),
     value: fc.oneof(fc.integer(), fc.string({ maxLength: 6 }), fc.boolean()),
@@ -45,7 +45,7 @@ const services: fc.Arbitrary<Drawn> = fc.array(
   }),
 }));
 
-function textOf({ types, templates }: Drawn): string {
+function textOf({ types, templates }: Generated): string {
   return `${header}${types.join("\n")}\nservice_template:\n  node_templates:\n${
     templates.join("\n")
   }\n`;

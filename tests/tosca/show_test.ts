@@ -11,7 +11,7 @@ import {
 } from "../../core/tosca/mod.ts";
 import { writeYaml } from "../../core/yaml/mod.ts";
 import { folderFiles, readTree } from "./files.ts";
-import { rightTemplate } from "./mistakes/mod.ts";
+import { validTemplate } from "./mistakes/mod.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
@@ -62,7 +62,7 @@ Deno.test("toPucciniClout() writes the example in Puccini's format", async () =>
 });
 
 Deno.test("toPucciniClout() writes groups, policies and workflows as vertexes", async () => {
-  const files = memoryFiles(new Map([["shop.yaml", rightTemplate]]));
+  const files = memoryFiles(new Map([["shop.yaml", validTemplate]]));
   const { value } = await compile({ files, entry: "shop.yaml", profiles: [] });
   const tree = toPucciniClout(value!);
   await golden("shop.puccini.yaml", writeYaml(tree));
@@ -73,7 +73,7 @@ Deno.test("toPucciniClout() writes groups, policies and workflows as vertexes", 
 });
 
 Deno.test("compile() stores workflows and triggers in the Clout with their calls unevaluated", async () => {
-  const files = memoryFiles(new Map([["shop.yaml", rightTemplate]]));
+  const files = memoryFiles(new Map([["shop.yaml", validTemplate]]));
   const { value } = await compile({ files, entry: "shop.yaml", profiles: [] });
   deepEqual(
     value!.service.workflows?.map(({ name, steps }) => [

@@ -2,7 +2,7 @@
 import { parseYaml, type YamlNode, YamlScalar } from "../../core/yaml/mod.ts";
 
 /** A file with one injected mistake. */
-export interface Slipped {
+export interface MutatedFile {
   readonly text: string;
   /** The intended file. This is the original file, unless the mutation also substituted another string. */
   readonly meant: string;
@@ -13,10 +13,10 @@ export interface Slipped {
 }
 
 /** Injects a mistake into a file. Returns `undefined` if the file has no suitable position. */
-export type Slip = (text: string, draw: number) => Slipped | undefined;
+export type Mutation = (text: string, draw: number) => MutatedFile | undefined;
 
 /** Returns the mutated source text of a scalar, or `undefined` if the mutation does not apply. */
-type ScalarSlip = (
+type ScalarMutation = (
   scalar: YamlScalar,
   draw: number,
 ) => string | { readonly string: string } | undefined;
@@ -24,11 +24,12 @@ type ScalarSlip = (
 const isName = ({ value }: YamlScalar) => typeof value === "string" && /^[$\w:.-]{3,}$/.test(value);
 
 /** Creates a mutation that misspells names. */
-const spelling = (change: (name: string, at: number) => string): ScalarSlip => (scalar, draw) => {
-  if (!isName(scalar)) return undefined;
-  const name = scalar.value as string;
-  return JSON.stringify(change(name, draw % (name.length - 1)));
-};
+const spelling =
+  (change: (name: string, at: number) => string): ScalarMutation => (scalar, draw) => {
+    if (!isName(scalar)) return undefined;
+    const name = scalar.value as string;
+    return JSON.stringify(change(name, draw % (name.length - 1)));
+  };
 
 /** Strings that look like numbers, dates or booleans. YAML reads only some of them as strings if they are unquoted. */
 const likeNumbers = [
@@ -49,7 +50,7 @@ const likeNumbers = [
   "007",
 ];
 
-const scalarSlips: Readonly<Record<string, ScalarSlip>> = {
+const scalarMutations: Readonly<Record<string, ScalarMutation>> = {
   "a letter is missing": spelling((name, at) => name.slice(0, at) + name.slice(at + 1)),
   "a letter is doubled": spelling((name, at) =>
     name.slice(0, at) + name.slice(at, at + 1) + name.slice(at)
@@ -86,18 +87,18 @@ const scalarSlips: Readonly<Record<string, ScalarSlip>> = {
 };
 
 /** All mutations, keyed by a description of the mistake. */
-export const slips: Readonly<Record<string, Slip>> = {
+export const mutations: Readonly<Record<string, Mutation>> = {
   ...Object.fromEntries(
-    Object.entries(scalarSlips).map((
+    Object.entries(scalarMutations).map((
       [name, slip],
-    ) => [name, (text, draw) => slipIn(text, slip, draw)]),
+    ) => [name, (text, draw) => mutateScalar(text, slip, draw)]),
   ),
   "an import is missing": withoutImport,
   "the version is missing": withoutVersion,
 };
 
 /** Applies a mutation to a randomly chosen scalar that supports it. */
-function slipIn(text: string, slip: ScalarSlip, draw: number): Slipped | undefined {
+function mutateScalar(text: string, slip: ScalarMutation, draw: number): MutatedFile | undefined {
   const { value: root } = parseYaml(text, "");
   const made = (root ? scalarsOf(root) : []).flatMap((scalar) => {
     const written = slip(scalar, draw >>> 8);
@@ -116,7 +117,7 @@ function slipIn(text: string, slip: ScalarSlip, draw: number): Slipped | undefin
 }
 
 /** Removes an import by replacing it with a duplicate of another import. */
-function withoutImport(text: string, draw: number): Slipped | undefined {
+function withoutImport(text: string, draw: number): MutatedFile | undefined {
   const { value: root } = parseYaml(text, "");
   const imports = root?.kind === "map" ? root.get("imports") : undefined;
   if (imports?.kind !== "list" || imports.items.length < 2) return undefined;
@@ -129,7 +130,7 @@ function withoutImport(text: string, draw: number): Slipped | undefined {
 }
 
 /** Removes the `tosca_definitions_version` line. */
-function withoutVersion(meant: string): Slipped | undefined {
+function withoutVersion(meant: string): MutatedFile | undefined {
   const text = meant.replace(/^tosca_definitions_version: .*\n/m, "");
   const { value: root } = parseYaml(text, "");
   if (text === meant || root?.kind !== "map" || root.entries.length === 0) return undefined;

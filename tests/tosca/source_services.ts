@@ -2,7 +2,7 @@
 import { type CompileOptions, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { readCases } from "./cases.ts";
 import { readTree } from "./files.ts";
-import { rightTemplate } from "./mistakes/mod.ts";
+import { validTemplate } from "./mistakes/mod.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
@@ -35,7 +35,7 @@ export function requestOf(
 export async function ownServices(): Promise<SourceService[]> {
   const found: SourceService[] = [{
     title: "the right template",
-    files: new Map([["main.yaml", rightTemplate]]),
+    files: new Map([["main.yaml", validTemplate]]),
     entry: "main.yaml",
     profiles: [],
   }];

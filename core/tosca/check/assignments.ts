@@ -2,8 +2,8 @@ import { nearest } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { checkExpression, type StaticScope } from "../functions/check.ts";
 import { parseExpression } from "../read/expression.ts";
-import { capitalised, type Entries, listed } from "../read/grammar.ts";
-import { offerNearest } from "../read/offers.ts";
+import { capitalised, type Entries, formatNames } from "../read/grammar.ts";
+import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import { attributeValue } from "../resolve/attribute_value.ts";
 import { type Property, reportFixed } from "../resolve/properties.ts";
@@ -87,8 +87,8 @@ export function reportUndefined(
   const names = [...known];
   scope.model.report[to.isLoose ? "warn" : "error"]("TOSCA_UNDEFINED", at, {
     what: `Cannot assign the ${noun} "${name}" of ${to.label}: ${to.type} defines no such ${noun}`,
-    why: `It defines ${listed(names)}`,
-    fix: offerNearest(name, names.filter((each) => !taken?.has(each))) ??
+    why: `It defines ${formatNames(names)}`,
+    fix: suggestNearest(name, names.filter((each) => !taken?.has(each))) ??
       `Define "${name}" in the type, or remove it here`,
   });
 }

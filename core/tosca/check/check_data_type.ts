@@ -81,7 +81,7 @@ export function checkDataType(model: Model, type: DataType): void {
     if (
       clause.toscaFile === type.toscaFile && isOwnClause(clause.expression, definition.validation)
     ) {
-      model.later(() => model.checkClause(clause, type.schema, type.label));
+      model.defer(() => model.checkClause(clause, type.schema, type.label));
     }
   }
 }
@@ -118,7 +118,7 @@ function checkComplex(model: Model, type: DataType): void {
 }
 
 /** A stack frame of the cycle search: a data type and its unvisited properties. */
-interface Containing {
+interface CycleFrame {
   readonly type: DataType;
   readonly open: Property[];
   /** The name of the property that the search is visiting. */
@@ -126,46 +126,46 @@ interface Containing {
 }
 
 /** The data types that the cycle search has already entered. */
-const followed = new WeakSet<DataType>();
+const visitedTypes = new WeakSet<DataType>();
 
 /**
  * Reports data types that contain themselves through required properties without defaults. Such types have no finite
  * value.
  */
 function reportInfinite(model: Model, start: DataType): void {
-  if (followed.has(start)) return;
-  followed.add(start);
-  const way: Containing[] = [{ type: start, open: containing(start), name: "" }];
-  while (way.length > 0) {
-    const last = way[way.length - 1];
+  if (visitedTypes.has(start)) return;
+  visitedTypes.add(start);
+  const stack: CycleFrame[] = [{ type: start, open: requiredComplexProperties(start), name: "" }];
+  while (stack.length > 0) {
+    const last = stack[stack.length - 1];
     const property = last.open.shift();
     if (!property) {
-      way.pop();
+      stack.pop();
       continue;
     }
     last.name = property.name;
     const { type } = property.schema!;
-    const at = way.findIndex((each) => each.type === type);
-    if (at >= 0) reportContained(model, way.slice(at));
-    else if (!followed.has(type)) {
-      followed.add(type);
-      way.push({ type, open: containing(type), name: "" });
+    const at = stack.findIndex((each) => each.type === type);
+    if (at >= 0) reportContainmentCycle(model, stack.slice(at));
+    else if (!visitedTypes.has(type)) {
+      visitedTypes.add(type);
+      stack.push({ type, open: requiredComplexProperties(type), name: "" });
     }
   }
 }
 
 /** Returns the properties of a type that are required, have no default, and have a complex type. */
-function containing(type: DataType): Property[] {
+function requiredComplexProperties(type: DataType): Property[] {
   return [...type.properties.values()].filter(({ schema, isRequired, default: fallback }) =>
     isRequired && !fallback && schema?.type.base === "complex"
   );
 }
 
-function reportContained(model: Model, found: readonly Containing[]): void {
-  const circle = fromFirst(found);
-  const [{ type }] = circle;
-  const names = circle.slice(0, shownMax).map((each) => `${each.type.name}.${each.name}`);
-  if (circle.length > names.length) names.push("…");
+function reportContainmentCycle(model: Model, found: readonly CycleFrame[]): void {
+  const cycle = rotateToFirst(found);
+  const [{ type }] = cycle;
+  const names = cycle.slice(0, shownMax).map((each) => `${each.type.name}.${each.name}`);
+  if (cycle.length > names.length) names.push("…");
   model.report.error("TOSCA_DATA_TYPE_INFINITE", type.key!, {
     what: `Cannot make a value of ${type.label}: it contains itself`,
     why: `The circle is ${[...names, type.name].join(" → ")}`,
@@ -174,13 +174,13 @@ function reportContained(model: Model, found: readonly Containing[]): void {
 }
 
 /** Rotates a cycle to start at the type that comes first in the file. The cycle is reported at that type. */
-function fromFirst(circle: readonly Containing[]): readonly Containing[] {
+function rotateToFirst(cycle: readonly CycleFrame[]): readonly CycleFrame[] {
   let first = 0;
-  for (const [index, { type: { key } }] of circle.entries()) {
-    const best = circle[first].type.key!;
+  for (const [index, { type: { key } }] of cycle.entries()) {
+    const best = cycle[first].type.key!;
     if (key!.source === best.source && key!.start < best.start) first = index;
   }
-  return [...circle.slice(first), ...circle.slice(0, first)];
+  return [...cycle.slice(first), ...cycle.slice(0, first)];
 }
 
 /** The maximum number of types that a cycle message lists. */

@@ -20,12 +20,12 @@ export function checkFiles(
   const collisions = new Collisions(model.report, toscaFiles);
   const current = new Map<ToscaFile, ToscaFile>();
   for (const group of importGroups(toscaFiles)) {
-    const known = findKnown(group, current, cache);
+    const known = findCachedGroup(group, current, cache);
     if (known) group.forEach((toscaFile, index) => current.set(toscaFile, known.toscaFiles[index]));
-    else for (const toscaFile of group) useCurrent(toscaFile, current);
+    else for (const toscaFile of group) redirectImports(toscaFile, current);
     collisions.add(group.map((each) => current.get(each)!));
     const checked = known ?? checkGroup(model, collisions, group);
-    if (!known) cache?.keep(checked);
+    if (!known) cache?.store(checked);
     model.names.markUsed(checked.used);
     model.report.include(
       checked.findings,
@@ -40,10 +40,10 @@ function checkGroup(
   collisions: Collisions,
   toscaFiles: readonly ToscaFile[],
 ): CheckedGroup {
-  const findings = model.report.apart(() => {
+  const findings = model.report.collect(() => {
     for (const toscaFile of toscaFiles) collisions.check(toscaFile);
     for (const toscaFile of toscaFiles) checkTypes(model, toscaFile);
-    model.runLater();
+    model.runDeferred();
   });
   for (const { types } of toscaFiles) {
     for (const type of types.values()) if (type !== "resolving") type.seal();
@@ -55,7 +55,7 @@ function checkGroup(
 }
 
 /** Redirects a file's imports to the cached instances of the imported files. */
-function useCurrent(toscaFile: ToscaFile, current: Map<ToscaFile, ToscaFile>): void {
+function redirectImports(toscaFile: ToscaFile, current: Map<ToscaFile, ToscaFile>): void {
   current.set(toscaFile, toscaFile);
   toscaFile.imports.forEach((each, index) => {
     const target = current.get(each.toscaFile);
@@ -66,7 +66,7 @@ function useCurrent(toscaFile: ToscaFile, current: Map<ToscaFile, ToscaFile>): v
 }
 
 /** Returns the cached result for a group of files, if the files and their imports are unchanged. */
-function findKnown(
+function findCachedGroup(
   group: readonly ToscaFile[],
   current: ReadonlyMap<ToscaFile, ToscaFile>,
   cache: ToscaFileCache | undefined,

@@ -1,15 +1,15 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { StaticScope } from "../functions/check.ts";
-import { type Entry, listed } from "../read/grammar.ts";
-import { offerNearest } from "../read/offers.ts";
+import { type Entry, formatNames } from "../read/grammar.ts";
+import { suggestNearest } from "../read/offers.ts";
 import type { TriggerDefinition } from "../read/policy.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { GroupType, PolicyType } from "../resolve/simple_types.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
-import { admits, type ValidTypes } from "../resolve/valid_types.ts";
+import { allowsType, type ValidTypes } from "../resolve/valid_types.ts";
 import { checkAssignments } from "./assignments.ts";
-import { checkNode } from "./check_service.ts";
+import { checkValueNode } from "./check_service.ts";
 import { checkActivities } from "./check_workflows.ts";
 
 type Groups = NonNullable<ServiceParts["definition"]["groups"]>;
@@ -28,7 +28,7 @@ export function checkGroups(parts: ServiceParts, scope: StaticScope): void {
     checkAssignments(value.attributes, attributes, scope, to, "attribute");
     for (const member of value.members ?? []) {
       if (groups!.has(member.value)) { // The text of the specification allows groups as members.
-        if (leadsTo(groups!, member.value, name)) reportCircle(parts, member, name);
+        if (containsGroup(groups!, member.value, name)) reportGroupCycle(parts, member, name);
         continue;
       }
       checkMember(parts, member, type.members, "member", label, type.label);
@@ -81,7 +81,7 @@ export function checkPolicies(parts: ServiceParts, scope: StaticScope): void {
 }
 
 /** Whether the group `from` is `wanted` or contains it, directly or through nested groups. */
-function leadsTo(groups: Groups, from: string, wanted: string): boolean {
+function containsGroup(groups: Groups, from: string, wanted: string): boolean {
   const seen = new Set<string>();
   const open = [from];
   for (let name = open.pop(); name !== undefined; name = open.pop()) {
@@ -93,7 +93,7 @@ function leadsTo(groups: Groups, from: string, wanted: string): boolean {
   return false;
 }
 
-function reportCircle(parts: ServiceParts, member: Text, group: string): void {
+function reportGroupCycle(parts: ServiceParts, member: Text, group: string): void {
   parts.model.report.error("TOSCA_GROUP", member.node, {
     what: `Cannot take "${member.value}" as a member of group "${group}"`,
     why: member.value === group
@@ -115,7 +115,7 @@ function checkGroupTarget(
   if (!type || !policy.targets) return;
   // A group is a valid target if the policy type allows the group's type, or lists no group types at all.
   const hasGroups = policy.targets.types.some((each) => each.section === "group_types");
-  if (!hasGroups || admits(policy.targets, type)) return;
+  if (!hasGroups || allowsType(policy.targets, type)) return;
   reportMember(parts, target, type.label, policy.targets, "target", label, policy.label);
 }
 
@@ -133,12 +133,12 @@ function checkMember(
     const names = [...parts.templates.keys(), ...parts.definition.groups?.keys() ?? []];
     parts.model.report.error("TOSCA_GROUP", name.node, {
       what: `Cannot find the ${noun} "${name.value}" of ${label}`,
-      why: `There is no node template or group of this name; there are ${listed(names)}`,
-      fix: offerNearest(name.value, names) ?? "Define it, or remove it here",
+      why: `There is no node template or group of this name; there are ${formatNames(names)}`,
+      fix: suggestNearest(name.value, names) ?? "Define it, or remove it here",
     });
     return;
   }
-  if (!template.type || template.type.isPartial || admits(valid, template.type)) return;
+  if (!template.type || template.type.isPartial || allowsType(valid, template.type)) return;
   reportMember(parts, name, template.type.label, valid!, noun, label, owner);
 }
 
@@ -153,7 +153,7 @@ function reportMember(
 ): void {
   parts.model.report.error("TOSCA_GROUP", name.node, {
     what: `Cannot take "${name.value}" as a ${noun} of ${label}`,
-    why: `It is of ${found}; ${owner} admits ${listed(valid.types.map((each) => each.name))}` +
+    why: `It is of ${found}; ${owner} admits ${formatNames(valid.types.map((each) => each.name))}` +
       (valid.at ? ` (${placeOf(valid.at)})` : ""),
     fix: `Remove it, or use another type of ${label.split(" ")[0]}`,
   });
@@ -169,7 +169,7 @@ function checkTrigger(
   if (value.condition) {
     // SELF is the policy target that the event concerns, so its type is unknown here.
     const self = { kind: "node" as const, label: "the target", type: undefined, isOpen: true };
-    checkNode(
+    checkValueNode(
       value.condition,
       { ...scope, self },
       parts.model.builtIn("boolean").schema,

@@ -1,10 +1,10 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import { infer, mayBe, type StaticScope } from "../functions/check.ts";
+import { infer, isCompatible, type StaticScope } from "../functions/check.ts";
 import type { ArtifactDefinition, ImplementationDefinition } from "../read/artifact.ts";
 import { parseExpression } from "../read/expression.ts";
-import { type Entries, type Entry, listed } from "../read/grammar.ts";
+import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import type { InterfaceAssignment, OperationAssignment } from "../read/interface.ts";
-import { offerNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { InterfaceSlot, Operation } from "../resolve/interfaces.ts";
 import type { ToscaFile } from "../resolve/load_files.ts";
@@ -13,7 +13,7 @@ import type { Schema } from "../resolve/schema.ts";
 import type { ArtifactType } from "../resolve/simple_types.ts";
 import type { Template } from "../resolve/templates.ts";
 import { type Assignee, checkAssignments, reportUndefined } from "./assignments.ts";
-import { checkNode } from "./check_service.ts";
+import { checkValueNode } from "./check_service.ts";
 
 /** Checks a template's interface assignments against the definitions in its type (TOSCA 2.0, sections 11.3 to 11.9). */
 export function checkInterfaces(
@@ -61,9 +61,9 @@ function checkOperations(
       if (slot.type.isPartial) continue;
       scope.model.report.error("TOSCA_OPERATION_UNKNOWN", key, {
         what: `Cannot find the ${noun} "${name}" of ${owner}`,
-        why: `Interface type "${slot.type.name}" defines ${listed(defined.keys())}` +
+        why: `Interface type "${slot.type.name}" defines ${formatNames(defined.keys())}` +
           (slot.type.key ? ` (${placeOf(slot.type.key)})` : ""),
-        fix: offerNearest(name, defined.keys()) ?? "Define it in the interface type",
+        fix: suggestNearest(name, defined.keys()) ?? "Define it in the interface type",
       });
       continue;
     }
@@ -97,7 +97,7 @@ function checkParameters(
         why: `It is ${isInput ? "fixed" : "mapped"} at ${placeOf(fixed.node)}`,
         fix: isInput ? "Remove it here" : "Remove the mapping here",
       });
-    } else if (isInput) checkNode(value, scope, parameter?.schema, label);
+    } else if (isInput) checkValueNode(value, scope, parameter?.schema, label);
     else checkMapping(value, scope, label, parameter?.schema);
   }
 }
@@ -130,7 +130,7 @@ export function checkMapping(
     },
     scope,
   );
-  if (!found || !schema || mayBe(schema, found)) return;
+  if (!found || !schema || isCompatible(schema, found)) return;
   scope.model.report.error("TOSCA_VALUE_TYPE", node, {
     what: `Cannot map ${label} to an attribute of the type "${found.type.name}"`,
     why: `It is of the type "${schema.type.name}"; values are not converted`,
@@ -161,10 +161,10 @@ export function checkImplementation(
       continue;
     }
     if (artifacts.includes(each.value)) continue;
-    const near = offerNearest(each.value, artifacts);
+    const near = suggestNearest(each.value, artifacts);
     scope.model.report.warn("TOSCA_IMPLEMENTATION_PATH", each.node, {
       what: `Cannot find the artifact "${each.value}" of ${label}; it is taken as a file`,
-      why: `The artifacts are ${listed(artifacts)}`,
+      why: `The artifacts are ${formatNames(artifacts)}`,
       fix: near ?? `Define it under "artifacts", with its type and file`,
     });
   }
@@ -190,8 +190,8 @@ export function checkArtifact(
     const names = [...toscaFile.definition.repositories?.keys() ?? []];
     model.report.error("TOSCA_REPOSITORY_UNKNOWN", value.repository.node, {
       what: `Cannot find the repository "${value.repository.value}" of ${label}`,
-      why: `The repositories of this file are ${listed(names)}`,
-      fix: offerNearest(value.repository.value, names) ?? 'Define it under "repositories"',
+      why: `The repositories of this file are ${formatNames(names)}`,
+      fix: suggestNearest(value.repository.value, names) ?? 'Define it under "repositories"',
     });
   }
   checkArtifactPath(value, toscaFile, scope, label);

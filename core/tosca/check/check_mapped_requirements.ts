@@ -1,6 +1,6 @@
 import { stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import { fixedAssignment } from "../nodes/inner_requirement.ts";
-import { type Given, readShares } from "../nodes/mapped_requirements.ts";
+import { type MappedTargets, readShares } from "../nodes/mapped_requirements.ts";
 import { takeNeeded } from "../nodes/share_targets.ts";
 import { placeOf } from "../read/report.ts";
 import { keyParts, type Mapping, pairOf } from "../read/substitution.ts";
@@ -80,7 +80,7 @@ export class MappedRequirementsCheck {
   }
 
   /** Reports an inner requirement whose mappings can never supply enough targets. */
-  #checkNeeded(at: YamlNode, { from, requirement, template, needed, given }: Given): void {
+  #checkNeeded(at: YamlNode, { from, requirement, template, needed, given }: MappedTargets): void {
     if (given >= needed || this.parts.model.report.hasErrorIn(at)) return;
     this.report.error(
       at,

@@ -2,8 +2,8 @@ import type { YamlNode } from "../../yaml/mod.ts";
 import { checkExpression, infer, type StaticScope } from "../functions/check.ts";
 import type { NodeView, RelationshipView } from "../functions/views.ts";
 import { parseExpression } from "../read/expression.ts";
-import { listed } from "../read/grammar.ts";
-import { offerNearest } from "../read/offers.ts";
+import { formatNames } from "../read/grammar.ts";
+import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
 import type { CapabilitySlot } from "../resolve/capabilities.ts";
@@ -26,7 +26,7 @@ export function checkService(parts: ServiceParts): void {
   for (const output of parts.definition.outputs?.values() ?? []) {
     const label = `output "${output.name}"`;
     const node = output.value.value ?? (output.value.isShort ? output.value.at : undefined);
-    if (node) checkNode(node, scope, parts.outputs.get(output.name)?.schema, label);
+    if (node) checkValueNode(node, scope, parts.outputs.get(output.name)?.schema, label);
   }
   checkGroups(parts, scope);
   checkPolicies(parts, scope);
@@ -74,7 +74,7 @@ function checkTemplate(parts: ServiceParts, template: Template, service: StaticS
   const label = `node template "${name}"`;
   const scope: StaticScope = { ...service, self: service.templates!.get(name), hasNodeIndex: true };
   if (definition.count) {
-    checkNode(
+    checkValueNode(
       definition.count,
       { ...service, self: undefined },
       parts.model.builtIn("integer").schema,
@@ -83,7 +83,7 @@ function checkTemplate(parts: ServiceParts, template: Template, service: StaticS
   }
   checkFilterKeynames(parts, template);
   if (definition.node_filter) {
-    checkNode(
+    checkValueNode(
       definition.node_filter,
       scope,
       parts.model.builtIn("boolean").schema,
@@ -174,11 +174,11 @@ function checkCapability(
     const attributes = new Map([...slot.properties, ...slot.attributes]);
     checkAssignments(entry.value.attributes, attributes, scope, to, "attribute");
   }
-  checkReach(scope, entry?.value.directives, label);
+  checkScopeDirectives(scope, entry?.value.directives, label);
 }
 
 /** Checks the directives of a capability or requirement assignment. Only `internal` and `external` are valid. */
-function checkReach(
+function checkScopeDirectives(
   scope: StaticScope,
   written: readonly { readonly value: string; readonly node: YamlNode }[] | undefined,
   label: string,
@@ -188,7 +188,7 @@ function checkReach(
     scope.model.report.error("TOSCA_DIRECTIVE", node, {
       what: `Cannot follow the directive "${value}" of ${label}`,
       why: 'The directives here are "internal" and "external"',
-      fix: offerNearest(value, ["internal", "external"]),
+      fix: suggestNearest(value, ["internal", "external"]),
     });
   }
 }
@@ -219,12 +219,17 @@ function checkRequirement(
   const inner: StaticScope = { ...scope, self, hasRelationshipIndex: true };
   const nodeScope: StaticScope = { ...scope, hasRelationshipIndex: true };
   if (assignment.count) {
-    checkNode(assignment.count, nodeScope, model.builtIn("integer").schema, `count of ${label}`);
+    checkValueNode(
+      assignment.count,
+      nodeScope,
+      model.builtIn("integer").schema,
+      `count of ${label}`,
+    );
   }
   if (assignment.node?.kind === "list") {
     const [, index] = assignment.node.items;
     if (index) {
-      checkNode(
+      checkValueNode(
         index,
         nodeScope,
         model.builtIn("integer").schema,
@@ -233,14 +238,14 @@ function checkRequirement(
     }
   }
   if (assignment.node_filter) {
-    checkNode(
+    checkValueNode(
       assignment.node_filter,
       inner,
       model.builtIn("boolean").schema,
       `node filter of ${label}`,
     );
   }
-  checkReach(scope, assignment.directives, label);
+  checkScopeDirectives(scope, assignment.directives, label);
   checkRelationshipAssignment(template, requirement.relationship, assignment, inner, label);
   checkAllocation(template, name, assignment, targetView, inner, label);
 }
@@ -308,15 +313,15 @@ function checkAllocation(
           ? `Its type is "${
             property.schema!.type.name
           }"; what is allocated is an integer, a float or a scalar`
-          : `The target capability has no such property; it has ${listed(properties.keys())}` +
+          : `The target capability has no such property; it has ${formatNames(properties.keys())}` +
             (requirement?.capability?.key ? ` (${placeOf(requirement.capability.key)})` : ""),
-        fix: property === undefined && offerNearest(allocated, properties.keys()) ||
+        fix: property === undefined && suggestNearest(allocated, properties.keys()) ||
           "Name a property of the target capability",
       });
       continue;
     }
     const schema = property?.schema && { ...property.schema, clauses: [] };
-    checkNode(value, scope, schema, `allocation "${allocated}" of ${label}`);
+    checkValueNode(value, scope, schema, `allocation "${allocated}" of ${label}`);
   }
 }
 
@@ -341,7 +346,7 @@ function checkRelationshipTemplate(template: RelationshipTemplate, service: Stat
 }
 
 /** Parses a YAML value as an expression and checks it against the expected schema, if there is one. */
-export function checkNode(
+export function checkValueNode(
   node: YamlNode,
   scope: StaticScope,
   expected: Parameters<typeof checkExpression>[2],

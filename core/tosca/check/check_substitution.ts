@@ -1,5 +1,5 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
-import { infer, mayBe, type StaticScope } from "../functions/check.ts";
+import { infer, isCompatible, type StaticScope } from "../functions/check.ts";
 import { parseExpression } from "../read/expression.ts";
 import { placeOf } from "../read/report.ts";
 import {
@@ -12,7 +12,7 @@ import type { NodeType } from "../resolve/node_type.ts";
 import { resolveSchema, type Schema } from "../resolve/schema.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
 import { MappedRequirementsCheck } from "./check_mapped_requirements.ts";
-import { checkNode } from "./check_service.ts";
+import { checkValueNode } from "./check_service.ts";
 import { MappingReport } from "./mapping_report.ts";
 
 /** Checks the substitution mappings of a service template (TOSCA 2.0, section 15). */
@@ -62,7 +62,7 @@ class SubstitutionCheck {
         isOpen: false,
       };
       const scope: StaticScope = { ...this.scope, self, hasNodeIndex: true };
-      checkNode(
+      checkValueNode(
         mappings.substitution_filter,
         scope,
         this.parts.model.builtIn("boolean").schema,
@@ -85,7 +85,7 @@ class SubstitutionCheck {
     }
     this.#mappedInputs.add(input);
     const found = this.#outer(key, "property");
-    if (!found || !parameter.schema || mayBe(found, parameter.schema)) return;
+    if (!found || !parameter.schema || isCompatible(found, parameter.schema)) return;
     this.#report.error(
       value,
       `the property to the input "${input}"`,
@@ -110,7 +110,7 @@ class SubstitutionCheck {
     }
     const found = this.#outer(key, "attribute");
     const inner = this.#outputSchema(output);
-    if (!found || !inner || mayBe(inner, found)) return;
+    if (!found || !inner || isCompatible(inner, found)) return;
     this.#report.error(
       value,
       `the output "${output}" to the attribute`,

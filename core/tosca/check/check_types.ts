@@ -10,13 +10,13 @@ import type { ToscaFile } from "../resolve/load_files.ts";
 import type { AnyType, Model, ValueChecks } from "../resolve/model.ts";
 import type { TypeSection } from "../resolve/names.ts";
 import { NodeType } from "../resolve/node_type.ts";
-import type { Sited } from "../resolve/properties.ts";
+import type { ScopedValue } from "../resolve/properties.ts";
 import { RelationshipType } from "../resolve/relationship_type.ts";
 import type { Clause, Schema } from "../resolve/schema.ts";
 import { ArtifactType, CapabilityType, GroupType, PolicyType } from "../resolve/simple_types.ts";
 import { checkDataType, checkReserved } from "./check_data_type.ts";
 import { checkArtifact, checkImplementation, checkMapping } from "./check_interfaces.ts";
-import { checkNode } from "./check_service.ts";
+import { checkValueNode } from "./check_service.ts";
 
 /** Returns the value checks that type resolution calls back into. */
 export function valueChecks(model: Model): ValueChecks {
@@ -29,7 +29,7 @@ export function valueChecks(model: Model): ValueChecks {
 /** Checks the default or fixed value of a definition. The type of `SELF` is unknown at this point. */
 function checkTypeValue(
   model: Model,
-  { node, toscaFile }: Sited,
+  { node, toscaFile }: ScopedValue,
   schema: Schema,
   label: string,
 ): void {
@@ -45,7 +45,7 @@ function checkTypeValue(
 
 /** Checks that a validation clause is boolean and is applicable to the validated type. */
 function checkClause(model: Model, clause: Clause, schema: Schema, label: string): void {
-  const scope: StaticScope = { ...openScope(model, clause.toscaFile), tested: schema };
+  const scope: StaticScope = { ...openScope(model, clause.toscaFile), validatedSchema: schema };
   const boolean = model.builtIn("boolean").schema;
   checkExpression(clause.expression, scope, boolean, `the validation of ${label}`);
 }
@@ -119,7 +119,7 @@ function checkPolicyType(model: Model, type: PolicyType): void {
   for (const { name, value } of type.definition.triggers?.values() ?? []) {
     const { condition } = value;
     const label = `condition of trigger "${name}" of ${type.label}`;
-    if (condition) model.later(() => checkNode(condition, scope, schema, label));
+    if (condition) model.defer(() => checkValueNode(condition, scope, schema, label));
   }
 }
 
@@ -130,7 +130,7 @@ function checkNodeType(model: Model, type: NodeType): void {
   const scope: StaticScope = { model, toscaFile, self, hasNodeIndex: true };
   const artifacts = [...type.artifacts.keys()];
   for (const entry of type.definition.artifacts?.values() ?? []) {
-    model.later(() => checkArtifact(entry, toscaFile, scope, type.label));
+    model.defer(() => checkArtifact(entry, toscaFile, scope, type.label));
   }
   for (const slot of type.interfaces.values()) {
     if (type.definition.interfaces?.has(slot.name)) {
@@ -170,7 +170,7 @@ function checkNodeType(model: Model, type: NodeType): void {
         hasRelationshipIndex: true,
       };
       const label = `node filter of requirement "${requirement.name}" of ${type.label}`;
-      model.later(() => checkExpression(expression, inner, model.builtIn("boolean").schema, label));
+      model.defer(() => checkExpression(expression, inner, model.builtIn("boolean").schema, label));
     }
   }
   checkDefaultsOf(
@@ -187,8 +187,8 @@ function checkDefaultsOf(
   properties: readonly {
     readonly name: string;
     readonly owner: string;
-    readonly default?: Sited;
-    readonly fixed?: Sited;
+    readonly default?: ScopedValue;
+    readonly fixed?: ScopedValue;
     readonly schema: Schema | undefined;
   }[],
   self: View,
@@ -206,7 +206,7 @@ function checkDefaultsOf(
       hasNodeIndex: true,
       hasRelationshipIndex: true,
     };
-    model.later(() =>
+    model.defer(() =>
       checkExpression(expression, scope, property.schema, `property "${property.name}" of ${owner}`)
     );
   }
@@ -265,10 +265,10 @@ function checkInterfaceValues(
     hasNodeIndex: true,
     hasRelationshipIndex: self?.kind === "relationship",
   };
-  const checkValue = (sited: Sited | undefined, schema: Schema | undefined, what: string) => {
+  const checkValue = (sited: ScopedValue | undefined, schema: Schema | undefined, what: string) => {
     if (!sited || sited.toscaFile !== toscaFile || !self) return;
-    model.later(() =>
-      checkNode(sited.node, { ...scope, toscaFile: sited.toscaFile }, schema, what)
+    model.defer(() =>
+      checkValueNode(sited.node, { ...scope, toscaFile: sited.toscaFile }, schema, what)
     );
   };
   for (const input of parts.inputs.values()) {
@@ -282,12 +282,12 @@ function checkInterfaceValues(
     for (const { name, mapping, schema } of operation.outputs.values()) {
       if (mapping && mapping.toscaFile === toscaFile && self) {
         const label = `output "${name}" of ${owner}`;
-        model.later(() => checkMapping(mapping.node, scope, label, schema));
+        model.defer(() => checkMapping(mapping.node, scope, label, schema));
       }
     }
     const { implementation } = operation;
     if (implementation && implementation.toscaFile === toscaFile && self) {
-      model.later(() => checkImplementation(implementation.definition, artifacts, scope, owner));
+      model.defer(() => checkImplementation(implementation.definition, artifacts, scope, owner));
     }
   }
 }

@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { StaticScope } from "../functions/check.ts";
-import { type Entries, type Entry, listed } from "../read/grammar.ts";
-import { type Fix, offerName, offerNearest } from "../read/offers.ts";
+import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
+import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { ActivityDefinition, StepDefinition, WorkflowDefinition } from "../read/workflow.ts";
@@ -9,7 +9,7 @@ import type { InterfaceSlot } from "../resolve/interfaces.ts";
 import { type Parameter, resolveParameters } from "../resolve/parameters.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
 import { checkMapping } from "./check_interfaces.ts";
-import { checkNode } from "./check_service.ts";
+import { checkValueNode } from "./check_service.ts";
 
 /** Checks the workflows of a service template (TOSCA 2.0, section 13). */
 export function checkWorkflows(parts: ServiceParts, scope: StaticScope): void {
@@ -44,7 +44,7 @@ function checkWorkflow(
     });
   }
   if (value.precondition) {
-    checkNode(
+    checkValueNode(
       value.precondition,
       scope,
       parts.model.builtIn("boolean").schema,
@@ -57,7 +57,7 @@ function checkWorkflow(
   const { steps } = value;
   if (!steps) return;
   for (const step of steps.values()) checkStep(parts, step, steps, scope, label);
-  checkCircle(parts, steps, label);
+  checkStepCycle(parts, steps, label);
 }
 
 function checkStep(
@@ -74,8 +74,8 @@ function checkStep(
   if (target && !template && !isGroup && !parts.definition.isPartial) {
     const names = [...parts.templates.keys(), ...parts.definition.groups?.keys() ?? []];
     report(parts, target.node, `Cannot find the target "${target.value}" of ${label}`, {
-      why: `There is no node template or group of this name; there are ${listed(names)}`,
-      fix: offerNearest(target.value, names),
+      why: `There is no node template or group of this name; there are ${formatNames(names)}`,
+      fix: suggestNearest(target.value, names),
     });
   }
   const requirement = value.target_relationship;
@@ -86,15 +86,15 @@ function checkStep(
       requirement.node,
       `Cannot find the requirement "${requirement.value}" of ${label}`,
       {
-        why: `${template.type!.label} defines ${listed(known.keys())}`,
-        fix: offerNearest(requirement.value, known.keys()),
+        why: `${template.type!.label} defines ${formatNames(known.keys())}`,
+        fix: suggestNearest(requirement.value, known.keys()),
       },
     );
   }
   const self = target && scope.templates?.get(target.value);
   const inner: StaticScope = { ...scope, ...(self ? { self, hasNodeIndex: true } : {}) };
   for (const each of value.filter ?? []) {
-    checkNode(each, inner, parts.model.builtIn("boolean").schema, `filter of ${label}`);
+    checkValueNode(each, inner, parts.model.builtIn("boolean").schema, `filter of ${label}`);
   }
   const interfaces = requirement
     ? known?.get(requirement.value)?.relationship?.interfaces
@@ -103,8 +103,8 @@ function checkStep(
   for (const next of [...value.on_success ?? [], ...value.on_failure ?? []]) {
     if (steps.has(next.value)) continue;
     report(parts, next.node, `Cannot find the step "${next.value}" that follows ${label}`, {
-      why: `The steps are ${listed(steps.keys())}`,
-      fix: offerNearest(next.value, steps.keys()),
+      why: `The steps are ${formatNames(steps.keys())}`,
+      fix: suggestNearest(next.value, steps.keys()),
     });
   }
 }
@@ -150,8 +150,8 @@ function checkWorkflowCall(
   const found = workflows?.get(name.value);
   if (!found) {
     report(parts, name.node, `Cannot find the workflow "${name.value}" of ${label}`, {
-      why: `The workflows are ${listed(workflows?.keys() ?? [])}`,
-      fix: offerNearest(name.value, workflows?.keys() ?? []),
+      why: `The workflows are ${formatNames(workflows?.keys() ?? [])}`,
+      fix: suggestNearest(name.value, workflows?.keys() ?? []),
     });
     return;
   }
@@ -163,8 +163,8 @@ function checkWorkflowCall(
   for (const { name: input, key } of inputs?.values() ?? []) {
     if (wanted.has(input) || found.value.isPartial) continue;
     report(parts, key, `Cannot give ${label} the input "${input}"`, {
-      why: `Workflow "${name.value}" declares ${listed(wanted.keys())}`,
-      fix: offerNearest(input, wanted.keys()) ?? "Remove it, or declare it in the workflow",
+      why: `Workflow "${name.value}" declares ${formatNames(wanted.keys())}`,
+      fix: suggestNearest(input, wanted.keys()) ?? "Remove it, or declare it in the workflow",
     });
   }
   checkInputValues(inputs, wanted, scope, label);
@@ -200,9 +200,9 @@ function checkCall(
       : [...interfaces.keys()];
     report(parts, name.node, `Cannot find the operation "${name.value}" of ${label}`, {
       why: slot
-        ? `The interface has ${listed(names)}`
-        : `The target has the interfaces ${listed(names)}`,
-      fix: offerNearest(name.value, slot ? names : allOperations(interfaces)),
+        ? `The interface has ${formatNames(names)}`
+        : `The target has the interfaces ${formatNames(names)}`,
+      fix: suggestNearest(name.value, slot ? names : allOperations(interfaces)),
     });
     return;
   }
@@ -219,9 +219,9 @@ function operationNames(
 ): Fix {
   const all = allOperations(interfaces);
   const meant = all.filter((each) => each.endsWith(`.${name}`));
-  if (meant.length === 1) return offerName(meant[0]);
-  if (meant.length > 1) return `Write one of ${listed(meant)}`;
-  return all.length > 0 ? `The operations are ${listed(all)}` : "Write INTERFACE.OPERATION";
+  if (meant.length === 1) return suggestName(meant[0]);
+  if (meant.length > 1) return `Write one of ${formatNames(meant)}`;
+  return all.length > 0 ? `The operations are ${formatNames(all)}` : "Write INTERFACE.OPERATION";
 }
 
 function allOperations(interfaces: ReadonlyMap<string, InterfaceSlot> | undefined): string[] {
@@ -263,7 +263,7 @@ function checkInputValues(
       });
       continue;
     }
-    checkNode(value, scope, parameter?.schema, `input "${name}" of ${label}`);
+    checkValueNode(value, scope, parameter?.schema, `input "${name}" of ${label}`);
   }
 }
 
@@ -288,15 +288,15 @@ function checkMissing(
 }
 
 /** Reports a cycle in a workflow's steps, because such a workflow would never finish. */
-function checkCircle(parts: ServiceParts, steps: Entries<StepDefinition>, label: string): void {
+function checkStepCycle(parts: ServiceParts, steps: Entries<StepDefinition>, label: string): void {
   const done = new Set<string>();
   const path: string[] = [];
   const visit = (name: string): boolean => {
     const at = path.indexOf(name);
     if (at >= 0) {
-      const circle = [...path.slice(at), name];
+      const cycle = [...path.slice(at), name];
       report(parts, steps.get(name)!.key, `Cannot end ${label}: its steps lead back to "${name}"`, {
-        why: `The circle is ${circle.join(" → ")}`,
+        why: `The circle is ${cycle.join(" → ")}`,
         fix: "Remove one of the steps from on_success or on_failure",
       });
       return true;
@@ -305,10 +305,10 @@ function checkCircle(parts: ServiceParts, steps: Entries<StepDefinition>, label:
     if (!step || done.has(name)) return false;
     path.push(name);
     const next = [...step.value.on_success ?? [], ...step.value.on_failure ?? []];
-    const isCircle = next.some((each) => visit(each.value));
+    const isCycle = next.some((each) => visit(each.value));
     path.pop();
     done.add(name);
-    return isCircle;
+    return isCycle;
   };
   for (const name of steps.keys()) if (visit(name)) return;
 }

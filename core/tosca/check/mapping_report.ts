@@ -1,6 +1,6 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
-import { listed } from "../read/grammar.ts";
-import { type Fix, offerNearest } from "../read/offers.ts";
+import { formatNames } from "../read/grammar.ts";
+import { type Fix, suggestNearest } from "../read/offers.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 
 /** Reports problems in substitution mappings with consistent wording. */
@@ -28,8 +28,8 @@ export class MappingReport {
     this.error(
       at,
       `${what}: there is no ${noun} "${name}"`,
-      `There are ${listed(names)}`,
-      offerNearest(name, names),
+      `There are ${formatNames(names)}`,
+      suggestNearest(name, names),
     );
   }
 

@@ -1,6 +1,6 @@
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { placeOf } from "../read/report.ts";
-import { judge } from "../requirements/candidates.ts";
+import { matchTarget } from "../requirements/candidates.ts";
 import { fulfil } from "../requirements/fulfil.ts";
 import { makeDemands } from "../requirements/make_demands.ts";
 
@@ -8,14 +8,14 @@ import { makeDemands } from "../requirements/make_demands.ts";
  * Builds the representation graph of a service: creates the nodes, then fulfils their requirements. Reports all
  * problems.
  */
-export function makeGraph(service: Instantiation): void {
+export function buildGraph(service: Instantiation): void {
   service.makeAllNodes();
   const templates = [...service.templates.values()];
   const selecting = templates.filter(({ name }) => service.isUnselected(name));
   const demands = templates.flatMap((each) =>
     service.isUnselected(each.name) ? [] : makeDemands(service, each)
   );
-  service.areDemandsMade = true;
+  service.areDemandsCollected = true;
   fulfil(service, demands, selecting);
   recheckFilters(service);
 }
@@ -23,12 +23,12 @@ export function makeGraph(service: Instantiation): void {
 /** Re-evaluates node filters that were assumed true because they depended on relationships that did not exist yet. */
 function recheckFilters(service: Instantiation): void {
   for (const { demand: { assignment, source }, node } of service.rechecks) {
-    const judgement = judge(service, assignment, source, node);
-    if ("capability" in judgement) continue;
+    const match = matchTarget(service, assignment, source, node);
+    if ("capability" in match) continue;
     service.model.report.error("TOSCA_UNFULFILLED", assignment.written?.node ?? assignment.at, {
       what:
         `Cannot fulfil requirement "${assignment.requirement.name}" of ${source.label} with "${node.id}"`,
-      why: judgement.why,
+      why: match.why,
       fix: `The requirement is defined at ${placeOf(assignment.requirement.key)}`,
     });
   }

@@ -20,8 +20,8 @@ import {
 } from "../resolve/templates.ts";
 import type { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 import { toClout } from "../write/to_clout.ts";
-import { makeGraph } from "./make_graph.ts";
-import { applySubstitutions, Catalog, excusedBy } from "./substitution.ts";
+import { buildGraph } from "./make_graph.ts";
+import { applySubstitutions, Catalog, mappedRequirementKeys } from "./substitution.ts";
 
 /** The files and profiles to compile. */
 export interface CompileRequest {
@@ -61,7 +61,7 @@ export async function compile(options: CompileOptions): Promise<Outcome<Clout | 
   const { service, toscaFile, report } = await prepare(options);
   if (!service || !toscaFile) return { value: undefined, problems: report.sorted() };
   const clout = toClout(service);
-  service.model.runLater();
+  service.model.runDeferred();
   if (options.findArtifact) await checkArtifactFiles(service.model, options.findArtifact);
   checkUnused(toscaFile, service.model);
   return { value: report.errorCount > 0 ? undefined : clout, problems: report.sorted() };
@@ -89,18 +89,18 @@ async function prepare(
     if (report.errorCount === 0) reportNoTemplate(toscaFile, report);
     return { report };
   }
-  const parts = makeParts(model, toscaFile, definition);
+  const parts = resolveService(model, toscaFile, definition);
   checkService(parts);
-  model.runLater();
+  model.runDeferred();
   const service = new Instantiation(parts, {
     inputs: new Map(
       Object.entries(options.inputs ?? {}).map(([name, each]) => [name, jsonToValue(each)]),
     ),
     ...(options.inputNodes ? { inputNodes: options.inputNodes } : {}),
     isLenient: false,
-    excused: new Set(),
+    externallyFulfilled: new Set(),
   });
-  makeGraph(service);
+  buildGraph(service);
   applySubstitutions(service, loaded.catalog);
   return { service, toscaFile, report };
 }
@@ -120,15 +120,15 @@ export async function validate(
   let nodes = 0;
   let relationships = 0;
   if (definition) {
-    const parts = makeParts(model, toscaFile, definition);
+    const parts = resolveService(model, toscaFile, definition);
     checkService(parts);
-    model.runLater();
+    model.runDeferred();
     const service = new Instantiation(parts, {
       inputs: new Map(),
       isLenient: true,
-      excused: excusedBy(parts),
+      externallyFulfilled: mappedRequirementKeys(parts),
     });
-    makeGraph(service);
+    buildGraph(service);
     applySubstitutions(service, loaded.catalog);
     toClout(service);
     for (const node of service.allNodes()) {
@@ -136,7 +136,7 @@ export async function validate(
       for (const edges of node.edges.values()) relationships += edges.length;
     }
   }
-  model.runLater();
+  model.runDeferred();
   if (request.findArtifact) await checkArtifactFiles(model, request.findArtifact);
   checkUnused(toscaFile, model);
   const value = {
@@ -149,7 +149,7 @@ export async function validate(
 }
 
 /** The result of statically analysing a possibly incomplete file, for editor features. */
-export interface Survey {
+export interface Analysis {
   readonly model: Model;
   readonly toscaFile: ToscaFile;
   /** The resolved service template, if the file has one. */
@@ -157,15 +157,15 @@ export interface Survey {
 }
 
 /** Resolves and statically checks a file without creating nodes. */
-export async function survey(request: CompileRequest): Promise<Outcome<Survey | undefined>> {
+export async function analyze(request: CompileRequest): Promise<Outcome<Analysis | undefined>> {
   const report = new Report();
   const loaded = await loadAll(request, report);
   if (!loaded) return { value: undefined, problems: report.sorted() };
   const { toscaFile, model } = loaded;
   const { service_template: definition } = toscaFile.definition;
-  const parts = definition && makeParts(model, toscaFile, definition);
+  const parts = definition && resolveService(model, toscaFile, definition);
   if (parts) checkService(parts);
-  model.runLater();
+  model.runDeferred();
   return { value: { model, toscaFile, ...(parts && { parts }) }, problems: report.sorted() };
 }
 
@@ -210,18 +210,18 @@ async function loadAll(request: CompileRequest, report: Report): Promise<Loaded 
     toscaFile: current.get(toscaFile)!,
     fileCount: loader.toscaFiles.length,
     model,
-    catalog: new Catalog(templates, makeParts),
+    catalog: new Catalog(templates, resolveService),
   };
 }
 
-function makeParts(
+function resolveService(
   model: Model,
   toscaFile: ToscaFile,
   definition: ServiceTemplateDefinition,
 ): ServiceParts {
   const functions = new Map<string, CustomFunction>();
   for (const entry of definition.functions?.values() ?? []) {
-    const outer = model.names.findFirm(toscaFile, "functions", entry.name);
+    const outer = model.names.findIgnoringAdded(toscaFile, "functions", entry.name);
     functions.set(
       entry.name,
       resolveFunction(

@@ -14,7 +14,7 @@ import type { ToscaFile } from "../resolve/load_files.ts";
 import type { Model } from "../resolve/model.ts";
 import { resolveParameters } from "../resolve/parameters.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
-import { makeGraph } from "./make_graph.ts";
+import { buildGraph } from "./make_graph.ts";
 
 /** The service templates that are available for substitution. */
 export class Catalog {
@@ -44,7 +44,7 @@ export class Catalog {
     if (this.#checked.has(parts.toscaFile)) return;
     this.#checked.add(parts.toscaFile);
     checkService(parts);
-    parts.model.runLater();
+    parts.model.runDeferred();
   }
 }
 
@@ -84,15 +84,15 @@ function substituteNode(
     });
     return;
   }
-  const refusals: string[] = [];
-  const chosen = chooseTemplate(service, catalog, node, refusals);
+  const rejections: string[] = [];
+  const chosen = chooseTemplate(service, catalog, node, rejections);
   if (!chosen) {
     const mayCreate = node.template.directives.includes("create");
     if (mayCreate || service.isLenient) return;
     service.model.report.error("TOSCA_SUBSTITUTE", node.template.key, {
       what: `Cannot substitute ${node.label}: no service template stands in for it`,
-      why: refusals.length > 0
-        ? refusals.join("; ")
+      why: rejections.length > 0
+        ? rejections.join("; ")
         : "No template with substitution mappings is registered",
       fix: `Register a template with "substitution_mappings: { node_type: ${node.type.name} }"`,
     });
@@ -102,11 +102,11 @@ function substituteNode(
   const inner = new Instantiation(chosen, {
     inputs: innerInputs(service, chosen, node),
     isLenient: service.isLenient,
-    excused: new Set(),
-    standsFor: node,
+    externallyFulfilled: new Set(),
+    substitutedNode: node,
     prefix: `${node.id}.`,
   });
-  makeGraph(inner);
+  buildGraph(inner);
   applySubstitutions(inner, catalog, depth + 1);
   mapOutputs(inner, node);
   const capabilities = innerCapabilities(inner);
@@ -135,7 +135,7 @@ function chooseTemplate(
   service: Instantiation,
   catalog: Catalog,
   node: GraphNode,
-  refusals: string[],
+  rejections: string[],
 ): ServiceParts | undefined {
   const fitting: { parts: ServiceParts; isExact: boolean }[] = [];
   for (const toscaFile of catalog.templates) {
@@ -145,7 +145,7 @@ function chooseTemplate(
     const type = service.model.nodeType(toscaFile, mappings.node_type, "the substitution mapping");
     if (!type) continue;
     if (!type.derivesFrom(node.type)) {
-      refusals.push(`"${toscaFile.path}" stands in for "${type.name}"`);
+      rejections.push(`"${toscaFile.path}" stands in for "${type.name}"`);
       continue;
     }
     const filter = mappings.substitution_filter;
@@ -155,20 +155,20 @@ function chooseTemplate(
         evaluate(expression, service.scopeOf(node, toscaFile))
       );
       if (result?.content !== true) {
-        refusals.push(`the filter of "${toscaFile.path}" is not true: ${textOf(expression.at)}`);
+        rejections.push(`the filter of "${toscaFile.path}" is not true: ${textOf(expression.at)}`);
         continue;
       }
     }
     const parts = catalog.partsOf(service.model, toscaFile);
-    const lacking = lackingInput(service, parts, node);
+    const lacking = missingInput(service, parts, node);
     if (lacking === undefined) fitting.push({ parts, isExact: type === node.type });
-    else refusals.push(`the node has no value for the input "${lacking}" of "${toscaFile.path}"`);
+    else rejections.push(`the node has no value for the input "${lacking}" of "${toscaFile.path}"`);
   }
   return (fitting.find((each) => each.isExact) ?? fitting[0])?.parts;
 }
 
 /** Returns the first required input of a substituting template for which the node has no value. */
-function lackingInput(
+function missingInput(
   service: Instantiation,
   parts: ServiceParts,
   node: GraphNode,
@@ -288,7 +288,7 @@ function mappedAttributes(node: GraphNode, key: YamlNode, value: Datum): MappedA
 /**
  * Returns the mapped inner requirements and node templates, which the substituted node is responsible for fulfilling.
  */
-export function excusedBy(parts: ServiceParts): ReadonlySet<string> {
+export function mappedRequirementKeys(parts: ServiceParts): ReadonlySet<string> {
   const excused = new Set<string>();
   const add = (value: YamlNode) => {
     const pair = pairOf(value);

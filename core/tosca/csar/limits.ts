@@ -7,7 +7,7 @@ export const archiveLimits = {
 } as const;
 
 /** Thrown if an archive cannot be read. `why` is a lower-case sentence fragment. */
-export class ArchiveFault extends Error {
+export class ArchiveError extends Error {
   constructor(readonly why: string, readonly entry?: string) {
     super(why);
   }
@@ -20,31 +20,31 @@ export class ArchiveFault extends Error {
  */
 export function entryPath(name: string): string | undefined {
   if (name.includes("\\") || name.includes("\0")) {
-    throw new ArchiveFault("its name holds a backslash or a null character", name);
+    throw new ArchiveError("its name holds a backslash or a null character", name);
   }
   if (name.startsWith("/") || /^[A-Za-z]:/.test(name)) {
-    throw new ArchiveFault("its name is an absolute path", name);
+    throw new ArchiveError("its name is an absolute path", name);
   }
   const parts = name.split("/").filter((each) => each !== "" && each !== ".");
-  if (parts.includes("..")) throw new ArchiveFault("its name leaves the archive", name);
+  if (parts.includes("..")) throw new ArchiveError("its name leaves the archive", name);
   return name.endsWith("/") || parts.length === 0 ? undefined : parts.join("/");
 }
 
 /** Counts entries and bytes during extraction, to stop a decompression bomb at the limit. */
-export class Budget {
+export class ExtractionBudget {
   #bytes = 0;
   #entries = 0;
 
   addEntry(): void {
     if (++this.#entries > archiveLimits.entriesMax) {
-      throw new ArchiveFault(`it holds more than ${archiveLimits.entriesMax} entries`);
+      throw new ArchiveError(`it holds more than ${archiveLimits.entriesMax} entries`);
     }
   }
 
   addBytes(count: number): void {
     this.#bytes += count;
     if (this.#bytes > archiveLimits.bytesMax) {
-      throw new ArchiveFault(`it unpacks to more than ${archiveLimits.bytesMax >> 20} MiB`);
+      throw new ArchiveError(`it unpacks to more than ${archiveLimits.bytesMax >> 20} MiB`);
     }
   }
 }

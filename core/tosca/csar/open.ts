@@ -1,6 +1,6 @@
 import { didYouMean, fetchedPath, type Outcome, type Problem, problem } from "../../base/mod.ts";
 import type { SourceFiles } from "../resolve/source_files.ts";
-import { ArchiveFault, Budget } from "./limits.ts";
+import { ArchiveError, ExtractionBudget } from "./limits.ts";
 import { type ArchiveMeta, readMeta } from "./meta.ts";
 import { type ArchiveMember, type ArchiveSource, memorySource } from "./source.ts";
 
@@ -33,7 +33,7 @@ export async function openArchiveFrom(
   try {
     return await openMembers(index(await readMembers(source)), name);
   } catch (error) {
-    if (!(error instanceof ArchiveFault)) throw error;
+    if (!(error instanceof ArchiveError)) throw error;
     return { value: undefined, problems: [archiveProblem(error, name)] };
   }
 }
@@ -61,7 +61,7 @@ export async function unpackArchive(
     for (const { path, read } of members.values()) contents.set(path, await read());
     return { value: contents, problems: [] };
   } catch (error) {
-    if (!(error instanceof ArchiveFault)) throw error;
+    if (!(error instanceof ArchiveError)) throw error;
     return { value: contents, problems: [archiveProblem(error, name)] };
   }
 }
@@ -72,7 +72,7 @@ async function openMembers(
 ): Promise<Outcome<OpenedArchive | undefined>> {
   const metas = metaPaths.filter((each) => members.has(each));
   if (metas.length > 1) {
-    return refused(
+    return rejectArchive(
       name,
       "Cannot tell which TOSCA.meta describes the archive",
       `It has ${metas.join(" and ")}, and an archive holds at most one`,
@@ -93,7 +93,7 @@ function isTemplate(path: string): boolean {
   return /\.ya?ml$/i.test(path);
 }
 
-function archiveProblem({ entry, why }: ArchiveFault, subject: string): Problem {
+function archiveProblem({ entry, why }: ArchiveError, subject: string): Problem {
   return problem("TOSCA_ARCHIVE", {
     what: entry === undefined ? "Cannot read the archive" : `Cannot read "${entry}" of the archive`,
     why: why.charAt(0).toUpperCase() + why.slice(1),
@@ -102,7 +102,7 @@ function archiveProblem({ entry, why }: ArchiveFault, subject: string): Problem 
   });
 }
 
-function refused(
+function rejectArchive(
   name: string,
   what: string,
   why: string,
@@ -124,7 +124,7 @@ export function otherDefinitions(contents: ReadonlyMap<string, Uint8Array>): rea
 
 /** Detects the archive format by its magic bytes and lists the files. The format's reader is imported on demand. */
 async function readMembers(source: ArchiveSource): Promise<ArchiveMember[]> {
-  const budget = new Budget();
+  const budget = new ExtractionBudget();
   const start = await source.read(0, 262);
   if (start[0] === 0x50 && start[1] === 0x4b) {
     return await (await import("./zip.ts")).readZip(source, budget);
@@ -133,13 +133,13 @@ async function readMembers(source: ArchiveSource): Promise<ArchiveMember[]> {
   if (start[0] === 0x1f && start[1] === 0x8b) return await readTarGz(source, budget);
   const magic = new TextDecoder().decode(start.subarray(257, 262));
   if (magic === "ustar") return await readTar(source, budget);
-  throw new ArchiveFault("it is neither a zip, a tar nor a gzipped tar archive");
+  throw new ArchiveError("it is neither a zip, a tar nor a gzipped tar archive");
 }
 
 function index(members: readonly ArchiveMember[]): Members {
   const byPath = new Map<string, ArchiveMember>();
   for (const member of members) {
-    if (byPath.has(member.path)) throw new ArchiveFault("it is there twice", member.path);
+    if (byPath.has(member.path)) throw new ArchiveError("it is there twice", member.path);
     byPath.set(member.path, member);
   }
   return byPath;
@@ -222,7 +222,7 @@ function opened(members: Members, entry: string, others: readonly string[]): Ope
       try {
         return await member?.read();
       } catch (error) {
-        if (!(error instanceof ArchiveFault)) throw error;
+        if (!(error instanceof ArchiveError)) throw error;
         failures.set(path, error.why);
       }
     },

@@ -1,5 +1,5 @@
 import { Gunzip } from "fflate";
-import { ArchiveFault, type Budget } from "./limits.ts";
+import { ArchiveError, type ExtractionBudget } from "./limits.ts";
 
 /** Random access to the bytes of an archive, on disk or in memory. */
 export interface ArchiveSource {
@@ -57,7 +57,7 @@ export class GunzipStream implements ByteStream {
   #held = 0;
   #read = 0;
 
-  constructor(readonly source: ArchiveSource, budget: Budget) {
+  constructor(readonly source: ArchiveSource, budget: ExtractionBudget) {
     this.#gunzip = new Gunzip((chunk) => {
       budget.addBytes(chunk.length);
       if (chunk.length === 0) return;
@@ -93,8 +93,8 @@ export class GunzipStream implements ByteStream {
       try {
         this.#gunzip.push(packed, this.#read >= this.source.length);
       } catch (error) {
-        if (error instanceof ArchiveFault) throw error;
-        throw new ArchiveFault("its gzip content is damaged or cut off");
+        if (error instanceof ArchiveError) throw error;
+        throw new ArchiveError("its gzip content is damaged or cut off");
       }
     }
     return Math.min(length, this.#held);

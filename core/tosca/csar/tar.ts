@@ -1,5 +1,5 @@
 import { joinPath } from "../resolve/source_files.ts";
-import { ArchiveFault, Budget, entryPath } from "./limits.ts";
+import { ArchiveError, entryPath, ExtractionBudget } from "./limits.ts";
 import {
   type ArchiveMember,
   type ArchiveSource,
@@ -19,41 +19,50 @@ import {
 const extendedBytesMax = 1024 * 1024;
 
 /** Limits for caching small files while scanning a gzipped archive: per file and in total. */
-const kept = { fileBytesMax: 1024 * 1024, bytesMax: 32 * 1024 * 1024 } as const;
+const cacheLimits = { fileBytesMax: 1024 * 1024, bytesMax: 32 * 1024 * 1024 } as const;
 
 /** Lists the files of a tar archive. Links within the archive are resolved, and links that escape it are rejected. */
-export async function readTar(source: ArchiveSource, budget: Budget): Promise<ArchiveMember[]> {
+export async function readTar(
+  source: ArchiveSource,
+  budget: ExtractionBudget,
+): Promise<ArchiveMember[]> {
   const read = (offset: number, length: number) => source.read(offset, length);
   return await scan(new SourceStream(source), budget, (header, offset) => ({
-    read: async () => await whole(read(offset, header.sizeBytes), header),
+    read: async () => await requireFullContent(read(offset, header.sizeBytes), header),
   }));
 }
 
 /** Lists the files of a gzipped tar archive. Reading a large file decompresses the archive again from the start. */
-export async function readTarGz(source: ArchiveSource, budget: Budget): Promise<ArchiveMember[]> {
+export async function readTarGz(
+  source: ArchiveSource,
+  budget: ExtractionBudget,
+): Promise<ArchiveMember[]> {
   let held = 0;
-  const stream = new GunzipStream(source, new Budget());
+  const stream = new GunzipStream(source, new ExtractionBudget());
   return await scan(stream, budget, async (header, offset) => {
-    const isKept = header.sizeBytes <= kept.fileBytesMax &&
-      held + header.sizeBytes <= kept.bytesMax;
-    if (isKept) {
+    const isCached = header.sizeBytes <= cacheLimits.fileBytesMax &&
+      held + header.sizeBytes <= cacheLimits.bytesMax;
+    if (isCached) {
       held += header.sizeBytes;
-      const bytes = await whole(stream.take(header.sizeBytes), header);
+      const bytes = await requireFullContent(stream.take(header.sizeBytes), header);
       return { taken: bytes.length, read: () => Promise.resolve(bytes) };
     }
     return {
       read: async () => {
-        const again = new GunzipStream(source, new Budget());
-        await again.skip(offset);
-        return await whole(again.take(header.sizeBytes), header);
+        const restarted = new GunzipStream(source, new ExtractionBudget());
+        await restarted.skip(offset);
+        return await requireFullContent(restarted.take(header.sizeBytes), header);
       },
     };
   });
 }
 
-async function whole(bytes: Promise<Uint8Array>, header: TarHeader): Promise<Uint8Array> {
+async function requireFullContent(
+  bytes: Promise<Uint8Array>,
+  header: TarHeader,
+): Promise<Uint8Array> {
   const found = await bytes;
-  if (found.length < header.sizeBytes) throw new ArchiveFault("it is cut off", header.name);
+  if (found.length < header.sizeBytes) throw new ArchiveError("it is cut off", header.name);
   return found;
 }
 
@@ -65,7 +74,7 @@ interface Content {
 
 async function scan(
   stream: ByteStream,
-  budget: Budget,
+  budget: ExtractionBudget,
   contentOf: (header: TarHeader, offset: number) => Content | Promise<Content>,
 ): Promise<ArchiveMember[]> {
   const members: ArchiveMember[] = [];
@@ -81,13 +90,13 @@ async function scan(
       advance(content.taken ?? 0);
       members.push({ path, sizeBytes: header.sizeBytes, read: content.read });
     } else if (path !== undefined && header.type !== "5") {
-      throw new ArchiveFault(
+      throw new ArchiveError(
         `it is ${kinds[header.type] ?? "of an unknown kind"}, not a file`,
         header.name,
       );
     }
   }
-  return [...members, ...followed(members, links)];
+  return [...members, ...resolveLinks(members, links)];
 }
 
 const kinds: Readonly<Record<string, string>> = {
@@ -97,7 +106,7 @@ const kinds: Readonly<Record<string, string>> = {
   S: "a sparse file",
 };
 
-interface Found {
+interface TarEntry {
   readonly header: TarHeader;
   /** The offset of the entry's content in the archive. */
   readonly offset: number;
@@ -106,7 +115,7 @@ interface Found {
 }
 
 /** Iterates over the tar headers, merging pax and GNU extended headers into the header that follows them. */
-export async function* headersOf(stream: ByteStream): AsyncGenerator<Found> {
+export async function* headersOf(stream: ByteStream): AsyncGenerator<TarEntry> {
   let offset = 0;
   let extension: Partial<TarHeader> = {};
   for (;;) {
@@ -116,9 +125,9 @@ export async function* headersOf(stream: ByteStream): AsyncGenerator<Found> {
     if (!header) return;
     if ("xgLK".includes(header.type)) {
       if (header.sizeBytes > extendedBytesMax) {
-        throw new ArchiveFault("an extended header is larger than 1 MiB");
+        throw new ArchiveError("an extended header is larger than 1 MiB");
       }
-      const content = await whole(stream.take(header.sizeBytes), header);
+      const content = await requireFullContent(stream.take(header.sizeBytes), header);
       if (header.type !== "g") extension = { ...extension, ...extensionOf(header, content) };
       offset += await skipRest(stream, header.sizeBytes, header.sizeBytes);
       continue;
@@ -146,7 +155,7 @@ function extensionOf(header: TarHeader, content: Uint8Array): Partial<TarHeader>
   const records = readPaxRecords(content);
   const [path, linkName, size] = ["path", "linkpath", "size"].map((each) => records.get(each));
   if (size !== undefined && !/^\d{1,15}$/.test(size)) {
-    throw new ArchiveFault("an extended header is damaged", header.name);
+    throw new ArchiveError("an extended header is damaged", header.name);
   }
   return {
     ...(path === undefined ? {} : { name: path }),
@@ -168,23 +177,23 @@ interface Link {
 }
 
 /** Resolves links, including chains of links, to archive members. Dangling links are dropped. */
-function followed(members: readonly ArchiveMember[], links: readonly Link[]): ArchiveMember[] {
+function resolveLinks(members: readonly ArchiveMember[], links: readonly Link[]): ArchiveMember[] {
   const byPath = new Map(members.map((each) => [each.path, each]));
-  const made: ArchiveMember[] = [];
+  const result: ArchiveMember[] = [];
   for (const { path, target } of links) {
     const found = byPath.get(target);
     if (!found) continue;
     const member = { ...found, path };
-    made.push(member);
+    result.push(member);
     if (!byPath.has(path)) byPath.set(path, member);
   }
-  return made;
+  return result;
 }
 
 function linkTarget({ name, type, linkName }: TarHeader): string {
   const target = type === "1" ? joinPath("", linkName) : joinPath(name, linkName);
   if (linkName.startsWith("/") || target.startsWith("../") || target === "..") {
-    throw new ArchiveFault("it is a link that leaves the archive", name);
+    throw new ArchiveError("it is a link that leaves the archive", name);
   }
   return target;
 }

@@ -1,4 +1,4 @@
-import { ArchiveFault } from "./limits.ts";
+import { ArchiveError } from "./limits.ts";
 
 /** The 512-byte header of a tar entry (POSIX.1-2017, pax, "ustar Interchange Format"). */
 export interface TarHeader {
@@ -14,14 +14,14 @@ export const blockBytes = 512;
 /** Parses a tar header. Returns `undefined` for an all-zero block, which marks the end of the archive. */
 export function readTarHeader(block: Uint8Array): TarHeader | undefined {
   if (block.every((each) => each === 0)) return undefined;
-  if (block.length < blockBytes) throw new ArchiveFault("it is cut off in a header");
+  if (block.length < blockBytes) throw new ArchiveError("it is cut off in a header");
   const name = textAt(block, 0, 100);
   if (readNumber(block, 148, 8) !== checksum(block)) {
-    throw new ArchiveFault("a header is damaged: its checksum is wrong", name || undefined);
+    throw new ArchiveError("a header is damaged: its checksum is wrong", name || undefined);
   }
   // Accept an empty magic field: Automake creates release archives in the pre-POSIX (v7) format.
   if (!["ustar", ""].includes(textAt(block, 257, 5))) {
-    throw new ArchiveFault("a header is not of the ustar format", name);
+    throw new ArchiveError("a header is not of the ustar format", name);
   }
   // The GNU format pads the magic field with spaces and stores other data in the prefix field.
   const isPosix = block[262] === 0;
@@ -48,10 +48,10 @@ function readNumber(block: Uint8Array, at: number, length: number): number {
     for (const [index, each] of field.entries()) value = value * 256 + (index ? each : each & 0x7f);
   } else {
     const digits = textAt(block, at, length).trim();
-    if (!/^[0-7]*$/.test(digits)) throw new ArchiveFault("a header is damaged: no octal number");
+    if (!/^[0-7]*$/.test(digits)) throw new ArchiveError("a header is damaged: no octal number");
     value = digits === "" ? 0 : Number.parseInt(digits, 8);
   }
-  if (!Number.isSafeInteger(value)) throw new ArchiveFault("a header names a size beyond measure");
+  if (!Number.isSafeInteger(value)) throw new ArchiveError("a header names a size beyond measure");
   return value;
 }
 
@@ -79,7 +79,7 @@ export function readPaxRecords(bytes: Uint8Array): ReadonlyMap<string, string> {
     const record = decodeName(bytes.subarray(blank + 1, at + length - 1));
     const equals = record.indexOf("=");
     if (!(length > 0) || at + length > bytes.length || equals < 0) {
-      throw new ArchiveFault("an extended header is damaged");
+      throw new ArchiveError("an extended header is damaged");
     }
     records.set(record.slice(0, equals), record.slice(equals + 1));
     at += length;

@@ -1,4 +1,4 @@
-import { ArchiveFault, Budget } from "./limits.ts";
+import { ArchiveError, ExtractionBudget } from "./limits.ts";
 import { type ArchiveSource, type ByteStream, GunzipStream } from "./source.ts";
 import { headersOf } from "./tar.ts";
 import { readDirectory } from "./zip_directory.ts";
@@ -7,7 +7,7 @@ import { readDirectory } from "./zip_directory.ts";
  * The number of unpacked bytes of a tar archive to inspect. Errors beyond this point are left to the extracting
  * program.
  */
-const lookedBytes = 64 * 1024 * 1024;
+const inspectedBytesMax = 64 * 1024 * 1024;
 
 /** The chunk size for skipping file content. */
 const skippedBytes = 64 * 1024;
@@ -17,40 +17,40 @@ const endBytes = 16 * 1024 * 1024;
 const entriesMax = 1_000_000;
 
 /** The magic bytes of xz, zstd and bzip2. Archives in these formats are not inspected. */
-const otherPackers = ["fd377a58", "28b52ffd", "425a68"];
+const uninspectedMagicBytes = ["fd377a58", "28b52ffd", "425a68"];
 
-type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /**
  * Checks that a file is an archive that extracts safely into a folder. Returns the reason as a sentence if not,
  * otherwise `undefined`.
  */
-export async function whyNotUnpackable(pieces: Pieces): Promise<string | undefined> {
+export async function whyNotUnpackable(pieces: Chunks): Promise<string | undefined> {
   try {
-    await look(new PieceStream(pieces));
+    await inspect(new ChunkStream(pieces));
   } catch (error) {
-    if (error instanceof Enough) return;
-    if (!(error instanceof ArchiveFault)) throw error;
+    if (error instanceof InspectionLimitReached) return;
+    if (!(error instanceof ArchiveError)) throw error;
     const { entry, why } = error;
     const sentence = why.charAt(0).toUpperCase() + why.slice(1);
     return entry === undefined ? sentence : `${sentence} ("${entry}")`;
   }
 }
 
-async function look(stream: PieceStream): Promise<void> {
+async function inspect(stream: ChunkStream): Promise<void> {
   const start = (await stream.peek(4)).toHex();
-  if (otherPackers.some((each) => start.startsWith(each))) return;
+  if (uninspectedMagicBytes.some((each) => start.startsWith(each))) return;
   if (start === "504b0304" || start === "504b0506") {
     const entries = await readDirectory(await stream.end(), entriesMax);
     for (const { name } of entries) checkInside(name);
   } else if (start.startsWith("1f8b")) {
     const packed = { length: Infinity, read: (_: number, length: number) => stream.take(length) };
-    await lookIntoTar(new GunzipStream(packed, new Budget()));
-  } else await lookIntoTar(stream);
+    await inspectTar(new GunzipStream(packed, new ExtractionBudget()));
+  } else await inspectTar(stream);
 }
 
-async function lookIntoTar(stream: ByteStream): Promise<void> {
-  const whole = new WholeStream(stream);
+async function inspectTar(stream: ByteStream): Promise<void> {
+  const whole = new TruncationCheckingStream(stream);
   let isArchive = false;
   try {
     for await (const { header } of headersOf(whole)) {
@@ -59,22 +59,22 @@ async function lookIntoTar(stream: ByteStream): Promise<void> {
       if (header.type === "1") checkInside(header.linkName);
     }
   } catch (error) {
-    if (isArchive || !(error instanceof ArchiveFault)) throw error;
-    throw new ArchiveFault("it is neither a tar nor a zip archive");
+    if (isArchive || !(error instanceof ArchiveError)) throw error;
+    throw new ArchiveError("it is neither a tar nor a zip archive");
   }
-  if (!isArchive) throw new ArchiveFault("it has no files");
+  if (!isArchive) throw new ArchiveError("it has no files");
 }
 
 function checkInside(name: string): void {
-  if (name.startsWith("/")) throw new ArchiveFault("an entry has an absolute path", name);
-  if (name.split("/").includes("..")) throw new ArchiveFault("an entry leaves the folder", name);
+  if (name.startsWith("/")) throw new ArchiveError("an entry has an absolute path", name);
+  if (name.split("/").includes("..")) throw new ArchiveError("an entry leaves the folder", name);
 }
 
 /** Thrown to stop the inspection when its size limit is reached. */
-class Enough extends Error {}
+class InspectionLimitReached extends Error {}
 
 /** A stream that detects truncation, such as an incomplete download: `skip` throws if the stream ends early. */
-class WholeStream implements ByteStream {
+class TruncationCheckingStream implements ByteStream {
   #read = 0;
 
   constructor(readonly stream: ByteStream) {}
@@ -86,21 +86,21 @@ class WholeStream implements ByteStream {
   }
 
   async skip(length: number): Promise<void> {
-    if (this.#read + length > lookedBytes) throw new Enough();
+    if (this.#read + length > inspectedBytesMax) throw new InspectionLimitReached();
     for (let rest = length; rest > 0;) {
       const { length: skipped } = await this.take(Math.min(rest, skippedBytes));
-      if (skipped === 0) throw new ArchiveFault("it is cut off");
+      if (skipped === 0) throw new ArchiveError("it is cut off");
       rest -= skipped;
     }
   }
 }
 
 /** Adapts an iterable of chunks to a `ByteStream`. */
-class PieceStream implements ByteStream {
+class ChunkStream implements ByteStream {
   readonly #pieces: AsyncIterator<Uint8Array> | Iterator<Uint8Array>;
   #held = new Uint8Array();
 
-  constructor(pieces: Pieces) {
+  constructor(pieces: Chunks) {
     this.#pieces = Symbol.asyncIterator in pieces
       ? pieces[Symbol.asyncIterator]()
       : pieces[Symbol.iterator]();
@@ -136,7 +136,7 @@ class PieceStream implements ByteStream {
       length,
       read: (offset, length) =>
         offset < start
-          ? Promise.reject(new Enough())
+          ? Promise.reject(new InspectionLimitReached())
           : Promise.resolve(end.subarray(offset - start, offset - start + length)),
     };
   }

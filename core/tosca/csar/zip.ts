@@ -1,5 +1,5 @@
 import { Inflate } from "fflate";
-import { ArchiveFault, type Budget, entryPath } from "./limits.ts";
+import { ArchiveError, entryPath, type ExtractionBudget } from "./limits.ts";
 import type { ArchiveMember, ArchiveSource } from "./source.ts";
 import { readDirectory, viewOf, type ZipEntry } from "./zip_directory.ts";
 
@@ -8,15 +8,18 @@ import { readDirectory, viewOf, type ZipEntry } from "./zip_directory.ts";
  *
  * The central directory is authoritative; data between the listed entries is ignored.
  */
-export async function readZip(source: ArchiveSource, budget: Budget): Promise<ArchiveMember[]> {
+export async function readZip(
+  source: ArchiveSource,
+  budget: ExtractionBudget,
+): Promise<ArchiveMember[]> {
   const members: ArchiveMember[] = [];
   for (const entry of await readDirectory(source)) {
     budget.addEntry();
     const path = entryPath(entry.name);
-    if (entry.isLink) throw new ArchiveFault("it is a symbolic link", entry.name);
+    if (entry.isLink) throw new ArchiveError("it is a symbolic link", entry.name);
     if (path === undefined) continue;
     if (entry.method !== 0 && entry.method !== 8) {
-      throw new ArchiveFault(
+      throw new ArchiveError(
         `it is packed by the method ${entry.method}, not deflated`,
         entry.name,
       );
@@ -35,29 +38,29 @@ async function readContent(source: ArchiveSource, entry: ZipEntry): Promise<Uint
   const { offset, packedBytes, method, name, sizeBytes, crc } = entry;
   const header = await source.read(offset, 30);
   if (header.length < 30 || viewOf(header).getUint32(0, true) !== 0x04034b50) {
-    throw new ArchiveFault("its header is damaged", name);
+    throw new ArchiveError("its header is damaged", name);
   }
   const view = viewOf(header);
   const start = offset + 30 + view.getUint16(26, true) + view.getUint16(28, true);
-  if (start + packedBytes > source.length) throw new ArchiveFault("it is cut off", name);
+  if (start + packedBytes > source.length) throw new ArchiveError("it is cut off", name);
   const packed = await source.read(start, packedBytes);
-  if (packed.length < packedBytes) throw new ArchiveFault("it is cut off", name);
+  if (packed.length < packedBytes) throw new ArchiveError("it is cut off", name);
   const content = method === 0 ? packed : inflate(packed, sizeBytes, name);
   if (content.length !== sizeBytes || crcOf(content) !== crc) {
-    throw new ArchiveFault("its content is damaged", name);
+    throw new ArchiveError("its content is damaged", name);
   }
   return content;
 }
 
 /** Inflates in chunks, so that a zip bomb fails the size check before it exhausts memory. */
 function inflate(packed: Uint8Array, size: number, name: string): Uint8Array {
-  const made = new Uint8Array(Math.min(size, packed.length * 1_100 + 1_024));
+  const result = new Uint8Array(Math.min(size, packed.length * 1_100 + 1_024));
   let length = 0;
   const inflater = new Inflate((chunk) => {
-    if (length + chunk.length > made.length) {
-      throw new ArchiveFault("it is larger than it says", name);
+    if (length + chunk.length > result.length) {
+      throw new ArchiveError("it is larger than it says", name);
     }
-    made.set(chunk, length);
+    result.set(chunk, length);
     length += chunk.length;
   });
   try {
@@ -66,10 +69,10 @@ function inflate(packed: Uint8Array, size: number, name: string): Uint8Array {
       inflater.push(packed.subarray(at, at + step), at + step >= packed.length);
     }
   } catch (error) {
-    if (error instanceof ArchiveFault) throw error;
-    throw new ArchiveFault("its content is damaged", name);
+    if (error instanceof ArchiveError) throw error;
+    throw new ArchiveError("its content is damaged", name);
   }
-  return made.subarray(0, length);
+  return result.subarray(0, length);
 }
 
 const crcTable = Uint32Array.from({ length: 256 }, (_, index) => {

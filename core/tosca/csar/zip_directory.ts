@@ -1,4 +1,4 @@
-import { ArchiveFault, archiveLimits } from "./limits.ts";
+import { ArchiveError, archiveLimits } from "./limits.ts";
 import type { ArchiveSource } from "./source.ts";
 import { decodeName } from "./tar_header.ts";
 
@@ -30,10 +30,10 @@ export async function readDirectory(
 ): Promise<ZipEntry[]> {
   const { count, offset, end } = await findDirectory(source);
   if (count > entriesMax) {
-    throw new ArchiveFault(`it holds more than ${entriesMax} entries`);
+    throw new ArchiveError(`it holds more than ${entriesMax} entries`);
   }
   if (offset > end || end - offset > entriesMax * bytesPerEntryMax) {
-    throw new ArchiveFault("its central directory is damaged");
+    throw new ArchiveError("its central directory is damaged");
   }
   const bytes = await source.read(offset, end - offset);
   const view = viewOf(bytes);
@@ -41,7 +41,7 @@ export async function readDirectory(
   let at = 0;
   for (let index = 0; index < count; index++) {
     if (at + 46 > bytes.length || view.getUint32(at, true) !== 0x02014b50) {
-      throw new ArchiveFault("its central directory is damaged");
+      throw new ArchiveError("its central directory is damaged");
     }
     const read = readEntry(view, bytes, at);
     entries.push(read.entry);
@@ -65,20 +65,20 @@ async function findDirectory(source: ArchiveSource): Promise<Directory> {
   for (let at = tail.length - endBytes; at >= 0; at--) {
     if (view.getUint32(at, true) !== 0x06054b50) continue;
     const isLarge = at >= locatorBytes && view.getUint32(at - locatorBytes, true) === 0x07064b50;
-    if (isLarge) return await readLargeEnd(source, wide(view, at - locatorBytes + 8));
+    if (isLarge) return await readZip64End(source, readUint64(view, at - locatorBytes + 8));
     const [count, offset] = [view.getUint16(at + 10, true), view.getUint32(at + 16, true)];
     return { count, offset, end: start + at };
   }
-  throw new ArchiveFault("it has no end of a central directory: it is cut off, or no zip archive");
+  throw new ArchiveError("it has no end of a central directory: it is cut off, or no zip archive");
 }
 
-async function readLargeEnd(source: ArchiveSource, offset: number): Promise<Directory> {
+async function readZip64End(source: ArchiveSource, offset: number): Promise<Directory> {
   const bytes = await source.read(offset, 56);
   const view = viewOf(bytes);
   if (bytes.length < 56 || view.getUint32(0, true) !== 0x06064b50) {
-    throw new ArchiveFault("its central directory is damaged");
+    throw new ArchiveError("its central directory is damaged");
   }
-  return { count: wide(view, 32), offset: wide(view, 48), end: offset };
+  return { count: readUint64(view, 32), offset: readUint64(view, 48), end: offset };
 }
 
 function readEntry(
@@ -90,17 +90,17 @@ function readEntry(
     view.getUint16(at + each, true)
   );
   const name = decodeName(bytes.subarray(at + 46, at + 46 + nameLength));
-  if (view.getUint16(at + 8, true) & 1) throw new ArchiveFault("it is encrypted", name);
+  if (view.getUint16(at + 8, true) & 1) throw new ArchiveError("it is encrypted", name);
   const extra = at + 46 + nameLength;
   const next = extra + extraLength + commentLength;
-  if (next > bytes.length) throw new ArchiveFault("its central directory is damaged");
+  if (next > bytes.length) throw new ArchiveError("its central directory is damaged");
   // A 32-bit field that overflows is set to 0xffffffff. The real values are in the zip64 extra field, in this order.
-  const large = largeFields(view, extra, extra + extraLength);
+  const large = zip64Fields(view, extra, extra + extraLength);
   const [sizeBytes, packedBytes, offset] = [24, 20, 42].map((each) => {
     const value = view.getUint32(at + each, true);
     if (value !== 0xffffffff) return value;
     const found = large.shift();
-    if (found === undefined) throw new ArchiveFault("its size is not told", name);
+    if (found === undefined) throw new ArchiveError("its size is not told", name);
     return found;
   });
   const mode = view.getUint32(at + 38, true) >>> 16;
@@ -118,13 +118,13 @@ function readEntry(
   };
 }
 
-function largeFields(view: DataView, start: number, end: number): number[] {
+function zip64Fields(view: DataView, start: number, end: number): number[] {
   for (let at = start; at + 4 <= end;) {
     const [id, length] = [view.getUint16(at, true), view.getUint16(at + 2, true)];
     if (id === 0x0001) {
       const fields: number[] = [];
       for (let field = at + 4; field + 8 <= Math.min(at + 4 + length, end); field += 8) {
-        fields.push(wide(view, field));
+        fields.push(readUint64(view, field));
       }
       return fields;
     }
@@ -133,10 +133,10 @@ function largeFields(view: DataView, start: number, end: number): number[] {
   return [];
 }
 
-function wide(view: DataView, at: number): number {
+function readUint64(view: DataView, at: number): number {
   const value = at + 8 <= view.byteLength ? view.getBigUint64(at, true) : -1n;
   if (value < 0n || value > BigInt(Number.MAX_SAFE_INTEGER)) {
-    throw new ArchiveFault("its central directory is damaged");
+    throw new ArchiveError("its central directory is damaged");
   }
   return Number(value);
 }

@@ -2,7 +2,7 @@ import { capabilityView, type NodeView, relationshipView, type View } from "../f
 import type { Property } from "../resolve/properties.ts";
 import type { Schema } from "../resolve/schema.ts";
 import type { Candidate } from "./candidate.ts";
-import { type Desk, valueAt } from "./desk.ts";
+import { type EditorContext, valueAt } from "./desk.ts";
 import { capabilityCandidate, propertyCandidate, requirementCandidate } from "./describe.ts";
 import { nodesOf, nodeTypeOf, textAt } from "./names.ts";
 import { plain } from "./words.ts";
@@ -11,17 +11,17 @@ import { plain } from "./words.ts";
  * Returns completions for the next path argument of `$get_property` and similar functions. `self` is the enclosing node
  * template.
  */
-export function pathWords(
-  desk: Desk,
+export function pathCandidates(
+  context: EditorContext,
   call: string,
   args: readonly string[],
   self: string | undefined,
 ): readonly Candidate[] {
   const [first, ...others] = args;
-  if (first === undefined) return [...plain(["SELF"]), ...nodesOf(desk)];
+  if (first === undefined) return [...plain(["SELF"]), ...nodesOf(context)];
   const name = first === "SELF" ? self : first;
   if (name === undefined) return [];
-  let view: View | undefined = nodeView(desk, name);
+  let view: View | undefined = nodeView(context, name);
   /** The preceding keyword, if that keyword must be followed by a name. */
   let wanted: "RELATIONSHIP" | "CAPABILITY" | undefined;
   let schema: Schema | undefined;
@@ -87,27 +87,29 @@ function artifactsOf(view: View): Candidate[] {
   return plain([...names], "artifact");
 }
 
-function nodeView(desk: Desk, name: string): NodeView {
-  const artifacts = desk.survey.parts?.templates.get(name)?.definition.artifacts?.keys();
+function nodeView(context: EditorContext, name: string): NodeView {
+  const artifacts = context.analysis.parts?.templates.get(name)?.definition.artifacts?.keys();
   return {
     kind: "node",
     label: `node template "${name}"`,
-    type: nodeTypeOf(desk, name),
+    type: nodeTypeOf(context, name),
     isOpen: false,
     artifacts: new Set(artifacts),
     targetOf: (requirement) => {
-      const target = targetOf(desk, name, requirement);
-      return target !== undefined && nodeTypeOf(desk, target) ? nodeView(desk, target) : undefined;
+      const target = targetOf(context, name, requirement);
+      return target !== undefined && nodeTypeOf(context, target)
+        ? nodeView(context, target)
+        : undefined;
     },
   };
 }
 
 /** Returns the target name in a node template's requirement assignment. */
-function targetOf(desk: Desk, node: string, requirement: string): string | undefined {
+function targetOf(context: EditorContext, node: string, requirement: string): string | undefined {
   const path = ["service_template", "node_templates", node, "requirements"];
-  const written = valueAt(desk.survey.toscaFile.definition.at, path);
+  const written = valueAt(context.analysis.toscaFile.definition.at, path);
   if (written?.kind !== "list") return undefined;
   const index = written.items.findIndex((each) => each.kind === "map" && each.get(requirement));
   const at = [...path, index, requirement];
-  return textAt(desk, at) ?? textAt(desk, [...at, "node"]);
+  return textAt(context, at) ?? textAt(context, [...at, "node"]);
 }

@@ -4,7 +4,7 @@ import type { CapabilitySlot } from "../resolve/capabilities.ts";
 import type { Parameter } from "../resolve/parameters.ts";
 import type { Property } from "../resolve/properties.ts";
 import type { Requirement } from "../resolve/requirements.ts";
-import { constraintsOf, schemaWords } from "../functions/words.ts";
+import { constraintsOf, describeSchema } from "../functions/words.ts";
 import { propertyView, requirementView, valueView } from "../types/catalog.ts";
 import type { ValueDefinition } from "../types/views.ts";
 import type { Candidate } from "./candidate.ts";
@@ -88,7 +88,7 @@ export function inputCandidate(input: Parameter, description: string | undefined
     name,
     kind: "input",
     at: key,
-    ...(schema && { detail: schemaWords(schema) }),
+    ...(schema && { detail: describeSchema(schema) }),
     description: () =>
       paragraphs([
         description,

@@ -1,6 +1,6 @@
 import type { Problem, SourcePosition } from "../../base/mod.ts";
 import { positionOf, SourceText, type YamlNode } from "../../yaml/mod.ts";
-import { type Survey, survey } from "../compile/run.ts";
+import { type Analysis, analyze } from "../compile/run.ts";
 import type { ProfileSource, SourceFiles } from "../resolve/source_files.ts";
 import type { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 import { type Excerpt, excerptAt, withoutLine } from "./excerpt.ts";
@@ -20,9 +20,9 @@ export interface EditedFile {
 }
 
 /** The analysis of a document around one cursor position. */
-export interface Desk {
+export interface EditorContext {
   readonly file: EditedFile;
-  readonly survey: Survey;
+  readonly analysis: Analysis;
   /** Returns the position of a YAML node in the full document or in an imported file. */
   positionOf(node: YamlNode): SourcePosition;
   /** Converts an offset in the full document to a position. */
@@ -36,7 +36,10 @@ export interface Desk {
  * Analyses the excerpt around an offset. If parsing fails, retries without the cursor's line, then with only the text
  * above that line. Returns `undefined` if all attempts fail.
  */
-export async function openDesk(file: EditedFile, offset: number): Promise<Desk | undefined> {
+export async function openContext(
+  file: EditedFile,
+  offset: number,
+): Promise<EditorContext | undefined> {
   const excerpt = excerptAt(file.text, file.blocks, offset);
   const { text } = excerpt;
   return await read(file, excerpt, text) ??
@@ -44,27 +47,31 @@ export async function openDesk(file: EditedFile, offset: number): Promise<Desk |
     await read(file, excerpt, text.slice(0, lineStart(text, excerpt.offset)));
 }
 
-async function read(file: EditedFile, excerpt: Excerpt, text: string): Promise<Desk | undefined> {
+async function read(
+  file: EditedFile,
+  excerpt: Excerpt,
+  text: string,
+): Promise<EditorContext | undefined> {
   const bytes = new TextEncoder().encode(text);
   const { path, files, profiles, cache } = file;
   const around: SourceFiles = {
     ...files,
     read: (each) => each === path ? Promise.resolve(bytes) : files.read(each),
   };
-  const { value, problems } = await survey({ files: around, entry: path, profiles, cache });
+  const { value, problems } = await analyze({ files: around, entry: path, profiles, cache });
   if (!value) return undefined;
   const own = value.toscaFile.file;
-  const atHome = (position: SourcePosition) =>
-    position.file === own ? excerpt.atHome(position) : position;
+  const toDocumentPosition = (position: SourcePosition) =>
+    position.file === own ? excerpt.toDocumentPosition(position) : position;
   return {
     file,
-    survey: value,
-    positionOf: (node) => atHome(positionOf(node)),
+    analysis: value,
+    positionOf: (node) => toDocumentPosition(positionOf(node)),
     placeOf: (offset) => new SourceText(own, file.text).position(offset, offset),
     excerpt,
     problems: problems.map((each) =>
       each.where?.position
-        ? { ...each, where: { ...each.where, position: atHome(each.where.position) } }
+        ? { ...each, where: { ...each.where, position: toDocumentPosition(each.where.position) } }
         : each
     ),
   };

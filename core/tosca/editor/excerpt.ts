@@ -8,7 +8,7 @@ export interface Excerpt {
   /** The cursor offset within the excerpt. */
   readonly offset: number;
   /** Maps a position in the excerpt to the position in the full document. */
-  atHome(position: SourcePosition): SourcePosition;
+  toDocumentPosition(position: SourcePosition): SourcePosition;
   /** The one-based line range of the full document for which the excerpt is sufficient to find all static problems. */
   readonly firstLine: number;
   readonly lastLine: number;
@@ -27,7 +27,13 @@ const othersMax = 500;
 export function excerptAt(text: string, blocks: NodeBlocks, offset: number): Excerpt {
   const lineCount = () => countLines(text, 0, text.length) + 1;
   if (text.length <= wholeLengthMax || blocks.size === 0) {
-    return { text, offset, atHome: (each) => each, firstLine: 1, lastLine: lineCount() };
+    return {
+      text,
+      offset,
+      toDocumentPosition: (each) => each,
+      firstLine: 1,
+      lastLine: lineCount(),
+    };
   }
   const all = [...blocks.values()];
   const [from, to] = [all[0].start, all.at(-1)!.end];
@@ -43,31 +49,31 @@ export function excerptAt(text: string, blocks: NodeBlocks, offset: number): Exc
     ...[...wanted].sort((a, b) => a.start - b.start),
     { start: to, end: text.length },
   ];
-  const pieces: { readonly line: number; readonly homeLine: number }[] = [];
+  const pieces: { readonly line: number; readonly documentLine: number }[] = [];
   let line = 1;
-  let homeLine = 1;
+  let documentLine = 1;
   let done = 0;
-  let made = "";
+  let result = "";
   let madeOffset = 0;
   for (const { start, end } of parts) {
-    homeLine += countLines(text, done, start);
-    pieces.push({ line, homeLine });
+    documentLine += countLines(text, done, start);
+    pieces.push({ line, documentLine });
     const count = countLines(text, start, end);
     line += count;
-    homeLine += count;
+    documentLine += count;
     done = end;
-    if (start <= offset && offset <= end) madeOffset = made.length + offset - start;
-    made += text.slice(start, end);
+    if (start <= offset && offset <= end) madeOffset = result.length + offset - start;
+    result += text.slice(start, end);
   }
   const shiftAt = (wanted: number) => {
     const piece = pieces.findLast((each) => each.line <= wanted)!;
-    return piece.homeLine - piece.line;
+    return piece.documentLine - piece.line;
   };
   const firstLine = own ? countLines(text, 0, own.start) + 1 : 1;
   return {
-    text: made,
+    text: result,
     offset: madeOffset,
-    atHome: (position) => {
+    toDocumentPosition: (position) => {
       const shift = shiftAt(position.line);
       return {
         ...position,

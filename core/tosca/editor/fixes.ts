@@ -3,10 +3,10 @@ import type { SourcePosition } from "../../base/mod.ts";
 import { positionOf, type Writable, type YamlMap, type YamlNode } from "../../yaml/mod.ts";
 import { fileShape } from "../read/file.ts";
 import { sampleProperties } from "../types/samples.ts";
-import { type Desk, type EditedFile, openDesk, valueAt } from "./desk.ts";
+import { type EditedFile, type EditorContext, openContext, valueAt } from "./desk.ts";
 import { propertiesOf } from "./keys.ts";
 import { placeAt } from "./place.ts";
-import { siteAt } from "./site.ts";
+import { grammarContextAt } from "./site.ts";
 
 /** A replacement of the text in a source range. */
 export interface Edit {
@@ -41,13 +41,13 @@ function titleOf(fix: string | undefined, replacement: string): string {
 /** Returns a quick fix that assigns sample values to all missing required properties of an element. */
 async function addMissing(file: EditedFile, offset: number): Promise<OfferedFix | undefined> {
   const place = placeAt(file.text, offset);
-  const desk = place && await openDesk(file, offset);
-  if (!desk) return undefined;
+  const context = place && await openContext(file, offset);
+  if (!context) return undefined;
   const name = file.text.slice(place.start, place.end).replace(/^["']|["']$/g, "");
   const path = [...place.path, name];
-  const site = siteAt(fileShape, path);
-  const element = valueAt(desk.survey.toscaFile.definition.at, path);
-  const defined = site && propertiesOf(desk, site.owners);
+  const site = grammarContextAt(fileShape, path);
+  const element = valueAt(context.analysis.toscaFile.definition.at, path);
+  const defined = site && propertiesOf(context, site.owners);
   if (!defined || element?.kind !== "map") return undefined;
   const written = element.get("properties");
   const assigned = written?.kind === "map" ? written : undefined;
@@ -57,12 +57,12 @@ async function addMissing(file: EditedFile, offset: number): Promise<OfferedFix 
   const samples = Object.entries(sampleProperties(missing));
   if (samples.length === 0) return undefined;
   const lines = samples.map(([key, value]) => `${key}: ${flowText(value)}`);
-  const edit = insertion(desk, element, assigned, lines);
+  const edit = insertion(context, element, assigned, lines);
   return edit && { title: `Add ${samples.map(([key]) => `"${key}"`).join(", ")}`, edits: [edit] };
 }
 
 function insertion(
-  desk: Desk,
+  context: EditorContext,
   element: YamlMap,
   assigned: YamlMap | undefined,
   lines: readonly string[],
@@ -71,30 +71,30 @@ function insertion(
   if (assigned && assigned.entries.length > 0) {
     const [first] = assigned.entries;
     const between = isFlow(assigned) ? ", " : `\n${" ".repeat(columnOf(first.key))}`;
-    return before(desk, first.key, lines.map((each) => each + between).join(""));
+    return before(context, first.key, lines.map((each) => each + between).join(""));
   }
   const type = element.entry("type");
   if (!type || element.entry("properties")) return undefined;
   if (isFlow(element)) {
-    return before(desk, type.key, `properties: { ${lines.join(", ")} }, `);
+    return before(context, type.key, `properties: { ${lines.join(", ")} }, `);
   }
   const indent = " ".repeat(columnOf(type.key));
   const text = ["properties:", ...lines.map((each) => `  ${each}`)].join(`\n${indent}`);
-  return after(desk, type.value, `\n${indent}${text}`);
+  return after(context, type.value, `\n${indent}${text}`);
 }
 
 function columnOf(node: YamlNode): number {
   return positionOf(node).column - 1;
 }
 
-function before(desk: Desk, node: YamlNode, text: string): Edit {
-  const { file, line, column } = desk.positionOf(node);
+function before(context: EditorContext, node: YamlNode, text: string): Edit {
+  const { file, line, column } = context.positionOf(node);
   return { at: { file, line, column, endLine: line, endColumn: column }, text };
 }
 
 /** Inserts text at the end of a value's line, after any trailing comment. */
-function after(desk: Desk, node: YamlNode, text: string): Edit {
-  const { file, line, column } = desk.positionOf(node);
+function after(context: EditorContext, node: YamlNode, text: string): Edit {
+  const { file, line, column } = context.positionOf(node);
   const rest = node.source.text.slice(node.start).split("\n")[0];
   const end = column + rest.length;
   return { at: { file, line, column: end, endLine: line, endColumn: end }, text };

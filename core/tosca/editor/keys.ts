@@ -1,13 +1,13 @@
 import type { AnyType } from "../resolve/model.ts";
 import type { NodeType } from "../resolve/node_type.ts";
 import type { Property } from "../resolve/properties.ts";
-import { articled } from "../read/grammar.ts";
+import { withArticle } from "../read/grammar.ts";
 import { type Shape, shapeOf } from "../read/shape.ts";
 import type { Candidate } from "./candidate.ts";
 import { capabilityCandidate, propertyCandidate, requirementCandidate } from "./describe.ts";
-import type { Desk } from "./desk.ts";
+import type { EditorContext } from "./desk.ts";
 import { nodeTypeOf, textAt, typeNamed } from "./names.ts";
-import type { Owner, Site } from "./site.ts";
+import type { GrammarContext, Owner } from "./site.ts";
 
 /** Returns the keynames of an element of the grammar. */
 export function keynamesOf(shape: Shape & { kind: "entity" }): Candidate[] {
@@ -18,15 +18,18 @@ export function keynamesOf(shape: Shape & { kind: "entity" }): Candidate[] {
     isRequired: shape.mandatory.includes(name),
     // Keynames with a structured value are usually written as a block below the key.
     holds: shapeOf(reader) ? "lines" : "word",
-    description: () => `Keyname of ${articled(shape.noun)}`,
+    description: () => `Keyname of ${withArticle(shape.noun)}`,
   }));
 }
 
 /** Returns the keys that the element's type defines under the current keyname, such as property names. */
-export function definedKeys(desk: Desk, { owners, names }: Site): Candidate[] {
+export function definedKeys(
+  context: EditorContext,
+  { owners, names }: GrammarContext,
+): Candidate[] {
   const [owner] = owners;
   if (!owner?.keyname) return [];
-  const type = typeOfOwner(desk, owners);
+  const type = typeOfOwner(context, owners);
   const values = (
     each: ReadonlyMap<string, Property> | undefined,
     kind: "property" | "attribute",
@@ -34,7 +37,7 @@ export function definedKeys(desk: Desk, { owners, names }: Site): Candidate[] {
   if (names.length > 0) return [];
   switch (owner.keyname) {
     case "properties":
-      return values(propertiesOf(desk, owners), "property");
+      return values(propertiesOf(context, owners), "property");
     case "attributes":
       return values(type && "attributes" in type ? type.attributes : undefined, "attribute");
   }
@@ -63,12 +66,15 @@ export function definedKeys(desk: Desk, { owners, names }: Site): Candidate[] {
       holds: "lines",
     }));
   }
-  if (owner.noun === "interface assignment") return operationsOf(desk, owners);
+  if (owner.noun === "interface assignment") return operationsOf(context, owners);
   return [];
 }
 
-function operationsOf(desk: Desk, [own, outer, ...others]: readonly Owner[]): Candidate[] {
-  const type = outer && typeOfOwner(desk, [outer, ...others]);
+function operationsOf(
+  context: EditorContext,
+  [own, outer, ...others]: readonly Owner[],
+): Candidate[] {
+  const type = outer && typeOfOwner(context, [outer, ...others]);
   const slot = type && "interfaces" in type ? type.interfaces.get(own.name) : undefined;
   if (!slot || own.keyname !== "operations" && own.keyname !== "notifications") return [];
   return [...slot[own.keyname].values()].map(({ name, key, description }) => ({
@@ -82,20 +88,20 @@ function operationsOf(desk: Desk, [own, outer, ...others]: readonly Owner[]): Ca
 
 /** Returns the properties that may be assigned to an element. */
 export function propertiesOf(
-  desk: Desk,
+  context: EditorContext,
   owners: readonly Owner[],
 ): ReadonlyMap<string, Property> | undefined {
   const [owner, outer, ...others] = owners;
   if (owner.noun === "capability assignment") {
-    const node = outer && typeOfOwner(desk, [outer, ...others]) as NodeType | undefined;
+    const node = outer && typeOfOwner(context, [outer, ...others]) as NodeType | undefined;
     return node?.capabilities.get(owner.name)?.properties;
   }
-  if (owner.noun === "relationship assignment" && !textAt(desk, [...owner.path, "type"])) {
+  if (owner.noun === "relationship assignment" && !textAt(context, [...owner.path, "type"])) {
     const [, requirement, node] = owners;
-    const type = node?.noun === "node template" ? nodeTypeOf(desk, node.name) : undefined;
+    const type = node?.noun === "node template" ? nodeTypeOf(context, node.name) : undefined;
     return type?.requirements.get(requirement.name)?.relationship?.properties;
   }
-  const type = typeOfOwner(desk, owners);
+  const type = typeOfOwner(context, owners);
   return type && "properties" in type ? type.properties : undefined;
 }
 
@@ -108,9 +114,12 @@ const sectionOf = {
 } as const;
 
 /** Returns the type that an element declares with its `type` keyname. */
-export function typeOfOwner(desk: Desk, [owner]: readonly Owner[]): AnyType | undefined {
-  if (owner.noun === "node template") return nodeTypeOf(desk, owner.name);
+export function typeOfOwner(
+  context: EditorContext,
+  [owner]: readonly Owner[],
+): AnyType | undefined {
+  if (owner.noun === "node template") return nodeTypeOf(context, owner.name);
   if (!Object.hasOwn(sectionOf, owner.noun)) return undefined;
   const section = sectionOf[owner.noun as keyof typeof sectionOf];
-  return typeNamed(desk, section, textAt(desk, [...owner.path, "type"]));
+  return typeNamed(context, section, textAt(context, [...owner.path, "type"]));
 }

@@ -61,6 +61,6 @@ export function lineEnd(text: string, offset: number): number {
   return end > 0 && end > offset && text[end - 1] === "\r" ? end - 1 : end;
 }
 
-export function isNothing(text: string, start: number): boolean {
+export function isBlankLine(text: string, start: number): boolean {
   return text.slice(start, lineEnd(text, start)).trim() === "";
 }

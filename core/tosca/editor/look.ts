@@ -1,30 +1,30 @@
 import type { SourcePosition } from "../../base/mod.ts";
 import { fileShape } from "../read/file.ts";
 import type { Candidate } from "./candidate.ts";
-import { type Desk, type EditedFile, openDesk } from "./desk.ts";
+import { type EditedFile, type EditorContext, openContext } from "./desk.ts";
 import { definedKeys, keynamesOf } from "./keys.ts";
 import { lineStart } from "./lines.ts";
 import { placeIn } from "./node_blocks.ts";
 import type { Place } from "./place.ts";
-import { siteAt } from "./site.ts";
-import { valueWordsAt } from "./values.ts";
-import { wordsAt } from "./words.ts";
+import { grammarContextAt } from "./site.ts";
+import { valueCandidatesAt } from "./values.ts";
+import { namesAt } from "./words.ts";
 
 /** A completion candidate with the text that replaces the typed prefix. */
-export interface Offered extends Candidate {
+export interface CompletionItem extends Candidate {
   readonly text: string;
 }
 
 export interface Completion {
   readonly start: number;
   readonly end: number;
-  readonly items: readonly Offered[];
+  readonly items: readonly CompletionItem[];
   /** Whether the list was truncated, so that typing more characters may find other candidates. */
   readonly isPartial: boolean;
 }
 
 /** The meaning of the word at a cursor position, for hover and go-to-definition. */
-export interface Explained {
+export interface HoverInfo {
   readonly start: number;
   readonly end: number;
   readonly candidate: Candidate;
@@ -38,18 +38,18 @@ interface Candidates {
   readonly words: readonly Candidate[];
   /** Whether the grammar expects a list here, so that a candidate is inserted as a list item. */
   readonly isList?: boolean;
-  readonly desk?: Desk;
+  readonly context?: EditorContext;
 }
 
 /** The maximum number of completions per request. */
-const offeredMax = 200;
+const completionsMax = 200;
 
 /**
  * Provides completion and hover for one document. Falls back to the last successful analysis while the document does
  * not parse.
  */
-export class Looker {
-  #last: Desk | undefined;
+export class LanguageService {
+  #last: EditorContext | undefined;
 
   /** Returns the completions at an offset. */
   async complete(file: EditedFile, offset: number): Promise<Completion | undefined> {
@@ -61,25 +61,25 @@ export class Looker {
       ? new Set<string>()
       : siblingsOf(file.text, place, offset);
     const fitting = [
-      ...keys.filter(({ name }) => !written.has(name)).map((each) => keyOffer(each, place)),
-      ...words.map((each) => wordOffer(each)),
+      ...keys.filter(({ name }) => !written.has(name)).map((each) => keyCompletion(each, place)),
+      ...words.map((each) => valueCompletion(each)),
     ].filter((each) => each.name.toLowerCase().includes(typed) && isWanted(each, place, typed));
     const sorted = fitting.toSorted((a, b) => rankOf(a, typed) - rankOf(b, typed));
     return {
       start: place.start,
       end: place.hasColon ? place.end : Math.max(offset, place.end),
-      items: sorted.slice(0, offeredMax).map((each) => isList ? asItem(each, place) : each),
-      isPartial: sorted.length > offeredMax,
+      items: sorted.slice(0, completionsMax).map((each) => isList ? asItem(each, place) : each),
+      isPartial: sorted.length > completionsMax,
     };
   }
 
   /** Returns the meaning and the definition of the word at an offset. */
-  async explain(file: EditedFile, offset: number): Promise<Explained | undefined> {
+  async explain(file: EditedFile, offset: number): Promise<HoverInfo | undefined> {
     const place = placeIn(file, offset);
     if (!place || place.start === place.end) return undefined;
     const word = file.text.slice(place.start, place.end).replace(/^(["'])(.*)\1?$/, "$2")
       .replace(/["']$/, "");
-    const { keys, words, desk } = await this.#candidatesAt(file, offset, place);
+    const { keys, words, context } = await this.#candidatesAt(file, offset, place);
     const candidate = [...keys, ...words].find(({ name }) => name === word);
     if (!candidate) return undefined;
     const { at } = candidate;
@@ -87,8 +87,8 @@ export class Looker {
       start: place.start,
       end: place.end,
       candidate,
-      ...(at !== undefined && desk && {
-        at: typeof at === "number" ? desk.placeOf(at) : desk.positionOf(at),
+      ...(at !== undefined && context && {
+        at: typeof at === "number" ? context.placeOf(at) : context.positionOf(at),
       }),
     };
   }
@@ -98,18 +98,20 @@ export class Looker {
     offset: number,
     place: Place,
   ): Promise<Candidates> {
-    const site = siteAt(fileShape, place.path);
+    const site = grammarContextAt(fileShape, place.path);
     if (!site) return { keys: [], words: [] };
     const keynames = site.shape?.kind === "entity" ? keynamesOf(site.shape) : [];
-    const desk = await openDesk(file, offset) ?? this.#last;
-    if (!desk) return { keys: place.role === "value" ? [] : keynames, words: [] };
-    this.#last = desk;
-    const inside = site.isValue ? valueWordsAt(desk, site, place) : { keys: [], words: [] };
+    const context = await openContext(file, offset) ?? this.#last;
+    if (!context) return { keys: place.role === "value" ? [] : keynames, words: [] };
+    this.#last = context;
+    const inside = site.isValue ? valueCandidatesAt(context, site, place) : { keys: [], words: [] };
     return {
-      keys: place.role === "value" ? [] : [...definedKeys(desk, site), ...keynames, ...inside.keys],
-      words: place.role === "key" ? [] : [...wordsAt(desk, site), ...inside.words],
+      keys: place.role === "value"
+        ? []
+        : [...definedKeys(context, site), ...keynames, ...inside.keys],
+      words: place.role === "key" ? [] : [...namesAt(context, site), ...inside.words],
       isList: /list$/.test(site.shape?.kind ?? "") && typeof place.path.at(-1) === "string",
-      desk,
+      context,
     };
   }
 }
@@ -125,7 +127,7 @@ function isWanted({ kind }: Candidate, { role }: Place, typed: string): boolean 
   return kind !== "function" || role === "key" || typed.startsWith("$");
 }
 
-function keyOffer(candidate: Candidate, place: Place): Offered {
+function keyCompletion(candidate: Candidate, place: Place): CompletionItem {
   const text = quoted(candidate.name);
   if (place.hasColon) return { ...candidate, text };
   return {
@@ -135,13 +137,13 @@ function keyOffer(candidate: Candidate, place: Place): Offered {
 }
 
 /** Wraps a completion as the first item of a new list. */
-function asItem(offered: Offered, { role }: Place): Offered {
+function asItem(offered: CompletionItem, { role }: Place): CompletionItem {
   const { text } = offered;
   return { ...offered, text: role === "value" ? `[ ${text} ]` : `- ${text}` };
 }
 
 /** Builds the completion for a value. A function is inserted as an opening map, ready for its argument. */
-function wordOffer(candidate: Candidate): Offered {
+function valueCompletion(candidate: Candidate): CompletionItem {
   const text = candidate.written ?? quoted(candidate.name);
   return { ...candidate, text: candidate.kind === "function" ? `{ ${text}: ` : text };
 }

@@ -2,9 +2,9 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { readTree } from "../../../tests/tosca/files.ts";
 import { findProfiles, memoryFiles } from "../resolve/source_files.ts";
 import { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
-import { type EditedFile, openDesk } from "./desk.ts";
+import { type EditedFile, openContext } from "./desk.ts";
 import { fixFor } from "./fixes.ts";
-import { Looker } from "./look.ts";
+import { LanguageService } from "./look.ts";
 import { findNodeBlocks } from "./node_blocks.ts";
 import { type OutlineEntry, outlineOf } from "./outline.ts";
 
@@ -31,17 +31,17 @@ service_template:
 `;
 
 /** Returns the completions at the cursor, which is marked with `|`. */
-async function offered(rest: string, looker = new Looker()): Promise<string[]> {
+async function offered(rest: string, service = new LanguageService()): Promise<string[]> {
   const text = head + rest;
   const offset = text.indexOf("|");
   const file = edited(text.slice(0, offset) + text.slice(offset + 1));
-  return (await looker.complete(file, offset))?.items.map(({ text }) => text) ?? [];
+  return (await service.complete(file, offset))?.items.map(({ text }) => text) ?? [];
 }
 
 async function explained(rest: string) {
   const text = head + rest;
   const offset = text.indexOf("|");
-  return await new Looker().explain(edited(text.replace("|", "")), offset);
+  return await new LanguageService().explain(edited(text.replace("|", "")), offset);
 }
 
 const web = `    web:
@@ -116,8 +116,8 @@ Deno.test("hover and go-to-definition find the definition of a name", async () =
 async function fixed(rest: string, code: string): Promise<string> {
   const text = head + rest;
   const file = edited(text);
-  const desk = await openDesk(file, text.length);
-  const found = desk?.problems.find((each) => each.code === code);
+  const context = await openContext(file, text.length);
+  const found = context?.problems.find((each) => each.code === code);
   const offsetOf = (line: number, column: number) =>
     text.split("\n").slice(0, line - 1).join("\n").length + column;
   const { line, column } = found!.where!.position!;

@@ -3,14 +3,14 @@ import type { AnyType } from "../resolve/model.ts";
 import type { TypeSection } from "../resolve/names.ts";
 import type { NodeType } from "../resolve/node_type.ts";
 import type { Candidate } from "./candidate.ts";
-import { type Desk, valueAt } from "./desk.ts";
+import { type EditorContext, valueAt } from "./desk.ts";
 import { typeCandidate } from "./describe.ts";
 import { typeNameIn } from "./node_blocks.ts";
 import type { PathPart } from "./place.ts";
 
 /** Resolves a type name in the edited file. */
 export function typeNamed(
-  { survey: { model, toscaFile } }: Desk,
+  { analysis: { model, toscaFile } }: EditorContext,
   section: TypeSection,
   name: string | undefined,
 ): AnyType | undefined {
@@ -19,12 +19,12 @@ export function typeNamed(
 }
 
 /** Returns the types in the given sections that are visible to the file, with the file's own types first. */
-export function typesOf(desk: Desk, ...sections: readonly TypeSection[]): Candidate[] {
-  const { model, toscaFile } = desk.survey;
+export function typesOf(context: EditorContext, ...sections: readonly TypeSection[]): Candidate[] {
+  const { model, toscaFile } = context.analysis;
   const found = sections.flatMap((section) =>
     // The pattern "::" includes names with up to two namespace prefixes, which is enough in practice.
     [...new Set(model.names.visibleNames(toscaFile, section, "::"))].flatMap((name) => {
-      const type = typeNamed(desk, section, name);
+      const type = typeNamed(context, section, name);
       return type ? [typeCandidate(name, type)] : [];
     })
   );
@@ -34,38 +34,48 @@ export function typesOf(desk: Desk, ...sections: readonly TypeSection[]): Candid
 }
 
 /** Returns the string value at a path in the edited file. */
-export function textAt(desk: Desk, path: readonly PathPart[]): string | undefined {
-  const node = valueAt(desk.survey.toscaFile.definition.at, path);
+export function textAt(context: EditorContext, path: readonly PathPart[]): string | undefined {
+  const node = valueAt(context.analysis.toscaFile.definition.at, path);
   return node?.kind === "scalar" && typeof node.value === "string" ? node.value : undefined;
 }
 
 /** Returns the type of a node template, even if the template is outside the excerpt. */
-export function nodeTypeOf(desk: Desk, name: string): NodeType | undefined {
-  const template = desk.survey.parts?.templates.get(name);
+export function nodeTypeOf(context: EditorContext, name: string): NodeType | undefined {
+  const template = context.analysis.parts?.templates.get(name);
   if (template) return template.type;
-  const block = desk.file.blocks.get(name);
+  const block = context.file.blocks.get(name);
   return block &&
-    typeNamed(desk, "node_types", typeNameIn(desk.file.text, block)) as NodeType | undefined;
+    typeNamed(context, "node_types", typeNameIn(context.file.text, block)) as NodeType | undefined;
 }
 
 /** Returns all node templates of the full document whose type satisfies `isFit`. */
-export function nodesOf(desk: Desk, isFit: (type: NodeType) => boolean = () => true): Candidate[] {
+export function nodesOf(
+  context: EditorContext,
+  isFit: (type: NodeType) => boolean = () => true,
+): Candidate[] {
   const answers = new Map<NodeType, boolean>();
   const fits = (type: NodeType) => {
     let answer = answers.get(type);
     if (answer === undefined) answers.set(type, answer = isFit(type));
     return answer;
   };
-  const names = new Set([...desk.survey.parts?.templates.keys() ?? [], ...desk.file.blocks.keys()]);
+  const names = new Set([
+    ...context.analysis.parts?.templates.keys() ?? [],
+    ...context.file.blocks.keys(),
+  ]);
   return [...names].flatMap((name) => {
-    const type = nodeTypeOf(desk, name);
-    return type && !fits(type) ? [] : [nodeCandidate(desk, name, type)];
+    const type = nodeTypeOf(context, name);
+    return type && !fits(type) ? [] : [nodeCandidate(context, name, type)];
   });
 }
 
-function nodeCandidate(desk: Desk, name: string, type: NodeType | undefined): Candidate {
-  const template = desk.survey.parts?.templates.get(name);
-  const block = desk.file.blocks.get(name);
+function nodeCandidate(
+  context: EditorContext,
+  name: string,
+  type: NodeType | undefined,
+): Candidate {
+  const template = context.analysis.parts?.templates.get(name);
+  const block = context.file.blocks.get(name);
   const at = template?.key ?? block?.start;
   return {
     name,

@@ -1,5 +1,5 @@
 import { scanFlow } from "./flow.ts";
-import { elementsOf, isNothing, type LineElement, lineEnd, lineStart } from "./lines.ts";
+import { elementsOf, isBlankLine, type LineElement, lineEnd, lineStart } from "./lines.ts";
 
 /** One step of a YAML path: a map key or a list index. */
 export type PathPart = string | number;
@@ -47,7 +47,7 @@ export function placeAt(
   if (hasComment(text, Math.min(contentStart, offset), offset)) return undefined;
   const key = own.elements.find((each) => each.kind === "key" && offset <= each.end);
   const column =
-    (before[0]?.start ?? (isNothing(text, start) ? offset : Math.min(own.start, offset))) -
+    (before[0]?.start ?? (isBlankLine(text, start) ? offset : Math.min(own.start, offset))) -
     start;
   const above = ancestorsOf(text, start, column, before[0]?.kind === "dash", shortcut);
   if (!above) return undefined;

@@ -12,7 +12,7 @@ export interface Owner {
 }
 
 /** The grammatical context of a cursor position. */
-export interface Site {
+export interface GrammarContext {
   /** The enclosing grammar elements, innermost first. */
   readonly owners: readonly Owner[];
   /** The user-chosen names between the innermost owner and the cursor, such as a property name. */
@@ -26,7 +26,10 @@ export interface Site {
 }
 
 /** Follows a YAML path through the grammar. Returns `undefined` if the path has an unknown keyname. */
-export function siteAt(root: AnyReader, path: readonly PathPart[]): Site | undefined {
+export function grammarContextAt(
+  root: AnyReader,
+  path: readonly PathPart[],
+): GrammarContext | undefined {
   const owners: Owner[] = [];
   let names: string[] = [];
   let reader: AnyReader | undefined = root;

@@ -1,6 +1,6 @@
 import { lineStart } from "./lines.ts";
 import type { EditedFile } from "./desk.ts";
-import type { Looker } from "./look.ts";
+import type { LanguageService } from "./look.ts";
 import { type NamedPlace, placeOfName } from "./named.ts";
 
 /** A definition of a name or a reference to it. */
@@ -18,11 +18,11 @@ const occurrencesMax = 2_000;
  * match is resolved, so that unrelated entities with the same name are excluded.
  */
 export async function usesOf(
-  looker: Looker,
+  service: LanguageService,
   file: EditedFile,
   offset: number,
 ): Promise<NameUse[] | undefined> {
-  const own = await definitionOf(looker, file, offset);
+  const own = await definitionOf(service, file, offset);
   if (!own) return undefined;
   const { text } = file;
   const name = text.slice(own.start, own.end);
@@ -33,7 +33,7 @@ export async function usesOf(
       !/[\w$-]/.test(text[at + name.length] ?? " ");
     if (!isWhole || at === own.start) continue;
     if (++count > occurrencesMax) return undefined;
-    const found = await looker.explain(file, at);
+    const found = await service.explain(file, at);
     if (found && found.at?.file === file.path && offsetOf(text, found.at) === own.start) {
       uses.push({ start: at, end: at + name.length, isDefinition: false });
     }
@@ -43,13 +43,13 @@ export async function usesOf(
 
 /** Returns the range of the definition of the name at an offset, if the definition is in this file. */
 async function definitionOf(
-  looker: Looker,
+  service: LanguageService,
   file: EditedFile,
   offset: number,
 ): Promise<NamedPlace | undefined> {
   const here = placeOfName(file, offset);
   if (here) return here;
-  const { at } = await looker.explain(file, offset) ?? {};
+  const { at } = await service.explain(file, offset) ?? {};
   return at?.file === file.path ? placeOfName(file, offsetOf(file.text, at)) : undefined;
 }
 

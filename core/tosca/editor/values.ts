@@ -3,41 +3,48 @@ import { comparisonsIn, constraintsOf } from "../functions/words.ts";
 import type { Schema } from "../resolve/schema.ts";
 import { stringOf } from "../../yaml/mod.ts";
 import type { Candidate } from "./candidate.ts";
-import { pathWords } from "./call_paths.ts";
+import { pathCandidates } from "./call_paths.ts";
 import { inputCandidate, propertyCandidate } from "./describe.ts";
-import { type Desk, valueAt } from "./desk.ts";
+import { type EditorContext, valueAt } from "./desk.ts";
 import { propertiesOf } from "./keys.ts";
 import type { PathPart, Place } from "./place.ts";
-import type { Site } from "./site.ts";
+import type { GrammarContext } from "./site.ts";
 import { plain } from "./words.ts";
 
 /** The map keys and scalars that are valid inside a value. */
-export interface ValueWords {
+export interface ValueCandidates {
   readonly keys: readonly Candidate[];
   readonly words: readonly Candidate[];
 }
 
 /** Returns the candidates inside a value: the fields of its data type, its valid values, and functions. */
-export function valueWordsAt(desk: Desk, site: Site, place: Place): ValueWords {
+export function valueCandidatesAt(
+  context: EditorContext,
+  site: GrammarContext,
+  place: Place,
+): ValueCandidates {
   const { path } = place;
   const callAt = path.findLastIndex((part) => typeof part === "string" && /^\$\w/.test(part));
   if (callAt >= 0) {
-    return { keys: functionsOf(desk), words: argumentsAt(desk, site, place, callAt) };
+    return { keys: functionsOf(context), words: argumentsAt(context, site, place, callAt) };
   }
-  const schema = schemaAt(desk, site);
-  const functions = functionsOf(desk);
+  const schema = schemaAt(context, site);
+  const functions = functionsOf(context);
   const fields = [...schema?.type.properties.values() ?? []];
   return {
     keys: [...fields.map((each) => propertyCandidate(each, "property")), ...functions],
-    words: [...schema ? admittedBy(schema) : [], ...functions],
+    words: [...schema ? validValuesOf(schema) : [], ...functions],
   };
 }
 
 /** Returns the schema of the property value, or of its nested part, at the cursor. */
-function schemaAt(desk: Desk, { owners, names, rest }: Site): Schema | undefined {
+function schemaAt(
+  context: EditorContext,
+  { owners, names, rest }: GrammarContext,
+): Schema | undefined {
   const [owner] = owners;
   if (owner?.keyname !== "properties" || names.length === 0) return undefined;
-  let schema = propertiesOf(desk, owners)?.get(names[0])?.schema;
+  let schema = propertiesOf(context, owners)?.get(names[0])?.schema;
   for (const part of rest) {
     schema = schema?.type.base === "complex" && typeof part === "string"
       ? schema.type.properties.get(part)?.schema
@@ -46,7 +53,7 @@ function schemaAt(desk: Desk, { owners, names, rest }: Site): Schema | undefined
   return schema;
 }
 
-function admittedBy(schema: Schema): Candidate[] {
+function validValuesOf(schema: Schema): Candidate[] {
   if (schema.type.base === "boolean") return plain(["true", "false"]);
   const comparisons = [...schema.type.clauses, ...schema.clauses]
     .flatMap(({ expression }) => comparisonsIn(expression) ?? []);
@@ -61,7 +68,7 @@ function admittedBy(schema: Schema): Candidate[] {
   }));
 }
 
-const aboutGraph: Readonly<Record<string, string>> = {
+const graphFunctionDocs: Readonly<Record<string, string>> = {
   get_input: "The value of an input",
   get_property: "The value of a property of a node, capability or relationship",
   get_attribute: "The value of an attribute, which is known at run time",
@@ -72,14 +79,14 @@ const aboutGraph: Readonly<Record<string, string>> = {
   available_allocation: "What is left of a capability's property",
 };
 
-function functionsOf({ survey: { model, toscaFile, parts } }: Desk): Candidate[] {
+function functionsOf({ analysis: { model, toscaFile, parts } }: EditorContext): Candidate[] {
   const own = [...parts?.functions.keys() ?? []];
   const visible = model.names.visibleNames(toscaFile, "functions", "::");
   return [
     ...graphFunctions.map((name): Candidate => ({
       name: `$${name}`,
       kind: "function",
-      description: () => aboutGraph[name],
+      description: () => graphFunctionDocs[name],
     })),
     ...[...builtInFunctions].map(([name, { params, result }]): Candidate => ({
       name: `$${name}`,
@@ -101,12 +108,12 @@ function functionsOf({ survey: { model, toscaFile, parts } }: Desk): Candidate[]
 
 /** Returns the candidates for an argument of `$get_input`, `$get_property`, `$get_attribute` or `$get_artifact`. */
 function argumentsAt(
-  desk: Desk,
-  site: Site,
+  context: EditorContext,
+  site: GrammarContext,
   { path, before }: Place,
   callAt: number,
 ): readonly Candidate[] {
-  const { parts } = desk.survey;
+  const { parts } = context.analysis;
   const name = String(path[callAt]).slice(1);
   const index = typeof path[callAt + 1] === "number" ? Number(path[callAt + 1]) : 0;
   if (name === "get_input") {
@@ -117,14 +124,14 @@ function argumentsAt(
     );
   }
   if (!["get_property", "get_attribute", "get_artifact"].includes(name)) return [];
-  const args = before ?? argumentsOf(desk, path.slice(0, callAt + 1), index);
+  const args = before ?? argumentsOf(context, path.slice(0, callAt + 1), index);
   const self = site.owners.find(({ noun }) => noun === "node template")?.name;
-  return pathWords(desk, name, args, self);
+  return pathCandidates(context, name, args, self);
 }
 
 /** Returns the first `count` arguments of a call that is written as a block list. */
-function argumentsOf(desk: Desk, call: readonly PathPart[], count: number): string[] {
-  const node = valueAt(desk.survey.toscaFile.definition.at, call);
+function argumentsOf(context: EditorContext, call: readonly PathPart[], count: number): string[] {
+  const node = valueAt(context.analysis.toscaFile.definition.at, call);
   return node?.kind === "list"
     ? node.items.slice(0, count).map((each) => stringOf(each) ?? "")
     : [];

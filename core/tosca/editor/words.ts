@@ -3,12 +3,12 @@ import type { TypeSection } from "../resolve/names.ts";
 import type { NodeType } from "../resolve/node_type.ts";
 import type { Requirement } from "../resolve/requirements.ts";
 import type { GroupType, PolicyType } from "../resolve/simple_types.ts";
-import { admits } from "../resolve/valid_types.ts";
+import { allowsType } from "../resolve/valid_types.ts";
 import type { Candidate, CandidateKind } from "./candidate.ts";
-import type { Desk } from "./desk.ts";
+import type { EditorContext } from "./desk.ts";
 import { nodesOf, nodeTypeOf, typesOf } from "./names.ts";
 import { typeOfOwner } from "./keys.ts";
-import type { Owner, Site } from "./site.ts";
+import type { GrammarContext, Owner } from "./site.ts";
 
 /** The keyname that each element's short notation stands for. */
 const shortForms: Readonly<Record<string, string>> = {
@@ -47,7 +47,7 @@ const listSections: Readonly<Record<string, readonly TypeSection[]>> = {
 };
 
 /** Returns the names that the grammar allows at the cursor, such as type names and node template names. */
-export function wordsAt(desk: Desk, site: Site): Candidate[] {
+export function namesAt(context: EditorContext, site: GrammarContext): Candidate[] {
   const [owner, ...outer] = site.owners;
   if (!owner) return [];
   const keyname = owner.keyname ?? shortForms[owner.noun];
@@ -55,39 +55,39 @@ export function wordsAt(desk: Desk, site: Site): Candidate[] {
   const { noun } = owner;
   if (keyname === "type") {
     const section = typeSections[noun];
-    return section ? typesOf(desk, section) : [];
+    return section ? typesOf(context, section) : [];
   }
   if (keyname === "derived_from") {
     const section = `${noun.replaceAll(" ", "_")}s` as TypeSection;
-    return typesOf(desk, section).filter(({ name }) => name !== owner.name);
+    return typesOf(context, section).filter(({ name }) => name !== owner.name);
   }
-  if (Object.hasOwn(listSections, keyname)) return typesOf(desk, ...listSections[keyname]);
+  if (Object.hasOwn(listSections, keyname)) return typesOf(context, ...listSections[keyname]);
   switch (`${noun}.${keyname}`) {
     case "TOSCA file.tosca_definitions_version":
       return plain(["tosca_2_0"]);
     case "import definition.profile":
-      return plain([...new Set(desk.file.profiles.map(({ name }) => name))], "profile");
+      return plain([...new Set(context.file.profiles.map(({ name }) => name))], "profile");
     case "requirement assignment.node":
-      return targetsOf(desk, owner, outer);
+      return targetsOf(context, owner, outer);
     case "requirement assignment.capability":
     case "requirement definition.capability":
-      return typesOf(desk, "capability_types");
+      return typesOf(context, "capability_types");
     case "requirement definition.node":
-      return typesOf(desk, "node_types");
+      return typesOf(context, "node_types");
     case "requirement assignment.relationship":
     case "requirement definition.relationship":
-      return typesOf(desk, "relationship_types");
+      return typesOf(context, "relationship_types");
     case "policy.targets":
-      return membersOf(desk, site, (type) => (type as PolicyType).targets);
+      return membersOf(context, site, (type) => (type as PolicyType).targets);
     case "group.members":
-      return membersOf(desk, site, (type) => (type as GroupType).members);
+      return membersOf(context, site, (type) => (type as GroupType).members);
     case "policy type.targets":
-      return typesOf(desk, "node_types", "group_types");
+      return typesOf(context, "node_types", "group_types");
     case "group type.members":
-      return typesOf(desk, "node_types");
+      return typesOf(context, "node_types");
     case "node template.copy":
     case "workflow step.target":
-      return nodesOf(desk).filter(({ name }) => name !== owner.name);
+      return nodesOf(context).filter(({ name }) => name !== owner.name);
     case "node template.directives":
       return plain(["create", "select", "substitute"]);
     case "requirement assignment.optional":
@@ -95,7 +95,7 @@ export function wordsAt(desk: Desk, site: Site): Candidate[] {
     case "parameter definition.required":
       return plain(["true", "false"]);
     case "workflow call.workflow":
-      return plain([...desk.survey.parts?.definition.workflows?.keys() ?? []]);
+      return plain([...context.analysis.parts?.definition.workflows?.keys() ?? []]);
   }
   return [];
 }
@@ -105,16 +105,16 @@ export function plain(names: readonly string[], kind: CandidateKind = "value"): 
 }
 
 /** Returns the valid targets of a requirement: matching node templates first, then matching node types. */
-function targetsOf(desk: Desk, { name }: Owner, [node]: readonly Owner[]): Candidate[] {
-  const source = node?.noun === "node template" ? nodeTypeOf(desk, node.name) : undefined;
+function targetsOf(context: EditorContext, { name }: Owner, [node]: readonly Owner[]): Candidate[] {
+  const source = node?.noun === "node template" ? nodeTypeOf(context, node.name) : undefined;
   const requirement = source?.requirements.get(name);
-  if (!source || !requirement) return nodesOf(desk);
+  if (!source || !requirement) return nodesOf(context);
   const fits = (type: NodeType) => type.isPartial || mayFulfil(wantedBy(requirement), source, type);
-  const types = typesOf(desk, "node_types").filter(({ name }) => {
-    const found = desk.survey.model.names.find(desk.survey.toscaFile, "node_types", name);
-    return found && fits(desk.survey.model.typeOf("node_types", found) as NodeType);
+  const types = typesOf(context, "node_types").filter(({ name }) => {
+    const found = context.analysis.model.names.find(context.analysis.toscaFile, "node_types", name);
+    return found && fits(context.analysis.model.typeOf("node_types", found) as NodeType);
   });
-  return [...nodesOf(desk, fits).filter((each) => each.name !== node.name), ...types];
+  return [...nodesOf(context, fits).filter((each) => each.name !== node.name), ...types];
 }
 
 function wantedBy({ node, capability, capabilityName, relationship }: Requirement) {
@@ -128,14 +128,14 @@ function wantedBy({ node, capability, capabilityName, relationship }: Requiremen
 
 /** Returns the node templates and groups that are valid as a policy's targets or a group's members. */
 function membersOf(
-  desk: Desk,
-  { owners }: Site,
+  context: EditorContext,
+  { owners }: GrammarContext,
   listOf: (type: PolicyType | GroupType) => PolicyType["targets"],
 ): Candidate[] {
-  const type = typeOfOwner(desk, owners) as PolicyType | GroupType | undefined;
+  const type = typeOfOwner(context, owners) as PolicyType | GroupType | undefined;
   const admitted = type && listOf(type);
-  const groups = [...desk.survey.parts?.definition.groups?.values() ?? []]
+  const groups = [...context.analysis.parts?.definition.groups?.values() ?? []]
     .filter(({ name }) => name !== owners[0].name || owners[0].noun !== "group")
     .map(({ name, key }): Candidate => ({ name, kind: "group", at: key }));
-  return [...nodesOf(desk, (each) => admits(admitted, each)), ...groups];
+  return [...nodesOf(context, (each) => allowsType(admitted, each)), ...groups];
 }

@@ -9,7 +9,7 @@ import { Datum, DatumList, DatumMap } from "./datum.ts";
  * Converts a string literal to the scalar, version or timestamp of a schema. Returns `undefined`, without reporting, on
  * failure.
  */
-export function conformQuietly(datum: Datum, schema: Schema): Datum | undefined {
+export function coerceLiteral(datum: Datum, schema: Schema): Datum | undefined {
   if (typeof datum.content !== "string") return undefined;
   if (schema.type.base !== "scalar") return new Datum(datum.content, datum.at, schema);
   const { units } = schema.type;

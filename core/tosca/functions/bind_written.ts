@@ -12,7 +12,7 @@ import {
 } from "../../clout/mod.ts";
 import { fromValue, toValue } from "./datum.ts";
 import { selectNested } from "./evaluate.ts";
-import { Refusal } from "./library/mod.ts";
+import { EvaluationError } from "./library/mod.ts";
 import { parsePath, type PathIndex, type PathStep } from "./path.ts";
 import type { Evaluation } from "./runtime.ts";
 
@@ -35,7 +35,7 @@ export function bindWritten(value: Value, place: WrittenPlace): Evaluation {
   try {
     return { value: bind(value, place) };
   } catch (error) {
-    if (error instanceof Refusal) return { problem: error.why };
+    if (error instanceof EvaluationError) return { problem: error.why };
     throw error;
   }
 }
@@ -65,11 +65,11 @@ function bind(value: Value, place: WrittenPlace): Value {
 
 function inputOf([name, ...keys]: readonly Value[], { inputs }: WrittenPlace): Value {
   const found = inputs.get(String(name));
-  if (found === undefined) throw new Refusal(`the input "${name}" has no value`);
+  if (found === undefined) throw new EvaluationError(`the input "${name}" has no value`);
   let at = fromValue(found);
   for (const key of keys) {
     const inner = selectNested(at, fromValue(key).content);
-    if (!inner) throw new Refusal(`the input "${name}" has no part "${key}"`);
+    if (!inner) throw new EvaluationError(`the input "${name}" has no part "${key}"`);
     at = inner;
   }
   return toValue(at);
@@ -77,7 +77,7 @@ function inputOf([name, ...keys]: readonly Value[], { inputs }: WrittenPlace): V
 
 function selfOf({ self }: WrittenPlace, asked: string): Vertex {
   if (self) return self;
-  throw new Refusal(`"${asked}" means nothing here: this belongs to no node`);
+  throw new EvaluationError(`"${asked}" means nothing here: this belongs to no node`);
 }
 
 /** The current position while following a TOSCA Path. */
@@ -95,7 +95,7 @@ function readOf(name: GraphFunction, args: readonly Value[], place: WrittenPlace
     })),
     place.self && "node",
   );
-  if (!("steps" in parsed)) throw new Refusal(parsed.why);
+  if (!("steps" in parsed)) throw new EvaluationError(parsed.why);
   let found: readonly Position[] = [];
   for (const step of parsed.steps) found = follow(found, step, place);
   const [what, ...nested] = args.slice(parsed.length);
@@ -104,7 +104,7 @@ function readOf(name: GraphFunction, args: readonly Value[], place: WrittenPlace
   );
   if (parsed.steps.some((step) => "index" in step && step.index === "ALL")) return calls;
   if (calls.length > 0) return calls[0];
-  throw new Refusal(`the path of "$${name}" leads nowhere`);
+  throw new EvaluationError(`the path of "$${name}" leads nowhere`);
 }
 
 function follow(from: readonly Position[], step: PathStep, place: WrittenPlace): Position[] {
@@ -143,7 +143,7 @@ function follow(from: readonly Position[], step: PathStep, place: WrittenPlace):
 
 function chosen<T>(all: readonly T[], index: PathIndex): readonly T[] {
   if (index === "ALL") return all;
-  if (index === "unknown") throw new Refusal("an index in its path is not known");
+  if (index === "unknown") throw new EvaluationError("an index in its path is not known");
   return all.slice(Number(index)).slice(0, 1);
 }
 

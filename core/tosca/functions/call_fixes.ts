@@ -1,9 +1,9 @@
 import { type CallExpression, type Expression, isConstant } from "../read/expression.ts";
-import { type Fix, type Offer, offerString, offerText } from "../read/offers.ts";
+import { type Fix, type Suggestion, suggestString, suggestText } from "../read/offers.ts";
 import type { Schema } from "../resolve/schema.ts";
 import type { StaticScope } from "./check.ts";
 import type { BuiltIn } from "./library/mod.ts";
-import { ownFunction } from "./own_functions.ts";
+import { nativeFunction } from "./own_functions.ts";
 import { findFunction, textOf } from "./scope.ts";
 
 /** Returns the fix for a call with the wrong number of arguments. */
@@ -31,14 +31,14 @@ export function stringFix(
   found: Schema,
   scope: StaticScope,
 ): Fix | undefined {
-  if (expression.kind === "literal") return offerString(expression.at);
+  if (expression.kind === "literal") return suggestString(expression.at);
   if (isConstant(expression)) return undefined;
   const name = converterFor(found, scope);
   const { source, start, end } = expression.at;
   const written = source.text.slice(start, end).trim();
   if (name === undefined) return undefined;
   return written.startsWith("{") && !written.includes("\n")
-    ? offerText(`{ $${name}: [ ${written} ] }`)
+    ? suggestText(`{ $${name}: [ ${written} ] }`)
     : `Put the value into a call: { $${name}: [ … ] }`;
 }
 
@@ -50,7 +50,7 @@ export function stringsFix(
   items: readonly Expression[],
   odd: ReadonlyMap<Expression, Schema>,
   scope: StaticScope,
-): Offer | undefined {
+): Suggestion | undefined {
   const texts = items.map((each) => {
     const schema = odd.get(each);
     const fix = schema && stringFix(each, schema, scope);
@@ -59,7 +59,7 @@ export function stringsFix(
     return source.text.slice(start, end).trim();
   });
   if (texts.some((each) => each === undefined || each.includes("\n"))) return undefined;
-  return offerText(
+  return suggestText(
     odd.size === 1 ? texts[items.findIndex((each) => odd.has(each))]! : `[ ${texts.join(", ")} ]`,
   );
 }
@@ -72,7 +72,7 @@ function converterFor(found: Schema, scope: StaticScope): string | undefined {
   );
   return [...scope.functions?.keys() ?? [], ...visible].find((name) => {
     const declared = /(^|:)text$/.test(name) ? findFunction(scope, name) : undefined;
-    return declared && ownFunction(name, declared) &&
+    return declared && nativeFunction(name, declared) &&
       declared.signatures.some(({ args }) => args[0]?.type.base === found.type.base);
   });
 }

@@ -6,8 +6,8 @@ import {
   isConstant,
   type MapExpression,
 } from "../read/expression.ts";
-import { listed } from "../read/grammar.ts";
-import { type Fix, offerMeant, offerNearest } from "../read/offers.ts";
+import { formatNames } from "../read/grammar.ts";
+import { type Fix, suggestCorrection, suggestNearest } from "../read/offers.ts";
 import type { Base, DataType } from "../resolve/data_type.ts";
 import type { Parameter } from "../resolve/parameters.ts";
 import type { Schema } from "../resolve/schema.ts";
@@ -20,9 +20,9 @@ import {
   builtInFunctions,
   compilePattern,
   describeKind,
+  EvaluationError,
   fitsKind,
   graphFunctions,
-  Refusal,
 } from "./library/mod.ts";
 import { findFunction, type Scope } from "./scope.ts";
 import type { NodeView, View } from "./views.ts";
@@ -39,7 +39,7 @@ export interface StaticScope extends Pick<Scope, "model" | "toscaFile" | "functi
   /** The service's inputs; `undefined` in type definitions. */
   readonly inputs?: ReadonlyMap<string, Parameter>;
   /** The type of `$value`; `undefined` outside validation clauses. */
-  readonly tested?: Schema | "anything";
+  readonly validatedSchema?: Schema | "anything";
   readonly hasNodeIndex?: boolean;
   readonly hasRelationshipIndex?: boolean;
 }
@@ -106,14 +106,17 @@ function checkShape(
     }
     scope.model.report.error("TOSCA_UNDEFINED", key.at, {
       what: `Cannot set "${key.value}" in ${label}: ${type.label} has no such property`,
-      why: `It has ${listed(type.properties.keys())}`,
-      fix: offerNearest(String(key.value), freeNames(type, expression)) ?? "Remove it",
+      why: `It has ${formatNames(type.properties.keys())}`,
+      fix: suggestNearest(String(key.value), unsetPropertyNames(type, expression)) ?? "Remove it",
     });
   }
 }
 
 /** Returns the names of the data type's properties that a map expression does not set. */
-function freeNames({ properties }: DataType, { entries }: MapExpression): readonly string[] {
+function unsetPropertyNames(
+  { properties }: DataType,
+  { entries }: MapExpression,
+): readonly string[] {
   const taken = new Set(entries.map(({ key }) => key.kind === "literal" && key.value));
   return [...properties.keys()].filter((each) => !taken.has(each));
 }
@@ -125,7 +128,7 @@ function checkResult(
   expected: Schema | undefined,
   label: string,
 ): void {
-  if (!found || !expected || mayBe(found, expected)) return;
+  if (!found || !expected || isCompatible(found, expected)) return;
   const fix = expected.type.base === "string" ? stringFix(call, found, scope) : undefined;
   reportMismatch(call, found.type.name, scope, expected, label, fix);
 }
@@ -151,7 +154,7 @@ function reportMismatch(
  * Whether a value of the schema `found` may be valid for `wanted`. Compares base types; scalar and complex types must
  * also be related by derivation.
  */
-export function mayBe(found: Schema, wanted: Schema): boolean {
+export function isCompatible(found: Schema, wanted: Schema): boolean {
   const [one, two] = [found.type, wanted.type];
   if (one.base !== two.base) {
     if (one.base === "map" && one.isBuiltIn && !found.entry) return two.base === "complex";
@@ -161,7 +164,7 @@ export function mayBe(found: Schema, wanted: Schema): boolean {
     return one.derivesFrom(two) || two.derivesFrom(one);
   }
   if (one.base === "list" || one.base === "map") {
-    return !found.entry || !wanted.entry || mayBe(found.entry, wanted.entry);
+    return !found.entry || !wanted.entry || isCompatible(found.entry, wanted.entry);
   }
   return true;
 }
@@ -209,7 +212,7 @@ function inferCall(call: CallExpression, scope: StaticScope): Schema | undefined
       const want = wanted[Math.min(index, wanted.length - 1)];
       if (!want) return true;
       if (isConstant(each)) return conforms(each, want, scope);
-      return !schema || mayBe(schema, want);
+      return !schema || isCompatible(schema, want);
     });
   });
   if (!fitting) {
@@ -217,7 +220,7 @@ function inferCall(call: CallExpression, scope: StaticScope): Schema | undefined
       what: `Cannot call "$${call.name}" with these arguments`,
       why:
         `None of its ${custom.signatures.length} signatures takes ${found.length} arguments of the types ${
-          listed(found.map(({ schema }) => schema?.type.name ?? "unknown"))
+          formatNames(found.map(({ schema }) => schema?.type.name ?? "unknown"))
         }`,
       fix: `Its definition is at ${custom.key.source.file}:${
         custom.key.source.position(custom.key.start, custom.key.end).line
@@ -297,7 +300,7 @@ function checkUniform(
   scope: StaticScope,
 ): void {
   const known = schemas.filter((each) => each !== undefined);
-  const odd = known.find((each) => !mayBe(each, known[0]) && !mayBe(known[0], each));
+  const odd = known.find((each) => !isCompatible(each, known[0]) && !isCompatible(known[0], each));
   if (!odd) return;
   scope.model.report.error("TOSCA_ARGUMENTS", call.at, {
     what: `Cannot call "$${call.name}" with values of different types`,
@@ -330,7 +333,7 @@ function checkPattern(call: CallExpression, scope: StaticScope): void {
   try {
     compilePattern(pattern.value);
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof EvaluationError)) throw error;
     scope.model.report.error("TOSCA_EVALUATION", pattern.at, {
       what: 'Cannot use "$matches" with this pattern',
       why: error.why,
@@ -369,7 +372,7 @@ function reportUnknown(call: CallExpression, scope: StaticScope): void {
     ]);
     // Preserve a suffix that makes the key unique within its map, as in `$text$2`.
     const rest = written.slice(call.name.length + 1);
-    return near === undefined ? undefined : offerMeant(written, `$${near}${rest}`);
+    return near === undefined ? undefined : suggestCorrection(written, `$${near}${rest}`);
   };
   for (const each of call.args) infer(each, scope);
   const isMisspelt = successors[call.name] ??

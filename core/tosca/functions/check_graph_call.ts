@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
-import { capitalised, listed } from "../read/grammar.ts";
-import { type Fix, offerNearest } from "../read/offers.ts";
+import { capitalised, formatNames } from "../read/grammar.ts";
+import { type Fix, suggestNearest } from "../read/offers.ts";
 import type { Property } from "../resolve/properties.ts";
 import type { Schema } from "../resolve/schema.ts";
 import type { StaticScope } from "./check.ts";
@@ -31,8 +31,8 @@ function checkInput(call: CallExpression, scope: StaticScope): Schema | undefine
   if (!input) {
     scope.model.report.error("TOSCA_INPUT_UNDECLARED", call.args[0].at, {
       what: `Cannot read the input "${name}": it is not declared`,
-      why: `The declared inputs are ${listed(scope.inputs.keys())}`,
-      fix: offerNearest(name, scope.inputs.keys()) ?? `Declare "${name}" under "inputs"`,
+      why: `The declared inputs are ${formatNames(scope.inputs.keys())}`,
+      fix: suggestNearest(name, scope.inputs.keys()) ?? `Declare "${name}" under "inputs"`,
     });
     return undefined;
   }
@@ -51,7 +51,7 @@ function nameOf(call: CallExpression, scope: StaticScope): string | undefined {
 }
 
 function checkValue(call: CallExpression, scope: StaticScope): Schema | undefined {
-  if (!scope.tested) {
+  if (!scope.validatedSchema) {
     scope.model.report.error("TOSCA_CONTEXT", call.at, {
       what: 'Cannot use "$value" here',
       why: "It is the value under test, which exists in validation clauses alone",
@@ -59,8 +59,8 @@ function checkValue(call: CallExpression, scope: StaticScope): Schema | undefine
     });
     return undefined;
   }
-  if (scope.tested === "anything") return undefined;
-  return nestedSchema(scope.tested, call.args, scope, "the value under test");
+  if (scope.validatedSchema === "anything") return undefined;
+  return nestedSchema(scope.validatedSchema, call.args, scope, "the value under test");
 }
 
 function checkIndex(
@@ -124,8 +124,8 @@ function nestedSchema(
         scope,
         label,
         `${type.label} has no such property`,
-        `It has ${listed(type.properties.keys())}`,
-        offerNearest(String(key.value), type.properties.keys()),
+        `It has ${formatNames(type.properties.keys())}`,
+        suggestNearest(String(key.value), type.properties.keys()),
       );
     }
     at = property?.schema;
@@ -238,8 +238,8 @@ function start(
       call,
       scope,
       at,
-      `There is no node template "${step.name}"; there are ${listed(scope.templates.keys())}`,
-      offerNearest(step.name, [...scope.templates.keys(), "SELF"]),
+      `There is no node template "${step.name}"; there are ${formatNames(scope.templates.keys())}`,
+      suggestNearest(step.name, [...scope.templates.keys(), "SELF"]),
     );
   }
   return view;
@@ -280,8 +280,8 @@ function followFromNode(
     at,
     `${capitalised(from.label)} has no ${
       isRequirement ? "requirement" : "capability"
-    } "${step.name}"; it has ${listed(names)}`,
-    offerNearest(step.name, names),
+    } "${step.name}"; it has ${formatNames(names)}`,
+    suggestNearest(step.name, names),
   );
   return undefined;
 }
@@ -343,8 +343,8 @@ function reportEnd(
     call,
     scope,
     at,
-    `${capitalised(view.label)} has no ${kind} "${name}"; it has ${listed(names)}`,
-    offerNearest(name, names) ??
+    `${capitalised(view.label)} has no ${kind} "${name}"; it has ${formatNames(names)}`,
+    suggestNearest(name, names) ??
       (isRequirement
         ? `"${name}" is a requirement: write RELATIONSHIP before it, and TARGET after it`
         : isCapability

@@ -2,14 +2,14 @@ import { Float, nearest } from "../../base/mod.ts";
 import { Call, Scalar } from "../../clout/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { parseExpression } from "../read/expression.ts";
-import { listed } from "../read/grammar.ts";
+import { formatNames } from "../read/grammar.ts";
 import {
   type Fix,
-  type Offer,
-  offerBoolean,
-  offerNearest,
-  offerString,
-  offerText,
+  suggestBoolean,
+  type Suggestion,
+  suggestNearest,
+  suggestString,
+  suggestText,
 } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { DataType } from "../resolve/data_type.ts";
@@ -21,15 +21,15 @@ import {
   type DatumEntry,
   DatumList,
   DatumMap,
-  describe,
-  isWaiting,
-  show,
+  describeDatum,
+  formatDatum,
+  hasDeferredCall,
 } from "./datum.ts";
 import { evaluate } from "./evaluate.ts";
 import { builtInFunctions, graphFunctions } from "./library/mod.ts";
 import type { Scope } from "./scope.ts";
 import { base64Length, readTimestamp, readVersion } from "./text_types.ts";
-import { clauseWords } from "./words.ts";
+import { describeClauses } from "./words.ts";
 import { explainEarlierForm } from "./earlier_forms.ts";
 
 /**
@@ -82,39 +82,40 @@ function shape(datum: Datum, schema: Schema, scope: Scope, label: string): Datum
       return shapeComplex(datum, schema, scope, label);
     default: {
       const content = shapePrimitive(datum, schema.type);
-      if (content instanceof Misfit) return void report(datum, schema, scope, label, content);
+      if (content instanceof TypeMismatch) return void report(datum, schema, scope, label, content);
       return new Datum(content, datum.at, schema);
     }
   }
 }
 
 /** The reason why a value does not match its type, with an optional fix. */
-class Misfit {
+class TypeMismatch {
   constructor(readonly why: string, readonly fix?: Fix) {}
 }
 
-function shapePrimitive(datum: Datum, type: DataType): Content | Misfit {
+function shapePrimitive(datum: Datum, type: DataType): Content | TypeMismatch {
   const { content } = datum;
-  const found = (fix?: Fix) => new Misfit(`Found ${describe(datum)}: ${show(datum)}`, fix);
+  const found = (fix?: Fix) =>
+    new TypeMismatch(`Found ${describeDatum(datum)}: ${formatDatum(datum)}`, fix);
   switch (type.base) {
     case "string":
       if (typeof content === "string") return content;
-      return new Misfit(
-        `Found ${describe(datum)}: ${show(datum)}; values are not converted`,
-        offerString(writtenAt(datum)),
+      return new TypeMismatch(
+        `Found ${describeDatum(datum)}: ${formatDatum(datum)}; values are not converted`,
+        suggestString(literalNodeOf(datum)),
       );
     case "integer":
       if (typeof content !== "bigint") {
         return content instanceof Float
-          ? new Misfit(
+          ? new TypeMismatch(
             `Found a float: ${content}; floats are not converted to integers`,
-            Number.isSafeInteger(content.value) ? offerText(String(content.value)) : undefined,
+            Number.isSafeInteger(content.value) ? suggestText(String(content.value)) : undefined,
           )
           : found(offerNumber(datum, /^[-+]?(0|[1-9]\d{0,17})$/));
       }
       return BigInt.asIntN(64, content) === content
         ? content
-        : new Misfit(`${content} does not fit into 64 bits`);
+        : new TypeMismatch(`${content} does not fit into 64 bits`);
     case "float":
       if (content instanceof Float) return content;
       return typeof content === "bigint"
@@ -122,15 +123,16 @@ function shapePrimitive(datum: Datum, type: DataType): Content | Misfit {
         : found(offerNumber(datum, /^[-+]?(0|[1-9]\d{0,17})(\.\d+)?$/));
     case "boolean":
       if (typeof content === "boolean") return content;
-      return new Misfit(
-        `Found ${describe(datum)}: ${show(datum)}`,
-        writtenAt(datum) && offerBoolean(content) ||
+      return new TypeMismatch(
+        `Found ${describeDatum(datum)}: ${formatDatum(datum)}`,
+        literalNodeOf(datum) && suggestBoolean(content) ||
           "Write true or false, in lower case and without quotes",
       );
     case "nil":
-      return content === null
-        ? null
-        : new Misfit(`Found ${describe(datum)}: ${show(datum)}`, offerText("null"));
+      return content === null ? null : new TypeMismatch(
+        `Found ${describeDatum(datum)}: ${formatDatum(datum)}`,
+        suggestText("null"),
+      );
     case "scalar":
       return shapeScalar(datum, type);
     default:
@@ -139,7 +141,7 @@ function shapePrimitive(datum: Datum, type: DataType): Content | Misfit {
 }
 
 /** Returns the YAML scalar that literally contains a value, or `undefined` if the value was computed or passed in. */
-function writtenAt({ at, content }: Datum): YamlNode | undefined {
+function literalNodeOf({ at, content }: Datum): YamlNode | undefined {
   if (at?.kind !== "scalar") return undefined;
   // Compare numerically: inputs from a file pass through JSON, which turns 1.0 into 1.
   const [one, other] = [at.value, content].map((each) =>
@@ -152,55 +154,57 @@ function writtenAt({ at, content }: Datum): YamlNode | undefined {
  * Suggests removing the quotes around a number. Numbers with leading zeros, such as `0644`, are excluded because they
  * may be octal.
  */
-function offerNumber(datum: Datum, pattern: RegExp): Offer | undefined {
+function offerNumber(datum: Datum, pattern: RegExp): Suggestion | undefined {
   const { content } = datum;
-  const isNumber = typeof content === "string" && pattern.test(content) && writtenAt(datum);
-  return isNumber ? offerText(content) : undefined;
+  const isNumber = typeof content === "string" && pattern.test(content) && literalNodeOf(datum);
+  return isNumber ? suggestText(content) : undefined;
 }
 
-function shapeText(datum: Datum, type: DataType): Content | Misfit {
+function shapeText(datum: Datum, type: DataType): Content | TypeMismatch {
   const { content } = datum;
   if (typeof content !== "string") {
-    const at = writtenAt(datum);
+    const at = literalNodeOf(datum);
     const isVersion = type.base === "version" && at &&
       readVersion(at.source.text.slice(at.start, at.end).trim());
-    return new Misfit(
-      `Found ${describe(datum)}: ${show(datum)}`,
-      isVersion ? offerString(at) : undefined,
+    return new TypeMismatch(
+      `Found ${describeDatum(datum)}: ${formatDatum(datum)}`,
+      isVersion ? suggestString(at) : undefined,
     );
   }
   if (type.base === "bytes" && base64Length(content) === undefined) {
-    return new Misfit(`${show(datum)} is not base64`);
+    return new TypeMismatch(`${formatDatum(datum)} is not base64`);
   }
   if (type.base === "timestamp" && !readTimestamp(content)) {
-    return new Misfit(
-      `${show(datum)} is not a time of RFC 3339`,
+    return new TypeMismatch(
+      `${formatDatum(datum)} is not a time of RFC 3339`,
       "Write 2025-07-22T10:00:00Z, or with an offset such as +02:00",
     );
   }
   if (type.base === "version" && !readVersion(content)) {
-    return new Misfit(`${show(datum)} is not of the form major.minor[.fix[.qualifier[-build]]]`);
+    return new TypeMismatch(
+      `${formatDatum(datum)} is not of the form major.minor[.fix[.qualifier[-build]]]`,
+    );
   }
   return content;
 }
 
-function shapeScalar(datum: Datum, type: DataType): Content | Misfit {
+function shapeScalar(datum: Datum, type: DataType): Content | TypeMismatch {
   const { units } = type;
   if (!units) return datum.content; // The scalar type is invalid, which was already reported.
   const { content } = datum;
   if (content instanceof Scalar) {
     return content.unit === units.canonical
       ? content
-      : new Misfit(`Found a scalar in "${content.unit}", which is of another type`);
+      : new TypeMismatch(`Found a scalar in "${content.unit}", which is of another type`);
   }
   if (typeof content !== "string") {
-    return new Misfit(
-      `Found ${describe(datum)}: ${show(datum)}`,
-      `Write a number, a blank and one of the units ${listed(units.multipliers.keys())}`,
+    return new TypeMismatch(
+      `Found ${describeDatum(datum)}: ${formatDatum(datum)}`,
+      `Write a number, a blank and one of the units ${formatNames(units.multipliers.keys())}`,
     );
   }
   const read = readScalar(content, units);
-  return read instanceof Scalar ? read : new Misfit(read.why, read.fix);
+  return read instanceof Scalar ? read : new TypeMismatch(read.why, read.fix);
 }
 
 function shapeList(datum: Datum, schema: Schema, scope: Scope, label: string): Datum | undefined {
@@ -211,7 +215,7 @@ function shapeList(datum: Datum, schema: Schema, scope: Scope, label: string): D
       schema,
       scope,
       label,
-      new Misfit(`Found ${describe(datum)}: ${show(datum)}`),
+      new TypeMismatch(`Found ${describeDatum(datum)}: ${formatDatum(datum)}`),
     );
   }
   const { entry } = schema;
@@ -232,13 +236,13 @@ function shapeMap(datum: Datum, schema: Schema, scope: Scope, label: string): Da
       schema,
       scope,
       label,
-      new Misfit(`Found ${describe(datum)}: ${show(datum)}`),
+      new TypeMismatch(`Found ${describeDatum(datum)}: ${formatDatum(datum)}`),
     );
   }
   const keySchema = schema.key ?? scope.model.builtIn("string").schema;
   const entries: DatumEntry[] = [];
   for (const { key, value } of content.entries) {
-    const goodKey = conform(key, keySchema, scope, `the key ${show(key)} of ${label}`);
+    const goodKey = conform(key, keySchema, scope, `the key ${formatDatum(key)} of ${label}`);
     const goodValue = schema.entry
       ? conform(value, schema.entry, scope, `${label}.${key.content}`)
       : value;
@@ -263,7 +267,7 @@ function shapeComplex(
       schema,
       scope,
       label,
-      new Misfit(`Found ${describe(datum)}: ${show(datum)}`),
+      new TypeMismatch(`Found ${describeDatum(datum)}: ${formatDatum(datum)}`),
     );
   }
   let isGood = true;
@@ -275,8 +279,10 @@ function shapeComplex(
       isGood = false;
       scope.model.report.error("TOSCA_UNDEFINED", entry.key.at ?? at!, {
         what: `Cannot set "${name}" in ${label}: ${type.label} has no such property`,
-        why: `It has ${listed(type.properties.keys())}${type.key ? ` (${placeOf(type.key)})` : ""}`,
-        fix: offerNearest(name, freeNames(type, content)) ?? "Remove it",
+        why: `It has ${formatNames(type.properties.keys())}${
+          type.key ? ` (${placeOf(type.key)})` : ""
+        }`,
+        fix: suggestNearest(name, unsetPropertyNames(type, content)) ?? "Remove it",
       });
     }
   }
@@ -297,7 +303,7 @@ function shapeComplex(
       continue;
     }
     const key = entry?.key ?? new Datum(property.name, at);
-    const value = entry?.value ?? implied(property, scope);
+    const value = entry?.value ?? defaultValueOf(property, scope);
     if (!value) {
       if (property.isRequired && property.schema) {
         isGood = false;
@@ -315,12 +321,12 @@ function shapeComplex(
 }
 
 /** Returns the names of the data type's properties that a value does not set. */
-function freeNames({ properties }: DataType, { entries }: DatumMap): readonly string[] {
+function unsetPropertyNames({ properties }: DataType, { entries }: DatumMap): readonly string[] {
   const taken = new Set(entries.map(({ key }) => key.content));
   return [...properties.keys()].filter((each) => !taken.has(each));
 }
 
-function implied(
+function defaultValueOf(
   property: {
     fixed?: { node: YamlNode; toscaFile: Scope["toscaFile"] };
     default?: { node: YamlNode; toscaFile: Scope["toscaFile"] };
@@ -350,13 +356,19 @@ function reportMissing(
   });
 }
 
-function report(datum: Datum, schema: Schema, scope: Scope, label: string, misfit: Misfit): void {
+function report(
+  datum: Datum,
+  schema: Schema,
+  scope: Scope,
+  label: string,
+  misfit: TypeMismatch,
+): void {
   const { type } = schema;
   if (!datum.at) return;
   if (datum.content === null && datum.at.alias) return; // The alias has no anchor, which was already reported.
   const kind = type.isBuiltIn ? articled(type.name) : `a "${type.name}"`;
   scope.model.report.error("TOSCA_VALUE_TYPE", datum.at, {
-    what: `Cannot take ${show(datum, 40)} as ${label}: it must be ${kind}`,
+    what: `Cannot take ${formatDatum(datum, 40)} as ${label}: it must be ${kind}`,
     why: misfit.why,
     fix: callFix(datum) ?? misfit.fix ?? kindFixes[type.base] ?? "Write a value of that type",
     ...explainEarlierForm(datum.at, type.base === "boolean"),
@@ -399,7 +411,7 @@ function checkNumberType(typed: Datum, schema: Schema, scope: Scope, label: stri
 
 /** Whether a value satisfies a validation clause. Deferred values pass. */
 export function passes(clause: Clause, datum: Datum, scope: Scope, label: string): boolean {
-  if (isWaiting(datum)) return true;
+  if (hasDeferredCall(datum)) return true;
   const { expression } = clause;
   const result = evaluate(expression, { ...scope, toscaFile: clause.toscaFile, value: datum });
   if (!result) return false;
@@ -408,8 +420,8 @@ export function passes(clause: Clause, datum: Datum, scope: Scope, label: string
   if (scope.model.report.hasErrorIn(expression.at)) return true;
   if (datum.at) {
     scope.model.report.error("TOSCA_VALIDATION", datum.at, {
-      what: `Cannot take ${show(datum, 40)} as ${label}: it is not allowed`,
-      why: `Allowed: ${clauseWords([clause]).join(", ")} (${placeOf(expression.at)})`,
+      what: `Cannot take ${formatDatum(datum, 40)} as ${label}: it is not allowed`,
+      why: `Allowed: ${describeClauses([clause]).join(", ")} (${placeOf(expression.at)})`,
       fix: "Write a value that is allowed",
     });
   }

@@ -67,9 +67,9 @@ export function fromValue(value: Value, at?: YamlNode): Datum {
 }
 
 /** Converts a value to a datum, giving each nested part the position of the matching YAML node. */
-export function writtenValue(value: Value, node: YamlNode): Datum {
+export function datumWithPositions(value: Value, node: YamlNode): Datum {
   if (Array.isArray(value) && node.kind === "list") {
-    const items = value.map((each, index) => writtenValue(each, node.items[index] ?? node));
+    const items = value.map((each, index) => datumWithPositions(each, node.items[index] ?? node));
     return new Datum(new DatumList(items), node);
   }
   if (!(value instanceof Map) || node.kind !== "map") return fromValue(value, node);
@@ -78,7 +78,7 @@ export function writtenValue(value: Value, node: YamlNode): Datum {
     const entry = written.get(key);
     return {
       key: new Datum(key, entry?.key ?? node),
-      value: entry ? writtenValue(each, entry.value) : fromValue(each, node),
+      value: entry ? datumWithPositions(each, entry.value) : fromValue(each, node),
     };
   });
   return new Datum(new DatumMap(entries), node);
@@ -89,12 +89,12 @@ function plain(node: YamlNode): unknown {
 }
 
 /** Whether a datum contains a call that can only be evaluated at run time. */
-export function isWaiting(datum: Datum): boolean {
+export function hasDeferredCall(datum: Datum): boolean {
   const { content } = datum;
   if (content instanceof Call) return true;
-  if (content instanceof DatumList) return content.items.some(isWaiting);
+  if (content instanceof DatumList) return content.items.some(hasDeferredCall);
   if (content instanceof DatumMap) {
-    return content.entries.some(({ key, value }) => isWaiting(key) || isWaiting(value));
+    return content.entries.some(({ key, value }) => hasDeferredCall(key) || hasDeferredCall(value));
   }
   return false;
 }
@@ -106,7 +106,7 @@ export function keyText(key: Datum): string {
 }
 
 /** Formats a datum for messages, truncated to `lengthMax` characters. */
-export function show(datum: Datum, lengthMax = 60): string {
+export function formatDatum(datum: Datum, lengthMax = 60): string {
   const text = write(datum);
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
 }
@@ -125,7 +125,7 @@ function write({ content }: Datum): string {
 }
 
 /** Describes the kind of a datum for messages, such as "a list". */
-export function describe({ content }: Datum): string {
+export function describeDatum({ content }: Datum): string {
   if (content === null) return "null";
   if (content instanceof DatumList) return "a list";
   if (content instanceof DatumMap) return "a map";

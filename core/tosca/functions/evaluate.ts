@@ -1,26 +1,26 @@
 import { Call } from "../../clout/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
 import type { Schema } from "../resolve/schema.ts";
-import { baseOf, conformQuietly } from "./align.ts";
+import { baseOf, coerceLiteral } from "./align.ts";
 import {
   type Content,
   Datum,
   type DatumEntry,
   DatumList,
   DatumMap,
-  isWaiting,
-  show,
+  formatDatum,
+  hasDeferredCall,
   toValue,
 } from "./datum.ts";
 import {
   type BuiltIn,
   builtInFunctions,
   describeKind,
+  EvaluationError,
   fitsKind,
   graphFunctions,
-  Refusal,
 } from "./library/mod.ts";
-import { ownFunction } from "./own_functions.ts";
+import { nativeFunction } from "./own_functions.ts";
 import { findFunction, type Scope } from "./scope.ts";
 
 /**
@@ -81,13 +81,13 @@ function evaluateCall(
   }
   const custom = builtIn ? undefined : findFunction(scope, call.name);
   if (!builtIn && !custom) return undefined; // Already reported by the static check.
-  const shortcut = builtIn && decided(call.name, args);
+  const shortcut = builtIn && shortCircuit(call.name, args);
   if (shortcut !== undefined) {
     return new Datum(shortcut, call.at, scope.model.builtIn("boolean").schema);
   }
-  if (args.some(isWaiting)) return deferred(call, args, custom?.signatures[0]?.result);
+  if (args.some(hasDeferredCall)) return deferred(call, args, custom?.signatures[0]?.result);
   if (builtIn) return run(call, builtIn, args, scope, expected);
-  const own = ownFunction(call.name, custom!);
+  const own = nativeFunction(call.name, custom!);
   if (own) return new Datum(own(args), call.at, scope.model.builtIn("string").schema);
   return deferred(call, args, custom!.signatures[0]?.result);
 }
@@ -109,7 +109,7 @@ function evaluateArguments(
 }
 
 /** Short-circuits `$and` and `$or`: one argument can decide the result even if other arguments are deferred. */
-function decided(name: string, args: readonly Datum[]): boolean | undefined {
+function shortCircuit(name: string, args: readonly Datum[]): boolean | undefined {
   if (name === "and" && args.some(({ content }) => content === false)) return false;
   if (name === "or" && args.some(({ content }) => content === true)) return true;
 }
@@ -122,14 +122,14 @@ function run(
   expected: Schema | undefined,
 ): Datum | undefined {
   if (args.length < builtIn.min || args.length > builtIn.max) return undefined; // Already reported by the static check.
-  const aligned = align(args, expected);
+  const aligned = coerceArguments(args, expected);
   for (const [index, arg] of aligned.entries()) {
     const kind = builtIn.params[Math.min(index, builtIn.params.length - 1)];
     const base = baseOf(arg);
     if (!base || fitsKind(base, kind)) continue;
     if (scope.model.report.hasErrorIn(call.at)) return undefined;
     scope.model.report.error("TOSCA_ARGUMENTS", arg.at ?? call.at, {
-      what: `Cannot call "$${call.name}" with ${show(arg)}`,
+      what: `Cannot call "$${call.name}" with ${formatDatum(arg)}`,
       why: `Argument ${index} must be ${describeKind(kind)}`,
     });
     return undefined;
@@ -137,11 +137,11 @@ function run(
   try {
     return new Datum(builtIn.run(aligned), call.at, resultSchema(builtIn, aligned, scope));
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof EvaluationError)) throw error;
     if (scope.model.report.hasErrorIn(call.at)) return undefined;
     scope.model.report.error("TOSCA_EVALUATION", call.at, {
       what: `Cannot evaluate "$${call.name}": ${error.why}`,
-      why: `The arguments are ${aligned.map((each) => show(each)).join(", ")}`,
+      why: `The arguments are ${aligned.map((each) => formatDatum(each)).join(", ")}`,
     });
     return undefined;
   }
@@ -150,7 +150,7 @@ function run(
 /**
  * Coerces string literals to the scalar, version or timestamp type of another argument, or to the expected scalar type.
  */
-function align(
+function coerceArguments(
   args: readonly Datum[],
   expected: Schema | undefined,
 ): readonly Datum[] {
@@ -161,16 +161,16 @@ function align(
   if (!model) return args;
   return args.map((arg) =>
     typeof arg.content === "string" && !arg.schema
-      ? conformQuietly(arg, model) ?? arg
-      : alignItems(arg, model)
+      ? coerceLiteral(arg, model) ?? arg
+      : coerceItems(arg, model)
   );
 }
 
 /** Coerces the literals inside a list argument, as in `$valid_values: [ $value, [ 1 GB, 2 GB ] ]`. */
-function alignItems(arg: Datum, model: Schema): Datum {
+function coerceItems(arg: Datum, model: Schema): Datum {
   if (!(arg.content instanceof DatumList) || arg.schema) return arg;
   const items = arg.content.items.map((each) =>
-    typeof each.content === "string" && !each.schema ? conformQuietly(each, model) ?? each : each
+    typeof each.content === "string" && !each.schema ? coerceLiteral(each, model) ?? each : each
   );
   return new Datum(new DatumList(items), arg.at);
 }
@@ -203,8 +203,8 @@ function selectValue(call: CallExpression, scope: Scope): Datum | undefined {
     const inner = selectNested(at, key.content);
     if (!inner) {
       scope.model.report.error("TOSCA_PATH", each.at, {
-        what: `Cannot find ${show(key)} in the value under test`,
-        why: `The value is ${show(at)}`,
+        what: `Cannot find ${formatDatum(key)} in the value under test`,
+        why: `The value is ${formatDatum(at)}`,
       });
       return undefined;
     }

@@ -11,7 +11,7 @@ const functions: Readonly<Record<string, (args: readonly Datum[]) => Content>> =
  * Returns the native implementation of a declared function, or `undefined` if none exists or the declaration has its
  * own.
  */
-export function ownFunction(
+export function nativeFunction(
   name: string,
   declared?: CustomFunction,
 ): ((args: readonly Datum[]) => Content) | undefined {

@@ -32,7 +32,7 @@ export interface ParsedPath {
 }
 
 /** A syntax error in a TOSCA Path, with the index of the offending argument. */
-export interface PathFault {
+export interface PathError {
   readonly argument: number;
   readonly why: string;
   readonly fix?: string;
@@ -45,7 +45,7 @@ export interface PathFault {
 export function parsePath(
   args: readonly PathArgument[],
   self: "node" | "relationship" | undefined,
-): ParsedPath | PathFault {
+): ParsedPath | PathError {
   const parser = new PathParser(args);
   return parser.parse(self);
 }
@@ -58,7 +58,7 @@ class PathParser {
 
   constructor(readonly args: readonly PathArgument[]) {}
 
-  parse(self: "node" | "relationship" | undefined): ParsedPath | PathFault {
+  parse(self: "node" | "relationship" | undefined): ParsedPath | PathError {
     const fault = this.#start(self);
     if (fault) return fault;
     for (;;) {
@@ -74,7 +74,7 @@ class PathParser {
     return { steps: this.#steps, sites: this.#sites, length: this.#at, end: this.#end };
   }
 
-  #start(self: "node" | "relationship" | undefined): PathFault | undefined {
+  #start(self: "node" | "relationship" | undefined): PathError | undefined {
     const first = this.args[0]?.content;
     if (typeof first !== "string") {
       return { argument: 0, why: "A path begins with SELF or the name of a node template" };
@@ -105,7 +105,7 @@ class PathParser {
     return undefined;
   }
 
-  #fromNode(next: PathArgument["content"]): boolean | PathFault {
+  #fromNode(next: PathArgument["content"]): boolean | PathError {
     if (next === "RELATIONSHIP") {
       const name = this.args[this.#at + 1]?.content;
       if (typeof name !== "string") {
@@ -146,7 +146,7 @@ class PathParser {
     return false;
   }
 
-  #fromRelationship(next: PathArgument["content"]): boolean | PathFault {
+  #fromRelationship(next: PathArgument["content"]): boolean | PathError {
     if (next === "SOURCE" || next === "TARGET") {
       this.#push({ kind: next === "SOURCE" ? "source" : "target" });
       this.#end = "node";
@@ -167,7 +167,7 @@ class PathParser {
     return false;
   }
 
-  #fromCapability(next: PathArgument["content"]): boolean | PathFault {
+  #fromCapability(next: PathArgument["content"]): boolean | PathError {
     if (next === "RELATIONSHIP") {
       this.#push({ kind: "incoming", index: 0n });
       const index = this.#index();

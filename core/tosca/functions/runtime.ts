@@ -1,9 +1,9 @@
 import { Call, type GraphCall, isDeferred, readGraphCall, type Value } from "../../clout/mod.ts";
 import { Datum, fromValue, toValue } from "./datum.ts";
 import { selectNested } from "./evaluate.ts";
-import { builtInFunctions, fitsKind, Refusal } from "./library/mod.ts";
+import { builtInFunctions, EvaluationError, fitsKind } from "./library/mod.ts";
 import { baseOf } from "./align.ts";
-import { ownFunction } from "./own_functions.ts";
+import { nativeFunction } from "./own_functions.ts";
 
 /** The result of evaluating a value at run time. */
 export type Evaluation =
@@ -29,19 +29,19 @@ export function evaluateValue(value: Value, source: AttributeSource): Evaluation
   try {
     return { value: new Evaluator(source).evaluate(value, 0) };
   } catch (error) {
-    if (error instanceof Wait) return { waitsFor: error.message };
-    if (error instanceof Refusal) return { problem: error.why };
+    if (error instanceof NotAvailable) return { waitsFor: error.message };
+    if (error instanceof EvaluationError) return { problem: error.why };
     throw error;
   }
 }
 
-class Wait extends Error {}
+class NotAvailable extends Error {}
 
 class Evaluator {
   constructor(readonly source: AttributeSource) {}
 
   evaluate(value: Value, depth: number): Value {
-    if (depth > depthMax) throw new Refusal("it depends on itself");
+    if (depth > depthMax) throw new EvaluationError("it depends on itself");
     if (!isDeferred(value)) return value;
     if (value instanceof Call) return this.#call(value, depth);
     if (value instanceof Map) {
@@ -55,13 +55,15 @@ class Evaluator {
     if (graph) return this.#read(graph, depth);
     const args = call.args.map((each) => fromValue(this.evaluate(each, depth + 1)));
     const builtIn = builtInFunctions.get(call.name);
-    const own = builtIn ? undefined : ownFunction(call.name);
-    if (!builtIn && !own) throw new Refusal(`the function "$${call.name}" cannot be run here`);
+    const own = builtIn ? undefined : nativeFunction(call.name);
+    if (!builtIn && !own) {
+      throw new EvaluationError(`the function "$${call.name}" cannot be run here`);
+    }
     for (const [index, arg] of args.entries()) {
       const kind = builtIn?.params[Math.min(index, builtIn.params.length - 1)];
       const base = baseOf(arg);
       if (kind && base && !fitsKind(base, kind)) {
-        throw new Refusal(`"$${call.name}" cannot take ${base} as argument ${index}`);
+        throw new EvaluationError(`"$${call.name}" cannot take ${base} as argument ${index}`);
       }
     }
     return toValue(new Datum(builtIn ? builtIn.run(args) : own!(args), undefined));
@@ -69,11 +71,13 @@ class Evaluator {
 
   #read(graph: GraphCall, depth: number): Value {
     const found = this.source.read(graph);
-    if (found === undefined) throw new Wait(`${graph.name} of ${placeOf(graph)}`);
+    if (found === undefined) throw new NotAvailable(`${graph.name} of ${placeOf(graph)}`);
     let at = fromValue(this.evaluate(found, depth + 1));
     for (const key of graph.nested) {
       const inner = selectNested(at, fromValue(this.evaluate(key, depth + 1)).content);
-      if (!inner) throw new Refusal(`${graph.name} of ${placeOf(graph)} has no part "${key}"`);
+      if (!inner) {
+        throw new EvaluationError(`${graph.name} of ${placeOf(graph)} has no part "${key}"`);
+      }
       at = inner;
     }
     return toValue(at);

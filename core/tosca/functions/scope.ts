@@ -21,11 +21,11 @@ export interface Scope {
 /** Evaluates graph query functions relative to a node, a relationship or the service. */
 export interface GraphAccess {
   /** The names of optional inputs that have no value. */
-  readonly leftOut: ReadonlySet<string>;
+  readonly omittedInputs: ReadonlySet<string>;
   /** Evaluates a graph query function. On failure, reports the problem and returns `undefined`. */
   call(call: CallExpression, args: readonly Datum[]): Datum | undefined;
   /** Runs `run` without the provisional views used during target selection, so that the result is safe to cache. */
-  plainly<T>(run: () => T): T;
+  withoutProvisionalValues<T>(run: () => T): T;
 }
 
 /** Resolves a function name in a scope. */

@@ -6,21 +6,21 @@ import { textOf } from "./scope.ts";
 const textMax = 200;
 
 /** Describes a schema's type, such as `map of list of string`. */
-export function schemaWords({ type, entry }: Schema): string {
-  return entry ? `${type.name} of ${schemaWords(entry)}` : type.name;
+export function describeSchema({ type, entry }: Schema): string {
+  return entry ? `${type.name} of ${describeSchema(entry)}` : type.name;
 }
 
 /** Describes a schema's validation clauses in English. Clauses without an English form are shown as source text. */
 export function constraintsOf(schema: Schema): string[] {
   const { type, clauses, entry } = schema;
   return [
-    ...clauseWords([...type.clauses, ...clauses]),
+    ...describeClauses([...type.clauses, ...clauses]),
     ...(entry ? constraintsOf(entry).map((each) => `each entry ${each}`) : []),
   ];
 }
 
-export function clauseWords(clauses: readonly Clause[]): string[] {
-  return clauses.flatMap(({ expression }) => conditionWords(expression));
+export function describeClauses(clauses: readonly Clause[]): string[] {
+  return clauses.flatMap(({ expression }) => describeCondition(expression));
 }
 
 /** A validation condition that compares `$value` with one operand. */
@@ -63,14 +63,14 @@ const phrases: Readonly<Record<string, string>> = {
   contains: "containing",
 };
 
-function conditionWords(expression: Expression): string[] {
+function describeCondition(expression: Expression): string[] {
   const comparisons = comparisonsIn(expression);
-  const words = comparisons?.map(comparisonWords);
+  const words = comparisons?.map(describeComparison);
   if (words && !words.includes(undefined)) return words as string[];
   return [textOf(siteOf(expression), textMax)];
 }
 
-function comparisonWords({ name, of, operand }: Comparison): string | undefined {
+function describeComparison({ name, of, operand }: Comparison): string | undefined {
   const subject = of === "length" ? "length " : "";
   if (name === "valid_values" && operand.kind === "list") {
     return `${subject}one of ${operand.items.map((each) => plain(each.at)).join(", ")}`;

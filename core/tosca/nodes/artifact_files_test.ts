@@ -8,7 +8,7 @@ const root = new URL("../../../", import.meta.url).pathname;
  * Returns the problems for a process's artifact `run`. `isNamed` sets whether the process's command refers to the
  * artifact.
  */
-async function said(artifact: string, files: Record<string, string>, isNamed = true) {
+async function problemsOf(artifact: string, files: Record<string, string>, isNamed = true) {
   const run = isNamed ? "{ $get_artifact: [ SELF, run ] }" : "hello";
   const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -42,19 +42,22 @@ const hello = "2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824"
 
 Deno.test("a missing artifact file is an error if a value refers to the artifact, and otherwise a warning", async () => {
   const files = { "run.sh": "hello" };
-  deepEqual(await said("file: run.sh", files), []);
-  const [missing, ...others] = await said("file: runn.sh", files);
+  deepEqual(await problemsOf("file: run.sh", files), []);
+  const [missing, ...others] = await problemsOf("file: runn.sh", files);
   match(missing, /^error 9:36 Cannot find the file "runn.sh" of artifact "run" of node template/);
   deepEqual(others, []);
-  match((await said("file: runn.sh", files, false))[0], /^warning 9:36 /);
-  match((await said("file: 'https://example.org/a'", files))[0], /^error .* was not fetched$/);
-  deepEqual(await said("file: 'oci://example.org/a'", files), []);
+  match((await problemsOf("file: runn.sh", files, false))[0], /^warning 9:36 /);
+  match(
+    (await problemsOf("file: 'https://example.org/a'", files))[0],
+    /^error .* was not fetched$/,
+  );
+  deepEqual(await problemsOf("file: 'oci://example.org/a'", files), []);
 });
 
 Deno.test("compile() verifies an artifact's checksum", async () => {
   const files = { "run.sh": "hello" };
   const summed = (sum: string, algorithm = "SHA-256") =>
-    said(`file: run.sh, checksum: "${sum}", checksum_algorithm: ${algorithm}`, files);
+    problemsOf(`file: run.sh, checksum: "${sum}", checksum_algorithm: ${algorithm}`, files);
   deepEqual(await summed(hello), []);
   deepEqual(await summed(hello.toUpperCase(), "sha256"), []);
   const [wrong] = await summed(hello.replace("2", "3"));

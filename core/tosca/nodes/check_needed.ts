@@ -1,14 +1,14 @@
 import { placeOf } from "../read/report.ts";
 import type { Instantiation } from "./instantiation.ts";
-import type { Given } from "./mapped_requirements.ts";
+import type { MappedTargets } from "./mapped_requirements.ts";
 
 /** Reports a substituted node that has too few targets for a mandatory inner requirement or selectable node. */
-export function checkNeeded(service: Instantiation, given: Given): void {
+export function checkMandatoryTargets(service: Instantiation, given: MappedTargets): void {
   const { needed, edges, template, requirement, from } = given;
   if (service.isLenient || edges.length >= needed) return;
   const mappings = service.parts.definition.substitution_mappings!;
   if (service.model.report.hasErrorIn(mappings.at)) return; // The invalid mapping was already reported.
-  const { node } = service.outside!;
+  const { node } = service.outerTargets!;
   const inner = service.templates.get(template)!;
   const has = node.edges.get(from)?.length ?? 0;
   service.model.report.error("TOSCA_UNFULFILLED", node.template.key, {

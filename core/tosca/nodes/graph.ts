@@ -103,7 +103,7 @@ export class GraphEdge {
  * Sorts a requirement's relationships into assignment order and renumbers them. They were created in order of
  * fulfilment.
  */
-export function putInOrder(edges: GraphEdge[] | undefined): void {
+export function sortByAssignment(edges: GraphEdge[] | undefined): void {
   if (!edges) return;
   if (edges.length > 1) edges.sort((a, b) => a.at.start - b.at.start || a.index - b.index);
   for (const [index, edge] of edges.entries()) edge.index = index;

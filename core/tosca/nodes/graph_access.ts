@@ -1,13 +1,20 @@
 import { Call, graphCall, type GraphFunction, type GraphPath, Scalar } from "../../clout/mod.ts";
 import { baseOf } from "../functions/align.ts";
-import { type Content, Datum, DatumList, isWaiting, show, toValue } from "../functions/datum.ts";
+import {
+  type Content,
+  Datum,
+  DatumList,
+  formatDatum,
+  hasDeferredCall,
+  toValue,
+} from "../functions/datum.ts";
 import { deferred, selectNested } from "../functions/evaluate.ts";
 import { builtInFunctions } from "../functions/library/mod.ts";
 import { parsePath, type PathIndex, type PathStep } from "../functions/path.ts";
 import type { GraphAccess } from "../functions/scope.ts";
 import type { CallExpression } from "../read/expression.ts";
-import { capitalised, listed } from "../read/grammar.ts";
-import { type Fix, offerNearest } from "../read/offers.ts";
+import { capitalised, formatNames } from "../read/grammar.ts";
+import { type Fix, suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import { GraphCapability, GraphEdge, GraphNode } from "./graph.ts";
@@ -21,7 +28,7 @@ export type Place = GraphNode | GraphEdge | GraphCapability;
  * Thrown if a value depends on a part of the graph that does not exist yet, such as a relationship. The caller retries
  * later.
  */
-export class Pending extends Error {
+export class PendingError extends Error {
   constructor(
     /** A noun phrase that describes the missing dependency. */
     what: string,
@@ -33,7 +40,7 @@ export class Pending extends Error {
 }
 
 /** Thrown after reporting that a node template's count depends on itself. */
-export class CountCircle extends Pending {
+export class CountCycleError extends PendingError {
   constructor(readonly template: string) {
     super(`the count of "${template}"`);
   }
@@ -50,8 +57,8 @@ export class GraphReader implements GraphAccess {
     readonly indexes: { readonly node?: number; readonly relationship?: number } = {},
   ) {}
 
-  get leftOut(): ReadonlySet<string> {
-    return this.service.leftOut;
+  get omittedInputs(): ReadonlySet<string> {
+    return this.service.omittedInputs;
   }
 
   call(call: CallExpression, args: readonly Datum[]): Datum | undefined {
@@ -71,23 +78,23 @@ export class GraphReader implements GraphAccess {
     }
   }
 
-  plainly<T>(run: () => T): T {
+  withoutProvisionalValues<T>(run: () => T): T {
     const { service } = this;
-    if (!service.usesFirstAttributes && !service.seesUnfinished) return run();
-    const { seesUnfinished } = service;
-    service.seesUnfinished = false;
+    if (!service.usesInitialAttributes && !service.allowsPartialGraph) return run();
+    const { allowsPartialGraph } = service;
+    service.allowsPartialGraph = false;
     try {
       return service.evaluating(run, false);
     } finally {
-      service.seesUnfinished = seesUnfinished;
+      service.allowsPartialGraph = allowsPartialGraph;
     }
   }
 
   /** Returns a lazy value. While initial attribute values are in use, a deferred value is re-evaluated with them. */
   #valueOf(lazyValue: LazyValue): Datum | undefined {
     const { value } = lazyValue;
-    return value && this.service.usesFirstAttributes && isWaiting(value)
-      ? lazyValue.glimpse
+    return value && this.service.usesInitialAttributes && hasDeferredCall(value)
+      ? lazyValue.preview
       : value;
   }
 
@@ -101,14 +108,14 @@ export class GraphReader implements GraphAccess {
     const name = args[0]?.content;
     if (typeof name !== "string") return undefined;
     if (!this.service.inputs.has(name)) return undefined; // Already reported by the static check.
-    if (this.leftOut.has(name)) return void this.#reportLeftOut(call, name);
+    if (this.omittedInputs.has(name)) return void this.#reportOmittedInput(call, name);
     const lazyValue = this.service.inputs.get(name);
     if (!lazyValue) return deferred(call, args, this.service.parameters.get(name)?.schema);
     const value = lazyValue.value;
     return value && this.#nested(call, value, args.slice(1), `input "${name}"`);
   }
 
-  #reportLeftOut(call: CallExpression, name: string): void {
+  #reportOmittedInput(call: CallExpression, name: string): void {
     this.service.model.report.error("TOSCA_INPUT", call.at, {
       what: `Cannot use the input "${name}" here: it has no value`,
       why: `It is optional, was not given and has no default (${
@@ -119,7 +126,7 @@ export class GraphReader implements GraphAccess {
   }
 
   #path(call: CallExpression, args: readonly Datum[]): Datum | undefined {
-    if (args.some(isWaiting)) return deferred(call, args);
+    if (args.some(hasDeferredCall)) return deferred(call, args);
     const parts = args.map(({ content, at }) => ({
       content: typeof content === "string" || typeof content === "bigint" ? content : undefined,
       at,
@@ -127,7 +134,7 @@ export class GraphReader implements GraphAccess {
     const self = this.self instanceof GraphEdge ? "relationship" : this.self ? "node" : undefined;
     const parsed = parsePath(parts, self);
     if (!("steps" in parsed)) return undefined; // Already reported by the static check.
-    const walker = new Walker(this.service, call, args);
+    const walker = new PathWalker(this.service, call, args);
     const places = walker.walk(this.self, parsed.steps, parsed.sites);
     if (!places) return undefined;
     const [name, ...nested] = args.slice(parsed.length);
@@ -203,13 +210,13 @@ export class GraphReader implements GraphAccess {
       const names = [...definitions.attributes.keys(), ...definitions.properties.keys()];
       return void this.#reportUnknown(call, place, "attribute", end, names);
     }
-    if (this.service.usesFirstAttributes) {
+    if (this.service.usesInitialAttributes) {
       const lazyValue = place.attributes.get(name) ?? place.properties.get(name);
       const value = lazyValue && this.#valueOf(lazyValue);
       if (value) return this.#nested(call, value, nested, lazyValue!.label);
     }
-    const made = this.#deferredRead("get_attribute", call, place, name, nested);
-    return nested.length > 0 ? made : new Datum(made.content, made.at, known?.schema);
+    const result = this.#deferredRead("get_attribute", call, place, name, nested);
+    return nested.length > 0 ? result : new Datum(result.content, result.at, known?.schema);
   }
 
   #artifact(call: CallExpression, place: Place, end: Text): Datum | undefined {
@@ -225,8 +232,8 @@ export class GraphReader implements GraphAccess {
       return void this.#reportUnknown(call, place, "artifact", end, names);
     }
     this.service.model.nameArtifact(place.id, name);
-    const made = this.#deferredRead("get_artifact", call, place, name, []);
-    return new Datum(made.content, made.at, this.service.model.builtIn("string").schema);
+    const result = this.#deferredRead("get_artifact", call, place, name, []);
+    return new Datum(result.content, result.at, this.service.model.builtIn("string").schema);
   }
 
   #available(call: CallExpression, place: Place, name: string): Datum | undefined {
@@ -234,11 +241,11 @@ export class GraphReader implements GraphAccess {
     const lazyValue = place.properties.get(name);
     const total = lazyValue?.value;
     if (!total) return undefined;
-    if (isWaiting(total)) return deferred(call, [total], lazyValue!.schema);
+    if (hasDeferredCall(total)) return deferred(call, [total], lazyValue!.schema);
     let left: Content = total.content;
     for (const edge of place.incoming) {
       const taken = edge.allocation.get(name)?.value;
-      if (taken && !isWaiting(taken)) left = subtract(left, taken.content);
+      if (taken && !hasDeferredCall(taken)) left = subtract(left, taken.content);
     }
     return new Datum(left, call.at, lazyValue!.schema);
   }
@@ -250,13 +257,13 @@ export class GraphReader implements GraphAccess {
     what: string,
     nested: readonly Datum[],
   ): Datum {
-    const made: Call = graphCall({
+    const result: Call = graphCall({
       function: name,
       path: pathOf(place),
       name: what,
       nested: nested.map(toValue),
     });
-    return new Datum(made, call.at);
+    return new Datum(result, call.at);
   }
 
   #nested(
@@ -268,10 +275,13 @@ export class GraphReader implements GraphAccess {
     let at = value;
     for (const [index, key] of keys.entries()) {
       if (at.content instanceof Call) return deferred(call, [at, ...keys.slice(index)]);
-      if (isWaiting(key)) return deferred(call, [value, ...keys]);
+      if (hasDeferredCall(key)) return deferred(call, [value, ...keys]);
       const inner = selectNested(at, key.content);
       if (!inner) {
-        this.#reportPath(call, `There is no ${show(key)} in ${label}, which is ${show(at)}`);
+        this.#reportPath(
+          call,
+          `There is no ${formatDatum(key)} in ${label}, which is ${formatDatum(at)}`,
+        );
         return undefined;
       }
       at = inner;
@@ -286,8 +296,10 @@ export class GraphReader implements GraphAccess {
     { value, node }: Text,
     names: readonly string[],
   ): void {
-    const why = `${capitalised(place.label)} has no ${noun} "${value}"; it has ${listed(names)}`;
-    this.#reportPath(call, why, offerNearest(value, names), node);
+    const why = `${capitalised(place.label)} has no ${noun} "${value}"; it has ${
+      formatNames(names)
+    }`;
+    this.#reportPath(call, why, suggestNearest(value, names), node);
   }
 
   #reportPath(call: CallExpression, why: string, fix?: Fix, at = call.at): void {
@@ -301,7 +313,7 @@ export class GraphReader implements GraphAccess {
 }
 
 /** Follows the steps of a TOSCA Path through the graph. */
-class Walker {
+class PathWalker {
   isMany = false;
 
   constructor(
@@ -344,8 +356,8 @@ class Walker {
       }
       case "incoming": {
         const { incoming, label } = place as GraphCapability;
-        if (this.service.openDemands > 0 && !this.service.seesUnfinished) {
-          throw new Pending(`the relationships to ${label}`);
+        if (this.service.openDemands > 0 && !this.service.allowsPartialGraph) {
+          throw new PendingError(`the relationships to ${label}`);
         }
         return this.#pick(incoming, step.index, site, `relationships to ${label}`);
       }
@@ -365,7 +377,7 @@ class Walker {
     site: number,
   ): readonly Place[] | undefined {
     if (this.service.isPending(node, name)) {
-      throw new Pending(`the relationships "${name}" of ${node.label}`, node, name);
+      throw new PendingError(`the relationships "${name}" of ${node.label}`, node, name);
     }
     const edges = node.edges.get(name) ?? [];
     return this.#pick(edges, index, site, `relationships "${name}" of ${node.label}`);

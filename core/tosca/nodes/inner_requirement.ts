@@ -5,7 +5,7 @@ import type { Requirement } from "../resolve/requirements.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 
 /** The number of outer targets that an inner requirement or selectable node template can accept. */
-export interface Intake {
+export interface TargetNeeds {
   /** The minimum number of targets, from the count range or from assignments with `optional: false`. */
   readonly needed: number;
   /** The number of targets that non-optional assignments request. */
@@ -14,18 +14,18 @@ export interface Intake {
 }
 
 /** The needs of a requirement that does not exist or already has its targets. */
-export const nothing: Intake = { needed: 0, asked: 0, max: 0 };
+export const noNeeds: TargetNeeds = { needed: 0, asked: 0, max: 0 };
 
 /** Returns how many outer targets an inner requirement needs and accepts (TOSCA 2.0, section 15.5.4). */
-export function intakeOf(
+export function requirementNeeds(
   parts: ServiceParts,
   template: Template,
   requirement: Requirement,
-): Intake {
+): TargetNeeds {
   const written = assignmentsOf(template, requirement.name);
   const dangling = written.filter(({ value }) => !namesTemplate(parts, value));
   const isOnlySelected = template.directives.every((each) => each === "select");
-  if (isOnlySelected || written.length > 0 && dangling.length === 0) return nothing;
+  if (isOnlySelected || written.length > 0 && dangling.length === 0) return noNeeds;
   const { min, max } = requirement.count;
   const fixed = sum(written) - sum(dangling);
   const isOptional = written.length > 0 && written.every(({ value }) => value.optional?.value);
@@ -38,8 +38,8 @@ export function intakeOf(
 /**
  * Returns how many outer targets a selectable node template needs: one if a mandatory requirement targets the template.
  */
-export function intakeOfSelected(parts: ServiceParts, template: Template): Intake {
-  if (!template.directives.includes("select")) return nothing;
+export function selectionNeeds(parts: ServiceParts, template: Template): TargetNeeds {
+  if (!template.directives.includes("select")) return noNeeds;
   const needed = template.directives.length === 1 && isIndispensable(parts, template) ? 1 : 0;
   return { needed, asked: needed, max: Infinity };
 }

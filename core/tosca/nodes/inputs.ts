@@ -1,10 +1,10 @@
 import { didYouMean } from "../../base/mod.ts";
 import { positionOf } from "../../yaml/mod.ts";
 import { conform } from "../functions/conform.ts";
-import { type Datum, fromValue, writtenValue } from "../functions/datum.ts";
+import { type Datum, datumWithPositions, fromValue } from "../functions/datum.ts";
 import { deferredInput } from "../functions/deferred_input.ts";
 import { parseExpression } from "../read/expression.ts";
-import { listed } from "../read/grammar.ts";
+import { formatNames } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
 import { readInputText } from "./input_text.ts";
 import type { Instantiation } from "./instantiation.ts";
@@ -25,7 +25,7 @@ export function checkInputs(service: Instantiation): void {
         ...(node ? { position: positionOf(node.site ?? node) } : {}),
         subject: `input ${name}`,
       },
-      why: `The inputs are ${listed(service.parameters.keys())}`,
+      why: `The inputs are ${formatNames(service.parameters.keys())}`,
       fix: didYouMean(name, service.parameters.keys()) ?? 'Remove it, or declare it under "inputs"',
     });
   }
@@ -39,16 +39,16 @@ export function checkInputs(service: Instantiation): void {
     }
     const sited = parameter.fixed ?? parameter.default;
     if (value !== undefined) {
-      const said = readInputText(value, parameter.schema?.type.base);
+      const parsed = readInputText(value, parameter.schema?.type.base);
       const node = inputNodes?.get(parameter.name);
-      const found = node ? writtenValue(said, node) : fromValue(said, parameter.key);
-      const good: Datum | undefined = parameter.schema
+      const found = node ? datumWithPositions(parsed, node) : fromValue(parsed, parameter.key);
+      const valid: Datum | undefined = parameter.schema
         ? conform(found, parameter.schema, scope, label)
         : found;
       service.inputs.set(
         parameter.name,
-        good
-          ? LazyValue.of(label, good, scope)
+        valid
+          ? LazyValue.of(label, valid, scope)
           : LazyValue.of(label, deferredInput(parameter), scope),
       );
     } else if (sited) {
@@ -66,7 +66,7 @@ export function checkInputs(service: Instantiation): void {
       );
     } else {
       service.inputs.set(parameter.name, undefined);
-      if (!isLenient && !parameter.isRequired) service.leftOut.add(parameter.name);
+      if (!isLenient && !parameter.isRequired) service.omittedInputs.add(parameter.name);
       if (isLenient || !parameter.isRequired || report.hasErrorIn(parameter.key)) continue;
       const body = service.parts.definition.inputs?.get(parameter.name)?.value.at;
       if (body && report.hasErrorIn(body)) continue; // The default may be in the part that failed to parse.

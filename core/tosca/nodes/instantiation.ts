@@ -10,13 +10,13 @@ import type { Model } from "../resolve/model.ts";
 import type { Parameter } from "../resolve/parameters.ts";
 import type { RelationshipTemplate, ServiceParts, Template } from "../resolve/templates.ts";
 import type { Assignment, Demand } from "./demand.ts";
-import { type GraphEdge, type GraphNode, putInOrder } from "./graph.ts";
-import { CountCircle, GraphReader, Pending } from "./graph_access.ts";
+import { type GraphEdge, type GraphNode, sortByAssignment } from "./graph.ts";
+import { CountCycleError, GraphReader, PendingError } from "./graph_access.ts";
 import { checkInputs } from "./inputs.ts";
 import type { LazyValue } from "./lazy_value.ts";
-import { withoutLeftOut } from "./left_out.ts";
-import { makeNodes, reportCountCircle } from "./make_nodes.ts";
-import { mappedRequirements, type Outside } from "./mapped_requirements.ts";
+import { withoutOmittedInputs } from "./left_out.ts";
+import { makeNodes, reportCountCycle } from "./make_nodes.ts";
+import { mappedRequirements, type OuterTargets } from "./mapped_requirements.ts";
 import { NodeIndex } from "./node_index.ts";
 import { selectNodes } from "./select_nodes.ts";
 
@@ -31,9 +31,9 @@ export interface InstantiationOptions {
    */
   readonly isLenient: boolean;
   /** The requirements that the outer service fulfils, as `template/requirement`. */
-  readonly excused: ReadonlySet<string>;
+  readonly externallyFulfilled: ReadonlySet<string>;
   /** For a substituting service, the substituted node. `prefix` is that node's id and a dot. */
-  readonly standsFor?: GraphNode;
+  readonly substitutedNode?: GraphNode;
   readonly prefix?: string;
 }
 
@@ -44,24 +44,24 @@ export interface InstantiationOptions {
 export class Instantiation {
   readonly inputs = new Map<string, LazyValue | undefined>();
   /** Optional inputs that were not given and have no default. */
-  readonly leftOut = new Set<string>();
+  readonly omittedInputs = new Set<string>();
   /** For a substituting service, the targets supplied by the substituted node. Set after the nodes are created. */
-  outside: Outside | undefined;
+  outerTargets: OuterTargets | undefined;
   /**
    * Whether attributes evaluate to their initial values. This mode is used for node filters, which run before
    * deployment.
    */
-  usesFirstAttributes = false;
+  usesInitialAttributes = false;
   /** Whether paths may read a capability's incoming relationships while requirements are still being fulfilled. */
-  seesUnfinished = false;
+  allowsPartialGraph = false;
   /** The number of unsettled demands. */
   openDemands = 0;
   /** Whether the demands of all created nodes have been collected. */
-  areDemandsMade = false;
+  areDemandsCollected = false;
   /** Explicit targets whose node filters must be re-evaluated after all requirements are fulfilled. */
   readonly rechecks: { demand: Demand; node: GraphNode }[] = [];
   /** The total number of nodes created so far. */
-  nodesMade = 0;
+  nodeCount = 0;
   readonly #nodes = new Map<string, readonly GraphNode[] | "unmade" | "busy" | "unselected">();
   #index: NodeIndex | undefined;
 
@@ -96,11 +96,11 @@ export class Instantiation {
       if (type) this.#nodes.set(name, directives[0] === "select" ? "unselected" : "unmade");
     }
     for (const name of this.#nodes.keys()) this.#make(name);
-    const { standsFor } = this.options;
-    this.outside = standsFor && mappedRequirements(
+    const { substitutedNode: standsFor } = this.options;
+    this.outerTargets = standsFor && mappedRequirements(
       this.parts,
       standsFor,
-      (name) => this.isUnselected(name) ? 1 : this.madeNodesOf(name).length,
+      (name) => this.isUnselected(name) ? 1 : this.existingNodesOf(name).length,
     );
   }
 
@@ -110,15 +110,15 @@ export class Instantiation {
   #make(name: string): void {
     const state = this.#nodes.get(name);
     if (state === "busy") {
-      reportCountCircle(this, name);
-      throw new CountCircle(name);
+      reportCountCycle(this, name);
+      throw new CountCycleError(name);
     }
     if (state !== "unmade") return;
     this.#nodes.set(name, "busy");
     try {
       this.#nodes.set(name, makeNodes(this, this.templates.get(name)!));
     } catch (error) {
-      if (!(error instanceof CountCircle)) throw error;
+      if (!(error instanceof CountCycleError)) throw error;
       this.#nodes.set(name, []);
       if (error.template !== name) throw error;
     }
@@ -134,7 +134,7 @@ export class Instantiation {
   }
 
   /** Marks a selectable template as having no nodes, after the failure was reported. */
-  giveUp(template: Template): void {
+  abandonSelection(template: Template): void {
     this.#nodes.set(template.name, []);
   }
 
@@ -150,12 +150,12 @@ export class Instantiation {
   nodesOf(template: string): readonly GraphNode[] | undefined {
     if (!this.#nodes.has(template)) return undefined;
     this.#make(template);
-    if (this.isUnselected(template)) throw new Pending(`the node that "${template}" selects`);
-    return this.madeNodesOf(template);
+    if (this.isUnselected(template)) throw new PendingError(`the node that "${template}" selects`);
+    return this.existingNodesOf(template);
   }
 
   /** Returns the nodes of a template that already exist, without creating any. */
-  madeNodesOf(template: string): readonly GraphNode[] {
+  existingNodesOf(template: string): readonly GraphNode[] {
     const nodes = this.#nodes.get(template);
     return typeof nodes === "object" ? nodes : [];
   }
@@ -164,7 +164,7 @@ export class Instantiation {
   *allNodes(): Iterable<GraphNode> {
     for (const name of this.#nodes.keys()) {
       const template = this.templates.get(name);
-      for (const node of this.madeNodesOf(name)) if (node.template === template) yield node;
+      for (const node of this.existingNodesOf(name)) if (node.template === template) yield node;
     }
   }
 
@@ -190,12 +190,12 @@ export class Instantiation {
 
   /** Runs `run` with attributes evaluating to their initial values, or to deferred calls if `usesFirst` is false. */
   evaluating<T>(run: () => T, usesFirst = true): T {
-    const before = this.usesFirstAttributes;
-    this.usesFirstAttributes = usesFirst;
+    const before = this.usesInitialAttributes;
+    this.usesInitialAttributes = usesFirst;
     try {
       return run();
     } finally {
-      this.usesFirstAttributes = before;
+      this.usesInitialAttributes = before;
     }
   }
 
@@ -210,7 +210,7 @@ export class Instantiation {
   /** Evaluates a service-level value, such as an output. */
   evaluateService(node: YamlNode, parameter: Parameter, label: string): Datum | undefined {
     const written = parseExpression(node, this.model.report);
-    const expression = written && withoutLeftOut(written, this.leftOut);
+    const expression = written && withoutOmittedInputs(written, this.omittedInputs);
     if (!expression) return undefined;
     const scope = this.scopeOf(undefined, this.parts.toscaFile);
     const value = evaluate(expression, scope, parameter.schema);
@@ -221,7 +221,7 @@ export class Instantiation {
 
   /** Whether a node's requirement still has unsettled demands. */
   isPending(node: GraphNode, requirement: string): boolean {
-    return !this.areDemandsMade || (node.pending?.has(requirement) ?? false);
+    return !this.areDemandsCollected || (node.pending?.has(requirement) ?? false);
   }
 
   /** Marks a demand as settled: no more relationships will be created for it. */
@@ -231,14 +231,16 @@ export class Instantiation {
     const { name } = assignment.requirement;
     const left = (pending?.get(name) ?? 0) - 1;
     if (left > 0) return void pending!.set(name, left);
-    putInOrder(source.edges.get(name));
+    sortByAssignment(source.edges.get(name));
     pending?.delete(name);
     if (pending?.size === 0) source.pending = undefined;
   }
 
   /** Whether a demand may stay unfulfilled here, because an outer or substituting service fulfils it. */
-  isExcused({ source, assignment }: Demand): boolean {
-    return this.options.excused.has(`${source.template.name}/${assignment.requirement.name}`) ||
+  isFulfilledExternally({ source, assignment }: Demand): boolean {
+    return this.options.externallyFulfilled.has(
+      `${source.template.name}/${assignment.requirement.name}`,
+    ) ||
       this.isLenient && assignment.written === undefined &&
         source.template.directives.includes("substitute");
   }

@@ -11,7 +11,7 @@ import type { ToscaFile } from "../resolve/load_files.ts";
 import type { Evaluated } from "../resolve/model.ts";
 import type { Property } from "../resolve/properties.ts";
 import type { Schema } from "../resolve/schema.ts";
-import { withoutLeftOut } from "./left_out.ts";
+import { withoutOmittedInputs } from "./left_out.ts";
 
 /** The source of a value: an assignment, a default, a fixed value, or an already evaluated value from outside. */
 export type Origin = "assigned" | "default" | "fixed" | "external";
@@ -59,10 +59,10 @@ export class LazyValue {
     if (this.#state === "done") return this.#value;
     const { evaluating } = this.scope.model;
     if (this.#state === "busy") {
-      this.#reportCircle(evaluating.slice(evaluating.indexOf(this)));
+      this.#reportCycle(evaluating.slice(evaluating.indexOf(this)));
       return undefined;
     }
-    if (evaluating.length >= depthMax) throw new TooDeep(this);
+    if (evaluating.length >= depthMax) throw new TooDeepError(this);
     return evaluating.length > 0 ? this.#get() : this.#getStepwise();
   }
 
@@ -71,20 +71,20 @@ export class LazyValue {
    * retries.
    */
   #getStepwise(): Datum | undefined {
-    const way: LazyValue[] = [this];
-    for (let lazyValue = way.at(-1); lazyValue; lazyValue = way.at(-1)) {
+    const stack: LazyValue[] = [this];
+    for (let lazyValue = stack.at(-1); lazyValue; lazyValue = stack.at(-1)) {
       try {
         lazyValue.#get();
-        way.pop();
+        stack.pop();
       } catch (error) {
-        if (!(error instanceof TooDeep)) throw error;
+        if (!(error instanceof TooDeepError)) throw error;
         const { lazyValue: deeper } = error;
-        if (way.includes(deeper)) {
-          this.#reportCircle(way.slice(way.indexOf(deeper)));
-          for (const each of way) each.#state = "done";
+        if (stack.includes(deeper)) {
+          this.#reportCycle(stack.slice(stack.indexOf(deeper)));
+          for (const each of stack) each.#state = "done";
           return undefined;
         }
-        way.push(deeper);
+        stack.push(deeper);
       }
     }
     return this.#value;
@@ -102,9 +102,9 @@ export class LazyValue {
     const { evaluating } = scope.model;
     evaluating.push(this);
     try {
-      this.#value = scope.model.report.aloud(() => {
+      this.#value = scope.model.report.unmuted(() => {
         const { graph } = scope;
-        return graph ? graph.plainly(() => this.#evaluate()) : this.#evaluate();
+        return graph ? graph.withoutProvisionalValues(() => this.#evaluate()) : this.#evaluate();
       });
       this.#state = "done";
     } finally {
@@ -116,18 +116,18 @@ export class LazyValue {
   }
 
   /** Evaluates the value provisionally for a node filter, without caching the result or reporting problems. */
-  get glimpse(): Datum | undefined {
+  get preview(): Datum | undefined {
     if (this.#state === "busy") return undefined;
     if (this.expression === undefined) return this.#value;
     const { model } = this.scope;
-    if (model.glimpses >= depthMax) return this.value;
+    if (model.previewDepth >= depthMax) return this.value;
     const before = this.#state;
     this.#state = "busy";
-    model.glimpses++;
+    model.previewDepth++;
     try {
       return model.report.quietly(() => this.#evaluate());
     } finally {
-      model.glimpses--;
+      model.previewDepth--;
       this.#state = before;
     }
   }
@@ -135,20 +135,20 @@ export class LazyValue {
   #evaluate(): Datum | undefined {
     const { expression, schema, scope, origin } = this;
     const found = expression && evaluate(expression, scope, schema);
-    const made = found && schema ? conform(found, schema, scope, this.label) : found;
-    if (made && origin === "default" && isPlain(expression!, schema)) {
-      plainDefaults.set(expression!, made);
+    const result = found && schema ? conform(found, schema, scope, this.label) : found;
+    if (result && origin === "default" && isPlain(expression!, schema)) {
+      plainDefaults.set(expression!, result);
     }
-    return made;
+    return result;
   }
 
-  #reportCircle(circle: readonly Evaluated[]): void {
-    const first = circle[0].expression;
+  #reportCycle(cycle: readonly Evaluated[]): void {
+    const first = cycle[0].expression;
     if (!first) return;
     this.scope.model.report.error("TOSCA_EVALUATION_CYCLE", first.at, {
-      what: `Cannot evaluate ${circle[0].label}: it depends on itself`,
+      what: `Cannot evaluate ${cycle[0].label}: it depends on itself`,
       why: `The circle is ${
-        [...circle, circle[0]].map((each) =>
+        [...cycle, cycle[0]].map((each) =>
           `${each.label}${each.expression ? ` (${placeOf(each.expression.at)})` : ""}`
         ).join(" → ")
       }`,
@@ -161,7 +161,7 @@ export class LazyValue {
 const depthMax = 100;
 
 /** Thrown if evaluations nest too deeply. `lazyValue` must be evaluated first. */
-class TooDeep extends Error {
+class TooDeepError extends Error {
   constructor(readonly lazyValue: LazyValue) {
     super(`${lazyValue.label} is needed far inside of others`);
   }
@@ -217,7 +217,8 @@ function makeSlot(
     : [property.default?.node, property.default?.toscaFile ?? scope.toscaFile, "default"];
   if (!node) return undefined;
   const written = parseExpression(node, scope.model.report);
-  const expression = written && withoutLeftOut(written, scope.graph?.leftOut ?? nobody);
+  const expression = written &&
+    withoutOmittedInputs(written, scope.graph?.omittedInputs ?? noInputs);
   if (written && !expression) return slotWithoutInput(property, written, scope, owner, noun);
   const inner = toscaFile === scope.toscaFile ? scope : { ...scope, toscaFile };
   return new LazyValue(
@@ -230,7 +231,7 @@ function makeSlot(
   );
 }
 
-const nobody: ReadonlySet<string> = new Set();
+const noInputs: ReadonlySet<string> = new Set();
 
 /**
  * Handles a property that is assigned an omitted optional input: uses the default, or reports an error if the property

@@ -5,20 +5,20 @@ import type { Expression } from "../read/expression.ts";
  * a reference, so the property stays unset (TOSCA 2.0, section 9.7). Map entries with such a reference are dropped. Any
  * other use of the input is an error.
  */
-export function withoutLeftOut(
+export function withoutOmittedInputs(
   expression: Expression,
-  leftOut: ReadonlySet<string>,
+  omittedInputs: ReadonlySet<string>,
 ): Expression | undefined {
-  if (leftOut.size === 0) return expression;
+  if (omittedInputs.size === 0) return expression;
   if (expression.kind === "call") {
     const [first] = expression.args;
     const isLeftOut = expression.name === "get_input" && first?.kind === "literal" &&
-      leftOut.has(String(first.value));
+      omittedInputs.has(String(first.value));
     return isLeftOut ? undefined : expression;
   }
   if (expression.kind !== "map" || expression.isConstant) return expression;
   const entries = expression.entries.flatMap(({ key, value }) => {
-    const left = withoutLeftOut(value, leftOut);
+    const left = withoutOmittedInputs(value, omittedInputs);
     return left ? [{ key, value: left }] : [];
   });
   return { ...expression, entries };

@@ -1,34 +1,34 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import { type Datum, describe, isWaiting, show } from "../functions/datum.ts";
+import { type Datum, describeDatum, formatDatum, hasDeferredCall } from "../functions/datum.ts";
 import { evaluate } from "../functions/evaluate.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Template } from "../resolve/templates.ts";
 import { GraphCapability, GraphNode } from "./graph.ts";
-import { CountCircle, Pending } from "./graph_access.ts";
+import { CountCycleError, PendingError } from "./graph_access.ts";
 import type { Instantiation } from "./instantiation.ts";
 import { lazyValuesOf } from "./lazy_value.ts";
-import { withoutLeftOut } from "./left_out.ts";
+import { withoutOmittedInputs } from "./left_out.ts";
 
 /** The maximum number of nodes per node template. */
 const nodesMax = 100_000;
 /** The maximum number of nodes per service. */
-const nodesOfAllMax = 200_000;
+const serviceNodesMax = 200_000;
 
 /** Creates `count` nodes from a node template (TOSCA 2.0, section 14). */
 export function makeNodes(service: Instantiation, template: Template): GraphNode[] {
-  const count = admitted(service, template, countOf(service, template));
+  const count = enforceNodeLimit(service, template, countOf(service, template));
   return Array.from({ length: count }, (_, index) => makeNode(service, template, index, count));
 }
 
 /** Enforces the per-service node limit. Returns `count`, or 0 if the limit is exceeded. */
-function admitted(service: Instantiation, template: Template, count: number): number {
-  const before = service.nodesMade;
-  service.nodesMade += count;
-  if (service.nodesMade <= nodesOfAllMax) return count;
-  if (before <= nodesOfAllMax) {
+function enforceNodeLimit(service: Instantiation, template: Template, count: number): number {
+  const before = service.nodeCount;
+  service.nodeCount += count;
+  if (service.nodeCount <= serviceNodesMax) return count;
+  if (before <= serviceNodesMax) {
     service.model.report.error("TOSCA_COUNT", template.definition.count ?? template.key, {
       what: `Cannot make ${count} of node template "${template.name}"`,
-      why: `With those of other node templates they are more than ${nodesOfAllMax}`,
+      why: `With those of other node templates they are more than ${serviceNodesMax}`,
       fix: "Make several services of it",
     });
   }
@@ -58,11 +58,11 @@ function makeNode(
   node.attributes = lazyValuesOf(type.attributes, definition.attributes, scope, node, "attribute");
   for (const slot of type.capabilities.values()) {
     const { name, properties, attributes } = slot;
-    const made = new GraphCapability(node, name, slot.type);
+    const result = new GraphCapability(node, name, slot.type);
     const assigned = definition.capabilities?.get(name)?.value;
-    made.properties = lazyValuesOf(properties, assigned?.properties, scope, made, "property");
-    made.attributes = lazyValuesOf(attributes, assigned?.attributes, scope, made, "attribute");
-    node.capabilities.set(name, made);
+    result.properties = lazyValuesOf(properties, assigned?.properties, scope, result, "property");
+    result.attributes = lazyValuesOf(attributes, assigned?.attributes, scope, result, "attribute");
+    node.capabilities.set(name, result);
   }
   return node;
 }
@@ -72,7 +72,7 @@ function countOf(service: Instantiation, template: Template): number {
   if (!count) return 1;
   const label = `node template "${template.name}"`;
   const expression = parseExpression(count, service.model.report);
-  if (expression && !withoutLeftOut(expression, service.leftOut)) return 1;
+  if (expression && !withoutOmittedInputs(expression, service.omittedInputs)) return 1;
   const value = expression &&
     readCount(
       service,
@@ -81,7 +81,7 @@ function countOf(service: Instantiation, template: Template): number {
       () => evaluate(expression, service.scopeOf(undefined, template.toscaFile)),
     );
   if (!value) return 0;
-  if (isWaiting(value)) return 1;
+  if (hasDeferredCall(value)) return 1;
   return checkedCount(service, value, count, label) ?? 0;
 }
 
@@ -98,7 +98,7 @@ export function readCount(
   try {
     return run();
   } catch (error) {
-    if (!(error instanceof Pending) || error instanceof CountCircle) throw error;
+    if (!(error instanceof PendingError) || error instanceof CountCycleError) throw error;
     service.model.report.error("TOSCA_COUNT", at, {
       what: `Cannot take the count of ${label} from a relationship`,
       why: `It needs ${error.message}, and relationships are made when all counts are known`,
@@ -120,8 +120,8 @@ export function checkedCount(
   if (report.hasErrorIn(at)) return undefined;
   if (typeof content !== "bigint" || content < 0n) {
     report.error("TOSCA_COUNT", at, {
-      what: `Cannot take ${show(value)} as the count of ${label}`,
-      why: `A count is an integer of at least 0, found ${describe(value)}`,
+      what: `Cannot take ${formatDatum(value)} as the count of ${label}`,
+      why: `A count is an integer of at least 0, found ${describeDatum(value)}`,
       fix: "Write how many nodes are wanted: 0, 1, 2, …",
     });
     return undefined;
@@ -138,7 +138,7 @@ export function checkedCount(
 }
 
 /** Reports that a node template's count depends on itself. */
-export function reportCountCircle({ model, templates }: Instantiation, name: string): void {
+export function reportCountCycle({ model, templates }: Instantiation, name: string): void {
   const { definition, key } = templates.get(name)!;
   model.report.error("TOSCA_EVALUATION_CYCLE", definition.count ?? key, {
     what: `Cannot tell how many nodes node template "${name}" makes: its count needs itself`,

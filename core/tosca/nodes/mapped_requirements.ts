@@ -2,11 +2,16 @@ import { stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import { keyParts, type Mapping, pairOf } from "../read/substitution.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
 import type { GraphEdge, GraphNode } from "./graph.ts";
-import { intakeOf, intakeOfSelected, nothing } from "./inner_requirement.ts";
-import { inOrderOfNeed, type MappedEnd, type Share, shareTargets } from "./share_targets.ts";
+import { noNeeds, requirementNeeds, selectionNeeds } from "./inner_requirement.ts";
+import {
+  inOrderOfNeed,
+  type MappingDestination,
+  type MappingShare,
+  shareTargets,
+} from "./share_targets.ts";
 
 /** The outer targets that are assigned to an inner requirement or selectable node template. */
-export interface Given extends MappedEnd {
+export interface MappedTargets extends MappingDestination {
   readonly template: string;
   /** The name of the inner requirement, or `undefined` for a selectable node template. */
   readonly requirement: string | undefined;
@@ -17,17 +22,17 @@ export interface Given extends MappedEnd {
 }
 
 /** The distribution of a substituted node's targets within the substituting service. */
-export interface Outside {
+export interface OuterTargets {
   readonly node: GraphNode;
   /** The assigned targets, keyed by `template/requirement`, or by `template` for a selectable node template. */
-  readonly given: ReadonlyMap<string, Given>;
+  readonly given: ReadonlyMap<string, MappedTargets>;
   /** The substituted node's relationships whose targets no inner node receives. */
   readonly left: readonly GraphEdge[];
 }
 
 /** A requirement mapping with its resolved destinations. */
-interface MappedShare extends Share {
-  readonly ends: readonly Given[];
+interface MappedShare extends MappingShare {
+  readonly ends: readonly MappedTargets[];
   readonly at: YamlNode;
 }
 
@@ -39,8 +44,8 @@ export function mappedRequirements(
   parts: ServiceParts,
   node: GraphNode,
   countOf: (template: string) => number,
-): Outside {
-  const given = new Map<string, Given>();
+): OuterTargets {
+  const given = new Map<string, MappedTargets>();
   const left: GraphEdge[] = [];
   const shares = readShares(parts, given, countOf);
   for (const [name, requirement] of node.type.requirements) {
@@ -60,20 +65,20 @@ export function mappedRequirements(
 /** Returns the requirement mappings, grouped by outer requirement. Also adds their destinations to `ends`. */
 export function readShares(
   parts: ServiceParts,
-  ends: Map<string, Given>,
+  ends: Map<string, MappedTargets>,
   countOf: (template: string) => number,
 ): ReadonlyMap<string, readonly MappedShare[]> {
   const mappings = parts.definition.substitution_mappings?.requirements ?? [];
   const shares = new Map<string, readonly MappedShare[]>();
   for (const [name, own] of Map.groupBy(mappings, outerName)) {
-    const made = own.map(({ key, value }) => ({
+    const result = own.map(({ key, value }) => ({
       at: key,
       limit: limitOf(key, own.length === 1),
       ends: [...new Set(endsOf(parts, value, name, ends, countOf))],
       count: 0,
       wanted: 0,
     }));
-    shares.set(name, made);
+    shares.set(name, result);
   }
   return shares;
 }
@@ -101,9 +106,9 @@ function* endsOf(
   parts: ServiceParts,
   value: YamlNode,
   from: string,
-  known: Map<string, Given>,
+  known: Map<string, MappedTargets>,
   countOf: (template: string) => number,
-): Iterable<Given> {
+): Iterable<MappedTargets> {
   const pair = pairOf(value)?.map((each) => stringOf(each)!);
   const name = stringOf(value) ?? pair?.[0];
   const template = name === undefined ? undefined : parts.templates.get(name);
@@ -116,10 +121,10 @@ function* endsOf(
   let end = known.get(key);
   if (!end) {
     const intake = countOf(template.name) === 0
-      ? nothing
+      ? noNeeds
       : requirement
-      ? intakeOf(parts, template, requirement)
-      : intakeOfSelected(parts, template);
+      ? requirementNeeds(parts, template, requirement)
+      : selectionNeeds(parts, template);
     const { name } = template;
     end = { ...intake, template: name, requirement: requirement?.name, from, given: 0, edges: [] };
     known.set(key, end);

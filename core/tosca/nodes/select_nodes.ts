@@ -1,29 +1,29 @@
-import { isWaiting } from "../functions/datum.ts";
+import { hasDeferredCall } from "../functions/datum.ts";
 import { evaluate } from "../functions/evaluate.ts";
 import { textOf } from "../functions/scope.ts";
 import { parseExpression } from "../read/expression.ts";
 import { placeOf } from "../read/report.ts";
 import type { Template } from "../resolve/templates.ts";
-import { checkNeeded } from "./check_needed.ts";
+import { checkMandatoryTargets } from "./check_needed.ts";
 import type { GraphEdge, GraphNode } from "./graph.ts";
 import type { Instantiation } from "./instantiation.ts";
 import { makeExternalNode, makeNodes } from "./make_nodes.ts";
-import type { Given } from "./mapped_requirements.ts";
+import type { MappedTargets } from "./mapped_requirements.ts";
 
 /**
  * Resolves a node template with the `select` directive (TOSCA 2.0, section 7.2.1) to an existing node, or falls back to
  * the next directive. Throws `PendingError` if the node filter depends on relationships that do not exist yet.
  */
 export function selectNodes(service: Instantiation, template: Template): readonly GraphNode[] {
-  const { isLenient, excused } = service.options;
-  const given = service.outside?.given.get(template.name);
+  const { isLenient, externallyFulfilled: excused } = service.options;
+  const given = service.outerTargets?.given.get(template.name);
   if (given) return givenNodes(service, template, given);
   const { found, waiting } = findNode(service, template);
   if (found) return [found];
   if (template.directives.length > 1) return makeNodes(service, template);
   if (isLenient || excused.has(template.name)) return [makeExternalNode(service, template)];
-  if (waiting) reportWaits(service, template, waiting);
-  else reportNone(service, template);
+  if (waiting) reportRuntimeFilter(service, template, waiting);
+  else reportNoMatch(service, template);
   return [];
 }
 
@@ -34,14 +34,14 @@ export function selectNodes(service: Instantiation, template: Template): readonl
 function givenNodes(
   service: Instantiation,
   template: Template,
-  given: Given,
+  given: MappedTargets,
 ): readonly GraphNode[] {
   const fitting = given.edges.filter((each) => fitsTemplate(service, template, each));
   if (fitting.length > 0) return [...new Set(fitting.map(({ target }) => target))];
   if (given.edges.length > 0) return []; // The mismatch was already reported.
   if (template.directives.length > 1) return makeNodes(service, template);
   if (service.isLenient) return [makeExternalNode(service, template)];
-  checkNeeded(service, given);
+  checkMandatoryTargets(service, given);
   return [];
 }
 
@@ -59,7 +59,7 @@ function fitsTemplate(service: Instantiation, template: Template, outer: GraphEd
       report.quietly(() => evaluate(expression, service.scopeOf(target, template.toscaFile)))
     );
     // Accept a filter that depends on runtime values, because there is no other node to choose.
-    if (result && isWaiting(result) || result?.content === true) return true;
+    if (result && hasDeferredCall(result) || result?.content === true) return true;
     why = `The filter ${textOf(filter!)} is not true`;
   }
   if (why === undefined) return true;
@@ -89,12 +89,12 @@ function findNode(
       report.quietly(() => evaluate(expression, service.scopeOf(node, template.toscaFile)))
     );
     if (result?.content === true) return { found: node };
-    if (result && isWaiting(result)) waiting ??= node;
+    if (result && hasDeferredCall(result)) waiting ??= node;
   }
   return waiting ? { waiting } : {};
 }
 
-function reportNone(service: Instantiation, template: Template): void {
+function reportNoMatch(service: Instantiation, template: Template): void {
   if (service.model.report.hasErrorIn(template.definition.node_filter ?? template.key)) return;
   const candidates = [...service.allNodes()].filter((each) =>
     each.type.derivesFrom(template.type!)
@@ -110,7 +110,7 @@ function reportNone(service: Instantiation, template: Template): void {
   });
 }
 
-function reportWaits(service: Instantiation, template: Template, { id }: GraphNode): void {
+function reportRuntimeFilter(service: Instantiation, template: Template, { id }: GraphNode): void {
   const filter = template.definition.node_filter!;
   service.model.report.error("TOSCA_FILTER_WAITS", filter, {
     what: `Cannot select a node for node template "${template.name}" before anything runs`,

@@ -1,20 +1,25 @@
 import fc from "fast-check";
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { inOrderOfNeed, type MappedEnd, type Share, shareTargets } from "./share_targets.ts";
+import {
+  inOrderOfNeed,
+  type MappingDestination,
+  type MappingShare,
+  shareTargets,
+} from "./share_targets.ts";
 
 /** The minimum, requested and maximum number of targets of a mapping's destination. */
 type Numbers = readonly [needed: number, asked: number, max: number];
 
-function endOf([needed, asked, max]: Numbers): MappedEnd {
+function endOf([needed, asked, max]: Numbers): MappingDestination {
   return { needed, asked, max, given: 0 };
 }
 
-function share(limit: number, ...ends: readonly MappedEnd[]): Share {
+function share(limit: number, ...ends: readonly MappingDestination[]): MappingShare {
   return { limit, ends, count: 0, wanted: 0 };
 }
 
 /** Distributes `available` targets and returns the number that each mapping receives. */
-function shared(available: number, ...shares: readonly Share[]): number[] {
+function shared(available: number, ...shares: readonly MappingShare[]): number[] {
   shareTargets(shares, available);
   return shares.map(({ count }) => count);
 }

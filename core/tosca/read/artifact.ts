@@ -1,6 +1,6 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { entity, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
-import { offerName } from "./offers.ts";
+import { suggestName } from "./offers.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
 import { shapedLike } from "./shape.ts";
@@ -29,8 +29,8 @@ export const artifactDefinition = entity("artifact definition", {
   metadata: anyMap,
 }, {
   mandatory: ["type", "file"],
-  drafts: {
-    version: offerName("artifact_version"),
+  legacy: {
+    version: suggestName("artifact_version"),
     deploy_path: "Remove it: where an artifact goes is the business of whoever deploys it",
   },
 });
@@ -53,7 +53,7 @@ const longImplementation = entity("implementation", {
   primary: artifactReference,
   dependencies: listOf(artifactReference),
 }, {
-  drafts: {
+  legacy: {
     timeout: "Remove it: how long an operation may take is the orchestrator's business",
     operation_host: "Remove it: where an operation runs is the orchestrator's business",
   },

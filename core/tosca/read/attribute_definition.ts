@@ -2,7 +2,7 @@ import { type Entity, entity, type Reader } from "./grammar.ts";
 import { isLongForm } from "./property_definition.ts";
 import type { Report } from "./report.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
-import { schemaDefinition, valueDrafts } from "./schema_definition.ts";
+import { legacyValueKeynames, schemaDefinition } from "./schema_definition.ts";
 import { shapedLike } from "./shape.ts";
 
 const fields = {
@@ -24,8 +24,8 @@ export interface AttributeDefinition extends Entity<typeof fields> {
 }
 
 const long = entity("attribute definition", fields, {
-  drafts: {
-    ...valueDrafts,
+  legacy: {
+    ...legacyValueKeynames,
     required: "Remove it: attributes may always be undefined",
     value: 'Write "default": an attribute has a first value, not a fixed one',
   },

@@ -1,14 +1,14 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { attributeDefinition } from "./attribute_definition.ts";
 import { entity, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
-import { offerName } from "./offers.ts";
+import { suggestName } from "./offers.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 import { shapedLike } from "./shape.ts";
 import { typeKeynames } from "./types.ts";
 
-const drafts = {
-  valid_source_types: offerName("valid_source_node_types"),
+const legacy = {
+  valid_source_types: suggestName("valid_source_node_types"),
   occurrences:
     'Remove it: a capability takes any number of relationships; limit them with "allocation"',
 };
@@ -20,7 +20,7 @@ export const capabilityTypeDefinition = entity("capability type", {
   attributes: mapOf("attribute", attributeDefinition),
   valid_source_node_types: listOf(nameText),
   valid_relationship_types: listOf(nameText),
-}, { drafts });
+}, { legacy });
 
 export type CapabilityTypeDefinition = Read<typeof capabilityTypeDefinition>;
 
@@ -32,7 +32,7 @@ const longDefinition = entity("capability definition", {
   attributes: mapOf("attribute", attributeDefinition),
   valid_source_node_types: listOf(nameText),
   valid_relationship_types: listOf(nameText),
-}, { drafts });
+}, { legacy });
 
 /** A capability definition in a node type (TOSCA 2.0, section 8.2). */
 export type CapabilityDefinition = Read<typeof longDefinition>;
@@ -55,7 +55,7 @@ export const capabilityAssignment = entity("capability assignment", {
   description: text,
   metadata: anyMap,
 }, {
-  drafts: {
+  legacy: {
     type: "Remove it: the node type defines the capability's type",
     occurrences: 'Remove it: limit relationships with "allocation"',
   },

@@ -44,9 +44,9 @@ const parsed = new WeakMap<YamlNode, Expression | null>();
 export function parseExpression(node: YamlNode, report: Report): Expression | undefined {
   const known = parsed.get(node);
   if (known) return known;
-  const made = parse(node, report);
-  parsed.set(node, made ?? null);
-  return made;
+  const result = parse(node, report);
+  parsed.set(node, result ?? null);
+  return result;
 }
 
 /** Whether an expression contains no function call. */
@@ -55,7 +55,7 @@ export function isConstant(expression: Expression): boolean {
 }
 
 /** Whether an expression is or contains a call that satisfies `isWanted`. */
-export function holdsCall(
+export function containsCall(
   expression: Expression,
   isWanted: (call: CallExpression) => boolean,
 ): boolean {
@@ -63,12 +63,13 @@ export function holdsCall(
     case "literal":
       return false;
     case "list":
-      return !expression.isConstant && expression.items.some((each) => holdsCall(each, isWanted));
+      return !expression.isConstant &&
+        expression.items.some((each) => containsCall(each, isWanted));
     case "map":
       return !expression.isConstant &&
-        expression.entries.some(({ value }) => holdsCall(value, isWanted));
+        expression.entries.some(({ value }) => containsCall(value, isWanted));
     case "call":
-      return isWanted(expression) || expression.args.some((each) => holdsCall(each, isWanted));
+      return isWanted(expression) || expression.args.some((each) => containsCall(each, isWanted));
   }
 }
 

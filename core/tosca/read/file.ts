@@ -3,11 +3,11 @@ import { artifactTypeDefinition } from "./artifact.ts";
 import { capabilityTypeDefinition } from "./capability.ts";
 import { dataTypeDefinition } from "./data_type.ts";
 import { functionDefinition } from "./function_definition.ts";
-import { entity, listed, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
+import { entity, formatNames, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
 import { groupTypeDefinition } from "./group.ts";
 import { interfaceTypeDefinition } from "./interface.ts";
 import { nodeTypeDefinition } from "./node_type.ts";
-import { type Fix, offerName, offerNearest } from "./offers.ts";
+import { type Fix, suggestName, suggestNearest } from "./offers.ts";
 import { policyTypeDefinition } from "./policy.ts";
 import { relationshipTypeDefinition } from "./relationship.ts";
 import type { Report } from "./report.ts";
@@ -21,7 +21,7 @@ const longRepository = entity("repository definition", {
   metadata: anyMap,
 }, {
   mandatory: ["url"],
-  drafts: { credential: "Remove it: how a repository is reached is not said in a template" },
+  legacy: { credential: "Remove it: how a repository is reached is not said in a template" },
 });
 
 /** A repository definition (TOSCA 2.0, section 6.5). */
@@ -44,10 +44,10 @@ const longImport = entity("import definition", {
   description: text,
   metadata: anyMap,
 }, {
-  drafts: {
-    file: offerName("url"),
+  legacy: {
+    file: suggestName("url"),
     namespace_uri: 'Write "profile", or "namespace" for a prefix',
-    namespace_prefix: offerName("namespace"),
+    namespace_prefix: suggestName("namespace"),
   },
   renamed: { file: "url", namespace_prefix: "namespace" },
   earlierForm(name, node) {
@@ -91,8 +91,8 @@ const fileFields = {
 };
 
 const readFields = entity("TOSCA file", fileFields, {
-  drafts: {
-    topology_template: offerName("service_template"),
+  legacy: {
+    topology_template: suggestName("service_template"),
     namespace: 'In a file of types, write "profile"; in another, remove it',
     template_name: 'Put it under "metadata"',
     template_author: 'Put it under "metadata"',
@@ -146,12 +146,12 @@ function checkVersion(root: YamlNode & { kind: "map" }, report: Report): boolean
       }`,
       why: isEarlier
         ? `It is an earlier TOSCA; the one that is read is "${version}"`
-        : `The known versions are ${listed([version, ...earlierVersions])}`,
+        : `The known versions are ${formatNames([version, ...earlierVersions])}`,
       fix: isEarlier
         ? "Rewrite the file for TOSCA 2.0"
-        : (value && offerNearest(value, [version])) ||
+        : (value && suggestNearest(value, [version])) ||
           (entry.value.start < entry.value.end
-            ? offerName(version)
+            ? suggestName(version)
             : `Begin the file with "tosca_definitions_version: ${version}"`),
     });
     return false;
@@ -178,12 +178,13 @@ function reportMissing(root: YamlMap, report: Report): void {
   }
   report.error("TOSCA_VERSION", first, {
     what: 'Cannot tell the file\'s TOSCA version: "tosca_definitions_version" is missing',
-    fix: offerNearest(stringOf(first) ?? "", ["tosca_definitions_version"]) ?? offerVersion(first),
+    fix: suggestNearest(stringOf(first) ?? "", ["tosca_definitions_version"]) ??
+      suggestVersion(first),
   });
 }
 
 /** Suggests adding the version line. The fix is automatic if the first key is at the start of a line. */
-function offerVersion({ source: { text }, start, end, kind }: YamlNode): Fix {
+function suggestVersion({ source: { text }, start, end, kind }: YamlNode): Fix {
   const line = `tosca_definitions_version: ${version}`;
   const sentence = `Begin the file with "${line}"`;
   const isLine = kind === "scalar" && start < end && (start === 0 || text[start - 1] === "\n");

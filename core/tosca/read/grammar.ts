@@ -6,7 +6,13 @@ import {
   type YamlMap,
   type YamlNode,
 } from "../../yaml/mod.ts";
-import { type Fix, type Offer, offerBoolean, offerMeant, offerString } from "./offers.ts";
+import {
+  type Fix,
+  suggestBoolean,
+  suggestCorrection,
+  type Suggestion,
+  suggestString,
+} from "./offers.ts";
 import type { Report } from "./report.ts";
 import { shaped } from "./shape.ts";
 
@@ -40,7 +46,7 @@ export interface EntityOptions {
   /** The keyname that copies another element. If that keyname is present, mandatory keynames may be omitted. */
   readonly copiedBy?: string;
   /** The keynames of earlier TOSCA versions, each with the fix for TOSCA 2.0. */
-  readonly drafts?: Readonly<Record<string, Fix>>;
+  readonly legacy?: Readonly<Record<string, Fix>>;
   /** Recognizes an entry of an earlier TOSCA version whose key is a name of the author's choice. */
   readonly earlierForm?: (
     name: string,
@@ -72,7 +78,7 @@ export function entity<F extends Fields>(
       expected("a map", node, report, label);
       return { ...template, at: node, isPartial: true } as unknown as Entity<F>;
     }
-    const made: Record<string, unknown> = { ...template, at: node };
+    const result: Record<string, unknown> = { ...template, at: node };
     let hasUnread = false;
     for (const { key, value } of node.entries) {
       const written = stringOf(key);
@@ -80,18 +86,18 @@ export function entity<F extends Fields>(
       const name = isKnown
         ? written
         : unknownKeyname(noun, names, options, node, key, report, label);
-      if (name !== undefined) made[name] = fields[name](value, report, `"${name}" of ${label}`);
+      if (name !== undefined) result[name] = fields[name](value, report, `"${name}" of ${label}`);
       if (options.ignored?.includes(written ?? "")) continue;
-      const isDraft = options.drafts?.[written ?? ""] !== undefined;
+      const isLegacy = options.legacy?.[written ?? ""] !== undefined;
       // An unknown keyname could be a misspelling of any missing keyname, so skip the check for mandatory keynames.
-      if (name === undefined && !isDraft) hasUnread = true;
+      if (name === undefined && !isLegacy) hasUnread = true;
       const isLost = name === undefined
-        ? !isDraft || value.kind !== "scalar"
-        : made[name] === undefined;
-      if (isLost) made.isPartial = true;
+        ? !isLegacy || value.kind !== "scalar"
+        : result[name] === undefined;
+      if (isLost) result.isPartial = true;
     }
-    if (!hasUnread) checkMandatory(node, made, options, report, label);
-    return made as unknown as Entity<F>;
+    if (!hasUnread) checkMandatory(node, result, options, report, label);
+    return result as unknown as Entity<F>;
   });
 }
 
@@ -107,7 +113,7 @@ function unknownKeyname(
 ): string | undefined {
   const name = stringOf(key);
   if (name !== undefined && options.ignored?.includes(name)) return undefined;
-  const successor = name === undefined ? undefined : options.drafts?.[name];
+  const successor = name === undefined ? undefined : options.legacy?.[name];
   const near = name === undefined
     ? undefined
     : nearest(name, names.filter((each) => !node.entry(each)));
@@ -115,16 +121,16 @@ function unknownKeyname(
     ? options.earlierForm?.(name, node)
     : undefined;
   report.error(successor || earlier ? "TOSCA_KEYNAME_DRAFT" : "TOSCA_KEYNAME_UNKNOWN", key, {
-    what: `Cannot read ${label}: ${articled(noun)} has no keyname ${
+    what: `Cannot read ${label}: ${withArticle(noun)} has no keyname ${
       name === undefined ? `that is ${describeNode(key)}` : `"${name}"`
     }`,
     why: successor || earlier
       ? `${earlier?.form ?? `"${name}"`} belongs to an earlier TOSCA, not to 2.0`
-      : `The keynames here are ${listed(names)}`,
+      : `The keynames here are ${formatNames(names)}`,
     fix: successor ?? earlier?.fix ??
       (near === undefined
         ? "Remove it, or check under which element it belongs"
-        : offerMeant(name!, near)),
+        : suggestCorrection(name!, near)),
   });
   const meant = successor === undefined ? near : options.renamed?.[name!];
   const isFree = meant !== undefined && !node.entry(meant);
@@ -139,15 +145,15 @@ function isEmpty(node: YamlNode): boolean {
 
 function checkMandatory(
   node: YamlMap,
-  made: Readonly<Record<string, unknown>>,
+  result: Readonly<Record<string, unknown>>,
   options: EntityOptions,
   report: Report,
   label: string,
 ): void {
   const { copiedBy } = options;
-  if (copiedBy !== undefined && (made[copiedBy] !== undefined || node.entry(copiedBy))) return;
+  if (copiedBy !== undefined && (result[copiedBy] !== undefined || node.entry(copiedBy))) return;
   for (const name of options.mandatory ?? []) {
-    if (made[name] !== undefined || node.entry(name)) continue;
+    if (result[name] !== undefined || node.entry(name)) continue;
     report.error("TOSCA_KEYNAME_MISSING", node.site ?? node, {
       what: `Cannot read ${label}: the mandatory keyname "${name}" is missing`,
       fix: `Add "${name}"`,
@@ -234,15 +240,15 @@ function readEntry<T>(
   if (name === undefined || name === "") {
     report.error("TOSCA_NAME", key, {
       what: `Cannot take ${name === "" ? "an empty string" : describeNode(key)} as the name of ${
-        articled(noun)
+        withArticle(noun)
       }`,
       why: "Names are strings of at least one character",
-      fix: offerString(key) ?? "Write a name",
+      fix: suggestString(key) ?? "Write a name",
     });
     return undefined;
   }
-  const made = read(value, report, `${noun} "${name}"`);
-  return made === undefined ? undefined : { name, key, value: made };
+  const result = read(value, report, `${noun} "${name}"`);
+  return result === undefined ? undefined : { name, key, value: result };
 }
 
 /** Creates a reader for a sequence. */
@@ -254,8 +260,8 @@ export function listOf<T>(read: Reader<T>): Reader<readonly T[]> {
     }
     const items: T[] = [];
     node.items.forEach((item, index) => {
-      const made = read(item, report, `item ${index} of ${label}`);
-      if (made !== undefined) items.push(made);
+      const result = read(item, report, `item ${index} of ${label}`);
+      if (result !== undefined) items.push(result);
     });
     return items;
   });
@@ -267,7 +273,7 @@ export function expected(
   node: YamlNode,
   report: Report,
   label: string,
-  fix: Fix = offerFor(kind, node) ?? fixes[kind] ?? `Write ${kind}`,
+  fix: Fix = suggestForKind(kind, node) ?? fixes[kind] ?? `Write ${kind}`,
 ): void {
   const isNull = node.kind === "scalar" && node.value === null;
   if (isNull && node.alias) return; // The alias has no anchor, which was already reported.
@@ -281,9 +287,9 @@ export function expected(
   });
 }
 
-function offerFor(kind: string, node: YamlNode): Offer | undefined {
-  if (kind === "true or false") return offerBoolean(stringOf(node));
-  return kind === "a string" || kind === "a name" ? offerString(node) : undefined;
+function suggestForKind(kind: string, node: YamlNode): Suggestion | undefined {
+  if (kind === "true or false") return suggestBoolean(stringOf(node));
+  return kind === "a string" || kind === "a name" ? suggestString(node) : undefined;
 }
 
 const fixes: Readonly<Record<string, string>> = {
@@ -294,7 +300,7 @@ const fixes: Readonly<Record<string, string>> = {
 };
 
 /** Formats names as an English list: `"a", "b" and "c"`. */
-export function listed(names: Iterable<string>, none = "none"): string {
+export function formatNames(names: Iterable<string>, none = "none"): string {
   const quoted = [...names].map((each) => `"${each}"`);
   if (quoted.length === 0) return none;
   if (quoted.length === 1) return quoted[0];
@@ -302,7 +308,7 @@ export function listed(names: Iterable<string>, none = "none"): string {
 }
 
 /** Prefixes a noun with "a" or "an". */
-export function articled(noun: string): string {
+export function withArticle(noun: string): string {
   return /^[aeiou]/.test(noun) ? `an ${noun}` : `a ${noun}`;
 }
 

@@ -4,7 +4,7 @@ import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 import { typeKeynames } from "./types.ts";
 
-const drafts = { interfaces: "Remove it: groups have no interfaces" };
+const legacy = { interfaces: "Remove it: groups have no interfaces" };
 
 /** Reads a group type (TOSCA 2.0, section 16.1). */
 export const groupTypeDefinition = entity("group type", {
@@ -12,7 +12,7 @@ export const groupTypeDefinition = entity("group type", {
   properties: mapOf("property", propertyDefinition),
   attributes: mapOf("attribute", attributeDefinition),
   members: listOf(nameText),
-}, { drafts });
+}, { legacy });
 
 export type GroupTypeDefinition = Read<typeof groupTypeDefinition>;
 
@@ -24,4 +24,4 @@ export const groupDefinition = entity("group", {
   properties: mapOf("property", anyValue),
   attributes: mapOf("attribute", anyValue),
   members: listOf(nameText),
-}, { mandatory: ["type"], drafts });
+}, { mandatory: ["type"], legacy });

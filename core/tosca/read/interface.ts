@@ -1,7 +1,7 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { implementationDefinition } from "./artifact.ts";
 import { entity, type EntityOptions, mapOf, type Read, type Reader } from "./grammar.ts";
-import { offerName } from "./offers.ts";
+import { suggestName } from "./offers.ts";
 import { parameterDefinition } from "./parameter_definition.ts";
 import { isLongForm } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
@@ -42,10 +42,10 @@ const earlierForm: EntityOptions["earlierForm"] = (name) => ({
   fix: `If it is an operation, put it under "operations": operations: { ${name}: … }`,
 });
 
-const operationDrafts = {
+const legacyOperationOptions = {
   earlierForm,
-  drafts: {
-    inputs_definition: offerName("inputs"),
+  legacy: {
+    inputs_definition: suggestName("inputs"),
   },
 };
 
@@ -55,7 +55,7 @@ export const interfaceTypeDefinition = entity("interface type", {
   inputs: mapOf("input", parameterDefinition),
   operations: mapOf("operation", operationDefinition),
   notifications: mapOf("notification", operationDefinition),
-}, operationDrafts);
+}, legacyOperationOptions);
 
 export type InterfaceTypeDefinition = Read<typeof interfaceTypeDefinition>;
 
@@ -74,7 +74,7 @@ export const interfaceDefinition = entity("interface definition", {
   inputs: mapOf("input", parameterDefinition),
   operations: mapOf("operation", operationDefinition),
   notifications: mapOf("notification", operationDefinition),
-}, { drafts: standardOperations, earlierForm });
+}, { legacy: standardOperations, earlierForm });
 
 export type InterfaceDefinition = Read<typeof interfaceDefinition>;
 
@@ -107,7 +107,7 @@ export const interfaceAssignment = entity("interface assignment", {
   description: text,
   metadata: anyMap,
 }, {
-  drafts: { ...standardOperations, type: "Remove it: the node type defines the interface's type" },
+  legacy: { ...standardOperations, type: "Remove it: the node type defines the interface's type" },
   earlierForm,
 });
 

@@ -5,7 +5,7 @@ import { stringOf, type YamlNode } from "../../yaml/mod.ts";
  * A machine-applicable fix: replacing the problem's range with `text` solves the problem and changes nothing else.
  * `sentence` describes the fix to the user.
  */
-export interface Offer {
+export interface Suggestion {
   /** The replacement as YAML source, quoted if necessary. */
   readonly text: string;
   readonly sentence: string;
@@ -14,26 +14,26 @@ export interface Offer {
 }
 
 /** The fix for a problem: written advice, or a suggestion with replacement text. */
-export type Fix = string | Offer;
+export type Fix = string | Suggestion;
 
 /** Suggests a value given as YAML source, such as `true`, `"0644"` or `{ $text: [ 80 ] }`. */
-export function offerText(text: string): Offer {
+export function suggestText(text: string): Suggestion {
   return { text, sentence: `Write ${text}` };
 }
 
 /** Suggests a name, quoted if YAML requires quotes. */
-export function offerName(name: string): Offer {
+export function suggestName(name: string): Suggestion {
   return { text: nameText(name), sentence: `Write "${name}"` };
 }
 
 /** Suggests the name that is most similar to a misspelt word. Returns `undefined` if no name is similar enough. */
-export function offerNearest(word: string, names: Iterable<string>): Offer | undefined {
+export function suggestNearest(word: string, names: Iterable<string>): Suggestion | undefined {
   const near = nearest(word, names);
-  return near === undefined ? undefined : offerMeant(word, near);
+  return near === undefined ? undefined : suggestCorrection(word, near);
 }
 
 /** Suggests `name` as the correction of the misspelt `word`. */
-export function offerMeant(word: string, name: string): Offer {
+export function suggestCorrection(word: string, name: string): Suggestion {
   return { text: nameText(name), sentence: `Did you mean "${name}"?`, word };
 }
 
@@ -56,19 +56,19 @@ export function replacementFor(node: YamlNode, fix: Fix | undefined): string | u
 }
 
 /** Suggests quoting a number or boolean, preserving its exact spelling, such as `0644` or `1.10`. */
-export function offerString(node: YamlNode | undefined): Offer | undefined {
+export function suggestString(node: YamlNode | undefined): Suggestion | undefined {
   if (node?.kind !== "scalar" || node.value === null || typeof node.value === "string") {
     return undefined;
   }
   const text = node.source.text.slice(node.start, node.end).trim();
-  return /^\S+$/.test(text) ? offerText(JSON.stringify(text)) : undefined;
+  return /^\S+$/.test(text) ? suggestText(JSON.stringify(text)) : undefined;
 }
 
 /** Suggests `true` or `false` for a synonym such as `yes` or `off`. */
-export function offerBoolean(word: unknown): Offer | undefined {
+export function suggestBoolean(word: unknown): Suggestion | undefined {
   if (typeof word !== "string") return undefined;
-  if (/^(true|yes|on)$/i.test(word)) return offerText("true");
-  return /^(false|no|off)$/i.test(word) ? offerText("false") : undefined;
+  if (/^(true|yes|on)$/i.test(word)) return suggestText("true");
+  return /^(false|no|off)$/i.test(word) ? suggestText("false") : undefined;
 }
 
 function nameText(name: string): string {

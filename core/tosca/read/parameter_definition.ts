@@ -4,7 +4,7 @@ import { type Entity, entity, type Reader } from "./grammar.ts";
 import { isLongForm } from "./property_definition.ts";
 import type { Report } from "./report.ts";
 import { anyMap, anyValue, flag, nameText, text } from "./scalars.ts";
-import { schemaDefinition, valueDrafts } from "./schema_definition.ts";
+import { legacyValueKeynames, schemaDefinition } from "./schema_definition.ts";
 import { shapedLike } from "./shape.ts";
 
 const fields = {
@@ -27,8 +27,8 @@ export interface ParameterDefinition extends Entity<typeof fields> {
 }
 
 const long = entity("parameter definition", fields, {
-  drafts: {
-    ...valueDrafts,
+  legacy: {
+    ...legacyValueKeynames,
     derived_from: 'Write "type": a definition has a type, it does not derive from one',
   },
 });

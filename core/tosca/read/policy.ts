@@ -1,5 +1,5 @@
 import { entity, listOf, mapOf, type Read } from "./grammar.ts";
-import { offerName } from "./offers.ts";
+import { suggestName } from "./offers.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 import { typeKeynames } from "./types.ts";
@@ -13,7 +13,7 @@ const triggerDefinition = entity("trigger", {
   metadata: anyMap,
 }, {
   mandatory: ["event", "action"],
-  drafts: {
+  legacy: {
     ...Object.fromEntries(
       ["schedule", "target_filter", "period", "evaluations", "method"].map((each) => [
         each,
@@ -21,7 +21,7 @@ const triggerDefinition = entity("trigger", {
       ]),
     ),
     constraint: 'Write "condition" with a boolean expression',
-    event_type: offerName("event"),
+    event_type: suggestName("event"),
   },
 });
 

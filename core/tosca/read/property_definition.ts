@@ -2,7 +2,7 @@ import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { type Entity, entity, type Reader } from "./grammar.ts";
 import type { Report } from "./report.ts";
 import { anyMap, anyValue, flag, nameText, text } from "./scalars.ts";
-import { schemaDefinition, valueDrafts } from "./schema_definition.ts";
+import { legacyValueKeynames, schemaDefinition } from "./schema_definition.ts";
 import { shapedLike } from "./shape.ts";
 
 const fields = {
@@ -26,8 +26,8 @@ export interface PropertyDefinition extends Entity<typeof fields> {
 }
 
 const long = entity("property definition", fields, {
-  drafts: {
-    ...valueDrafts,
+  legacy: {
+    ...legacyValueKeynames,
     derived_from: 'Write "type": a definition has a type, it does not derive from one',
   },
 });

@@ -1,7 +1,7 @@
 import { attributeDefinition } from "./attribute_definition.ts";
 import { entity, listOf, mapOf, type Read } from "./grammar.ts";
 import { interfaceAssignment, interfaceDefinition } from "./interface.ts";
-import { offerName } from "./offers.ts";
+import { suggestName } from "./offers.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 import { typeKeynames } from "./types.ts";
@@ -16,9 +16,9 @@ export const relationshipTypeDefinition = entity("relationship type", {
   valid_target_node_types: listOf(nameText),
   valid_source_node_types: listOf(nameText),
 }, {
-  drafts: {
-    valid_target_types: offerName("valid_capability_types"),
-    valid_source_types: offerName("valid_source_node_types"),
+  legacy: {
+    valid_target_types: suggestName("valid_capability_types"),
+    valid_source_types: suggestName("valid_source_node_types"),
   },
   renamed: {
     valid_target_types: "valid_capability_types",

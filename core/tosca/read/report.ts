@@ -1,5 +1,5 @@
 import { compareStrings, type Problem, problem, type ProblemCode } from "../../base/mod.ts";
-import { oddBlankOf, positionOf, stringOf, type YamlNode } from "../../yaml/mod.ts";
+import { lookalikeSpaceOf, positionOf, stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { type Fix, replacementFor, sentenceFor } from "./offers.ts";
 
 /** The text of a problem, as supplied by a check. */
@@ -21,7 +21,7 @@ interface Site {
 }
 
 /** A problem with the data needed to deduplicate it. */
-interface Noted {
+interface RecordedProblem {
   readonly problem: Problem;
   /** The deduplication key; `undefined` if the problem is never deduplicated. */
   readonly key?: string;
@@ -29,21 +29,21 @@ interface Noted {
 }
 
 /** The problems of one processing step. They can be cached and replayed in a later run. */
-export type Findings = readonly Noted[];
+export type Findings = readonly RecordedProblem[];
 
 /** The problems recorded so far in a run or in a `collect` call. */
-class Page {
-  readonly noted: Noted[] = [];
+class ProblemLog {
+  readonly recorded: RecordedProblem[] = [];
   readonly seen = new Set<string>();
   readonly sites: Site[] = [];
   errorCount = 0;
 
   /** Records a problem. The caller must have checked that the problem's key is not a duplicate. */
-  note(made: Noted): void {
-    this.noted.push(made);
-    if (made.key !== undefined) this.seen.add(made.key);
-    if (made.problem.severity === "error") this.errorCount++;
-    if (made.site) this.sites.push(made.site);
+  record(result: RecordedProblem): void {
+    this.recorded.push(result);
+    if (result.key !== undefined) this.seen.add(result.key);
+    if (result.problem.severity === "error") this.errorCount++;
+    if (result.site) this.sites.push(result.site);
   }
 }
 
@@ -54,10 +54,10 @@ class Page {
  * Identical findings at the same position are deduplicated.
  */
 export class Report {
-  #page = new Page();
+  #log = new ProblemLog();
   /** Errors found by checking a file on its own. Only these errors suppress follow-up errors inside `collect`. */
-  readonly #sitesAtHome: Site[] = [];
-  #isApart = false;
+  readonly #ownFileErrorSites: Site[] = [];
+  #isCollecting = false;
   readonly #roots = new Map<string, YamlNode>();
   readonly #fileOrder = new Map<string, number>();
   #isMuted = false;
@@ -74,7 +74,7 @@ export class Report {
   }
 
   /** Runs `run` and records its problems, even inside `quietly`. */
-  aloud<T>(run: () => T): T {
+  unmuted<T>(run: () => T): T {
     return this.#withMute(false, run);
   }
 
@@ -97,24 +97,24 @@ export class Report {
   }
 
   add(found: Problem): void {
-    this.#page.note({ problem: found });
+    this.#log.record({ problem: found });
   }
 
   /**
    * Runs `run` and returns its problems instead of recording them. Earlier problems are invisible to `run`, except
    * errors that were found in a file on its own, so the result can be cached.
    */
-  apart(run: () => void): Findings {
-    const outer = this.#page;
-    const wasApart = this.#isApart;
-    this.#page = new Page();
-    this.#isApart = true;
+  collect(run: () => void): Findings {
+    const outer = this.#log;
+    const wasCollecting = this.#isCollecting;
+    this.#log = new ProblemLog();
+    this.#isCollecting = true;
     try {
       run();
-      return this.#page.noted;
+      return this.#log.recorded;
     } finally {
-      this.#page = outer;
-      this.#isApart = wasApart;
+      this.#log = outer;
+      this.#isCollecting = wasCollecting;
     }
   }
 
@@ -122,10 +122,10 @@ export class Report {
    * Records collected findings, skipping duplicates. `isOwnFile` identifies the files that were checked to produce
    * them.
    */
-  include(findings: Findings, isHome: (file: string) => boolean): void {
+  include(findings: Findings, isOwnFile: (file: string) => boolean): void {
     for (const each of findings) {
-      if (each.site && isHome(each.site.file)) this.#sitesAtHome.push(each.site);
-      if (each.key === undefined || !this.#page.seen.has(each.key)) this.#page.note(each);
+      if (each.site && isOwnFile(each.site.file)) this.#ownFileErrorSites.push(each.site);
+      if (each.key === undefined || !this.#log.seen.has(each.key)) this.#log.record(each);
     }
   }
 
@@ -135,18 +135,19 @@ export class Report {
     const isInside = ({ file, start }: Site) =>
       file === node.source.file && start >= node.start &&
       start < Math.max(node.end, node.start + 1);
-    return this.#page.sites.some(isInside) || this.#isApart && this.#sitesAtHome.some(isInside);
+    return this.#log.sites.some(isInside) ||
+      this.#isCollecting && this.#ownFileErrorSites.some(isInside);
   }
 
   get errorCount(): number {
-    return this.#page.errorCount;
+    return this.#log.errorCount;
   }
 
   /** Returns all problems, sorted by the order in which files were loaded, then by line and column. */
   sorted(): Problem[] {
     const order = (each: Problem) =>
       this.#fileOrder.get(each.where?.position?.file ?? "") ?? this.#fileOrder.size;
-    return this.#page.noted.map((each) => each.problem).sort((a, b) => {
+    return this.#log.recorded.map((each) => each.problem).sort((a, b) => {
       const [p, q] = [a.where?.position, b.where?.position];
       return order(a) - order(b) || (p?.line ?? 0) - (q?.line ?? 0) ||
         (p?.column ?? 0) - (q?.column ?? 0) || compareStrings(a.what, b.what);
@@ -159,21 +160,21 @@ export class Report {
     const key = `${code}\n${at.source.file}\n${at.start}\n${
       oncePerPlace.has(code) ? "" : finding.topic ?? finding.what
     }`;
-    if (this.#page.seen.has(key)) return;
+    if (this.#log.seen.has(key)) return;
     const root = this.#roots.get(at.source.file);
     const path = root && pathTo(root, at);
-    const blank = severity === "error" ? oddBlankOf(at) : undefined;
-    const said = blank
+    const blank = severity === "error" ? lookalikeSpaceOf(at) : undefined;
+    const reason = blank
       ? `It holds ${blank.label}, which YAML takes for a letter, not for a blank`
       : finding.why;
     const why = at.alias
-      ? `${said ? `${said}; ` : ""}the value was taken by alias "*${at.alias.name}" at ${
+      ? `${reason ? `${reason}; ` : ""}the value was taken by alias "*${at.alias.name}" at ${
         placeOf(at.alias)
       }`
-      : said;
-    const fix = blank ? "Replace it with a blank" : finding.fix ?? usualFixes[code];
+      : reason;
+    const fix = blank ? "Replace it with a blank" : finding.fix ?? defaultFixes[code];
     const replacement = replacementFor(at, fix);
-    const made = problem(code, {
+    const result = problem(code, {
       severity,
       what: finding.what,
       where: { position: positionOf(at), ...(path ? { path } : {}) },
@@ -182,12 +183,12 @@ export class Report {
       ...(replacement === undefined ? {} : { replacement }),
     });
     const site = { file: at.source.file, start: at.start };
-    this.#page.note({ problem: made, key, ...(severity === "error" ? { site } : {}) });
+    this.#log.record({ problem: result, key, ...(severity === "error" ? { site } : {}) });
   }
 }
 
 /** The fallback fix for each problem code, used if a check supplies no fix. */
-const usualFixes: Partial<Record<ProblemCode, string>> = {
+const defaultFixes: Partial<Record<ProblemCode, string>> = {
   TOSCA_ARGUMENTS: "Give such a value; values are not converted",
   TOSCA_COPY: "Name another template, or remove the keyname",
   TOSCA_DIRECTIVE: "Write one of those that there are, or remove it",

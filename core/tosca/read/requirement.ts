@@ -36,7 +36,7 @@ const longDefinition = entity("requirement definition", {
   description: text,
   metadata: anyMap,
 }, {
-  drafts: {
+  legacy: {
     occurrences: 'Write "count_range": [ MIN, MAX ]; its default is now [ 0, UNBOUNDED ]',
   },
 });
@@ -105,7 +105,7 @@ const longAssignment = entity("requirement assignment", {
   description: text,
   metadata: anyMap,
 }, {
-  drafts: { occurrences: 'Write "count", and "optional: true" where it may stay unfulfilled' },
+  legacy: { occurrences: 'Write "count", and "optional: true" where it may stay unfulfilled' },
 });
 
 /** A requirement assignment in a node template (TOSCA 2.0, section 8.5). */

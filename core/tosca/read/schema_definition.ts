@@ -15,7 +15,7 @@ export interface SchemaDefinition {
 }
 
 /** The keynames of value definitions in earlier TOSCA versions, each with the fix for TOSCA 2.0. */
-export const valueDrafts: Readonly<Record<string, string>> = {
+export const legacyValueKeynames: Readonly<Record<string, string>> = {
   constraints: 'Write "validation" with a boolean expression: { $greater_or_equal: [ $value, 1 ] }',
   status: "Remove it: properties and attributes have no status",
   "external-schema": "Remove it: describe the value with data types",
@@ -33,7 +33,7 @@ const long: Reader<SchemaDefinition> = entity("schema definition", {
   validation: anyValue,
   key_schema: inner,
   entry_schema: inner,
-}, { drafts: valueDrafts });
+}, { legacy: legacyValueKeynames });
 
 /** Reads a schema definition. The short notation is a type name. */
 export const schemaDefinition: Reader<SchemaDefinition> = shapedLike(

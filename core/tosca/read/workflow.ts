@@ -1,7 +1,7 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { implementationDefinition } from "./artifact.ts";
 import { entity, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
-import { offerName } from "./offers.ts";
+import { suggestName } from "./offers.ts";
 import { parameterDefinition } from "./parameter_definition.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
 import { shapedLike } from "./shape.ts";
@@ -39,7 +39,7 @@ const longActivity = entity("activity", {
   set_state: text,
   call_operation: operationCall,
   inline: workflowCall,
-}, { drafts: { operation: offerName("call_operation") } });
+}, { legacy: { operation: suggestName("call_operation") } });
 
 /** Reads an activity (TOSCA 2.0, section 13.5). A later check verifies that the activity has exactly one keyname. */
 export const activityDefinition: typeof longActivity = shapedLike(
@@ -76,7 +76,7 @@ const stepDefinition = entity("workflow step", {
   metadata: anyMap,
 }, {
   mandatory: ["target", "activities"],
-  drafts: {
+  legacy: {
     operation_host: "Remove it: where an operation runs is the orchestrator's business",
   },
 });
@@ -92,6 +92,6 @@ export const workflowDefinition = entity("workflow", {
   steps: mapOf("step", stepDefinition),
   implementation: implementationDefinition,
   outputs: mapOf("output", anyValue),
-}, { drafts: { preconditions: 'Write "precondition" with one boolean expression' } });
+}, { legacy: { preconditions: 'Write "precondition" with one boolean expression' } });
 
 export type WorkflowDefinition = Read<typeof workflowDefinition>;

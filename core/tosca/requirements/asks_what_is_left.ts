@@ -1,18 +1,21 @@
 import type { Assignment } from "../nodes/demand.ts";
-import { type Expression, holdsCall } from "../read/expression.ts";
+import { containsCall, type Expression } from "../read/expression.ts";
 
 /**
  * Whether a node filter reads available allocations or incoming relationships, and so depends on the targets of other
  * requirements.
  */
-export function asksWhatIsLeft({ filters }: Assignment): boolean {
+export function readsAllocations({ filters }: Assignment): boolean {
   return filters.some(({ expression }) =>
-    holdsCall(expression, ({ name, args }) => name === "available_allocation" || looksBack(args))
+    containsCall(
+      expression,
+      ({ name, args }) => name === "available_allocation" || readsIncoming(args),
+    )
   );
 }
 
 /** Whether a path goes from a capability to its incoming relationships. */
-function looksBack(args: readonly Expression[]): boolean {
+function readsIncoming(args: readonly Expression[]): boolean {
   const words = args.map((each) => each.kind === "literal" ? each.value : undefined);
   return words.some((word, index) =>
     word === "RELATIONSHIP" &&

@@ -1,19 +1,19 @@
 import { Float } from "../../base/mod.ts";
 import { Scalar } from "../../clout/mod.ts";
-import { type Content, type Datum, isWaiting, show } from "../functions/datum.ts";
+import { type Content, type Datum, formatDatum, hasDeferredCall } from "../functions/datum.ts";
 import { evaluate } from "../functions/evaluate.ts";
 import { textOf } from "../functions/scope.ts";
 import type { Assignment } from "../nodes/demand.ts";
 import type { GraphCapability, GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { listed } from "../read/grammar.ts";
+import { formatNames } from "../read/grammar.ts";
 import type { Condition } from "../resolve/requirements.ts";
-import { asksWhatIsLeft } from "./asks_what_is_left.ts";
-import { capabilityMisfit, nodeMisfit } from "./fits_by_type.ts";
+import { readsAllocations } from "./asks_what_is_left.ts";
+import { capabilityMismatch, nodeMismatch } from "./fits_by_type.ts";
 import { makeEdge } from "./relationships.ts";
 
 /** The result of matching a node against a requirement: the matching capability, or the reason for rejection. */
-export type Judgement =
+export type MatchResult =
   | {
     readonly capability: GraphCapability;
     /** Set if a node filter depends on runtime values, so the match is provisional. */
@@ -26,23 +26,23 @@ export type Judgement =
   };
 
 /** Matches a node against a requirement assignment's types and node filters. Allocations are not considered. */
-export function judge(
+export function matchTarget(
   service: Instantiation,
   assignment: Assignment,
   source: GraphNode,
   node: GraphNode,
-): Judgement {
+): MatchResult {
   const refuse = (why: string, code: "type" | "filter" | "ambiguous" = "type") => ({
     node,
     why,
     code,
   });
-  const wrong = nodeMisfit(assignment, source.type, node.type);
+  const wrong = nodeMismatch(assignment, source.type, node.type);
   if (wrong) return refuse(wrong);
   const capabilities = [...node.capabilities.values()];
   const reasons: string[] = [];
   const fitting = capabilities.filter((each) => {
-    const why = capabilityMisfit(assignment, source.type, node.type, each);
+    const why = capabilityMismatch(assignment, source.type, node.type, each);
     if (why) reasons.push(why);
     return !why;
   });
@@ -50,7 +50,7 @@ export function judge(
   const best = narrowest(fitting, assignment);
   if (best.length > 1) {
     return refuse(
-      `several of its capabilities fit: ${listed(best.map((each) => each.name))}`,
+      `several of its capabilities fit: ${formatNames(best.map((each) => each.name))}`,
       "ambiguous",
     );
   }
@@ -74,7 +74,7 @@ function filter(
   assignment: Assignment,
   source: GraphNode,
   capability: GraphCapability,
-): Judgement {
+): MatchResult {
   if (assignment.filters.length === 0) return { capability };
   let isUncertain = false;
   const edge = makeEdge(service, assignment, source, capability);
@@ -84,14 +84,14 @@ function filter(
       service.model.report.quietly(() => evaluate(expression, service.scopeOf(edge, toscaFile)))
     );
     const isUnclear = !result && assignment.target !== undefined && service.isLenient;
-    if (isUnclear || result && isWaiting(result)) {
+    if (isUnclear || result && hasDeferredCall(result)) {
       isUncertain = true;
       continue;
     }
     if (result?.content !== true) {
-      const refusal = new FilterRefusal(service, assignment, source, capability, condition);
-      if (!asksWhatIsLeft(assignment)) return refusal;
-      const { node, why, code } = refusal; // Compute the reason immediately, because later allocations can change it.
+      const rejection = new FilterRejection(service, assignment, source, capability, condition);
+      if (!readsAllocations(assignment)) return rejection;
+      const { node, why, code } = rejection; // Compute the reason immediately, because later allocations can change it.
       return { node, why, code };
     }
   }
@@ -99,7 +99,7 @@ function filter(
 }
 
 /** A rejection by a node filter. The reason is computed lazily, because it is expensive and rarely needed. */
-class FilterRefusal {
+class FilterRejection {
   readonly #service: Instantiation;
   readonly #assignment: Assignment;
   readonly #source: GraphNode;
@@ -147,11 +147,11 @@ function showOperands(
     calls.map((each) => evaluate(each, service.scopeOf(edge, toscaFile)))
   );
   const known = values.filter((each): each is Datum => each !== undefined);
-  return known.length > 0 ? `: found ${known.map((each) => show(each, 30)).join(", ")}` : "";
+  return known.length > 0 ? `: found ${known.map((each) => formatDatum(each, 30)).join(", ")}` : "";
 }
 
 /** The amount of one capability property that a relationship allocates. */
-export interface Taking {
+export interface Allocation {
   readonly property: string;
   readonly amount: number;
 }
@@ -159,39 +159,39 @@ export interface Taking {
 /**
  * Returns a relationship's allocations, skipping deferred amounts. Returns `undefined` if an amount failed to evaluate.
  */
-export function takingsOf(edge: GraphEdge): Taking[] | undefined {
-  const takings: Taking[] = [];
+export function allocationsOf(edge: GraphEdge): Allocation[] | undefined {
+  const takings: Allocation[] = [];
   for (const [property, lazyValue] of edge.allocation) {
     const value = lazyValue.value;
     if (!value) return undefined;
-    if (!isWaiting(value)) takings.push({ property, amount: amountOf(value.content) });
+    if (!hasDeferredCall(value)) takings.push({ property, amount: amountOf(value.content) });
   }
   return takings;
 }
 
 /** Whether a capability has enough remaining capacity for the allocations of a new relationship. */
-export function hasRoom(
+export function hasCapacity(
   service: Instantiation,
   assignment: Assignment,
   source: GraphNode,
   capability: GraphCapability,
 ): boolean {
   const edge = makeEdge(service, assignment, source, capability);
-  return (takingsOf(edge) ?? []).every(({ property, amount }) =>
-    amount <= leftOf(capability, property)
+  return (allocationsOf(edge) ?? []).every(({ property, amount }) =>
+    amount <= remainingCapacity(capability, property)
   );
 }
 
 /**
  * Returns the unallocated amount of a capability property, or `Infinity` if the capacity is unknown at compile time.
  */
-export function leftOf(capability: GraphCapability, property: string): number {
+export function remainingCapacity(capability: GraphCapability, property: string): number {
   const total = capability.properties.get(property)?.value;
-  if (!total || isWaiting(total)) return Infinity;
+  if (!total || hasDeferredCall(total)) return Infinity;
   let left = amountOf(total.content);
   for (const edge of capability.incoming) {
     const taken = edge.allocation.get(property)?.value;
-    if (taken && !isWaiting(taken)) left -= amountOf(taken.content);
+    if (taken && !hasDeferredCall(taken)) left -= amountOf(taken.content);
   }
   return left;
 }

@@ -1,7 +1,7 @@
-import { show } from "../functions/datum.ts";
+import { formatDatum } from "../functions/datum.ts";
 import type { GraphCapability } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { leftOf } from "./candidates.ts";
+import { remainingCapacity } from "./candidates.ts";
 
 /**
  * Reports over-allocated capabilities. Explicit targets are connected without a capacity check, so they can be
@@ -23,20 +23,20 @@ function checkAllocation(
   capability: GraphCapability,
   property: string,
 ): void {
-  const left = leftOf(capability, property);
+  const left = remainingCapacity(capability, property);
   if (left >= -1e-9 * Math.max(1, Math.abs(left))) return;
   const total = capability.properties.get(property)?.value;
   const last = capability.incoming.filter((each) => each.allocation.has(property)).at(-1)!;
   const taken = capability.incoming.flatMap((each) => {
     const value = each.allocation.get(property)?.value;
-    return value ? [`${show(value)} by ${each.source.id}`] : [];
+    return value ? [`${formatDatum(value)} by ${each.source.id}`] : [];
   });
   service.model.report.error(
     "TOSCA_ALLOCATION_EXCEEDED",
     last.allocation.get(property)!.expression!.at,
     {
       what: `Cannot allocate "${property}" of ${capability.label}: it has too little`,
-      why: `It has ${total ? show(total) : "nothing"}; allocated are ${taken.join(", ")}`,
+      why: `It has ${total ? formatDatum(total) : "nothing"}; allocated are ${taken.join(", ")}`,
       fix: `Raise "${property}" of the target, or allocate less`,
     },
   );

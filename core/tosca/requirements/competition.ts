@@ -3,18 +3,18 @@ import type { GraphCapability, GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { firstFit, firstFits } from "../search/first_fit.ts";
 import { isUnsatisfiable, search, variablesMax } from "../search/search.ts";
-import { leftOf, takingsOf } from "./candidates.ts";
-import { allocatesByNumber, Contest } from "./contest.ts";
-import { type Ready, withoutSource } from "./fitting_targets.ts";
+import { allocationsOf, remainingCapacity } from "./candidates.ts";
+import { allocatesByNumber, AllocationProblem } from "./contest.ts";
+import { type DemandMatches, withoutSource } from "./fitting_targets.ts";
 import { connect, makeEdge } from "./relationships.ts";
 
 /**
  * Assigns targets to demands that compete for capacity, and reports a conflict if no solution exists. Throws
  * `PendingError`, before changing the graph, if a capacity is not known yet.
  */
-export function solveBySearch(service: Instantiation, group: readonly Ready[]): void {
-  const contest = new Contest(service, group);
-  const targets = firstFit(contest.variables, contest.capacities) ?? searched(contest);
+export function solveBySearch(service: Instantiation, group: readonly DemandMatches[]): void {
+  const allocation = new AllocationProblem(service, group);
+  const targets = firstFit(allocation.variables, allocation.capacities) ?? runSearch(allocation);
   if (typeof targets === "string") {
     for (const { demand } of group) service.settle(demand);
     if (targets === "budget") return reportBudget(service, group.map(({ demand }) => demand));
@@ -34,8 +34,8 @@ export function solveBySearch(service: Instantiation, group: readonly Ready[]): 
  * Connects single-target demands by first fit, in order. A demand stays unfulfilled if no target has capacity. Throws
  * `PendingError`, before changing the graph, if a capacity is not known yet.
  */
-export function connectInOrder(service: Instantiation, group: readonly Ready[]): void {
-  const { variables, capacities } = new Contest(service, group);
+export function connectInOrder(service: Instantiation, group: readonly DemandMatches[]): void {
+  const { variables, capacities } = new AllocationProblem(service, group);
   const targets = [...firstFits(variables, capacities)];
   for (const [index, { demand, fitting }] of group.entries()) {
     const target = targets[index];
@@ -45,10 +45,10 @@ export function connectInOrder(service: Instantiation, group: readonly Ready[]):
 }
 
 /** Runs the search. Returns the target index for each variable, or the reason for failure. */
-function searched(contest: Contest): readonly number[] | "unsatisfiable" | "budget" {
-  const { variables, optionCount } = contest;
+function runSearch(allocation: AllocationProblem): readonly number[] | "unsatisfiable" | "budget" {
+  const { variables, optionCount } = allocation;
   if (variables.length > variablesMax || optionCount > optionsMax) return "budget";
-  const result = search(contest.problem);
+  const result = search(allocation.problem);
   return "failed" in result
     ? result.failed
     : result.choice.map((each, index) => variables[index].targetOf(each));
@@ -69,17 +69,19 @@ export function reportBudget(service: Instantiation, group: readonly Demand[]): 
 }
 
 /** Reports a minimal set of demands that cannot be fulfilled together. */
-function reportConflict(service: Instantiation, group: readonly Ready[]): void {
-  if (group.some(({ demand }) => service.isExcused(demand))) return;
-  const core = irreducible(service, group);
+function reportConflict(service: Instantiation, group: readonly DemandMatches[]): void {
+  if (group.some(({ demand }) => service.isFulfilledExternally(demand))) return;
+  const core = minimalConflict(service, group);
   const [{ demand }] = core;
   if (core.every(({ demand }) => demand.assignment.isOptional)) return;
   const names = core.map(({ demand: { assignment, source } }) =>
-    `"${assignment.requirement.name}" of ${source.id} (${wants(service, assignment, source, core)})`
+    `"${assignment.requirement.name}" of ${source.id} (${
+      describeAllocations(service, assignment, source, core)
+    })`
   );
   const rooms = [...new Set(core.flatMap((each) => withoutSource(each).fitting))].slice(0, 12).map((
     each,
-  ) => `${each.node.id}: ${roomOf(each, core)}`);
+  ) => `${each.node.id}: ${describeCapacity(each, core)}`);
   // Only warn during validation, because nodes outside the service may have enough capacity.
   const mayBeElsewhere = service.isLenient &&
     core.some(({ demand }) => !demand.assignment.target);
@@ -94,8 +96,11 @@ function reportConflict(service: Instantiation, group: readonly Ready[]): void {
 }
 
 /** Shrinks a conflict to an approximately minimal set, by removing each demand that is not needed for the conflict. */
-function irreducible(service: Instantiation, group: readonly Ready[]): readonly Ready[] {
-  const { problem } = new Contest(service, group);
+function minimalConflict(
+  service: Instantiation,
+  group: readonly DemandMatches[],
+): readonly DemandMatches[] {
+  const { problem } = new AllocationProblem(service, group);
   const kept = new Set(group.keys());
   for (const index of group.keys()) {
     if (index >= triedMax || kept.size === 1) break;
@@ -109,24 +114,26 @@ function irreducible(service: Instantiation, group: readonly Ready[]): readonly 
 /** The maximum number of demands that conflict minimisation tries to remove. */
 const triedMax = 60;
 
-function wants(
+function describeAllocations(
   service: Instantiation,
   assignment: Assignment,
   source: GraphNode,
-  core: readonly Ready[],
+  core: readonly DemandMatches[],
 ): string {
   const own = core.find(({ demand }) => demand.source === source);
   const fitting = own && withoutSource(own).fitting[0];
   if (!fitting) return "nothing";
   const edge: GraphEdge = makeEdge(service, assignment, source, fitting);
-  return (takingsOf(edge) ?? []).map(({ property, amount }) => `${amount} of ${property}`).join(
+  return (allocationsOf(edge) ?? []).map(({ property, amount }) => `${amount} of ${property}`).join(
     ", ",
   );
 }
 
-function roomOf(capability: GraphCapability, core: readonly Ready[]): string {
+function describeCapacity(capability: GraphCapability, core: readonly DemandMatches[]): string {
   const properties = new Set(
     core.flatMap(({ demand }) => [...demand.assignment.written?.allocation?.keys() ?? []]),
   );
-  return [...properties].map((each) => `${leftOf(capability, each)} of ${each}`).join(", ");
+  return [...properties].map((each) => `${remainingCapacity(capability, each)} of ${each}`).join(
+    ", ",
+  );
 }

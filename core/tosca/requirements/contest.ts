@@ -1,11 +1,11 @@
 import type { Assignment } from "../nodes/demand.ts";
 import type { GraphCapability, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { type CallExpression, holdsCall, parseExpression } from "../read/expression.ts";
+import { type CallExpression, containsCall, parseExpression } from "../read/expression.ts";
 import { fitsInto, type FitVariable, type OptionList } from "../search/first_fit.ts";
 import type { SearchOption, SearchProblem, SearchVariable } from "../search/search.ts";
-import { leftOf, type Taking, takingsOf } from "./candidates.ts";
-import type { Ready } from "./fitting_targets.ts";
+import { type Allocation, allocationsOf, remainingCapacity } from "./candidates.ts";
+import type { DemandMatches } from "./fitting_targets.ts";
 import { makeEdge } from "./relationships.ts";
 
 /**
@@ -15,13 +15,13 @@ import { makeEdge } from "./relationships.ts";
  * materialised only if a search needs it. The constructor throws `PendingError`, before changing the graph, if a
  * capacity is not known yet.
  */
-export class Contest {
-  readonly variables: readonly ContestVariable[];
+export class AllocationProblem {
+  readonly variables: readonly RelationshipVariable[];
   readonly #resources = new Resources();
   readonly #targets = new Map<readonly GraphCapability[], Targets>();
   readonly #lists = new Map<readonly GraphCapability[], Map<string, TargetList>>();
 
-  constructor(readonly service: Instantiation, group: readonly Ready[]) {
+  constructor(readonly service: Instantiation, group: readonly DemandMatches[]) {
     this.variables = group.flatMap((ready, index) => this.#variablesOf(ready, index));
   }
 
@@ -46,11 +46,11 @@ export class Contest {
     return count;
   }
 
-  #variablesOf(ready: Ready, group: number): ContestVariable[] {
-    const { demand: { assignment, count }, ownAt } = ready;
+  #variablesOf(ready: DemandMatches, group: number): RelationshipVariable[] {
+    const { demand: { assignment, count }, sourceIndex } = ready;
     const make = (number: number) => {
       const list = this.#listFor(ready, number);
-      return new ContestVariable(list, group, ownAt);
+      return new RelationshipVariable(list, group, sourceIndex);
     };
     if (allocatesByNumber(this.service, assignment)) {
       return Array.from({ length: count }, (_, number) => make(number));
@@ -58,12 +58,12 @@ export class Contest {
     return Array(count).fill(make(0));
   }
 
-  #listFor({ demand: { assignment, source }, fitting }: Ready, number: number): TargetList {
+  #listFor({ demand: { assignment, source }, fitting }: DemandMatches, number: number): TargetList {
     let targets = this.#targets.get(fitting);
     if (!targets) this.#targets.set(fitting, targets = new Targets(fitting, this.#resources));
     const index = (assignment.offset ?? 0) + number;
     const takingsAt = (capability: GraphCapability) =>
-      takingsOf(makeEdge(this.service, assignment, source, capability, index)) ?? [];
+      allocationsOf(makeEdge(this.service, assignment, source, capability, index)) ?? [];
     if (!isSameForAllTargets(this.service, assignment)) {
       return new TargetList(targets, fitting.map(takingsAt));
     }
@@ -97,7 +97,7 @@ class Resources {
     let resource = known.get(capability);
     if (resource === undefined) {
       known.set(capability, resource = this.capacities.length);
-      this.capacities.push(leftOf(capability, property));
+      this.capacities.push(remainingCapacity(capability, property));
       this.kinds.push([...this.#known.keys()].indexOf(property));
     }
     return resource;
@@ -153,7 +153,7 @@ class TargetList implements OptionList {
   constructor(
     readonly targets: Targets,
     /** The allocations per target, or per capability definition if `definitions` is given. */
-    takings: readonly (readonly Taking[])[],
+    takings: readonly (readonly Allocation[])[],
     readonly definitions?: readonly number[],
   ) {
     this.#takings = takings.map((each) =>
@@ -197,13 +197,13 @@ class TargetList implements OptionList {
 }
 
 /** A search variable that represents one requested relationship. */
-class ContestVariable implements FitVariable, SearchVariable {
+class RelationshipVariable implements FitVariable, SearchVariable {
   /** The place number of the source node, which cannot be its own target. */
   readonly avoids: number | undefined;
   #options: readonly SearchOption[] | undefined;
 
-  constructor(readonly list: TargetList, readonly group: number, readonly ownAt: number) {
-    this.avoids = ownAt < 0 ? undefined : list.placeAt(ownAt);
+  constructor(readonly list: TargetList, readonly group: number, readonly sourceIndex: number) {
+    this.avoids = sourceIndex < 0 ? undefined : list.placeAt(sourceIndex);
   }
 
   get length(): number {
@@ -212,46 +212,48 @@ class ContestVariable implements FitVariable, SearchVariable {
 
   /** The variable's options, excluding the source node. */
   get options(): readonly SearchOption[] {
-    const { list, ownAt } = this;
-    return this.#options ??= ownAt < 0 ? list.written : list.written.toSpliced(ownAt, 1);
+    const { list, sourceIndex } = this;
+    return this.#options ??= sourceIndex < 0
+      ? list.written
+      : list.written.toSpliced(sourceIndex, 1);
   }
 
   /** Converts an option index to an index in the target list, which may include the source node. */
   targetOf(option: number): number {
-    return this.ownAt >= 0 && option >= this.ownAt ? option + 1 : option;
+    return this.sourceIndex >= 0 && option >= this.sourceIndex ? option + 1 : option;
   }
 }
 
 /** Whether an allocation uses `$relationship_index`, so that the assignment's relationships are not interchangeable. */
 export function allocatesByNumber(service: Instantiation, assignment: Assignment): boolean {
-  return holdsInAllocation(service, assignment, ({ name }) => name === "relationship_index");
+  return allocationContainsCall(service, assignment, ({ name }) => name === "relationship_index");
 }
 
 /** Whether an assignment allocates the same amounts from all targets that share a capability definition. */
 export function isSameForAllTargets(service: Instantiation, assignment: Assignment): boolean {
-  return !holdsInAllocation(service, assignment, ({ name, args: [first, second] }) => {
-    if (!lookingFunctions.has(name)) return false;
+  return !allocationContainsCall(service, assignment, ({ name, args: [first, second] }) => {
+    if (!pathFunctions.has(name)) return false;
     // In an allocation, SELF is the relationship, so only paths through SOURCE are independent of the target.
     const isKnown = first?.kind === "literal" && second?.kind === "literal";
     return !isKnown || first.value === "SELF" && second.value !== "SOURCE";
   });
 }
 
-const lookingFunctions = new Set([
+const pathFunctions = new Set([
   "get_property",
   "get_attribute",
   "get_artifact",
   "available_allocation",
 ]);
 
-function holdsInAllocation(
+function allocationContainsCall(
   { model }: Instantiation,
   { written }: Assignment,
   isWanted: (call: CallExpression) => boolean,
 ): boolean {
   for (const { value } of written?.allocation?.values() ?? []) {
     const expression = parseExpression(value, model.report);
-    if (expression && holdsCall(expression, isWanted)) return true;
+    if (expression && containsCall(expression, isWanted)) return true;
   }
   return false;
 }

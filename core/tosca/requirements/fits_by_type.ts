@@ -1,7 +1,7 @@
 import type { NodeType } from "../resolve/node_type.ts";
 import type { RelationshipType } from "../resolve/relationship_type.ts";
 import type { CapabilityType } from "../resolve/simple_types.ts";
-import { admits } from "../resolve/valid_types.ts";
+import { allowsType } from "../resolve/valid_types.ts";
 
 /** The type constraints of a requirement. */
 export interface WantedTypes {
@@ -14,14 +14,14 @@ export interface WantedTypes {
 
 /** Whether a node type satisfies a requirement's type constraints. Node filters and allocations are not considered. */
 export function mayFulfil(wanted: WantedTypes, source: NodeType, target: NodeType): boolean {
-  return nodeMisfit(wanted, source, target) === undefined &&
+  return nodeMismatch(wanted, source, target) === undefined &&
     [...target.capabilities.values()].some((each) =>
-      capabilityMisfit(wanted, source, target, each) === undefined
+      capabilityMismatch(wanted, source, target, each) === undefined
     );
 }
 
 /** Returns why a node type is not a valid target, regardless of its capabilities, as a sentence fragment. */
-export function nodeMisfit(
+export function nodeMismatch(
   { targetType, relationshipType }: WantedTypes,
   source: NodeType,
   target: NodeType,
@@ -29,16 +29,16 @@ export function nodeMisfit(
   if (targetType && !target.derivesFrom(targetType) && !target.isPartial) {
     return `it is of ${target.label}, which does not derive from "${targetType.name}"`;
   }
-  if (relationshipType && !admits(relationshipType.validTargets, target)) {
+  if (relationshipType && !allowsType(relationshipType.validTargets, target)) {
     return `${relationshipType.label} does not admit targets of "${target.name}"`;
   }
-  if (relationshipType && !admits(relationshipType.validSources, source)) {
+  if (relationshipType && !allowsType(relationshipType.validSources, source)) {
     return `${relationshipType.label} does not admit sources of "${source.name}"`;
   }
 }
 
 /** Returns why a capability of the target does not satisfy the requirement, as a sentence fragment. */
-export function capabilityMisfit(
+export function capabilityMismatch(
   { capabilityName, capabilityType, relationshipType }: WantedTypes,
   source: NodeType,
   target: NodeType,
@@ -52,15 +52,15 @@ export function capabilityMisfit(
   if (capabilityType && !type.derivesFrom(capabilityType)) {
     return `it has no capability of the type "${capabilityType.name}"`;
   }
-  if (relationshipType && !admits(relationshipType.validCapabilities, type)) {
+  if (relationshipType && !allowsType(relationshipType.validCapabilities, type)) {
     return `${relationshipType.label} does not admit capabilities of "${type.name}"`;
   }
   const slot = target.capabilities.get(name);
   const relationships = slot?.validRelationships ?? type.validRelationships;
-  if (relationshipType && !admits(relationships, relationshipType)) {
+  if (relationshipType && !allowsType(relationships, relationshipType)) {
     return `its capability "${name}" does not admit ${relationshipType.label}`;
   }
-  if (!admits(slot?.validSources ?? type.validSources, source)) {
+  if (!allowsType(slot?.validSources ?? type.validSources, source)) {
     return `its capability "${name}" does not admit sources of "${source.name}"`;
   }
 }

@@ -3,32 +3,34 @@ import { graphFunctions } from "../functions/library/mod.ts";
 import type { Assignment, Demand } from "../nodes/demand.ts";
 import type { GraphCapability, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { type Expression, holdsCall } from "../read/expression.ts";
-import { judge, type Judgement, takingsOf } from "./candidates.ts";
+import { containsCall, type Expression } from "../read/expression.ts";
+import { allocationsOf, type MatchResult, matchTarget } from "./candidates.ts";
 import { isSameForAllTargets } from "./contest.ts";
 import { makeEdge } from "./relationships.ts";
 
 /** A demand with its matching targets. */
-export interface Ready {
+export interface DemandMatches {
   readonly demand: Demand;
   /** The matching capabilities. Equivalent demands share this list, so the list may include the source node. */
   readonly fitting: readonly GraphCapability[];
   /** The index of the source node in `fitting`, or -1. The source node cannot be its own target. */
-  readonly ownAt: number;
-  readonly refusals: readonly Judgement[];
+  readonly sourceIndex: number;
+  readonly rejections: readonly MatchResult[];
 }
 
 /** The cached match results that equivalent demands share. */
-interface Alike {
+interface SharedMatches {
   /** The match result per node, for demands without allocations, which take the first matches. */
-  readonly judgements: Map<GraphNode, Judgement>;
+  readonly matches: Map<GraphNode, MatchResult>;
   /** All matches and the index of each matching node, for demands with allocations. */
-  found?: Pick<Ready, "fitting" | "refusals"> & { readonly places: ReadonlyMap<GraphNode, number> };
+  found?: Pick<DemandMatches, "fitting" | "rejections"> & {
+    readonly places: ReadonlyMap<GraphNode, number>;
+  };
 }
 
 /** Finds the matching targets of demands, and caches the results for equivalent demands. */
-export class FittingTargets {
-  readonly #alike = new Map<string, Alike>();
+export class TargetMatcher {
+  readonly #alike = new Map<string, SharedMatches>();
   readonly #numbers = new Map<unknown, number>();
 
   constructor(readonly service: Instantiation) {}
@@ -36,42 +38,42 @@ export class FittingTargets {
   /**
    * Returns a demand's matching targets. Throws `PendingError` if a filter or an allocation cannot be evaluated yet.
    */
-  of(demand: Demand): Ready {
+  of(demand: Demand): DemandMatches {
     const { assignment, source, count } = demand;
     const alike = this.#alikeOf(demand);
     if (!assignment.written?.allocation) {
       // Without allocations, demands do not compete, so the first `count` matches are sufficient.
-      return { demand, ownAt: -1, ...this.#judgeAll(demand, alike, { enough: count }) };
+      return { demand, sourceIndex: -1, ...this.#matchAll(demand, alike, { enough: count }) };
     }
     const ready = alike
       ? this.#ofAlike(demand, alike)
-      : { demand, ownAt: -1, ...this.#judgeAll(demand) };
+      : { demand, sourceIndex: -1, ...this.#matchAll(demand) };
     this.#awaitAllocation(assignment, source, ready.fitting);
     return ready;
   }
 
   /** Returns the shared cache entry for a demand, or `undefined` if the matches depend on the source node. */
-  #alikeOf(demand: Demand): Alike | undefined {
+  #alikeOf(demand: Demand): SharedMatches | undefined {
     const { assignment, source } = demand;
     // If the source's own template is the target, the candidate order depends on the source node.
     if (assignment.target === source.template) return undefined;
-    if (!assignment.filters.every(({ expression }) => looksAtTargetAlone(expression))) {
+    if (!assignment.filters.every(({ expression }) => readsOnlyTarget(expression))) {
       return undefined;
     }
     const key = this.#keyOf(demand);
     let alike = this.#alike.get(key);
-    if (!alike) this.#alike.set(key, alike = { judgements: new Map() });
+    if (!alike) this.#alike.set(key, alike = { matches: new Map() });
     return alike;
   }
 
-  #ofAlike(demand: Demand, alike: Alike): Ready {
+  #ofAlike(demand: Demand, alike: SharedMatches): DemandMatches {
     if (!alike.found) {
-      const made = this.#judgeAll(demand, undefined, { hasSource: true });
-      const places = new Map(made.fitting.map(({ node }, at) => [node, at]));
-      alike.found = { ...made, places };
+      const result = this.#matchAll(demand, undefined, { hasSource: true });
+      const places = new Map(result.fitting.map(({ node }, at) => [node, at]));
+      alike.found = { ...result, places };
     }
-    const { fitting, refusals, places } = alike.found;
-    return { demand, fitting, refusals, ownAt: places.get(demand.source) ?? -1 };
+    const { fitting, rejections, places } = alike.found;
+    return { demand, fitting, rejections, sourceIndex: places.get(demand.source) ?? -1 };
   }
 
   /** Returns a cache key that is equal for demands with the same `matchTarget` results. */
@@ -86,7 +88,7 @@ export class FittingTargets {
       capabilityType,
       capabilityName,
       relationshipType,
-      ...filters.flatMap(({ toscaFile, expression: { at } }) => [toscaFile, meaningOf(at)]),
+      ...filters.flatMap(({ toscaFile, expression: { at } }) => [toscaFile, expressionKey(at)]),
     ];
     return parts.map((each) => {
       const known = this.#numbers.get(each);
@@ -96,23 +98,23 @@ export class FittingTargets {
     }).join();
   }
 
-  #judgeAll(
+  #matchAll(
     { assignment, source, count }: Demand,
-    alike?: Alike,
+    alike?: SharedMatches,
     { enough = Infinity, hasSource = assignment.target !== undefined } = {},
-  ): Pick<Ready, "fitting" | "refusals"> {
+  ): Pick<DemandMatches, "fitting" | "rejections"> {
     const certain: GraphCapability[] = [];
     const uncertain: GraphCapability[] = [];
-    const refusals: Judgement[] = [];
+    const rejections: MatchResult[] = [];
     for (const node of candidatesOf(this.service, assignment, source)) {
       if (node === source && !hasSource) continue;
-      let judgement = alike?.judgements.get(node);
-      if (!judgement) {
-        judgement = judge(this.service, assignment, source, node);
-        alike?.judgements.set(node, judgement);
+      let match = alike?.matches.get(node);
+      if (!match) {
+        match = matchTarget(this.service, assignment, source, node);
+        alike?.matches.set(node, match);
       }
-      if (!("capability" in judgement)) refusals.push(judgement);
-      else (judgement.isUncertain ? uncertain : certain).push(judgement.capability);
+      if (!("capability" in match)) rejections.push(match);
+      else (match.isUncertain ? uncertain : certain).push(match.capability);
       if (certain.length === enough) break;
     }
     const fitting = [...certain, ...uncertain];
@@ -120,7 +122,7 @@ export class FittingTargets {
     // as a match.
     const holdsSource = hasSource && fitting.some(({ node }) => node.type === source.type);
     const isEnough = fitting.length - (holdsSource ? 1 : 0) >= count;
-    return { fitting, refusals: isEnough ? [] : refusals };
+    return { fitting, rejections: isEnough ? [] : rejections };
   }
 
   /** Evaluates the allocations early, so that a `PendingError` postpones only this demand and not its whole group. */
@@ -130,7 +132,7 @@ export class FittingTargets {
     fitting: readonly GraphCapability[],
   ): void {
     const asked = isSameForAllTargets(this.service, assignment) ? fitting.slice(0, 1) : fitting;
-    for (const each of asked) takingsOf(makeEdge(this.service, assignment, source, each));
+    for (const each of asked) allocationsOf(makeEdge(this.service, assignment, source, each));
   }
 }
 
@@ -138,14 +140,14 @@ export class FittingTargets {
  * Returns a cache key for an expression: its source text, or the node itself if it may contain an alias, because
  * anchors can be redefined.
  */
-function meaningOf(node: YamlNode): unknown {
+function expressionKey(node: YamlNode): unknown {
   const text = node.source.text.slice(node.start, node.end);
   return text.includes("*") ? node : text;
 }
 
 /** Whether a node filter reads only the target node, so that its result is the same for every source node. */
-function looksAtTargetAlone(filter: Expression): boolean {
-  return !holdsCall(filter, ({ name, args }) => {
+function readsOnlyTarget(filter: Expression): boolean {
+  return !containsCall(filter, ({ name, args }) => {
     if (!graphFunctions.includes(name) || name === "get_input") return false;
     if (name !== "get_property" && name !== "get_attribute") return true;
     const [first, second, ...rest] = args.map((each) =>
@@ -169,13 +171,13 @@ function candidatesOf(
 }
 
 /** Removes the source node from a demand's matches and rejections. */
-export function withoutSource(ready: Ready): Ready {
-  const { demand: { assignment, source }, fitting, ownAt, refusals } = ready;
+export function withoutSource(ready: DemandMatches): DemandMatches {
+  const { demand: { assignment, source }, fitting, sourceIndex, rejections } = ready;
   if (assignment.target) return ready;
   return {
     ...ready,
-    ownAt: -1,
-    fitting: ownAt < 0 ? fitting : fitting.toSpliced(ownAt, 1),
-    refusals: refusals.filter((each) => !("node" in each) || each.node !== source),
+    sourceIndex: -1,
+    fitting: sourceIndex < 0 ? fitting : fitting.toSpliced(sourceIndex, 1),
+    rejections: rejections.filter((each) => !("node" in each) || each.node !== source),
   };
 }

@@ -1,12 +1,12 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import { describe, isWaiting, show } from "../functions/datum.ts";
+import { describeDatum, formatDatum, hasDeferredCall } from "../functions/datum.ts";
 import type { Assignment, Demand } from "../nodes/demand.ts";
 import type { GraphNode } from "../nodes/graph.ts";
-import { Pending } from "../nodes/graph_access.ts";
+import { PendingError } from "../nodes/graph_access.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { capitalised } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
-import { hasRoom, judge, type Judgement } from "./candidates.ts";
+import { hasCapacity, type MatchResult, matchTarget } from "./candidates.ts";
 import { connect } from "./relationships.ts";
 import { wasReported } from "./unfulfilled.ts";
 
@@ -33,12 +33,12 @@ export function fulfilFixed(service: Instantiation, demand: Demand): boolean {
 
 function connectFixed(service: Instantiation, demand: Demand, node: GraphNode): void {
   const { assignment, source } = demand;
-  const judgement = judgeFixed(service, demand, node);
-  const fits = "capability" in judgement &&
-    !(assignment.isOptional && !hasRoom(service, assignment, source, judgement.capability));
-  if (fits) connect(service, assignment, source, judgement.capability);
+  const match = matchFixed(service, demand, node);
+  const fits = "capability" in match &&
+    !(assignment.isOptional && !hasCapacity(service, assignment, source, match.capability));
+  if (fits) connect(service, assignment, source, match.capability);
   if (!assignment.isOptional && (!fits || demand.count > 1)) {
-    reportFixed(service, demand, fits ? [] : [judgement], fits ? 1 : 0);
+    reportFixed(service, demand, fits ? [] : [match], fits ? 1 : 0);
   }
 }
 
@@ -46,15 +46,15 @@ function connectFixed(service: Instantiation, demand: Demand, node: GraphNode): 
  * Matches an explicit target. A node filter that cannot be evaluated yet is skipped, because there is no alternative
  * target.
  */
-function judgeFixed(service: Instantiation, demand: Demand, node: GraphNode): Judgement {
+function matchFixed(service: Instantiation, demand: Demand, node: GraphNode): MatchResult {
   const { assignment, source } = demand;
   try {
-    return judge(service, assignment, source, node);
+    return matchTarget(service, assignment, source, node);
   } catch (error) {
-    if (!(error instanceof Pending)) throw error;
+    if (!(error instanceof PendingError)) throw error;
     // The filter depends on a requirement that is fulfilled later, so re-evaluate the filter at the end.
     service.recheck(demand, node);
-    return judge(service, { ...assignment, filters: [] }, source, node);
+    return matchTarget(service, { ...assignment, filters: [] }, source, node);
   }
 }
 
@@ -63,11 +63,11 @@ function targetIndex(service: Instantiation, { assignment, source }: Demand): bi
   const value = service.evaluateAt(node, source, assignment.requirement.name);
   if (!value) return undefined;
   if (typeof value.content === "bigint" && value.content >= 0n) return value.content;
-  if (isWaiting(value)) return undefined;
+  if (hasDeferredCall(value)) return undefined;
   if (service.model.report.hasErrorIn(node)) return undefined;
   service.model.report.error("TOSCA_TARGET", node, {
-    what: `Cannot take ${show(value)} as the index of a target`,
-    why: `An index is an integer of at least 0, found ${describe(value)}`,
+    what: `Cannot take ${formatDatum(value)} as the index of a target`,
+    why: `An index is an integer of at least 0, found ${describeDatum(value)}`,
     fix: "Nodes of a template are counted from 0",
   });
   return undefined;
@@ -106,38 +106,40 @@ function reportNoNodes(service: Instantiation, { assignment, source }: Demand): 
 export function reportFixed(
   service: Instantiation,
   demand: Demand,
-  refusals: readonly Judgement[],
-  made: number,
+  rejections: readonly MatchResult[],
+  connected: number,
 ): void {
   const { assignment, source } = demand;
   if (wasReported(service, assignment)) return;
   const name = `requirement "${assignment.requirement.name}" of ${source.label}`;
-  const refusal = refusals.find((each) => "why" in each) as
+  const rejection = rejections.find((each) => "why" in each) as
     | { why: string; code: string }
     | undefined;
   const at = siteOf(assignment);
-  if (refusal?.code === "ambiguous") {
+  if (rejection?.code === "ambiguous") {
     service.model.report.error("TOSCA_TARGET_AMBIGUOUS", at, {
       what: `Cannot tell which capability of "${assignment.target!.name}" fulfils ${name}`,
-      why: refusal.why,
+      why: rejection.why,
       fix: 'Name one with "capability"',
     });
     return;
   }
-  if (!refusal && made > 0) {
+  if (!rejection && connected > 0) {
     service.model.report.error("TOSCA_UNFULFILLED", at, {
       what: `Cannot make ${demand.count} relationships for ${name}`,
-      why: `Each goes to a different node, and "${assignment.target!.name}" has ${made} that fit`,
+      why: `Each goes to a different node, and "${
+        assignment.target!.name
+      }" has ${connected} that fit`,
       fix: 'Lower "count", or raise that of the target',
     });
     return;
   }
   service.model.report.error(
-    refusal?.code === "filter" ? "TOSCA_UNFULFILLED" : "TOSCA_TARGET",
+    rejection?.code === "filter" ? "TOSCA_UNFULFILLED" : "TOSCA_TARGET",
     at,
     {
       what: `Cannot fulfil ${name} with "${assignment.target!.name}"`,
-      why: refusal ? capitalised(refusal.why) : "No node of it has room for what is allocated",
+      why: rejection ? capitalised(rejection.why) : "No node of it has room for what is allocated",
       fix: `The requirement is defined at ${placeOf(assignment.requirement.key)}`,
     },
   );

@@ -1,18 +1,18 @@
 import type { Demand } from "../nodes/demand.ts";
 import type { GraphCapability } from "../nodes/graph.ts";
-import { Pending } from "../nodes/graph_access.ts";
+import { PendingError } from "../nodes/graph_access.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import type { Template } from "../resolve/templates.ts";
-import { asksWhatIsLeft } from "./asks_what_is_left.ts";
+import { readsAllocations } from "./asks_what_is_left.ts";
 import { checkAllocations } from "./check_allocations.ts";
 import { connectInOrder, reportBudget, solveBySearch } from "./competition.ts";
-import { FittingTargets, type Ready, withoutSource } from "./fitting_targets.ts";
+import { type DemandMatches, TargetMatcher, withoutSource } from "./fitting_targets.ts";
 import { fulfilFixed, reportFixed } from "./fixed_targets.ts";
-import { fulfilInTurn } from "./in_turn.ts";
+import { fulfilSequentially } from "./in_turn.ts";
 import { makeDemands } from "./make_demands.ts";
 import { connect } from "./relationships.ts";
 import { warnOfUncertain } from "./uncertain_targets.ts";
-import { reportCircle, reportUnfulfilled, type Waiting } from "./unfulfilled.ts";
+import { type Postponed, reportCycle, reportUnfulfilled } from "./unfulfilled.ts";
 
 /**
  * Fulfils all demands (TOSCA 2.0, sections 4.2.2 and 8.5) and reports the unfulfilled ones. The order is:
@@ -41,7 +41,7 @@ class Fulfilment {
    * Demands whose filters read other demands' allocations. They are fulfilled last, so that they see the true remaining
    * capacity.
    */
-  #inTurn: Demand[] = [];
+  #sequential: Demand[] = [];
   #optional: Demand[] = [];
 
   constructor(
@@ -65,11 +65,11 @@ class Fulfilment {
 
   /** Connects the leading run of simple optional demands in one batch. Returns whether any demand was processed. */
   #connectOptional(): boolean {
-    const targets = new FittingTargets(this.#service);
-    const ready: Ready[] = [];
+    const targets = new TargetMatcher(this.#service);
+    const ready: DemandMatches[] = [];
     for (const demand of this.#optional) {
       const { assignment, count } = demand;
-      if (count !== 1 || assignment.target || asksWhatIsLeft(assignment)) break;
+      if (count !== 1 || assignment.target || readsAllocations(assignment)) break;
       const found = unlessPending(() => targets.of(demand), { demand }, []);
       if (!found) break;
       ready.push(found);
@@ -91,7 +91,7 @@ class Fulfilment {
     for (const each of demands) {
       const { assignment } = each;
       if (assignment.isOptional) this.#optional.push(each);
-      else if (asksWhatIsLeft(assignment) && !assignment.target) this.#inTurn.push(each);
+      else if (readsAllocations(assignment) && !assignment.target) this.#sequential.push(each);
       else this.#open.push(each);
     }
   }
@@ -100,14 +100,14 @@ class Fulfilment {
   #take(demand: Demand): void {
     this.#optional = this.#optional.filter((each) => each !== demand);
     const { assignment } = demand;
-    if (asksWhatIsLeft(assignment) && !assignment.target) this.#inTurn.push(demand);
+    if (readsAllocations(assignment) && !assignment.target) this.#sequential.push(demand);
     else this.#open.push(demand);
   }
 
   /** Processes the queues until they are empty, retrying postponed demands after each round. */
   #settle(): void {
-    while (this.#open.length + this.#inTurn.length + this.#selecting.length > 0) {
-      const waiting: Waiting[] = [];
+    while (this.#open.length + this.#sequential.length + this.#selecting.length > 0) {
+      const waiting: Postponed[] = [];
       const before = this.#open.length + this.#selecting.length;
       this.#select(waiting);
       const chosen: Demand[] = [];
@@ -118,14 +118,14 @@ class Fulfilment {
       this.#open = waiting.flatMap(({ demand }) => demand ?? []);
       this.#selecting = waiting.flatMap(({ template }) => template ?? []);
       if (this.#open.length + this.#selecting.length < before) continue;
-      if (this.#inTurn.length > 0) {
-        solveInTurn(this.#service, this.#inTurn);
-        this.#inTurn = [];
+      if (this.#sequential.length > 0) {
+        solveSequentially(this.#service, this.#sequential);
+        this.#sequential = [];
       } else if (!this.#takeAwaited(waiting)) this.#giveUp(waiting);
     }
   }
 
-  #select(waiting: Waiting[]): void {
+  #select(waiting: Postponed[]): void {
     for (const template of this.#selecting) {
       const demands = unlessPending(
         () => {
@@ -140,15 +140,15 @@ class Fulfilment {
   }
 
   /** Connects a demand that names a single node. Returns `true` if the demand was handled or postponed. */
-  #fulfilNamed(demand: Demand, waiting: Waiting[]): boolean {
+  #fulfilNamed(demand: Demand, waiting: Postponed[]): boolean {
     if (!demand.assignment.target) return false;
     return unlessPending(() => fulfilFixed(this.#service, demand), { demand }, waiting) ?? true;
   }
 
   /** Chooses targets for the demands that can be evaluated, and postpones the rest. */
-  #choose(demands: readonly Demand[], waiting: Waiting[]): void {
-    const targets = new FittingTargets(this.#service);
-    const ready: Ready[] = [];
+  #choose(demands: readonly Demand[], waiting: Postponed[]): void {
+    const targets = new TargetMatcher(this.#service);
+    const ready: DemandMatches[] = [];
     for (const demand of demands) {
       const found = unlessPending(() => targets.of(demand), { demand }, waiting);
       if (found) ready.push(found);
@@ -157,7 +157,7 @@ class Fulfilment {
   }
 
   /** Activates the optional demands that postponed demands depend on. Other optional demands are fulfilled last. */
-  #takeAwaited(waiting: readonly Waiting[]): boolean {
+  #takeAwaited(waiting: readonly Postponed[]): boolean {
     const awaited = this.#optional.filter(({ source, assignment }) =>
       waiting.some(({ pending }) =>
         pending.node === source && pending.requirement === assignment.requirement.name
@@ -167,11 +167,11 @@ class Fulfilment {
     return awaited.length > 0;
   }
 
-  #giveUp(waiting: readonly Waiting[]): void {
-    reportCircle(this.#service, waiting);
+  #giveUp(waiting: readonly Postponed[]): void {
+    reportCycle(this.#service, waiting);
     for (const { demand, template } of waiting) {
       if (demand) this.#service.settle(demand);
-      else this.#service.giveUp(template!);
+      else this.#service.abandonSelection(template!);
     }
     this.#open = [];
     this.#selecting = [];
@@ -181,13 +181,13 @@ class Fulfilment {
 /** Returns the result of `run`. If `run` throws `PendingError`, adds the item to `waiting` and returns `undefined`. */
 function unlessPending<T>(
   run: () => T,
-  what: Omit<Waiting, "pending">,
-  waiting: Waiting[],
+  what: Omit<Postponed, "pending">,
+  waiting: Postponed[],
 ): T | undefined {
   try {
     return run();
   } catch (error) {
-    if (!(error instanceof Pending)) throw error;
+    if (!(error instanceof PendingError)) throw error;
     waiting.push({ ...what, pending: error });
   }
 }
@@ -195,7 +195,7 @@ function unlessPending<T>(
 /**
  * Partitions demands into independent groups (union-find over shared targets), so that each group is solved separately.
  */
-function components(ready: readonly Ready[]): Ready[][] {
+function components(ready: readonly DemandMatches[]): DemandMatches[][] {
   const parent = ready.map((_, index) => index);
   const find = (index: number): number => {
     while (parent[index] !== index) index = parent[index] = parent[parent[index]];
@@ -217,7 +217,7 @@ function components(ready: readonly Ready[]): Ready[][] {
       else parent[find(index)] = find(known);
     }
   }
-  const groups = new Map<number, Ready[]>();
+  const groups = new Map<number, DemandMatches[]>();
   for (const [index, each] of ready.entries()) {
     const root = find(index);
     const known = groups.get(root);
@@ -228,42 +228,46 @@ function components(ready: readonly Ready[]): Ready[][] {
 }
 
 /** Connects a group of competing demands. Postpones the group if a capacity is not known yet. */
-function solve(service: Instantiation, group: readonly Ready[], waiting: Waiting[]): void {
-  const rest: Ready[] = [];
+function solve(
+  service: Instantiation,
+  group: readonly DemandMatches[],
+  waiting: Postponed[],
+): void {
+  const rest: DemandMatches[] = [];
   for (const each of group) {
-    const { demand, fitting, ownAt } = each;
-    if (fitting.length - (ownAt < 0 ? 0 : 1) >= demand.count) {
+    const { demand, fitting, sourceIndex } = each;
+    if (fitting.length - (sourceIndex < 0 ? 0 : 1) >= demand.count) {
       rest.push(each);
       continue;
     }
-    takeWhatFits(service, each);
+    connectFirstMatches(service, each);
     const { target, isOptional } = demand.assignment;
     const lacking = withoutSource(each);
     if (!target) reportUnfulfilled(service, lacking);
-    else if (!isOptional) reportFixed(service, demand, lacking.refusals, lacking.fitting.length);
+    else if (!isOptional) reportFixed(service, demand, lacking.rejections, lacking.fitting.length);
   }
   if (rest.length === 0) return;
   if (rest.length === 1 && !rest[0].demand.assignment.written?.allocation) {
-    return takeWhatFits(service, rest[0]);
+    return connectFirstMatches(service, rest[0]);
   }
   try {
     solveBySearch(service, rest);
   } catch (error) {
-    if (!(error instanceof Pending)) throw error;
+    if (!(error instanceof PendingError)) throw error;
     for (const { demand } of rest) waiting.push({ demand, pending: error });
   }
 }
 
-function solveInTurn(service: Instantiation, demands: readonly Demand[]): void {
-  const result = fulfilInTurn(service, demands);
+function solveSequentially(service: Instantiation, demands: readonly Demand[]): void {
+  const result = fulfilSequentially(service, demands);
   for (const demand of demands) service.settle(demand);
   if (result.isSolved) return;
-  const { demand, refusals } = result;
+  const { demand, rejections } = result;
   if (result.isSpent) return reportBudget(service, demands);
-  reportUnfulfilled(service, { demand, fitting: [], ownAt: -1, refusals });
+  reportUnfulfilled(service, { demand, fitting: [], sourceIndex: -1, rejections });
 }
 
-function takeWhatFits(service: Instantiation, ready: Ready): void {
+function connectFirstMatches(service: Instantiation, ready: DemandMatches): void {
   const { assignment, source, count } = ready.demand;
   for (const each of withoutSource(ready).fitting.slice(0, count)) {
     connect(service, assignment, source, each);

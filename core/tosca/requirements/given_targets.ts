@@ -1,9 +1,9 @@
-import { checkNeeded } from "../nodes/check_needed.ts";
+import { checkMandatoryTargets } from "../nodes/check_needed.ts";
 import { type Assignment, impliedAssignment } from "../nodes/demand.ts";
 import type { GraphCapability, GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { placeOf } from "../read/report.ts";
-import { judge } from "./candidates.ts";
+import { matchTarget } from "./candidates.ts";
 import { makeEdge } from "./relationships.ts";
 
 /**
@@ -17,7 +17,7 @@ export function connectGiven(
 ): ReadonlySet<Assignment> {
   const done = new Set<Assignment>();
   for (const requirement of source.type.requirements.values()) {
-    const given = service.outside?.given.get(`${source.template.name}/${requirement.name}`);
+    const given = service.outerTargets?.given.get(`${source.template.name}/${requirement.name}`);
     if (!given) continue;
     const dangling = assignments.filter((each) => each.requirement === requirement && !each.target);
     for (const each of dangling) done.add(each);
@@ -31,7 +31,7 @@ export function connectGiven(
       else isRefused = true;
     }
     if (edges.length > 0) source.edges.set(requirement.name, edges);
-    if (!isRefused) checkNeeded(service, given);
+    if (!isRefused) checkMandatoryTargets(service, given);
   }
   return done;
 }
@@ -59,8 +59,8 @@ function capabilityFor(
   const { requirement } = assignment;
   const plain = { ...assignment, filters: [] };
   const { capabilityName = outer.capability.name } = assignment;
-  const same = judge(service, { ...plain, capabilityName }, source, outer.target);
-  const found = "capability" in same ? same : judge(service, plain, source, outer.target);
+  const same = matchTarget(service, { ...plain, capabilityName }, source, outer.target);
+  const found = "capability" in same ? same : matchTarget(service, plain, source, outer.target);
   if ("capability" in found) return found.capability;
   service.model.report.error("TOSCA_TARGET", outer.at, {
     what:

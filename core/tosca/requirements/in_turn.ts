@@ -1,20 +1,20 @@
 import type { Demand } from "../nodes/demand.ts";
 import type { GraphCapability, GraphNode } from "../nodes/graph.ts";
-import { Pending } from "../nodes/graph_access.ts";
+import { PendingError } from "../nodes/graph_access.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { hasRoom, judge, type Judgement } from "./candidates.ts";
+import { hasCapacity, type MatchResult, matchTarget } from "./candidates.ts";
 import { connect, disconnect } from "./relationships.ts";
 
 /** The maximum number of candidate matches to try for one set of demands. */
-const judgementsMax = 20_000;
+const matchesMax = 20_000;
 
 /** The result of sequential fulfilment: success, or the demand that failed with the rejection reason for each node. */
-export type InTurnResult =
+export type SequentialResult =
   | { readonly isSolved: true }
   | {
     readonly isSolved: false;
     readonly demand: Demand;
-    readonly refusals: readonly Judgement[];
+    readonly rejections: readonly MatchResult[];
     readonly isSpent: boolean;
   };
 
@@ -23,48 +23,51 @@ export type InTurnResult =
  * sequentially, so each filter sees the earlier allocations. If a demand has no match, the search backtracks to the
  * previous demand.
  */
-export function fulfilInTurn(service: Instantiation, demands: readonly Demand[]): InTurnResult {
-  return new InTurn(service, demands).run();
+export function fulfilSequentially(
+  service: Instantiation,
+  demands: readonly Demand[],
+): SequentialResult {
+  return new SequentialSearch(service, demands).run();
 }
 
-class InTurn {
+class SequentialSearch {
   readonly #service: Instantiation;
   /** The demands, repeated once per requested relationship. */
   readonly #wanted: readonly Demand[];
-  #judgements = 0;
+  #matchCount = 0;
   #furthest = -1;
-  #refusals: readonly Judgement[] = [];
+  #rejections: readonly MatchResult[] = [];
 
   constructor(service: Instantiation, demands: readonly Demand[]) {
     this.#service = service;
     this.#wanted = demands.flatMap((each) => Array.from({ length: each.count }, () => each));
   }
 
-  run(): InTurnResult {
-    this.#service.seesUnfinished = true;
+  run(): SequentialResult {
+    this.#service.allowsPartialGraph = true;
     try {
       if (this.#connect(0)) return { isSolved: true };
     } finally {
-      this.#service.seesUnfinished = false;
+      this.#service.allowsPartialGraph = false;
     }
     return {
       isSolved: false,
       demand: this.#wanted[Math.max(0, this.#furthest)],
-      refusals: this.#refusals,
-      isSpent: this.#judgements >= judgementsMax,
+      rejections: this.#rejections,
+      isSpent: this.#matchCount >= matchesMax,
     };
   }
 
   #connect(at: number): boolean {
     if (at === this.#wanted.length) return true;
     const { assignment, source } = this.#wanted[at];
-    const refusals: Judgement[] = [];
+    const rejections: MatchResult[] = [];
     for (const node of this.#service.candidatesFor(assignment)) {
-      if (this.#judgements >= judgementsMax) return false;
-      const found = this.#judge(this.#wanted[at], node);
+      if (this.#matchCount >= matchesMax) return false;
+      const found = this.#match(this.#wanted[at], node);
       if (!found) continue;
       if (!("capability" in found)) {
-        refusals.push(found);
+        rejections.push(found);
         continue;
       }
       connect(this.#service, assignment, source, found.capability);
@@ -73,34 +76,34 @@ class InTurn {
     }
     if (at > this.#furthest) {
       this.#furthest = at;
-      this.#refusals = refusals;
+      this.#rejections = rejections;
     }
     return false;
   }
 
-  #judge(demand: Demand, node: GraphNode): Judgement | undefined {
+  #match(demand: Demand, node: GraphNode): MatchResult | undefined {
     const { assignment, source } = demand;
     const known = source.edges.get(assignment.requirement.name) ?? [];
     const isTaken = known.some((each) => each.target === node && each.at === assignment.at);
     if (node === source || isTaken) return undefined;
-    this.#judgements++;
-    const judgement = judgeNow(this.#service, demand, node);
-    if (!judgement || !("capability" in judgement)) return judgement;
-    return hasRoom(this.#service, assignment, source, judgement.capability)
-      ? judgement
-      : { node, why: noRoom(judgement.capability), code: "filter" };
+    this.#matchCount++;
+    const match = matchOrReject(this.#service, demand, node);
+    if (!match || !("capability" in match)) return match;
+    return hasCapacity(this.#service, assignment, source, match.capability)
+      ? match
+      : { node, why: insufficientCapacity(match.capability), code: "filter" };
   }
 }
 
-function judgeNow(
+function matchOrReject(
   service: Instantiation,
   { assignment, source }: Demand,
   node: GraphNode,
-): Judgement | undefined {
+): MatchResult | undefined {
   try {
-    return judge(service, assignment, source, node);
+    return matchTarget(service, assignment, source, node);
   } catch (error) {
-    if (!(error instanceof Pending)) throw error;
+    if (!(error instanceof PendingError)) throw error;
     return {
       node,
       why: `its filter looks at ${error.message}, which is not there yet`,
@@ -109,6 +112,6 @@ function judgeNow(
   }
 }
 
-function noRoom({ name }: GraphCapability): string {
+function insufficientCapacity({ name }: GraphCapability): string {
   return `its capability "${name}" has too little left for what is allocated`;
 }

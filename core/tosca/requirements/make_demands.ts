@@ -1,8 +1,8 @@
-import { isWaiting } from "../functions/datum.ts";
+import { hasDeferredCall } from "../functions/datum.ts";
 import type { Assignment, Demand } from "../nodes/demand.ts";
 import type { GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { withoutLeftOut } from "../nodes/left_out.ts";
+import { withoutOmittedInputs } from "../nodes/left_out.ts";
 import { checkedCount, readCount } from "../nodes/make_nodes.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Template } from "../resolve/templates.ts";
@@ -12,7 +12,7 @@ import { checkCounts, readAssignments } from "./read_assignments.ts";
 /** Creates the demands of a template's nodes in requirement order, and marks those requirements as pending. */
 export function makeDemands(service: Instantiation, template: Template): Demand[] {
   if (!template.type) return [];
-  const nodes = service.madeNodesOf(template.name);
+  const nodes = service.existingNodesOf(template.name);
   if (nodes.length === 0) readAssignments(service, template); // Called only to report invalid assignments.
   if (nodes.length === 0 || nodes[0].isExternal || nodes[0].template !== template) return [];
   const assignments = readAssignments(service, template);
@@ -65,7 +65,7 @@ function demandCount(
 ): number | undefined {
   if (typeof count === "number") return count;
   const expression = parseExpression(count, service.model.report);
-  if (expression && !withoutLeftOut(expression, service.leftOut)) return 1;
+  if (expression && !withoutOmittedInputs(expression, service.omittedInputs)) return 1;
   const label = `requirement "${requirement.name}" of ${source.label}`;
   const value = readCount(
     service,
@@ -74,6 +74,6 @@ function demandCount(
     () => service.evaluateAt(count, source, requirement.name),
   );
   if (!value) return undefined;
-  if (isWaiting(value)) return 1;
+  if (hasDeferredCall(value)) return 1;
   return checkedCount(service, value, count, label);
 }

@@ -2,8 +2,8 @@ import { stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import { type Assignment, impliedAssignment } from "../nodes/demand.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { parseExpression } from "../read/expression.ts";
-import { capitalised, type Entry, listed } from "../read/grammar.ts";
-import { offerNearest } from "../read/offers.ts";
+import { capitalised, type Entry, formatNames } from "../read/grammar.ts";
+import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
 import { isAdded } from "../resolve/names.ts";
@@ -29,8 +29,8 @@ export function readAssignments(service: Instantiation, template: Template): Ass
     const counts: Counted[] = [];
     for (const { key, value } of own) {
       const count = constantCount(value.count);
-      const made = readAssignment(service, template, requirement, { key, value, offset });
-      if (made) assignments.push(made);
+      const result = readAssignment(service, template, requirement, { key, value, offset });
+      if (result) assignments.push(result);
       counts.push({ at: key, count, isOptional: value.optional?.value ?? false });
       offset = offset === undefined || count === undefined ? undefined : offset + count;
     }
@@ -55,8 +55,8 @@ function checkKnown(
     service.model.report.error("TOSCA_UNDEFINED", key, {
       what:
         `Cannot assign the requirement "${name}" of node template "${template.name}": ${type.label} defines no such requirement`,
-      why: `It defines ${listed(names)} (${type.place})`,
-      fix: offerNearest(name, names) ?? "Define it in the node type, or remove it here",
+      why: `It defines ${formatNames(names)} (${type.place})`,
+      fix: suggestNearest(name, names) ?? "Define it in the node type, or remove it here",
     });
   }
 }
@@ -118,10 +118,12 @@ function readTarget(
         what: `Cannot find the target of ${label}`,
         why: node.items.length !== 2
           ? "A pair is a node template and an index"
-          : `There is no node template "${name}"; there are ${listed(service.templates.keys())}`,
+          : `There is no node template "${name}"; there are ${
+            formatNames(service.templates.keys())
+          }`,
         fix: name === undefined || node.items.length !== 2
           ? "Write [ TEMPLATE, INDEX ]"
-          : offerNearest(name, service.templates.keys()),
+          : suggestNearest(name, service.templates.keys()),
       });
       return "wrong";
     }
@@ -142,7 +144,7 @@ function readTarget(
       why: name === undefined
         ? "A target is the name of a node template or node type, or a pair of a template and an index"
         : `"${name}" is neither a node template nor a node type`,
-      fix: name === undefined ? undefined : offerNearest(name, [
+      fix: name === undefined ? undefined : suggestNearest(name, [
         ...service.templates.keys(),
         ...service.model.names.visibleNames(template.toscaFile, "node_types", name),
       ]) ?? `Define the node template "${name}"`,
@@ -226,8 +228,8 @@ function readCapability(
     model.report.error("TOSCA_TARGET", capability.node, {
       what: `Cannot find the capability "${capability.value}" for ${label}`,
       why: `It is neither a capability of ${owner.label} nor a capability type`,
-      fix: offerNearest(capability.value, owner.capabilities.keys()) ??
-        `The capabilities are ${listed(owner.capabilities.keys())}`,
+      fix: suggestNearest(capability.value, owner.capabilities.keys()) ??
+        `The capabilities are ${formatNames(owner.capabilities.keys())}`,
     });
     return "wrong";
   }
@@ -289,7 +291,7 @@ function readRelationship(
         why: relationship.isName
           ? "It is neither a relationship type nor a relationship template"
           : "There is no such relationship type",
-        fix: offerNearest(name.value, names) ??
+        fix: suggestNearest(name.value, names) ??
           "Define it, or leave the relationship to the requirement",
       });
       return "wrong";

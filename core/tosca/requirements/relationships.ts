@@ -4,7 +4,7 @@ import type { Assignment } from "../nodes/demand.ts";
 import { type GraphCapability, GraphEdge, type GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { LazyValue, type LazyValues, lazyValuesOf } from "../nodes/lazy_value.ts";
-import { withoutLeftOut } from "../nodes/left_out.ts";
+import { withoutOmittedInputs } from "../nodes/left_out.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Entries } from "../read/grammar.ts";
 
@@ -56,7 +56,7 @@ function allocationSlots(
   for (const { name, value } of written.values()) {
     const schema = defined?.get(name)?.schema;
     const given = parseExpression(value, service.model.report);
-    const expression = given && withoutLeftOut(given, service.leftOut);
+    const expression = given && withoutOmittedInputs(given, service.omittedInputs);
     if (given && !expression) continue;
     const wanted = schema && { ...schema, clauses: [] };
     lazyValues.set(

@@ -1,5 +1,5 @@
 import { Call, type Value } from "../../clout/mod.ts";
-import { isWaiting, toValue } from "../functions/datum.ts";
+import { hasDeferredCall, toValue } from "../functions/datum.ts";
 import { evaluate } from "../functions/evaluate.ts";
 import { textOf } from "../functions/scope.ts";
 import type { GraphEdge } from "../nodes/graph.ts";
@@ -52,5 +52,5 @@ function deferredValue(
   const found = service.model.report.quietly(() =>
     evaluate(expression, service.scopeOf(edge, toscaFile))
   );
-  return found && isWaiting(found) ? toValue(found) : undefined;
+  return found && hasDeferredCall(found) ? toValue(found) : undefined;
 }

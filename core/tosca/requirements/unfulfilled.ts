@@ -1,22 +1,22 @@
 import type { Assignment, Demand } from "../nodes/demand.ts";
-import type { Pending } from "../nodes/graph_access.ts";
+import type { PendingError } from "../nodes/graph_access.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { capitalised } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
 import type { Template } from "../resolve/templates.ts";
-import type { Judgement } from "./candidates.ts";
-import type { Ready } from "./fitting_targets.ts";
+import type { MatchResult } from "./candidates.ts";
+import type { DemandMatches } from "./fitting_targets.ts";
 
 /** Reports that a demand has too few matching targets, with the rejection reason for each other node. */
 export function reportUnfulfilled(
   service: Instantiation,
-  { demand, fitting, refusals }: Ready,
+  { demand, fitting, rejections }: DemandMatches,
 ): void {
   const { assignment, source, count } = demand;
-  if (assignment.isOptional || service.isExcused(demand)) return;
+  if (assignment.isOptional || service.isFulfilledExternally(demand)) return;
   if (wasReported(service, assignment)) return;
   const { requirement } = assignment;
-  const ambiguous = refusals.find((each) => "code" in each && each.code === "ambiguous");
+  const ambiguous = rejections.find((each) => "code" in each && each.code === "ambiguous");
   const name = `requirement "${requirement.name}" of ${source.label}`;
   if (ambiguous && "why" in ambiguous && fitting.length === 0) {
     service.model.report.error("TOSCA_TARGET_AMBIGUOUS", assignment.at, {
@@ -31,7 +31,7 @@ export function reportUnfulfilled(
     what: count === 1
       ? `Cannot fulfil ${name}`
       : `Cannot fulfil ${name}: it wants ${count} targets, and ${fitting.length} fit`,
-    why: explain(refusals, wanted(assignment)),
+    why: explain(rejections, wanted(assignment)),
     fix: `Add a node template that fits, or name the target (the requirement is defined at ${
       placeOf(requirement.key)
     })`,
@@ -45,22 +45,24 @@ function wanted({ targetType, capabilityType }: Assignment): string {
     : "a node";
 }
 
-function explain(refusals: readonly Judgement[], what: string): string {
-  const reasons = refusals.flatMap((each) => "why" in each ? [`${each.node.id}: ${each.why}`] : []);
+function explain(rejections: readonly MatchResult[], what: string): string {
+  const reasons = rejections.flatMap((each) =>
+    "why" in each ? [`${each.node.id}: ${each.why}`] : []
+  );
   if (reasons.length === 0) return `There is no other node. Required: ${what}`;
   const more = reasons.length > 8 ? `; and ${reasons.length - 8} more` : "";
   return `Required: ${what}. ${reasons.slice(0, 8).join("; ")}${more}`;
 }
 
 /** A postponed demand or selectable node template, with the dependency that blocks it. */
-export interface Waiting {
+export interface Postponed {
   readonly demand?: Demand;
   readonly template?: Template;
-  readonly pending: Pending;
+  readonly pending: PendingError;
 }
 
 /** Reports a dependency cycle between postponed demands or selections. */
-export function reportCircle(service: Instantiation, waiting: readonly Waiting[]): void {
+export function reportCycle(service: Instantiation, waiting: readonly Postponed[]): void {
   const [{ demand, template }] = waiting;
   const names = waiting.slice(0, shownMax).map(({ demand, template, pending }) =>
     `${

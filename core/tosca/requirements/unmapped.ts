@@ -15,7 +15,7 @@ export function warnOfUnmapped(
 ): void {
   const mappings = inner.parts.definition.substitution_mappings;
   if (mappings && inner.model.report.hasErrorIn(mappings.at)) return;
-  const left = inner.outside?.left ?? [];
+  const left = inner.outerTargets?.left ?? [];
   for (const [name, edges] of Map.groupBy(left, (each) => each.name)) {
     const all = node.edges.get(name)!.length;
     warn(inner, edges[0], {

@@ -1,4 +1,4 @@
-import { type Fix, offerMeant } from "../read/offers.ts";
+import { type Fix, suggestCorrection } from "../read/offers.ts";
 import { sections, type TypeSection } from "./names.ts";
 
 /** The explanation for a type name that is not part of TOSCA 2.0 but is known from another language or version. */
@@ -20,10 +20,10 @@ export function absentType(section: TypeSection, name: string): AbsentType | und
       fix: "Import a profile that defines it",
     };
   }
-  const word = section === "data_types" ? otherWords.get(name.toLowerCase()) : undefined;
+  const word = section === "data_types" ? foreignTypeNames.get(name.toLowerCase()) : undefined;
   return word === undefined ? undefined : {
     why: `TOSCA has no data type "${name}"`,
-    fix: word.includes(" ") ? `Write ${word}` : offerMeant(name, word),
+    fix: word.includes(" ") ? `Write ${word}` : suggestCorrection(name, word),
   };
 }
 
@@ -41,7 +41,7 @@ const earlierDataTypes: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Maps type names of other languages to TOSCA's built-in data types. */
-const otherWords: ReadonlyMap<string, string> = new Map(
+const foreignTypeNames: ReadonlyMap<string, string> = new Map(
   Object.entries({
     integer: "int long short int32 int64 uint uint32 uint64 unsigned",
     float: "double decimal real float32 float64",

@@ -15,22 +15,22 @@ const namedSections: readonly NamedSection[] = [
  * For each namespace prefix, the files in that namespace that define a name also defined by another file. Files with
  * the same view share one map.
  */
-type Spaces = ReadonlyMap<string, ReadonlySet<ToscaFile>>;
+type Namespaces = ReadonlyMap<string, ReadonlySet<ToscaFile>>;
 
 /** The files in one namespace, each with the import that brings it in (`undefined` for the importing file itself). */
-type Sharers = ReadonlyMap<ToscaFile, YamlNode | undefined>;
+type NamespaceFiles = ReadonlyMap<ToscaFile, YamlNode | undefined>;
 
 /** Detects definitions of the same kind and name that are visible in one namespace (TOSCA 2.0, section 6.8.4). */
 export class Collisions {
-  readonly #spaces = new Map<ToscaFile, Spaces>();
+  readonly #spaces = new Map<ToscaFile, Namespaces>();
   /**
    * The files that share a name with another file. Keyed by definition, because a cached `ToscaFile` may replace the
    * loaded instance.
    */
-  readonly #suspects: ReadonlySet<FileDefinition>;
+  readonly #collisionCandidates: ReadonlySet<FileDefinition>;
 
   constructor(readonly report: Report, toscaFiles: readonly ToscaFile[]) {
-    this.#suspects = withCommonNames(toscaFiles);
+    this.#collisionCandidates = withCommonNames(toscaFiles);
   }
 
   /**
@@ -38,23 +38,23 @@ export class Collisions {
    * order.
    */
   add(group: readonly ToscaFile[]): void {
-    if (this.#suspects.size === 0) return;
-    for (const toscaFile of group) this.#spaces.set(toscaFile, nothing);
+    if (this.#collisionCandidates.size === 0) return;
+    for (const toscaFile of group) this.#spaces.set(toscaFile, noNamespaces);
     for (let isChanging = true; isChanging;) {
       isChanging = false;
       for (const toscaFile of group) {
         const before = this.#spaces.get(toscaFile)!;
-        const made = this.#spacesOf(toscaFile);
-        this.#spaces.set(toscaFile, made);
+        const result = this.#spacesOf(toscaFile);
+        this.#spaces.set(toscaFile, result);
         // Iterate to a fixed point. The sets only grow, so an unchanged size means unchanged content.
-        if (group.length > 1 && sizeOf(made) > sizeOf(before)) isChanging = true;
+        if (group.length > 1 && sizeOf(result) > sizeOf(before)) isChanging = true;
       }
     }
   }
 
   /** Reports the collisions that first arise in this file, and not already in one of its imports. */
   check(toscaFile: ToscaFile): void {
-    const spaces = this.#spaces.get(toscaFile) ?? nothing;
+    const spaces = this.#spaces.get(toscaFile) ?? noNamespaces;
     if (
       toscaFile.imports.some((each) =>
         each.toscaFile !== toscaFile && this.#spaces.get(each.toscaFile) === spaces
@@ -67,10 +67,10 @@ export class Collisions {
     }
   }
 
-  #spacesOf(toscaFile: ToscaFile): Spaces {
+  #spacesOf(toscaFile: ToscaFile): Namespaces {
     const { imports } = toscaFile;
-    const isSuspect = this.#suspects.has(toscaFile.definition);
-    if (imports.length === 1 && imports[0].namespace === undefined && !isSuspect) {
+    const isCandidate = this.#collisionCandidates.has(toscaFile.definition);
+    if (imports.length === 1 && imports[0].namespace === undefined && !isCandidate) {
       return this.#spaces.get(imports[0].toscaFile)!;
     }
     const found = new Map<string, Set<ToscaFile>>();
@@ -79,9 +79,9 @@ export class Collisions {
       if (known) { for (const each of toscaFiles) known.add(each); }
       else found.set(prefix, new Set(toscaFiles));
     };
-    if (isSuspect) add("", [toscaFile]);
+    if (isCandidate) add("", [toscaFile]);
     for (const { toscaFile: inner, namespace } of imports) {
-      const below = this.#spaces.get(inner) ?? nothing;
+      const below = this.#spaces.get(inner) ?? noNamespaces;
       if (namespace !== undefined) add(namespace, below.get("") ?? []);
       else for (const [prefix, toscaFiles] of below) add(prefix, toscaFiles);
     }
@@ -90,7 +90,7 @@ export class Collisions {
 
   #checkSharers(toscaFile: ToscaFile, prefix: string): void {
     const sharers = sharersByPrefix(toscaFile).get(prefix)!;
-    const below = this.#meetingBelow(toscaFile);
+    const below = this.#sharedInImports(toscaFile);
     for (const section of namedSections) {
       const owners = new Map<string, ToscaFile>();
       for (const [name, owner] of this.#namesOf(section, sharers)) {
@@ -108,8 +108,11 @@ export class Collisions {
    * Returns each name with its defining file. Names added in later profile versions come last, because they have lower
    * priority.
    */
-  #namesOf(section: NamedSection, sharers: Sharers): readonly (readonly [string, ToscaFile])[] {
-    const all = [...sharers.keys()].filter((each) => this.#suspects.has(each.definition))
+  #namesOf(
+    section: NamedSection,
+    sharers: NamespaceFiles,
+  ): readonly (readonly [string, ToscaFile])[] {
+    const all = [...sharers.keys()].filter((each) => this.#collisionCandidates.has(each.definition))
       .flatMap((owner) =>
         [...owner.definition[section]?.keys() ?? []].map((name) => [name, owner] as const)
       );
@@ -120,7 +123,7 @@ export class Collisions {
   /**
    * Returns the sets of files that already share a namespace in an imported file, where their collisions are reported.
    */
-  #meetingBelow(toscaFile: ToscaFile): readonly ReadonlySet<ToscaFile>[] {
+  #sharedInImports(toscaFile: ToscaFile): readonly ReadonlySet<ToscaFile>[] {
     const found = new Set<ReadonlySet<ToscaFile>>();
     for (const each of toscaFile.imports) {
       if (each.toscaFile === toscaFile) continue;
@@ -132,9 +135,9 @@ export class Collisions {
   }
 }
 
-const nothing: Spaces = new Map();
+const noNamespaces: Namespaces = new Map();
 
-function sizeOf(spaces: Spaces): number {
+function sizeOf(spaces: Namespaces): number {
   let size = 0;
   for (const each of spaces.values()) size += each.size + 1;
   return size;
@@ -174,7 +177,7 @@ function reportCollision(
   name: string,
   toscaFile: ToscaFile,
   owners: readonly [ToscaFile, ToscaFile],
-  sharers: Sharers,
+  sharers: NamespaceFiles,
   report: Report,
 ): void {
   const kind = section === "repositories" ? "repository" : sections[section];
@@ -195,12 +198,12 @@ function plural(kind: string): string {
 }
 
 /** Returns the files visible under each namespace prefix, in depth-first order. Nested namespaces are not followed. */
-function sharersByPrefix(toscaFile: ToscaFile): ReadonlyMap<string, Sharers> {
+function sharersByPrefix(toscaFile: ToscaFile): ReadonlyMap<string, NamespaceFiles> {
   const found = new Map<string, Map<ToscaFile, YamlNode | undefined>>();
-  const way: { toscaFile: ToscaFile; prefix: string; at: YamlNode | undefined }[] = [
+  const stack: { toscaFile: ToscaFile; prefix: string; at: YamlNode | undefined }[] = [
     { toscaFile, prefix: "", at: undefined },
   ];
-  for (let each = way.pop(); each; each = way.pop()) {
+  for (let each = stack.pop(); each; each = stack.pop()) {
     const { toscaFile: current, prefix, at } = each;
     let known = found.get(prefix);
     if (!known) found.set(prefix, known = new Map());
@@ -208,8 +211,8 @@ function sharersByPrefix(toscaFile: ToscaFile): ReadonlyMap<string, Sharers> {
     known.set(current, at);
     for (const { toscaFile: inner, namespace, definition } of current.imports.toReversed()) {
       const site = at ?? (definition.url ?? definition.profile)?.node;
-      if (namespace === undefined) way.push({ toscaFile: inner, prefix, at: site });
-      else if (prefix === "") way.push({ toscaFile: inner, prefix: namespace, at: site });
+      if (namespace === undefined) stack.push({ toscaFile: inner, prefix, at: site });
+      else if (prefix === "") stack.push({ toscaFile: inner, prefix: namespace, at: site });
     }
   }
   return found;

@@ -122,8 +122,8 @@ export class DataType extends TypeBase<DataTypeDefinition> {
       const { at, key_schema, entry_schema, isPartial } = this.definition;
       const inherited: Schema = { ...parent.schema, type: parent };
       const parts = { at, key_schema, entry_schema, ...(isPartial ? { isPartial } : {}) };
-      const made = resolveSchema(this.model, this.toscaFile, parts, this.label, inherited);
-      this.#schemas = { key: made?.key, entry: made?.entry };
+      const result = resolveSchema(this.model, this.toscaFile, parts, this.label, inherited);
+      this.#schemas = { key: result?.key, entry: result?.entry };
     }
     return this.#schemas;
   }

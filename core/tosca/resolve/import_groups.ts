@@ -29,14 +29,14 @@ class GroupSearch {
 
   from(start: ToscaFile): void {
     if (this.#order.has(start)) return;
-    const way: Visit[] = [this.#enter(start)];
-    while (way.length > 0) {
-      const visit = way[way.length - 1];
+    const stack: Visit[] = [this.#enter(start)];
+    while (stack.length > 0) {
+      const visit = stack[stack.length - 1];
       const target = visit.toscaFile.imports[visit.next++]?.toscaFile;
       if (!target) {
-        way.pop();
-        this.#leave(visit.toscaFile, way.at(-1)?.toscaFile);
-      } else if (!this.#order.has(target)) way.push(this.#enter(target));
+        stack.pop();
+        this.#leave(visit.toscaFile, stack.at(-1)?.toscaFile);
+      } else if (!this.#order.has(target)) stack.push(this.#enter(target));
       else if (this.#isOpen.has(target)) this.#lower(visit.toscaFile, this.#order.get(target)!);
     }
   }

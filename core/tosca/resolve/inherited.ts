@@ -5,7 +5,7 @@ import type { TypeBase, TypeDefinition } from "./type_base.ts";
 type Keyname = "properties" | "attributes" | "capabilities" | "requirements" | "interfaces";
 
 /** The fields that distinguish a standalone definition from a refinement. */
-interface Said {
+interface DefinitionFields {
   readonly type?: unknown;
   readonly capability?: unknown;
   readonly relationship?: unknown;
@@ -22,7 +22,7 @@ export function inheritedBy<T>(
   ...keynames: readonly Keyname[]
 ): ReadonlyMap<string, T> | undefined {
   const own = definitionsOf(type, keynames).filter(({ name, value }) =>
-    ofParent?.has(name) && isWhole(value) && isAddedAbove(type, name, keynames)
+    ofParent?.has(name) && isStandalone(value) && isAddedAbove(type, name, keynames)
   );
   if (own.length === 0) return ofParent;
   const names = new Set(own.map(({ name }) => name));
@@ -32,15 +32,15 @@ export function inheritedBy<T>(
 function definitionsOf(
   { definition }: TypeBase<TypeDefinition>,
   keynames: readonly Keyname[],
-): readonly Entry<Said>[] {
+): readonly Entry<DefinitionFields>[] {
   const parts = definition as {
-    readonly [K in Keyname]?: Pick<Map<string, Entry<Said>>, "values">;
+    readonly [K in Keyname]?: Pick<Map<string, Entry<DefinitionFields>>, "values">;
   };
   return keynames.flatMap((each) => [...parts[each]?.values() ?? []]);
 }
 
 /** Whether a definition is complete without an inherited definition to refine. */
-function isWhole({ type, capability, relationship, isShort }: Said): boolean {
+function isStandalone({ type, capability, relationship, isShort }: DefinitionFields): boolean {
   return Boolean(type ?? (capability && (relationship ?? isShort)));
 }
 
@@ -48,7 +48,7 @@ function isWhole({ type, capability, relationship, isShort }: Said): boolean {
  * Returns the names of a type's properties and attributes that shadow later additions to a profile. The orchestrator
  * must not give these values the profile's meaning.
  */
-export function ownOf(type: TypeBase<TypeDefinition>): readonly string[] {
+export function shadowingNames(type: TypeBase<TypeDefinition>): readonly string[] {
   const { parent, toscaFile } = type;
   if (
     !parent || toscaFile?.profile !== undefined && toscaFile.profile === parent.toscaFile?.profile
@@ -57,7 +57,7 @@ export function ownOf(type: TypeBase<TypeDefinition>): readonly string[] {
   }
   const keynames = ["properties", "attributes"] as const;
   return definitionsOf(type, keynames)
-    .filter(({ name, value }) => isWhole(value) && isAddedAbove(type, name, keynames))
+    .filter(({ name, value }) => isStandalone(value) && isAddedAbove(type, name, keynames))
     .map(({ name }) => name);
 }
 

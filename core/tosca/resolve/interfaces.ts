@@ -1,13 +1,13 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { ImplementationDefinition } from "../read/artifact.ts";
 import { type Expression, parseExpression } from "../read/expression.ts";
-import { type Entries, type Entry, listed } from "../read/grammar.ts";
+import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import type {
   InterfaceDefinition,
   InterfaceTypeDefinition,
   OperationDefinition,
 } from "../read/interface.ts";
-import { offerNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { ToscaFile } from "./load_files.ts";
 import type { Model } from "./model.ts";
@@ -94,14 +94,16 @@ export function resolveInterfaces(
     if (!inherited && options.refines !== undefined) {
       model.report.error("TOSCA_NOT_REFINING", entry.key, {
         what: `Cannot add the interface "${entry.name}" in ${options.owner}`,
-        why: `Only what ${options.refines} defines may be refined here: ${listed(slots.keys())}`,
-        fix: offerNearest(entry.name, slots.keys()) ?? `Define it in ${options.refines}`,
+        why: `Only what ${options.refines} defines may be refined here: ${
+          formatNames(slots.keys())
+        }`,
+        fix: suggestNearest(entry.name, slots.keys()) ?? `Define it in ${options.refines}`,
       });
       continue;
     }
     if (!inherited && !entry.value.type && options.isOpen) continue;
-    const made = resolveInterface(model, toscaFile, entry, inherited, options.owner);
-    if (made) slots.set(entry.name, made);
+    const result = resolveInterface(model, toscaFile, entry, inherited, options.owner);
+    if (result) slots.set(entry.name, result);
   }
   return slots;
 }
@@ -250,9 +252,9 @@ function reportOperation(
     what: `Cannot find the ${noun} "${entry.name}" of ${label}`,
     why:
       `${type ? type.label[0].toUpperCase() + type.label.slice(1) : "The interface"} defines ${
-        listed(names)
+        formatNames(names)
       }` + (type?.key ? ` (${placeOf(type.key)})` : ""),
-    fix: offerNearest(entry.name, names) ?? `Define it in the interface type`,
+    fix: suggestNearest(entry.name, names) ?? `Define it in the interface type`,
   });
 }
 

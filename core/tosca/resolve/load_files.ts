@@ -1,7 +1,7 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import type { FileDefinition, ImportDefinition } from "../read/file.ts";
-import { capitalised, type Entry, listed } from "../read/grammar.ts";
-import { offerNearest } from "../read/offers.ts";
+import { capitalised, type Entry, formatNames } from "../read/grammar.ts";
+import { suggestNearest } from "../read/offers.ts";
 import { placeOf, type Report } from "../read/report.ts";
 import type { CustomFunction } from "./custom_function.ts";
 import type { AnyType } from "./model.ts";
@@ -67,9 +67,12 @@ const filesMax = 20_000;
 export class Loader {
   readonly #toscaFiles = new Map<string, ToscaFile | undefined>();
   /** The queue of imports that are not yet loaded. */
-  readonly #wanted: { readonly toscaFile: ToscaFile; readonly definition: ImportDefinition }[] = [];
+  readonly #pendingImports: {
+    readonly toscaFile: ToscaFile;
+    readonly definition: ImportDefinition;
+  }[] = [];
   readonly #loaded: ToscaFile[] = [];
-  readonly #warm: ToscaFileCache | undefined;
+  readonly #cache: ToscaFileCache | undefined;
   readonly #sources: SourceFiles[] = [];
   readonly #filesOf = new Map<ToscaFile, SourceFiles>();
 
@@ -78,7 +81,7 @@ export class Loader {
     readonly profiles: readonly ProfileSource[],
     warm?: ToscaFileCache,
   ) {
-    this.#warm = warm;
+    this.#cache = warm;
   }
 
   /** All files loaded so far, in load order. */
@@ -100,11 +103,11 @@ export class Loader {
       });
       return undefined;
     }
-    for (let next = 0; next < this.#wanted.length; next++) {
-      const { toscaFile, definition } = this.#wanted[next];
+    for (let next = 0; next < this.#pendingImports.length; next++) {
+      const { toscaFile, definition } = this.#pendingImports[next];
       await this.#import(toscaFile, definition);
     }
-    this.#wanted.length = 0;
+    this.#pendingImports.length = 0;
     return toscaFile;
   }
 
@@ -114,7 +117,7 @@ export class Loader {
     const bytes = await from.files.read(from.path);
     if (!bytes) return "missing";
     const file = from.files.label?.(from.path) ?? from.path;
-    const { root, findings, definition } = this.#warm?.read(file, bytes) ?? parseFile(file, bytes);
+    const { root, findings, definition } = this.#cache?.read(file, bytes) ?? parseFile(file, bytes);
     this.report.addFile(file, root);
     this.report.include(findings, (each) => each === file);
     const toscaFile = definition && this.#readFile(definition, file, from);
@@ -160,7 +163,7 @@ export class Loader {
       });
     }
     for (const each of definition.imports ?? []) {
-      this.#wanted.push({ toscaFile, definition: each });
+      this.#pendingImports.push({ toscaFile, definition: each });
     }
     return toscaFile;
   }
@@ -240,10 +243,10 @@ export class Loader {
       const names = this.profiles.map((each) => each.name).sort();
       this.report.error("TOSCA_PROFILE_UNKNOWN", at, {
         what: `Cannot find the profile "${name}"`,
-        why: `The known profiles are ${listed(names.slice(0, 20))}${
+        why: `The known profiles are ${formatNames(names.slice(0, 20))}${
           names.length > 20 ? ", …" : ""
         }`,
-        fix: offerNearest(name, names) ?? "Register the profile, or import its file by url",
+        fix: suggestNearest(name, names) ?? "Register the profile, or import its file by url",
       });
       return undefined;
     }
@@ -257,8 +260,8 @@ export class Loader {
       const names = [...repositories?.keys() ?? []];
       this.report.error("TOSCA_REPOSITORY_UNKNOWN", at, {
         what: `Cannot find the repository "${name}"`,
-        why: `The repositories of this file are ${listed(names)}`,
-        fix: offerNearest(name, names) ?? 'Define it under "repositories"',
+        why: `The repositories of this file are ${formatNames(names)}`,
+        fix: suggestNearest(name, names) ?? 'Define it under "repositories"',
       });
     }
     return found?.value.url?.value;

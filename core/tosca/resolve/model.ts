@@ -9,9 +9,9 @@ import { type CustomFunction, resolveFunction } from "./custom_function.ts";
 import { type Base, builtInDataTypes, DataType } from "./data_type.ts";
 import { InterfaceType } from "./interfaces.ts";
 import type { ToscaFile } from "./load_files.ts";
-import { type Found, Names, type TypeSection } from "./names.ts";
+import { type FoundDefinition, Names, type TypeSection } from "./names.ts";
 import { NodeType } from "./node_type.ts";
-import type { Sited } from "./properties.ts";
+import type { ScopedValue } from "./properties.ts";
 import { RelationshipType } from "./relationship_type.ts";
 import type { Clause, Schema } from "./schema.ts";
 import { ArtifactType, CapabilityType, GroupType, PolicyType } from "./simple_types.ts";
@@ -48,7 +48,7 @@ export interface Evaluated {
 
 /** Callbacks for checking values and expressions, which the `check/` phase implements. */
 export interface ValueChecks {
-  checkTypeValue(value: Sited, schema: Schema, label: string): void;
+  checkTypeValue(value: ScopedValue, schema: Schema, label: string): void;
   checkClause(clause: Clause, schema: Schema, label: string): void;
 }
 
@@ -68,9 +68,9 @@ export class Model {
   /** The stack of values that are being evaluated, used to detect cycles. */
   readonly evaluating: Evaluated[] = [];
   /** The nesting depth of provisional evaluations (see `LazyValue.preview`). */
-  glimpses = 0;
+  previewDepth = 0;
   readonly #builtIn = builtInDataTypes();
-  readonly #later: (() => void)[] = [];
+  readonly #deferred: (() => void)[] = [];
   #checks: ValueChecks | undefined;
 
   constructor(readonly report: Report) {}
@@ -80,7 +80,7 @@ export class Model {
     this.#checks = checks;
   }
 
-  checkTypeValue(value: Sited, schema: Schema, label: string): void {
+  checkTypeValue(value: ScopedValue, schema: Schema, label: string): void {
     this.#checks?.checkTypeValue(value, schema, label);
   }
 
@@ -89,14 +89,14 @@ export class Model {
   }
 
   /** Defers a check until the types that are being resolved are complete. */
-  later(check: () => void): void {
-    this.#later.push(check);
+  defer(check: () => void): void {
+    this.#deferred.push(check);
   }
 
   /** Runs the deferred checks, including any checks that they defer. */
-  runLater(): void {
-    for (let index = 0; index < this.#later.length; index++) this.#later[index]();
-    this.#later.length = 0;
+  runDeferred(): void {
+    for (let index = 0; index < this.#deferred.length; index++) this.#deferred[index]();
+    this.#deferred.length = 0;
   }
 
   /** Records that a value refers to an artifact. */
@@ -111,7 +111,12 @@ export class Model {
   }
 
   /** Resolves the name of a built-in or user-defined data type. Reports an unknown name. */
-  dataType(toscaFile: ToscaFile, name: Text, label: string, child?: Found): DataType | undefined {
+  dataType(
+    toscaFile: ToscaFile,
+    name: Text,
+    label: string,
+    child?: FoundDefinition,
+  ): DataType | undefined {
     const builtIn = this.#builtIn.get(name.value);
     if (builtIn) return builtIn;
     return this.type("data_types", toscaFile, name, label, child) as DataType | undefined;
@@ -128,7 +133,7 @@ export class Model {
     name: Text,
     label: string,
     /** The type whose `derived_from` is being resolved. Its descendants are not suggested as corrections. */
-    child?: Found,
+    child?: FoundDefinition,
   ): AnyType | undefined {
     const found = this.names.find(toscaFile, section, name.value);
     if (found) return this.typeOf(section, found);
@@ -136,7 +141,7 @@ export class Model {
       absent: absentType(section, name.value),
       builtIn: section === "data_types" ? this.#builtInNames(child !== undefined) : [],
       isFit: (each) =>
-        !child || !this.#leadsTo(section, this.names.find(toscaFile, section, each), child),
+        !child || !this.#derivesFrom(section, this.names.find(toscaFile, section, each), child),
     });
     return undefined;
   }
@@ -147,7 +152,11 @@ export class Model {
   }
 
   /** Whether the definition `from` is `to` or derives from `to`. */
-  #leadsTo(section: TypeSection, from: Found | undefined, to: Found): boolean {
+  #derivesFrom(
+    section: TypeSection,
+    from: FoundDefinition | undefined,
+    to: FoundDefinition,
+  ): boolean {
     for (let at = from, steps = 0; at && steps < depthMax; steps++) {
       if (at.entry === to.entry) return true;
       const parent: Text | undefined = at.entry.value.derived_from;
@@ -157,7 +166,7 @@ export class Model {
   }
 
   /** Resolves a type definition. Reports a derivation cycle and returns `undefined`. */
-  typeOf(section: TypeSection, { toscaFile, entry }: Found): AnyType | undefined {
+  typeOf(section: TypeSection, { toscaFile, entry }: FoundDefinition): AnyType | undefined {
     const known = toscaFile.types.get(entry);
     if (known === "resolving") {
       this.#reportCycle(section, { toscaFile, entry });
@@ -165,16 +174,16 @@ export class Model {
     }
     if (known) return known;
     // Resolve the most distant ancestor first, so that a long derivation chain cannot overflow the stack.
-    for (const each of this.#unmadeLine(section, { toscaFile, entry }).reverse()) {
+    for (const each of this.#unresolvedAncestry(section, { toscaFile, entry }).reverse()) {
       each.toscaFile.types.set(each.entry, this.#make(section, each));
     }
     return toscaFile.types.get(entry) as AnyType;
   }
 
   /** Returns a definition and its unresolved ancestors, nearest first, and marks them all as resolving. */
-  #unmadeLine(section: TypeSection, start: Found): Found[] {
-    const line: Found[] = [];
-    for (let at: Found | undefined = start; at && !at.toscaFile.types.has(at.entry);) {
+  #unresolvedAncestry(section: TypeSection, start: FoundDefinition): FoundDefinition[] {
+    const line: FoundDefinition[] = [];
+    for (let at: FoundDefinition | undefined = start; at && !at.toscaFile.types.has(at.entry);) {
       at.toscaFile.types.set(at.entry, "resolving");
       line.push(at);
       const from: Text | undefined = at.entry.value.derived_from;
@@ -184,7 +193,7 @@ export class Model {
     return line;
   }
 
-  #make(section: TypeSection, { toscaFile, entry }: Found): AnyType {
+  #make(section: TypeSection, { toscaFile, entry }: FoundDefinition): AnyType {
     const from: Text | undefined = entry.value.derived_from;
     const label = `the parent of ${entry.name}`;
     const found = from &&
@@ -197,11 +206,11 @@ export class Model {
     const wasWritten = entry.value.at.kind === "map" && entry.value.at.entry("derived_from");
     const isPartial = (parent ? parent.isPartial : Boolean(wasWritten)) ||
       Boolean(entry.value.isPartial);
-    const made = section === "data_types"
+    const result = section === "data_types"
       ? new DataType(this, toscaFile, entry, parent as DataType | undefined, isPartial)
       : new classes[section](this, section, toscaFile, entry, parent as never, isPartial);
-    made.depth = depth;
-    return made;
+    result.depth = depth;
+    return result;
   }
 
   #reportDepth(name: string, from: Text): void {
@@ -213,10 +222,10 @@ export class Model {
     });
   }
 
-  #reportCycle(section: TypeSection, start: Found): void {
+  #reportCycle(section: TypeSection, start: FoundDefinition): void {
     const names = [start.entry.name];
     const places: YamlNode[] = [start.entry.key];
-    let at: Found | undefined = start;
+    let at: FoundDefinition | undefined = start;
     for (let steps = 0; steps < 1_000; steps++) {
       const from: Text | undefined = at.entry.value.derived_from;
       at = from && this.names.find(at.toscaFile, section, from.value);
@@ -244,9 +253,9 @@ export class Model {
   functionOf(toscaFile: ToscaFile, entry: Entry<FunctionDefinition>): CustomFunction {
     const known = toscaFile.functions.get(entry);
     if (known) return known;
-    const made = resolveFunction(this, toscaFile, entry);
-    toscaFile.functions.set(entry, made);
-    return made;
+    const result = resolveFunction(this, toscaFile, entry);
+    toscaFile.functions.set(entry, result);
+    return result;
   }
 }
 

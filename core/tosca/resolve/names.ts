@@ -1,6 +1,6 @@
 import { nearest } from "../../base/mod.ts";
-import { type Entry, listed } from "../read/grammar.ts";
-import { type Fix, offerMeant, offerName, offerNearest } from "../read/offers.ts";
+import { type Entry, formatNames } from "../read/grammar.ts";
+import { type Fix, suggestCorrection, suggestName, suggestNearest } from "../read/offers.ts";
 import { placeOf, type Report } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { ResolvedImport, ToscaFile } from "./load_files.ts";
@@ -34,21 +34,21 @@ export interface UnknownName {
 }
 
 /** A definition and the file that contains it. */
-export interface Found {
+export interface FoundDefinition {
   readonly toscaFile: ToscaFile;
   // deno-lint-ignore no-explicit-any
   readonly entry: Entry<any>;
 }
 
 /** Whether a later profile version added the definition. Any other definition of the same name then takes priority. */
-export function isAdded({ toscaFile, entry }: Found): boolean {
+export function isAdded({ toscaFile, entry }: FoundDefinition): boolean {
   return toscaFile.added.has(entry.name);
 }
 
 /** Resolves names in the namespaces of a file (TOSCA 2.0, section 6.8.4). */
 export class Names {
   readonly #visible = new Map<string, readonly string[]>();
-  readonly #found = new Map<ToscaFile, Map<string, Found | null>>();
+  readonly #found = new Map<ToscaFile, Map<string, FoundDefinition | null>>();
   readonly #used = new Set<ResolvedImport>();
 
   /** Whether any name was resolved through an import. */
@@ -62,7 +62,7 @@ export class Names {
   }
 
   /** Returns the definition that `name` refers to in `toscaFile`. */
-  find(toscaFile: ToscaFile, section: Section, name: string): Found | undefined {
+  find(toscaFile: ToscaFile, section: Section, name: string): FoundDefinition | undefined {
     let known = this.#found.get(toscaFile);
     if (!known) this.#found.set(toscaFile, known = new Map());
     const key = `${section} ${name}`;
@@ -81,7 +81,11 @@ export class Names {
    * Like `find`, but ignores definitions added in later profile versions. Used if the name could also refer to another
    * kind of entity.
    */
-  findFirm(toscaFile: ToscaFile, section: Section, name: string): Found | undefined {
+  findIgnoringAdded(
+    toscaFile: ToscaFile,
+    section: Section,
+    name: string,
+  ): FoundDefinition | undefined {
     const found = this.find(toscaFile, section, name);
     return found && isAdded(found) ? undefined : found;
   }
@@ -92,13 +96,13 @@ export class Names {
     name: string,
     visited: Set<string>,
     isOwn: boolean,
-  ): Found | undefined {
+  ): FoundDefinition | undefined {
     const mark = `${toscaFile.id}\n${name}`;
     if (visited.has(mark)) return undefined;
     visited.add(mark);
     const entry = toscaFile.definition[section]?.get(name);
     if (entry) return { toscaFile, entry };
-    let best: { readonly found: Found; readonly by: ResolvedImport } | undefined;
+    let best: { readonly found: FoundDefinition; readonly by: ResolvedImport } | undefined;
     for (const each of toscaFile.imports) {
       const inner = innerName(each.namespace, name);
       const found = inner === undefined
@@ -130,8 +134,10 @@ export class Names {
       report.error("TOSCA_NAMESPACE_UNKNOWN", name.node, {
         what: `Cannot find the ${kind} "${name.value}" of ${label}`,
         why: absent?.why ??
-          `No import of this file has the namespace "${prefix}"; there are ${listed(namespaces)}`,
-        fix: offerNearest(
+          `No import of this file has the namespace "${prefix}"; there are ${
+            formatNames(namespaces)
+          }`,
+        fix: suggestNearest(
           name.value,
           this.visibleNames(toscaFile, section, name.value).filter(isFit),
         ) ??
@@ -144,7 +150,7 @@ export class Names {
       report.error("TOSCA_TYPE_UNKNOWN", name.node, {
         what: `Cannot find the ${kind} "${name.value}" of ${label}`,
         why: "A dot after a namespace belongs to an earlier TOSCA, not to 2.0",
-        fix: offerName(withColon),
+        fix: suggestName(withColon),
       });
       return;
     }
@@ -165,7 +171,7 @@ export class Names {
       why: found
         ? `"${name.value}" is a ${sections[other]} (${placeOf(found.entry.key)}), not a ${kind}`
         : near === undefined && absent?.why || "Neither this file nor its imports define it",
-      fix: near !== undefined ? offerMeant(name.value, near) : absent?.fix ??
+      fix: near !== undefined ? suggestCorrection(name.value, near) : absent?.fix ??
         `Define it under "${section}", or import the file that does`,
     });
   }
@@ -197,16 +203,16 @@ export class Names {
     if (known) return known;
     const names: string[] = [];
     this.#visible.set(key, names);
-    const way: ToscaFile[] = [];
+    const stack: ToscaFile[] = [];
     const visit = (each: ToscaFile, prefix: string, left: number): void => {
-      if (way.includes(each) || way.length > 3 || names.length > 2_000) return;
+      if (stack.includes(each) || stack.length > 3 || names.length > 2_000) return;
       for (const name of each.definition[section]?.keys() ?? []) names.push(prefix + name);
-      way.push(each);
+      stack.push(each);
       for (const { toscaFile: inner, namespace } of each.imports) {
         if (namespace === undefined) visit(inner, prefix, left);
         else if (left > 1) visit(inner, `${prefix}${namespace}:`, left - 1);
       }
-      way.pop();
+      stack.pop();
     };
     visit(toscaFile, "", spaces);
     return names;

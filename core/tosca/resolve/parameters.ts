@@ -4,7 +4,7 @@ import { type ParameterDefinition, readAsLongParameter } from "../read/parameter
 import { placeOf } from "../read/report.ts";
 import type { ToscaFile } from "./load_files.ts";
 import type { Model } from "./model.ts";
-import type { Sited } from "./properties.ts";
+import type { ScopedValue } from "./properties.ts";
 import { resolveSchema, type Schema } from "./schema.ts";
 
 /** An input or output parameter (TOSCA 2.0, section 9.9). */
@@ -15,10 +15,10 @@ export interface Parameter {
   /** `undefined` if the parameter has no type or an unknown type. */
   readonly schema: Schema | undefined;
   readonly isRequired: boolean;
-  readonly default?: Sited;
-  readonly fixed?: Sited;
+  readonly default?: ScopedValue;
+  readonly fixed?: ScopedValue;
   /** The attribute selection that stores the parameter's value. */
-  readonly mapping?: Sited;
+  readonly mapping?: ScopedValue;
 }
 
 /**
@@ -45,8 +45,8 @@ export function resolveParameters(
   for (const entry of own?.values() ?? []) {
     const label = `${options.noun} "${entry.name}" of ${options.owner}`;
     const inherited = parameters.get(entry.name);
-    const made = resolveParameter(model, toscaFile, entry, inherited, options, label);
-    if (made) parameters.set(entry.name, made);
+    const result = resolveParameter(model, toscaFile, entry, inherited, options, label);
+    if (result) parameters.set(entry.name, result);
   }
   return parameters;
 }
@@ -97,23 +97,23 @@ function resolveParameter(
       fix: 'Remove "default", or remove "required: false"',
     });
   }
-  const sited = (node: YamlNode | undefined, known: Sited | undefined) =>
+  const scoped = (node: YamlNode | undefined, known: ScopedValue | undefined) =>
     node ? { node, toscaFile } : known;
-  const made: Parameter = {
+  const result: Parameter = {
     name: entry.name,
     key: entry.key,
     owner: options.owner,
     schema,
     isRequired,
-    ...optional("default", isRequired ? sited(definition.default, inherited?.default) : undefined),
-    ...optional("fixed", sited(definition.value, inherited?.fixed)),
-    ...optional("mapping", sited(definition.mapping, inherited?.mapping)),
+    ...optional("default", isRequired ? scoped(definition.default, inherited?.default) : undefined),
+    ...optional("fixed", scoped(definition.value, inherited?.fixed)),
+    ...optional("mapping", scoped(definition.mapping, inherited?.mapping)),
   };
-  if (schema && made.default) {
-    const { default: value } = made;
-    model.later(() => model.checkTypeValue(value, schema, `the default of ${label}`));
+  if (schema && result.default) {
+    const { default: value } = result;
+    model.defer(() => model.checkTypeValue(value, schema, `the default of ${label}`));
   }
-  return made;
+  return result;
 }
 
 /** Checks that a parameter's value and mapping suit its direction and do not override a fixed value. */

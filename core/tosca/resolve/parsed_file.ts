@@ -1,4 +1,4 @@
-import { oddKeys, parseYaml, yamlLimits, type YamlNode } from "../../yaml/mod.ts";
+import { lookalikeSpaceProblems, parseYaml, yamlLimits, type YamlNode } from "../../yaml/mod.ts";
 import { type FileDefinition, readFile } from "../read/file.ts";
 import { type Findings, Report } from "../read/report.ts";
 
@@ -18,20 +18,20 @@ const fileBytesMax = 3 * yamlLimits.textLengthMax;
 export function parseFile(file: string, bytes: Uint8Array): ParsedFile {
   const report = new Report();
   if (bytes.length > fileBytesMax) {
-    const findings = report.apart(() => reportTooLarge(file, bytes, report));
+    const findings = report.collect(() => reportTooLarge(file, bytes, report));
     return { file, root: undefined, definition: undefined, findings };
   }
   const text = decodeUtf8(bytes);
   if (text === undefined) {
-    const findings = report.apart(() => reportNoText(file, bytes, report));
+    const findings = report.collect(() => reportNoText(file, bytes, report));
     return { file, root: undefined, definition: undefined, findings };
   }
   const { value: root, problems: ofText } = parseYaml(text, file);
-  const oddOnes = root ? oddKeys(root) : [];
+  const oddOnes = root ? lookalikeSpaceProblems(root) : [];
   const problems = [...ofText, ...oddOnes];
   report.addFile(file, root);
   let definition: FileDefinition | undefined;
-  const findings = report.apart(() => {
+  const findings = report.collect(() => {
     for (const each of problems) report.add(each);
     if (oddOnes.length > 0) return; // A key with a look-alike space would only cause follow-up errors.
     if (root) definition = readFile(root, report);

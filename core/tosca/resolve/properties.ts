@@ -1,8 +1,8 @@
 import { nearest } from "../../base/mod.ts";
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { type AttributeDefinition, readAsLongAttribute } from "../read/attribute_definition.ts";
-import { type Entries, type Entry, listed } from "../read/grammar.ts";
-import { offerNearest } from "../read/offers.ts";
+import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
+import { suggestNearest } from "../read/offers.ts";
 import { type PropertyDefinition, readAsLongProperty } from "../read/property_definition.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
@@ -11,7 +11,7 @@ import type { Model } from "./model.ts";
 import { resolveSchema, type Schema } from "./schema.ts";
 
 /** A YAML value with the file whose namespace resolves the names in the value. */
-export interface Sited {
+export interface ScopedValue {
   readonly node: YamlNode;
   readonly toscaFile: ToscaFile;
 }
@@ -26,9 +26,9 @@ export interface Property {
   /** `undefined` if the data type is unknown, which was already reported. Values are then not checked. */
   readonly schema: Schema | undefined;
   readonly isRequired: boolean;
-  readonly default?: Sited;
+  readonly default?: ScopedValue;
   /** A fixed value, which templates and derived types cannot override. */
-  readonly fixed?: Sited;
+  readonly fixed?: ScopedValue;
   readonly metadata?: YamlNode;
   readonly description?: string;
 }
@@ -64,8 +64,8 @@ export function resolveProperties(
       properties.set(entry.name, placeholder(entry, options.owner));
       continue;
     }
-    const made = resolveProperty(model, toscaFile, entry, inherited, options.owner);
-    if (made) properties.set(entry.name, made);
+    const result = resolveProperty(model, toscaFile, entry, inherited, options.owner);
+    if (result) properties.set(entry.name, result);
   }
   return properties;
 }
@@ -102,7 +102,7 @@ function resolveProperty(
   const isRequired = resolveRequired(model, definition, inherited, label);
   const fallback = resolveDefault(model, toscaFile, definition, inherited, isRequired, label);
   const fixed = definition.value ? { node: definition.value, toscaFile } : inherited?.fixed;
-  const made: Property = {
+  const result: Property = {
     name,
     key,
     owner,
@@ -117,9 +117,9 @@ function resolveProperty(
     ...describedBy(definition, inherited),
   };
   if (model.report.errorCount === errorsBefore) {
-    checkDefaults(model, made, label, inherited, definition.validation ?? definition.type?.node);
+    checkDefaults(model, result, label, inherited, definition.validation ?? definition.type?.node);
   }
-  return made;
+  return result;
 }
 
 /**
@@ -150,16 +150,16 @@ function checkDefaults(
 ): void {
   const { schema } = property;
   if (!schema) return;
-  for (const sited of [property.default, property.fixed]) {
-    if (!sited) continue;
-    const isInherited = sited === inherited?.default || sited === inherited?.fixed;
-    model.later(() =>
+  for (const scoped of [property.default, property.fixed]) {
+    if (!scoped) continue;
+    const isInherited = scoped === inherited?.default || scoped === inherited?.fixed;
+    model.defer(() =>
       isInherited && refinement
-        ? checkInheritedDefault(model, sited, schema, label, refinement)
+        ? checkInheritedDefault(model, scoped, schema, label, refinement)
         : model.checkTypeValue(
-          sited,
+          scoped,
           schema,
-          `the ${sited === property.fixed ? "value" : "default"} of ${label}`,
+          `the ${scoped === property.fixed ? "value" : "default"} of ${label}`,
         )
     );
   }
@@ -168,20 +168,20 @@ function checkDefaults(
 /** Checks an inherited default against a refined schema. A mismatch is reported at the refinement, which caused it. */
 function checkInheritedDefault(
   model: Model,
-  sited: Sited,
+  scoped: ScopedValue,
   schema: Schema,
   label: string,
   refinement: YamlNode,
 ): void {
-  if (model.report.hasErrorIn(sited.node)) return;
-  const findings = model.report.apart(() => model.checkTypeValue(sited, schema, label));
+  if (model.report.hasErrorIn(scoped.node)) return;
+  const findings = model.report.collect(() => model.checkTypeValue(scoped, schema, label));
   const found = findings.find(({ problem }) => problem.severity === "error")?.problem;
   if (!found) return;
   model.report.error(found.code, refinement, {
     what: `Cannot refine ${label} like this: its inherited default does not fit`,
     why: `The default ${
-      sited.node.source.text.slice(sited.node.start, sited.node.end).trim()
-    } is at ${placeOf(sited.node)}`,
+      scoped.node.source.text.slice(scoped.node.start, scoped.node.end).trim()
+    } is at ${placeOf(scoped.node)}`,
     fix: 'Add a "default" that fits, or refine the property less',
   });
 }
@@ -212,7 +212,7 @@ function resolveDefault(
   inherited: Property | undefined,
   isRequired: boolean,
   label: string,
-): Sited | undefined {
+): ScopedValue | undefined {
   if (!definition.default) return isRequired ? inherited?.default : undefined;
   if (!isRequired) {
     const at = definition.default.site ?? definition.default;
@@ -252,8 +252,8 @@ export function resolveAttributes(
       attributes.set(entry.name, placeholder(entry, options.owner));
       continue;
     }
-    const made = resolveAttribute(model, toscaFile, entry, inherited, options.owner);
-    if (made) attributes.set(entry.name, made);
+    const result = resolveAttribute(model, toscaFile, entry, inherited, options.owner);
+    if (result) attributes.set(entry.name, result);
   }
   return attributes;
 }
@@ -286,7 +286,7 @@ function resolveAttribute(
     : isGood
     ? inherited?.default
     : undefined;
-  const made: Property = {
+  const result: Property = {
     name,
     key,
     owner,
@@ -296,9 +296,9 @@ function resolveAttribute(
     ...describedBy(definition, inherited),
   };
   if (isGood) {
-    checkDefaults(model, made, label, inherited, definition.validation ?? definition.type?.node);
+    checkDefaults(model, result, label, inherited, definition.validation ?? definition.type?.node);
   }
-  return made;
+  return result;
 }
 
 /** Returns a definition's description, falling back to the inherited description. */
@@ -356,7 +356,7 @@ function reportAddition(
   const names = [...known];
   model.report.error("TOSCA_NOT_REFINING", entry.key, {
     what: `Cannot add the ${noun} "${entry.name}" in ${options.owner}`,
-    why: `Only what ${options.refines} defines may be refined here: ${listed(names)}`,
-    fix: offerNearest(entry.name, names) ?? `Define "${entry.name}" in ${options.refines}`,
+    why: `Only what ${options.refines} defines may be refined here: ${formatNames(names)}`,
+    fix: suggestNearest(entry.name, names) ?? `Define "${entry.name}" in ${options.refines}`,
   });
 }

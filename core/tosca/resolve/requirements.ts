@@ -1,6 +1,6 @@
 import { stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import { type Expression, parseExpression } from "../read/expression.ts";
-import { type Entry, listed } from "../read/grammar.ts";
+import { type Entry, formatNames } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
 import type { RelationshipDefinition, RequirementDefinition } from "../read/requirement.ts";
 import { type InterfaceSlot, reportRefinedType, resolveInterfaces } from "./interfaces.ts";
@@ -10,7 +10,7 @@ import type { NodeType } from "./node_type.ts";
 import { describedBy, type Property, resolveAttributes, resolveProperties } from "./properties.ts";
 import type { RelationshipType } from "./relationship_type.ts";
 import type { CapabilityType } from "./simple_types.ts";
-import { admits, type ValidTypes } from "./valid_types.ts";
+import { allowsType, type ValidTypes } from "./valid_types.ts";
 
 /** The `count_range` of a requirement. `max` is `Infinity` for UNBOUNDED. */
 export interface CountRange {
@@ -75,9 +75,9 @@ export function resolveRequirements(
     }
     seen.set(entry.name, entry.key);
     const inherited = requirements.get(entry.name);
-    const made = resolveRequirement(model, toscaFile, entry, inherited, options.owner);
-    requirements.set(entry.name, made);
-    model.later(() => checkFits(model, made, entry.value));
+    const result = resolveRequirement(model, toscaFile, entry, inherited, options.owner);
+    requirements.set(entry.name, result);
+    model.defer(() => checkFits(model, result, entry.value));
   }
   return requirements;
 }
@@ -258,12 +258,12 @@ function reportNoRelationshipType(
 function refinedBase(inherited: RelationshipSlot, type: RelationshipType) {
   if (inherited.type === type) return inherited;
   const join = <T>(part: "properties" | "attributes" | "interfaces"): ReadonlyMap<string, T> => {
-    const made = new Map(type[part] as ReadonlyMap<string, T>);
+    const result = new Map(type[part] as ReadonlyMap<string, T>);
     const before = inherited.type[part] as ReadonlyMap<string, T>;
     for (const [name, slot] of inherited[part] as ReadonlyMap<string, T>) {
-      if (slot !== before.get(name)) made.set(name, slot);
+      if (slot !== before.get(name)) result.set(name, slot);
     }
-    return made;
+    return result;
   };
   return {
     properties: join<Property>("properties"),
@@ -321,13 +321,13 @@ export function showRange({ min, max }: CountRange): string {
 }
 
 /** Checks that a requirement's node, capability and relationship types are compatible with each other. */
-function checkFits(model: Model, made: Requirement, definition: RequirementDefinition): void {
-  if (made.isPartial) return;
-  const { capability, node, owner } = made;
-  const relationship = made.relationship?.type;
-  const label = `requirement "${made.name}" of ${owner.label}`;
+function checkFits(model: Model, result: Requirement, definition: RequirementDefinition): void {
+  if (result.isPartial) return;
+  const { capability, node, owner } = result;
+  const relationship = result.relationship?.type;
+  const label = `requirement "${result.name}" of ${owner.label}`;
   const complain = (at: YamlNode, what: string, why: string, fix?: string) => {
-    if (model.report.hasErrorIn(made.at)) return; // Report only the first incompatibility.
+    if (model.report.hasErrorIn(result.at)) return; // Report only the first incompatibility.
     model.report.error("TOSCA_REQUIREMENT_DEFINITION", at, {
       what: `Cannot fulfil ${label}: ${what}`,
       why,
@@ -341,61 +341,63 @@ function checkFits(model: Model, made: Requirement, definition: RequirementDefin
     );
     if (!fits) {
       complain(
-        (definition.node ?? definition.capability)?.node ?? made.key,
+        (definition.node ?? definition.capability)?.node ?? result.key,
         `${node.label} has no capability of the type "${capability.name}"`,
         `Its capabilities are ${
-          listed([...node.capabilities.values()].map((each) => `${each.name}: ${each.type?.name}`))
+          formatNames([...node.capabilities.values()].map((each) =>
+            `${each.name}: ${each.type?.name}`
+          ))
         }`,
         `Add a capability of that type to "${node.name}", or require another`,
       );
     }
   }
   if (!relationship) return;
-  const at = definition.relationship?.type?.node ?? made.key;
-  if (capability && !mayMeet(relationship.validCapabilities, capability)) {
+  const at = definition.relationship?.type?.node ?? result.key;
+  if (capability && !mayAllow(relationship.validCapabilities, capability)) {
     complain(
       at,
       `${relationship.label} does not admit the capability type "${capability.name}"`,
-      admitted(relationship.validCapabilities!),
+      describeAllowed(relationship.validCapabilities!),
     );
   }
-  if (node && !mayMeet(relationship.validTargets, node)) {
+  if (node && !mayAllow(relationship.validTargets, node)) {
     complain(
       at,
       `${relationship.label} does not admit the target "${node.name}"`,
-      admitted(relationship.validTargets!),
+      describeAllowed(relationship.validTargets!),
     );
   }
-  if (!mayMeet(relationship.validSources, owner)) {
+  if (!mayAllow(relationship.validSources, owner)) {
     complain(
       at,
       `${relationship.label} does not admit the source "${owner.name}"`,
-      admitted(relationship.validSources!),
+      describeAllowed(relationship.validSources!),
     );
   }
-  if (capability && !mayMeet(capability.validRelationships, relationship)) {
+  if (capability && !mayAllow(capability.validRelationships, relationship)) {
     complain(
       at,
       `${capability.label} does not admit ${relationship.label}`,
-      admitted(capability.validRelationships!),
+      describeAllowed(capability.validRelationships!),
     );
   }
-  if (capability && !mayMeet(capability.validSources, owner)) {
+  if (capability && !mayAllow(capability.validSources, owner)) {
     complain(
-      definition.capability?.node ?? made.key,
+      definition.capability?.node ?? result.key,
       `${capability.label} does not admit the source "${owner.name}"`,
-      admitted(capability.validSources!),
+      describeAllowed(capability.validSources!),
     );
   }
 }
 
 /** Whether a list of valid types allows a type or one of its descendants. */
-function mayMeet(list: ValidTypes | undefined, type: ValidTypes["types"][number]): boolean {
+function mayAllow(list: ValidTypes | undefined, type: ValidTypes["types"][number]): boolean {
   // deno-lint-ignore no-explicit-any
-  return admits(list, type) || list!.types.some((each) => (each as any).derivesFrom(type));
+  return allowsType(list, type) || list!.types.some((each) => (each as any).derivesFrom(type));
 }
 
-function admitted(list: ValidTypes): string {
-  return `It admits ${listed(list.types.map((each) => each.name))}` +
+function describeAllowed(list: ValidTypes): string {
+  return `It admits ${formatNames(list.types.map((each) => each.name))}` +
     (list.at ? ` (${placeOf(list.at)})` : "");
 }

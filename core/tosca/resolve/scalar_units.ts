@@ -1,8 +1,8 @@
 import { Float } from "../../base/mod.ts";
 import { Scalar } from "../../clout/mod.ts";
 import { readNumber, stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
-import { listed } from "../read/grammar.ts";
-import { type Fix, offerName, offerNearest } from "../read/offers.ts";
+import { formatNames } from "../read/grammar.ts";
+import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
 import type { DataType } from "./data_type.ts";
 import type { Model } from "./model.ts";
 
@@ -88,7 +88,7 @@ function readMultipliers(type: DataType, isInteger: boolean, complain: Complain)
         key,
         `the unit "${name}" holds a blank`,
         "A blank stands between the number and the unit of a value",
-        offerName(name.replace(/\s+/g, "")),
+        suggestName(name.replace(/\s+/g, "")),
       );
     } else if (!(node instanceof YamlScalar) || !isNumber(node.value)) {
       complain(
@@ -193,7 +193,7 @@ function findCanonical(
       site("units"),
       ones.length === 0
         ? "no unit has the multiplier 1"
-        : `${listed(ones)} all have the multiplier 1, and "canonical_unit" does not say which`,
+        : `${formatNames(ones)} all have the multiplier 1, and "canonical_unit" does not say which`,
       undefined,
       ones.length === 0
         ? "Give one unit the multiplier 1: the others are counted in it"
@@ -205,8 +205,8 @@ function findCanonical(
     return void complain(
       written.node,
       `the canonical unit "${written.value}" is not one of them`,
-      `The units are ${listed(multipliers.keys())}`,
-      offerNearest(written.value, multipliers.keys()),
+      `The units are ${formatNames(multipliers.keys())}`,
+      suggestNearest(written.value, multipliers.keys()),
     );
   }
   if (toNumber(multiplier) !== 1) {
@@ -220,13 +220,13 @@ function findCanonical(
 }
 
 /** The reason why a string is not a valid scalar, with an optional fix. */
-export interface ScalarRefusal {
+export interface ScalarError {
   readonly why: string;
   readonly fix?: Fix;
 }
 
 /** Parses a string such as `4 GB` and converts it to the canonical unit. */
-export function readScalar(text: string, units: ScalarUnits): Scalar | ScalarRefusal {
+export function readScalar(text: string, units: ScalarUnits): Scalar | ScalarError {
   const match = text.match(/^(\S+?)(\s+)(\S+)$/);
   if (!match) {
     const glued = text.match(/^([-+.0-9eE]+)(\D\S*)$/);
@@ -234,8 +234,8 @@ export function readScalar(text: string, units: ScalarUnits): Scalar | ScalarRef
     return {
       why: "A scalar is a number, a blank and a unit",
       fix: gluedUnit !== undefined
-        ? offerName(`${glued![1]} ${gluedUnit}`)
-        : `Write a number and one of the units ${listed(units.multipliers.keys())}`,
+        ? suggestName(`${glued![1]} ${gluedUnit}`)
+        : `Write a number and one of the units ${formatNames(units.multipliers.keys())}`,
     };
   }
   const [, amount, , unit] = match;
@@ -268,16 +268,16 @@ function findUnit(unit: string, { multipliers }: ScalarUnits): string | undefine
  * Explains an unknown unit. Only a unit that differs in letter case is suggested, because a merely similar unit would
  * change the value.
  */
-function unknownUnit(amount: string, unit: string, units: ScalarUnits): ScalarRefusal {
+function unknownUnit(amount: string, unit: string, units: ScalarUnits): ScalarError {
   const names = [...units.multipliers.keys()];
   const sameLetters = findUnit(unit, units);
   return {
     why: sameLetters
       ? `Units are case sensitive: "${unit}" is not "${sameLetters}"`
-      : `"${unit}" is no unit of the type; there are ${listed(names)}`,
+      : `"${unit}" is no unit of the type; there are ${formatNames(names)}`,
     fix: sameLetters
-      ? offerName(`${amount} ${sameLetters}`)
-      : `Write one of the units ${listed(names)}`,
+      ? suggestName(`${amount} ${sameLetters}`)
+      : `Write one of the units ${formatNames(names)}`,
   };
 }
 

@@ -80,7 +80,7 @@ export function resolveSchema(
   );
   const schema: Schema = { type, clauses, ...(key ? { key } : {}), ...(entry ? { entry } : {}) };
   for (const clause of clauses.slice(inherited?.clauses.length ?? 0)) {
-    model.later(() => model.checkClause(clause, schema, label));
+    model.defer(() => model.checkClause(clause, schema, label));
   }
   return schema;
 }

@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import { type Entries, type Entry, listed } from "../read/grammar.ts";
+import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import type { NodeTemplateDefinition } from "../read/node_template.ts";
-import { type Fix, offerName, offerNearest } from "../read/offers.ts";
+import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
 import type { RelationshipTemplateDefinition } from "../read/relationship.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
@@ -102,8 +102,8 @@ function withCopy<D extends { readonly copy?: Text; readonly at: YamlNode }>(
   const source = all.get(copy.value);
   if (!source) {
     return complain(
-      `There is no ${noun} "${copy.value}"; there are ${listed(all.keys())}`,
-      offerNearest(copy.value, all.keys()),
+      `There is no ${noun} "${copy.value}"; there are ${formatNames(all.keys())}`,
+      suggestNearest(copy.value, all.keys()),
     );
   }
   if (source === entry) return complain("It would copy itself", "Name another template");
@@ -117,14 +117,14 @@ function withCopy<D extends { readonly copy?: Text; readonly at: YamlNode }>(
 }
 
 function overlay<D extends object>(under: D, over: D): D {
-  const made = { ...under } as Record<string, unknown>;
+  const result = { ...under } as Record<string, unknown>;
   for (const [name, value] of Object.entries(over)) {
     if (value === undefined) continue;
-    const below = made[name];
+    const below = result[name];
     const isMerged = (merged as readonly string[]).includes(name) && below instanceof Map;
-    made[name] = isMerged ? new Map([...below, ...value as Map<string, unknown>]) : value;
+    result[name] = isMerged ? new Map([...below, ...value as Map<string, unknown>]) : value;
   }
-  return made as D;
+  return result as D;
 }
 
 const directives = ["create", "select", "substitute"] as const;
@@ -147,8 +147,8 @@ function readDirectives(
       what: `Cannot follow the directive "${each.value}" of ${label}`,
       why: successor
         ? "It belongs to an earlier TOSCA, not to 2.0"
-        : `The directives are ${listed(directives)}`,
-      fix: successor ? offerName(successor) : offerNearest(each.value, directives),
+        : `The directives are ${formatNames(directives)}`,
+      fix: successor ? suggestName(successor) : suggestNearest(each.value, directives),
     });
   }
   return known.length > 0 ? known : ["create"];

@@ -16,16 +16,16 @@ export interface ToscaFileCacheOptions {
   readonly filesMax?: number;
 }
 
-interface KeptFile {
+interface CachedFile {
   readonly bytes: Uint8Array;
   readonly parsed: ParsedFile;
-  group?: KeptGroup;
+  group?: CachedGroup;
 }
 
-interface KeptGroup extends CheckedGroup {
+interface CachedGroup extends CheckedGroup {
   /** The cached groups that import this group. They reference its types, so they are evicted with it. */
-  readonly importers: Set<KeptGroup>;
-  readonly imports: ReadonlySet<KeptGroup>;
+  readonly importers: Set<CachedGroup>;
+  readonly imports: ReadonlySet<CachedGroup>;
 }
 
 /**
@@ -37,7 +37,7 @@ interface KeptGroup extends CheckedGroup {
  */
 export class ToscaFileCache {
   /** The cached files, least recently used first. */
-  readonly #files = new Map<string, KeptFile>();
+  readonly #files = new Map<string, CachedFile>();
   readonly #bytesMax: number;
   readonly #filesMax: number;
   #bytes = 0;
@@ -61,7 +61,7 @@ export class ToscaFileCache {
       return known.parsed;
     }
     const parsed = parseFile(file, bytes);
-    this.#forget(file);
+    this.#evictFile(file);
     this.#files.set(file, { bytes: bytes.slice(), parsed });
     this.#bytes += bytes.length;
     this.#shrink();
@@ -74,8 +74,8 @@ export class ToscaFileCache {
   }
 
   /** Caches a checked group, provided that all its files and imports are still cached. */
-  keep(group: CheckedGroup): void {
-    const imports = new Set<KeptGroup>();
+  store(group: CheckedGroup): void {
+    const imports = new Set<CachedGroup>();
     for (const toscaFile of group.toscaFiles) {
       if (!this.#holds(toscaFile)) return;
       for (const { toscaFile: target } of toscaFile.imports) {
@@ -85,11 +85,11 @@ export class ToscaFileCache {
         imports.add(known);
       }
     }
-    const kept: KeptGroup = { ...group, importers: new Set(), imports };
+    const kept: CachedGroup = { ...group, importers: new Set(), imports };
     for (const each of imports) each.importers.add(kept);
     for (const toscaFile of group.toscaFiles) {
       const file = this.#files.get(toscaFile.file)!;
-      if (file.group) this.#drop(file.group);
+      if (file.group) this.#evictGroup(file.group);
       file.group = kept;
     }
   }
@@ -101,20 +101,20 @@ export class ToscaFileCache {
   #shrink(): void {
     for (const file of this.#files.keys()) {
       if (this.#bytes <= this.#bytesMax && this.#files.size <= this.#filesMax) return;
-      this.#forget(file);
+      this.#evictFile(file);
     }
   }
 
-  #forget(file: string): void {
+  #evictFile(file: string): void {
     const known = this.#files.get(file);
     if (!known) return;
-    if (known.group) this.#drop(known.group);
+    if (known.group) this.#evictGroup(known.group);
     this.#files.delete(file);
     this.#bytes -= known.bytes.length;
   }
 
   /** Evicts a group and, transitively, all groups that import it. */
-  #drop(start: KeptGroup): void {
+  #evictGroup(start: CachedGroup): void {
     const dropped = [start];
     for (let group = dropped.pop(); group; group = dropped.pop()) {
       for (const toscaFile of group.toscaFiles) {

@@ -33,7 +33,9 @@ export function resolveValidTypes<T extends AnyType>(
   const types: T[] = [];
   let hasUnknown = false;
   for (const name of written) {
-    const section = sections.find((each) => model.names.findFirm(toscaFile, each, name.value)) ??
+    const section = sections.find((each) =>
+      model.names.findIgnoringAdded(toscaFile, each, name.value)
+    ) ??
       sections.find((each) => model.names.find(toscaFile, each, name.value)) ??
       sections[0];
     const type = model.type(section, toscaFile, name, `"${keyname}" of ${owner}`) as T | undefined;
@@ -42,7 +44,7 @@ export function resolveValidTypes<T extends AnyType>(
       continue;
     }
     types.push(type);
-    if (!inherited || admits(inherited, type)) continue;
+    if (!inherited || allowsType(inherited, type)) continue;
     model.report.error("TOSCA_VALID_LIST", name.node, {
       what: `Cannot admit "${name.value}" in "${keyname}" of ${owner}`,
       why: `The list may only be narrowed, and "${name.value}" derives from none of the inherited` +
@@ -57,7 +59,7 @@ export function resolveValidTypes<T extends AnyType>(
 }
 
 /** Whether a list of valid types allows a type: the list is absent, or contains the type or one of its ancestors. */
-export function admits(list: ValidTypes | undefined, type: AnyType): boolean {
+export function allowsType(list: ValidTypes | undefined, type: AnyType): boolean {
   // An empty list allows no type.
   // deno-lint-ignore no-explicit-any
   return !list || list.types.some((each) => (type as any).derivesFrom(each));

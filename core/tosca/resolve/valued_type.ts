@@ -2,7 +2,7 @@ import type { AttributeDefinition } from "../read/attribute_definition.ts";
 import type { Entries } from "../read/grammar.ts";
 import type { PropertyDefinition } from "../read/property_definition.ts";
 import type { Text } from "../read/scalars.ts";
-import { inheritedBy, ownOf } from "./inherited.ts";
+import { inheritedBy, shadowingNames } from "./inherited.ts";
 import type { AnyType } from "./model.ts";
 import type { TypeSection } from "./names.ts";
 import { type Property, resolveAttributes, resolveProperties } from "./properties.ts";
@@ -47,7 +47,7 @@ export abstract class PropertiedType<D extends PropertiedDefinition> extends Typ
    * profile.
    */
   get own(): readonly string[] {
-    return this.#own ??= [...ownOf(this), ...this.above?.own ?? []];
+    return this.#own ??= [...shadowingNames(this), ...this.above?.own ?? []];
   }
 
   /** Resolves and caches the list of valid types under a keyname. Returns `undefined` if all types are valid. */
@@ -59,14 +59,14 @@ export abstract class PropertiedType<D extends PropertiedDefinition> extends Typ
       return this.#validTypes.get(keyname) as ValidTypes<T> | undefined;
     }
     const written = this.definition[keyname] as readonly Text[] | undefined;
-    const made = resolveValidTypes<T>(this.model, this.toscaFile!, written, {
+    const result = resolveValidTypes<T>(this.model, this.toscaFile!, written, {
       keyname,
       owner: this.label,
       sections,
       inherited: this.above?.validTypes<T>(keyname, sections),
     });
-    this.#validTypes.set(keyname, made);
-    return made;
+    this.#validTypes.set(keyname, result);
+    return result;
   }
 }
 

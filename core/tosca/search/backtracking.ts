@@ -1,13 +1,13 @@
-import { Fill } from "./fill.ts";
+import { WasteBound } from "./fill.ts";
 import { tolerance } from "./first_fit.ts";
 import type { SearchOption, SearchProblem, SearchResult } from "./search.ts";
-import { alikeVariables, PlaceLikeness } from "./search_symmetry.ts";
+import { PlaceSymmetry, variableClasses } from "./search_symmetry.ts";
 
 /** The heuristic that selects the next variable to assign. */
 export type SearchOrder = "in order" | "most constrained first" | "largest first";
 
 /** Waste pruning is disabled for problems with more variables than this, because it would cost more than it saves. */
-const closeLookMax = 200;
+const wasteBoundVariablesMax = 200;
 
 /**
  * Backtracking search that assigns one option to each variable.
@@ -20,14 +20,14 @@ export class Backtracking {
   readonly #choice: number[];
   readonly #taken = new Map<number, Set<number>>();
   readonly #sizes: readonly number[];
-  readonly #fills: readonly Fill[];
-  readonly #likeness: PlaceLikeness;
+  readonly #wasteBounds: readonly WasteBound[];
+  readonly #symmetry: PlaceSymmetry;
   /** The equivalence class of each variable (see `variableClasses`). */
-  readonly #alike: readonly number[];
+  readonly #classes: readonly number[];
   /** For each variable class, the number of times each option has failed on the current search path. */
-  readonly #dead = new Map<number, Map<number, number>>();
+  readonly #failed = new Map<number, Map<number, number>>();
   #work = 0;
-  #isSpent = false;
+  #isBudgetExhausted = false;
 
   constructor(
     readonly problem: SearchProblem,
@@ -39,15 +39,17 @@ export class Backtracking {
     this.#left = [...capacities];
     this.#choice = variables.map(() => -1);
     this.#sizes = variables.map(({ options }) => Math.max(0, ...options.map(sizeOf)));
-    this.#fills = variables.length > closeLookMax ? [] : Fill.ofProblem(problem);
-    this.#likeness = new PlaceLikeness(problem);
-    this.#alike = alikeVariables(problem);
+    this.#wasteBounds = variables.length > wasteBoundVariablesMax
+      ? []
+      : WasteBound.ofProblem(problem);
+    this.#symmetry = new PlaceSymmetry(problem);
+    this.#classes = variableClasses(problem);
   }
 
   run(): SearchResult {
     const isFound = this.#assign(0);
     if (isFound) return { choice: this.#choice };
-    return { failed: this.#isSpent ? "budget" : "unsatisfiable" };
+    return { failed: this.#isBudgetExhausted ? "budget" : "unsatisfiable" };
   }
 
   #assign(depth: number): boolean {
@@ -60,18 +62,18 @@ export class Backtracking {
     const dead: number[] = [];
     for (const at of viable) {
       const option = options[at];
-      const mark = this.#likeness.markOf(option.place, this.#left);
+      const mark = this.#symmetry.markOf(option.place, this.#left);
       if (mark === undefined || !tried.has(mark)) {
         this.#take(index, at, option);
         if (this.#assign(depth + 1)) return true;
         this.#release(index, option);
-        if (this.#isSpent) return false;
+        if (this.#isBudgetExhausted) return false;
         if (mark !== undefined) tried.add(mark);
       }
-      this.#bury(this.#alike[index], at, 1);
+      this.#markFailed(this.#classes[index], at, 1);
       dead.push(at);
     }
-    for (const at of dead) this.#bury(this.#alike[index], at, -1);
+    for (const at of dead) this.#markFailed(this.#classes[index], at, -1);
     return false;
   }
 
@@ -85,10 +87,10 @@ export class Backtracking {
       open.set(index, viable);
     }
     if (this.#work > this.workMax) {
-      this.#isSpent = true;
+      this.#isBudgetExhausted = true;
       return undefined;
     }
-    for (const fill of this.#fills) {
+    for (const fill of this.#wasteBounds) {
       this.#work += fill.narrow(open, this.#left) / 8;
       for (const viable of open.values()) if (viable.length === 0) return undefined;
       if (fill.isShort) return undefined;
@@ -99,7 +101,7 @@ export class Backtracking {
 
   #viable(index: number): number[] {
     const { options } = this.problem.variables[index];
-    const dead = this.#dead.get(this.#alike[index]);
+    const dead = this.#failed.get(this.#classes[index]);
     const viable: number[] = [];
     for (let at = 0; at < options.length; at++) {
       if (!dead?.get(at) && this.#fits(index, options[at])) viable.push(at);
@@ -165,9 +167,9 @@ export class Backtracking {
    * Marks or unmarks an option as failed for a class of equivalent variables. The mark holds until the search
    * backtracks.
    */
-  #bury(alike: number, at: number, by: 1 | -1): void {
-    let dead = this.#dead.get(alike);
-    if (!dead) this.#dead.set(alike, dead = new Map());
+  #markFailed(alike: number, at: number, by: 1 | -1): void {
+    let dead = this.#failed.get(alike);
+    if (!dead) this.#failed.set(alike, dead = new Map());
     dead.set(at, (dead.get(at) ?? 0) + by);
   }
 }

@@ -9,7 +9,7 @@ const cellsMax = 4_096;
  * The slack is the total capacity minus the total demand. A resource wastes the capacity that no subset sum of the
  * remaining amounts can fill. An option is pruned if choosing it would waste more than the slack.
  */
-export class Fill {
+export class WasteBound {
   /** Whether the capacity is insufficient for every possible assignment. */
   isShort = false;
   readonly #needs: readonly number[];
@@ -33,7 +33,7 @@ export class Fill {
   }
 
   /** Creates a bound for each resource kind whose amounts and capacities are sufficiently small integers. */
-  static ofProblem(problem: SearchProblem): readonly Fill[] {
+  static ofProblem(problem: SearchProblem): readonly WasteBound[] {
     const { variables, capacities, kinds } = problem;
     const used = new Set<number>();
     for (const { options } of variables) {
@@ -53,7 +53,7 @@ export class Fill {
         Number.isSafeInteger(capacities[each]) && capacities[each] >= 0 &&
         capacities[each] / measure <= cellsMax
       );
-      return measure > 0 && isSmall ? [new Fill(problem, resources, measure, isOfKind)] : [];
+      return measure > 0 && isSmall ? [new WasteBound(problem, resources, measure, isOfKind)] : [];
     });
   }
 

@@ -7,7 +7,7 @@ const cellsMax = 200_000;
 const waysMax = 24;
 
 /** A place with its capacities for up to two resource kinds. */
-interface Room {
+interface Bin {
   readonly place: number;
   readonly capacity: readonly [number, number];
 }
@@ -25,9 +25,9 @@ interface Piece {
  *
  * Supports only integer amounts, at most two resource kinds, and resources that are not shared between places.
  */
-export class PlaceFilling {
+export class BinCompletion {
   readonly #problem: SearchProblem;
-  readonly #rooms: readonly Room[] | undefined;
+  readonly #bins: readonly Bin[] | undefined;
   readonly #needs: (readonly [number, number])[] = [];
   readonly #choice: number[];
   #work = 0;
@@ -35,11 +35,11 @@ export class PlaceFilling {
   constructor(problem: SearchProblem, readonly workMax: number) {
     this.#problem = problem;
     this.#choice = problem.variables.map(() => -1);
-    this.#rooms = this.#findRooms();
+    this.#bins = this.#findBins();
   }
 
   run(): SearchResult {
-    const rooms = this.#rooms;
+    const rooms = this.#bins;
     if (!rooms) return { failed: "budget" };
     const spare: [number, number] = [0, 0];
     for (const { capacity } of rooms) {
@@ -54,7 +54,7 @@ export class PlaceFilling {
   }
 
   /** Returns the places, smallest first, or `undefined` if bin completion does not support the problem. */
-  #findRooms(): Room[] | undefined {
+  #findBins(): Bin[] | undefined {
     const { variables, capacities, kinds } = this.#problem;
     const resources = new Map<number, [number, number]>();
     const owners = new Map<number, number>();
@@ -77,24 +77,24 @@ export class PlaceFilling {
       }
       this.#needs.push(need ?? [0, 0]);
     }
-    const rooms = [...resources].map(([place, of]): Room => ({
+    const rooms = [...resources].map(([place, of]): Bin => ({
       place,
       capacity: [of[0] < 0 ? 0 : capacities[of[0]], of[1] < 0 ? 0 : capacities[of[1]]],
     }));
-    const isSmall = ({ capacity: [first, second] }: Room) =>
+    const isSmall = ({ capacity: [first, second] }: Bin) =>
       Number.isSafeInteger(first) && Number.isSafeInteger(second) && first >= 0 && second >= 0 &&
       (first + 1) * (second + 1) <= cellsMax;
     if (!rooms.every(isSmall)) return undefined;
-    const sizeOf = ({ capacity }: Room) => capacity[0] + capacity[1];
+    const sizeOf = ({ capacity }: Bin) => capacity[0] + capacity[1];
     return rooms.sort((a, b) => sizeOf(a) - sizeOf(b) || a.place - b.place);
   }
 
-  #fill(rooms: readonly Room[], from: number, spare: readonly [number, number]): boolean {
+  #fill(rooms: readonly Bin[], from: number, spare: readonly [number, number]): boolean {
     if (!this.#choice.includes(-1)) return true;
     if (from === rooms.length || this.#work > this.workMax) return false;
     const { capacity, place } = rooms[from];
     const pieces = this.#piecesFor(place);
-    const sums = new Sums(pieces.map(({ size }) => size), capacity);
+    const sums = new SubsetSums(pieces.map(({ size }) => size), capacity);
     this.#work += sums.work;
     let ways = 0;
     for (const goal of sums.goals(spare)) {
@@ -127,7 +127,7 @@ export class PlaceFilling {
   /** Tries each subset of pieces that sums to exactly `goal`, until `goOn` succeeds. */
   #take(
     pieces: readonly Piece[],
-    sums: Sums,
+    sums: SubsetSums,
     from: number,
     goal: readonly [number, number],
     goOn: () => boolean,
@@ -163,7 +163,7 @@ export class PlaceFilling {
 }
 
 /** Bitsets of the two-dimensional subset sums of each suffix of a list of pieces. */
-class Sums {
+class SubsetSums {
   work = 0;
   readonly #width: number;
   readonly #bits: Uint32Array[] = [];
@@ -208,7 +208,7 @@ class Sums {
 
   /** Extends a subset-sum bitset with one more piece. */
   #with(bits: Uint32Array, [first, second]: readonly [number, number]): Uint32Array {
-    const made = bits.slice();
+    const result = bits.slice();
     const width = this.#width;
     const [whole, part] = [second >> 5, second & 31];
     for (let row = first; row <= this.capacity[0]; row++) {
@@ -216,9 +216,9 @@ class Sums {
       for (let word = width - 1; word >= whole; word--) {
         let moved = bits[from + word - whole] << part;
         if (part > 0 && word > whole) moved |= bits[from + word - whole - 1] >>> (32 - part);
-        made[to + word] |= moved;
+        result[to + word] |= moved;
       }
     }
-    return made;
+    return result;
   }
 }

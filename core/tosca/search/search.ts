@@ -1,6 +1,6 @@
 import { Backtracking, type SearchOrder } from "./backtracking.ts";
 import { firstFit, fitsInto, type OptionList } from "./first_fit.ts";
-import { PlaceFilling } from "./place_filling.ts";
+import { BinCompletion } from "./place_filling.ts";
 
 /**
  * Target selection as a numeric constraint problem: variables with options, resource capacities, and groups of
@@ -63,7 +63,7 @@ export function search(
   if (problem.variables.length > variablesMax) return { failed: "budget" };
   for (const [order, share] of attempts) {
     const found = order === "place by place"
-      ? new PlaceFilling(problem, workMax * share).run()
+      ? new BinCompletion(problem, workMax * share).run()
       : new Backtracking(problem, order, workMax * share).run();
     if (!("failed" in found) || found.failed === "unsatisfiable") return found;
   }
@@ -86,7 +86,7 @@ function firstOptions({ variables, capacities }: SearchProblem): number[] | unde
   const lists = new Map<readonly SearchOption[], OptionList>();
   const listOf = (options: readonly SearchOption[]) => {
     let list = lists.get(options);
-    if (!list) lists.set(options, list = new WrittenOptions(options));
+    if (!list) lists.set(options, list = new MaterialisedOptions(options));
     return list;
   };
   return firstFit(
@@ -95,7 +95,7 @@ function firstOptions({ variables, capacities }: SearchProblem): number[] | unde
   );
 }
 
-class WrittenOptions implements OptionList {
+class MaterialisedOptions implements OptionList {
   constructor(readonly options: readonly SearchOption[]) {}
 
   get length(): number {

@@ -4,7 +4,7 @@ import type { SearchOption, SearchProblem } from "./search.ts";
  * Returns the equivalence class of each variable. Variables are interchangeable if they have the same options and are
  * either in the same group or each alone in a group.
  */
-export function alikeVariables({ variables }: SearchProblem): readonly number[] {
+export function variableClasses({ variables }: SearchProblem): readonly number[] {
   const sizes = groupSizes(variables);
   const texts = new Map<readonly SearchOption[], string>();
   const classes = new Map<string, number>();
@@ -34,7 +34,7 @@ function groupSizes(variables: SearchProblem["variables"]): ReadonlyMap<number, 
  * shares a resource with another place, and both have the same remaining capacity. A choice that fails at one place
  * also fails at the other.
  */
-export class PlaceLikeness {
+export class PlaceSymmetry {
   readonly #classes = new Map<number, number>();
   readonly #resources = new Map<number, readonly number[]>();
 

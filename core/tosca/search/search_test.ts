@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { PlaceFilling } from "./place_filling.ts";
+import { BinCompletion } from "./place_filling.ts";
 import { search, type SearchProblem, type SearchResult } from "./search.ts";
 
 /** Decides by exhaustive search whether a problem has a solution. */
@@ -122,7 +122,7 @@ Deno.test("search() chooses the first options if they have enough capacity", () 
   deepEqual(search({ variables, capacities: [2, 2] }), { choice: [0, 0, 1] });
 });
 
-Deno.test("search() returns \"budget\" if it runs out of work before deciding", () => {
+Deno.test('search() returns "budget" if it runs out of work before deciding', () => {
   // An infeasible problem with many similar places, which the bound on total capacity does not detect.
   const rooms = Array.from({ length: 12 }, (_, index) => 2 + index % 2);
   const options = rooms.map((_, place) => ({
@@ -138,7 +138,7 @@ Deno.test("bin completion returns only valid solutions", () => {
   for (const each of [problems, twoKinds]) {
     fc.assert(
       fc.property(each, (problem) => {
-        const result = new PlaceFilling(problem, 10_000).run();
+        const result = new BinCompletion(problem, 10_000).run();
         if ("choice" in result) ok(isValid(problem, result), JSON.stringify(result));
       }),
       { numRuns: 1_000 },

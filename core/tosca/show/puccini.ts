@@ -62,8 +62,8 @@ export function toPucciniClout(clout: Clout): Tree {
   };
 }
 
-function namedParts(it: Group | Policy): Tree {
-  const { name, types, properties } = whole(it);
+function namedParts(element: Group | Policy): Tree {
+  const { name, types, properties } = whole(element);
   return {
     name,
     metadata: {},
@@ -140,8 +140,8 @@ function edgeTo(targetID: string, edgeKind: string, properties: Tree = {}): Tree
   return { metadata: kind(edgeKind), properties, targetID };
 }
 
-function nodeTemplate(it: Vertex): Tree {
-  const vertex = whole(it);
+function nodeTemplate(element: Vertex): Tree {
+  const vertex = whole(element);
   return {
     metadata: kind("NodeTemplate"),
     properties: {
@@ -178,8 +178,8 @@ function relationship(edge: Edge): Tree {
   };
 }
 
-function relationshipParts(it: Edge): Tree {
-  const edge = whole(it);
+function relationshipParts(element: Edge): Tree {
+  const edge = whole(element);
   return {
     description: "",
     types: typeMap(edge.types),

@@ -1,6 +1,11 @@
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import { shortType } from "./dot.ts";
-import { type LayerSizes, layOut, type Route as AnyRoute, type Spot } from "../../layout/mod.ts";
+import {
+  type LayerSizes,
+  layOut,
+  type LayoutSlot,
+  type Route as AnyRoute,
+} from "../../layout/mod.ts";
 
 const characterWidth = 7.9;
 const labelCharacterWidth = 5.6;
@@ -40,7 +45,7 @@ export function toSvg(clout: Clout): string {
   return `${parts.join("\n")}\n`;
 }
 
-function drawBox({ x, y, width, height }: Spot, vertex: Vertex): string {
+function drawBox({ x, y, width, height }: LayoutSlot, vertex: Vertex): string {
   const [middle, top] = [x + width / 2, y - height / 2];
   const first = y - 3;
   const dash = vertex.substitution ? ' stroke-dasharray="5 3"' : "";
@@ -98,7 +103,7 @@ function drawRoutes(routes: readonly Route[]): string[] {
  * if the route above, from the same box, has the same label.
  */
 function labeller(routes: readonly Route[]) {
-  const bySource = new Map<Spot, Route[]>();
+  const bySource = new Map<LayoutSlot, Route[]>();
   for (const route of routes) {
     const known = bySource.get(route.spots[0]);
     if (known) known.push(route);
@@ -150,9 +155,9 @@ function backPath([from, to]: readonly Point[]): string {
 /** Returns each slot's neighbours on one side, from top to bottom. Edges attach to the box in this order. */
 function sides(
   routes: readonly Route[],
-  ends: (spots: readonly Spot[]) => readonly [Spot, Spot],
-): ReadonlyMap<Spot, readonly Spot[]> {
-  const found = new Map<Spot, Set<Spot>>();
+  ends: (spots: readonly LayoutSlot[]) => readonly [LayoutSlot, LayoutSlot],
+): ReadonlyMap<LayoutSlot, readonly LayoutSlot[]> {
+  const found = new Map<LayoutSlot, Set<LayoutSlot>>();
   for (const { spots } of routes) {
     const [own, other] = ends(spots);
     const known = found.get(own) ?? new Set();
@@ -163,7 +168,11 @@ function sides(
   );
 }
 
-function offset(side: ReadonlyMap<Spot, readonly Spot[]>, own: Spot, other: Spot): number {
+function offset(
+  side: ReadonlyMap<LayoutSlot, readonly LayoutSlot[]>,
+  own: LayoutSlot,
+  other: LayoutSlot,
+): number {
   const all = side.get(own)!;
   const step = Math.min(13, (own.height - 8) / Math.max(1, all.length));
   return (all.indexOf(other) - (all.length - 1) / 2) * step;

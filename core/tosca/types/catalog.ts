@@ -2,7 +2,7 @@ import { compareStrings } from "../../base/mod.ts";
 import { toJson } from "../../yaml/mod.ts";
 import { checkFiles } from "../check/check_files.ts";
 import { valueChecks } from "../check/check_types.ts";
-import { clauseWords, constraintsOf, schemaWords } from "../functions/words.ts";
+import { constraintsOf, describeClauses, describeSchema } from "../functions/words.ts";
 import { Report } from "../read/report.ts";
 import { DataType } from "../resolve/data_type.ts";
 import { type InterfaceSlot, InterfaceType } from "../resolve/interfaces.ts";
@@ -137,7 +137,7 @@ function detailOf(cataloged: CatalogedType): TypeDetail {
       : hasInterfaces
       ? [...type.interfaces.values()].map(interfaceView)
       : [],
-    constraints: type instanceof DataType ? clauseWords(type.clauses) : [],
+    constraints: type instanceof DataType ? describeClauses(type.clauses) : [],
     ...(units && { units: [...units] }),
   };
 }
@@ -153,7 +153,7 @@ export function valueView(property: Property): ValueDefinition {
   const { name, schema, default: standard, fixed } = property;
   return {
     name,
-    type: schema ? schemaWords(schema) : "?",
+    type: schema ? describeSchema(schema) : "?",
     ...described(property),
     ...(standard && { default: toJson(standard.node) }),
     ...(fixed && { fixed: toJson(fixed.node) }),

@@ -8,7 +8,7 @@ import { NodeType } from "../resolve/node_type.ts";
 import type { Property } from "../resolve/properties.ts";
 import type { Requirement } from "../resolve/requirements.ts";
 import { memoryFiles } from "../resolve/source_files.ts";
-import { admits } from "../resolve/valid_types.ts";
+import { allowsType } from "../resolve/valid_types.ts";
 import type { CatalogedType, TypeSources } from "./catalog.ts";
 import { sampleProperties, sampleValue } from "./samples.ts";
 
@@ -68,7 +68,7 @@ class ExampleTemplate {
         const admitted = type instanceof PolicyType ? type.targets : undefined;
         const members = "members" in type ? type.members : admitted;
         const target = this.#all.find((each): each is CatalogedType & { readonly type: NodeType } =>
-          each.type instanceof NodeType && admits(members, each.type)
+          each.type instanceof NodeType && allowsType(members, each.type)
         );
         const given = {
           type: name,
@@ -141,7 +141,7 @@ class ExampleTemplate {
   #capabilityFor(relationship: AnyType): string {
     const list = "validCapabilities" in relationship ? relationship.validCapabilities : undefined;
     const found = this.#all.find((each) =>
-      each.type instanceof CapabilityType && admits(list, each.type)
+      each.type instanceof CapabilityType && allowsType(list, each.type)
     );
     if (found) this.#profiles.add(found.profile);
     return found?.type.name ?? "Example";

@@ -1,14 +1,14 @@
 import type { Json } from "../../base/mod.ts";
 import { toJson } from "../../yaml/mod.ts";
-import { type CompileRequest, survey } from "../compile/run.ts";
-import { comparisonsIn, constraintsOf, schemaWords } from "../functions/words.ts";
+import { analyze, type CompileRequest } from "../compile/run.ts";
+import { comparisonsIn, constraintsOf, describeSchema } from "../functions/words.ts";
 import type { Parameter } from "../resolve/parameters.ts";
 import type { Schema } from "../resolve/schema.ts";
 import type { InputDefinition } from "./views.ts";
 
 /** Describes a service template's inputs in source order. Returns an empty list if the template cannot be read. */
 export async function describeInputs(request: CompileRequest): Promise<InputDefinition[]> {
-  const { parts } = (await survey(request)).value ?? {};
+  const { parts } = (await analyze(request)).value ?? {};
   const written = parts?.definition.inputs;
   return [...parts?.parameters.values() ?? []].map((each) =>
     inputView(each, written?.get(each.name)?.value.description?.value)
@@ -20,7 +20,7 @@ function inputView(parameter: Parameter, description: string | undefined): Input
   const allowed = schema && allowedBy(schema);
   return {
     name,
-    type: schema ? schemaWords(schema) : "?",
+    type: schema ? describeSchema(schema) : "?",
     ...(description !== undefined && { description: description.trim() }),
     required: isRequired && !standard,
     ...(standard && { default: toJson(standard.node) }),

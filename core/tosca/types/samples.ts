@@ -16,7 +16,7 @@ const texts = [
 ];
 
 /** Realistic sample values for well-known property names. */
-const usual: Readonly<Record<string, Json>> = {
+const wellKnownSamples: Readonly<Record<string, Json>> = {
   command: ["sleep", "infinity"],
   image: "registry.example.org/web:1",
   path: "/srv/example",
@@ -24,7 +24,7 @@ const usual: Readonly<Record<string, Json>> = {
 };
 
 /** Optional properties that examples set anyway, because the node would not run without them. */
-const telling = ["image"];
+const alwaysSampled = ["image"];
 
 /** Returns sample values for the required properties without defaults, and for those in `alwaysSampled`. */
 export function sampleProperties(
@@ -33,7 +33,7 @@ export function sampleProperties(
 ): Readonly<Record<string, Writable>> {
   const found: Record<string, Writable> = {};
   for (const { name, schema, isRequired, default: standard, fixed } of properties) {
-    const isGiven = isRequired || telling.includes(name);
+    const isGiven = isRequired || alwaysSampled.includes(name);
     if (isGiven && !standard && !fixed && schema) found[name] = sampleValue(schema, name, depth);
   }
   return found;
@@ -44,7 +44,7 @@ export function sampleValue(schema: Schema, name = "", depth = 0): Writable {
   const { type, entry, clauses } = schema;
   const wanted = [...type.clauses, ...clauses]
     .flatMap(({ expression }) => comparisonsIn(expression) ?? []);
-  const known = usual[name];
+  const known = wellKnownSamples[name];
   if (known !== undefined && Array.isArray(known) === (type.base === "list")) {
     if (typeof known === "string" ? type.base === "string" : entry?.type.base === "string") {
       return known;

@@ -8,11 +8,11 @@ import {
   type Operation,
   type OutputTarget,
   type Policy,
+  separateFirstReleaseValues,
+  separateOwnValues,
   type Value,
   type ValueMap,
   type Vertex,
-  withFirstNames,
-  withOwn,
 } from "../../clout/mod.ts";
 import { positionOf, type YamlNode } from "../../yaml/mod.ts";
 import { conform } from "../functions/conform.ts";
@@ -21,7 +21,7 @@ import { evaluate } from "../functions/evaluate.ts";
 import { type GraphCapability, type GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { type LazyValues, lazyValuesOf, noValues } from "../nodes/lazy_value.ts";
-import { withoutLeftOut } from "../nodes/left_out.ts";
+import { withoutOmittedInputs } from "../nodes/left_out.ts";
 import type { ArtifactDefinition, ImplementationDefinition } from "../read/artifact.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Entries } from "../read/grammar.ts";
@@ -32,7 +32,7 @@ import type { ToscaFile } from "../resolve/load_files.ts";
 import type { Property } from "../resolve/properties.ts";
 import type { ArtifactType, GroupType, PolicyType } from "../resolve/simple_types.ts";
 import { joinPath } from "../resolve/source_files.ts";
-import { usesFirstProfile } from "./first_profile.ts";
+import { usesFirstRelease } from "./first_profile.ts";
 import { toTriggers, workflowsOf } from "./workflows_to_clout.ts";
 
 /** Converts a representation graph to a Clout. Evaluates every value and reports evaluation errors. */
@@ -57,7 +57,7 @@ export function toClout(service: Instantiation): Clout {
     },
     vertexes,
   };
-  return usesFirstProfile(service.parts.toscaFile) ? withFirstNames(clout) : clout;
+  return usesFirstRelease(service.parts.toscaFile) ? separateFirstReleaseValues(clout) : clout;
 }
 
 function outputsOf(service: Instantiation): ValueMap {
@@ -74,7 +74,7 @@ function outputsOf(service: Instantiation): ValueMap {
 function toVertex(service: Instantiation, node: GraphNode): Vertex {
   const { template, type } = node;
   const properties = valuesOf(node.properties);
-  return withOwn({
+  return separateOwnValues({
     id: node.id,
     name: template.name,
     index: node.index,
@@ -82,7 +82,7 @@ function toVertex(service: Instantiation, node: GraphNode): Vertex {
     types: type.lineage,
     metadata: withMetadata(typeMetadata(type), template.definition.metadata),
     properties,
-    attributes: firstAttributes(node.attributes, properties),
+    attributes: initialAttributes(node.attributes, properties),
     capabilities: new Map([...node.capabilities].map(([name, each]) => {
       const directives = template.definition.capabilities?.get(name)?.value.directives ?? [];
       const isExternal = directives.some(({ value }) => value === "external");
@@ -118,7 +118,7 @@ function toCapability(capability: GraphCapability): Capability {
   return {
     types: capability.type?.lineage ?? [],
     properties,
-    attributes: firstAttributes(capability.attributes, properties),
+    attributes: initialAttributes(capability.attributes, properties),
   };
 }
 
@@ -128,10 +128,10 @@ function toEdge(service: Instantiation, edge: GraphEdge): Edge {
   const written = edge.source.template.definition.requirements?.find((each) =>
     each.key === edge.at
   );
-  const metadata = edge.type ? typeMetadata(edge.type) : nothing;
+  const metadata = edge.type ? typeMetadata(edge.type) : emptyMap;
   // `isExact` matters only for relationship types that can cover several nodes. Otherwise the target id is sufficient.
   const isExact = metadata.has("khutulun.leads_to") && written?.value.node?.kind === "list";
-  return withOwn({
+  return separateOwnValues({
     name: edge.name,
     index: edge.index,
     types: edge.type?.lineage ?? [],
@@ -140,11 +140,11 @@ function toEdge(service: Instantiation, edge: GraphEdge): Edge {
     ...(isExact && { isExact }),
     capability: edge.capability.name,
     properties,
-    attributes: firstAttributes(edge.attributes, properties),
+    attributes: initialAttributes(edge.attributes, properties),
     interfaces: interfacesOf(
       service,
       edge,
-      edge.slot?.interfaces ?? edge.type?.interfaces ?? nothing,
+      edge.slot?.interfaces ?? edge.type?.interfaces ?? emptyMap,
       edge.interfaces,
     ),
     allocation: valuesOf(edge.allocation),
@@ -157,15 +157,15 @@ function toEdge(service: Instantiation, edge: GraphEdge): Edge {
  * Returns the initial attribute values. Every property is reflected as an attribute of the same name (TOSCA 2.0,
  * section 9.7).
  */
-function firstAttributes(slots: LazyValues, properties: ValueMap): ValueMap {
+function initialAttributes(slots: LazyValues, properties: ValueMap): ValueMap {
   return slots.size === 0 ? properties : new Map([...properties, ...valuesOf(slots)]);
 }
 
 /** A shared, immutable empty map, which saves memory because most maps in vertexes and edges are empty. */
-const nothing: ReadonlyMap<string, never> = new Map<string, never>();
+const emptyMap: ReadonlyMap<string, never> = new Map<string, never>();
 
 function valuesOf(slots: LazyValues): ValueMap {
-  if (slots.size === 0) return nothing;
+  if (slots.size === 0) return emptyMap;
   const values = new Map<string, Value>();
   for (const [name, lazyValue] of slots) {
     const value = lazyValue.value;
@@ -180,7 +180,7 @@ interface WithMetadata {
 }
 
 function typeMetadata({ parent, definition }: WithMetadata): ValueMap {
-  return withMetadata(parent ? typeMetadata(parent) : nothing, definition.metadata);
+  return withMetadata(parent ? typeMetadata(parent) : emptyMap, definition.metadata);
 }
 
 function withMetadata(below: ValueMap, own: YamlNode | undefined): ValueMap {
@@ -189,7 +189,7 @@ function withMetadata(below: ValueMap, own: YamlNode | undefined): ValueMap {
 
 /** Converts metadata verbatim. Function calls in metadata are not evaluated. */
 function metadataOf(node: YamlNode | undefined): ValueMap {
-  return node?.kind === "map" ? plainValue(node) as ValueMap : nothing;
+  return node?.kind === "map" ? plainValue(node) as ValueMap : emptyMap;
 }
 
 function plainValue(node: YamlNode): Value {
@@ -202,7 +202,7 @@ function plainValue(node: YamlNode): Value {
 }
 
 function artifactsOf(service: Instantiation, node: GraphNode): ReadonlyMap<string, Artifact> {
-  if (node.type.artifacts.size === 0 && !node.template.definition.artifacts) return nothing;
+  if (node.type.artifacts.size === 0 && !node.template.definition.artifacts) return emptyMap;
   const artifacts = new Map<string, Artifact>();
   for (const { name, definition, toscaFile } of node.type.artifacts.values()) {
     artifacts.set(name, toArtifact(service, node, name, definition, toscaFile));
@@ -267,7 +267,7 @@ function interfacesOf(
   defined: ReadonlyMap<string, InterfaceSlot>,
   assigned: Entries<InterfaceAssignment> | undefined,
 ): ReadonlyMap<string, Interface> {
-  if (defined.size === 0) return nothing;
+  if (defined.size === 0) return emptyMap;
   const interfaces = new Map<string, Interface>();
   for (const slot of defined.values()) {
     const own = assigned?.get(slot.name)?.value;
@@ -276,14 +276,14 @@ function interfacesOf(
       operations.set(operation.name, toOperation(service, self, slot, operation, own));
     }
     // Omit an interface that a later profile version added, unless the template uses the interface.
-    const isGained = slot.type.toscaFile?.added.has(slot.type.name) ?? false;
-    if (isGained && ![...operations.values()].some(saysAnything)) continue;
+    const isAdded = slot.type.toscaFile?.added.has(slot.type.name) ?? false;
+    if (isAdded && ![...operations.values()].some(isOperationUsed)) continue;
     interfaces.set(slot.name, { types: slot.type.lineage, operations });
   }
   return interfaces;
 }
 
-function saysAnything({ implementation, inputs }: Operation): boolean {
+function isOperationUsed({ implementation, inputs }: Operation): boolean {
   return implementation !== undefined || inputs.size > 0;
 }
 
@@ -302,7 +302,7 @@ function toOperation(
   const { toscaFile } = template;
   const put = (name: string, node: YamlNode, from: ToscaFile, schema?: Property["schema"]) => {
     const written = parseExpression(node, service.model.report);
-    const expression = written && withoutLeftOut(written, service.leftOut);
+    const expression = written && withoutOmittedInputs(written, service.omittedInputs);
     const scope = service.scopeOf(self, from);
     const found = expression && evaluate(expression, scope, schema);
     const label = `input "${name}" of operation "${slot.name}.${operation.name}" of ${self.label}`;
@@ -394,7 +394,7 @@ function policiesOf(service: Instantiation): Policy[] {
     const type = value.type &&
       model.type("policy_types", toscaFile, value.type, label) as PolicyType | undefined;
     const triggers = new Map([...type?.triggers ?? [], ...value.triggers ?? []]);
-    return withOwn({
+    return separateOwnValues({
       name,
       types: type?.lineage ?? [],
       properties: type

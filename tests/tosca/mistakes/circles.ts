@@ -1,7 +1,7 @@
 import type { Mistake } from "./right_template.ts";
 
 /** Mistakes that create dependency cycles. */
-export const circles: readonly Mistake[] = [
+export const cycles: readonly Mistake[] = [
   [
     "capability cycle",
     "  Link: {}",

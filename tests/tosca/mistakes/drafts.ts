@@ -26,7 +26,12 @@ export const drafts: readonly Mistake[] = [
     "    valid_target_types: [ Host ]",
     "TOSCA_KEYNAME_DRAFT 27",
   ],
-  ["earlier TOSCA: topology_template", "service_template:", "topology_template:", "TOSCA_KEYNAME_DRAFT 51"],
+  [
+    "earlier TOSCA: topology_template",
+    "service_template:",
+    "topology_template:",
+    "TOSCA_KEYNAME_DRAFT 51",
+  ],
   [
     "earlier TOSCA: operations direct",
     "        operations: { start: { implementation: run } }",
@@ -70,7 +75,12 @@ export const drafts: readonly Mistake[] = [
     "  Machine:\n    derived_from: tosca.nodes.Root\n    prop",
     "TOSCA_TYPE_UNKNOWN 35",
   ],
-  ["earlier TOSCA: namespace", "repositories:", "namespace: org.x\nrepositories:", "TOSCA_KEYNAME_DRAFT 2"],
+  [
+    "earlier TOSCA: namespace",
+    "repositories:",
+    "namespace: org.x\nrepositories:",
+    "TOSCA_KEYNAME_DRAFT 2",
+  ],
   [
     "earlier TOSCA: status",
     "cores: { type: integer,",

@@ -16,7 +16,12 @@ export const kinds: readonly Mistake[] = [
     "TOSCA_KIND 46",
   ],
   ["policies a map", "    - spread: {", "    spread: {", "TOSCA_KIND 68"],
-  ["capabilities list", "capabilities: { host: Host }", "capabilities: [ host: Host ]", "TOSCA_KIND 39"],
+  [
+    "capabilities list",
+    "capabilities: { host: Host }",
+    "capabilities: [ host: Host ]",
+    "TOSCA_KIND 39",
+  ],
   [
     "node template string",
     "    machine:\n      type: Machine\n      properties: { name: m }",

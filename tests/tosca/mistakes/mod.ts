@@ -1,5 +1,5 @@
 /** Common mistakes in templates, grouped by category. */
-import { circles } from "./circles.ts";
+import { cycles } from "./circles.ts";
 import { drafts } from "./drafts.ts";
 import { kinds } from "./kinds.ts";
 import { names } from "./names.ts";
@@ -7,7 +7,7 @@ import { spelling } from "./spelling.ts";
 import { values } from "./values.ts";
 import type { Mistake } from "./right_template.ts";
 
-export { type Mistake, rightTemplate } from "./right_template.ts";
+export { type Mistake, validTemplate } from "./right_template.ts";
 
 export const mistakes: readonly Mistake[] = [
   ...spelling,
@@ -15,5 +15,5 @@ export const mistakes: readonly Mistake[] = [
   ...drafts,
   ...kinds,
   ...values,
-  ...circles,
+  ...cycles,
 ];

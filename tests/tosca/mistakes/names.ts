@@ -21,7 +21,12 @@ export const names: readonly Mistake[] = [
     "{ capability: Hostt, node",
     "TOSCA_TYPE_UNKNOWN 46",
   ],
-  ["unknown node type in requirement", "node: Machine, rel", "node: Machin, rel", "TOSCA_TYPE_UNKNOWN 46"],
+  [
+    "unknown node type in requirement",
+    "node: Machine, rel",
+    "node: Machin, rel",
+    "TOSCA_TYPE_UNKNOWN 46",
+  ],
   ["unknown interface type", "        type: Life", "        type: Lif", "TOSCA_TYPE_UNKNOWN 49"],
   ["unknown artifact type", "{ type: Script, file", "{ type: Scrip, file", "TOSCA_TYPE_UNKNOWN 44"],
   [
@@ -52,8 +57,18 @@ export const names: readonly Mistake[] = [
   ["unknown member", "members: [ machine ]", "members: [ machin ]", "TOSCA_GROUP 66"],
   ["unknown target", "targets: [ all ]", "targets: [ al ]", "TOSCA_GROUP 68"],
   ["unknown step", "on_success: [ two ]", "on_success: [ tow ]", "TOSCA_WORKFLOW 72"],
-  ["unknown operation", "call_operation: life.start", "call_operation: life.strt", "TOSCA_WORKFLOW 73"],
-  ["unknown interface", "call_operation: life.start", "call_operation: lif.start", "TOSCA_WORKFLOW 73"],
+  [
+    "unknown operation",
+    "call_operation: life.start",
+    "call_operation: life.strt",
+    "TOSCA_WORKFLOW 73",
+  ],
+  [
+    "unknown interface",
+    "call_operation: life.start",
+    "call_operation: lif.start",
+    "TOSCA_WORKFLOW 73",
+  ],
   ["unknown requirement target", "- host: machine", "- host: machne", "TOSCA_TARGET 62"],
   ["unknown requirement name", "- host: machine", "- hots: machine", "TOSCA_UNDEFINED 62"],
   [
@@ -120,7 +135,12 @@ export const names: readonly Mistake[] = [
     "        - host: { node: machine, capability: hos }",
     "TOSCA_TARGET 62",
   ],
-  ["pair negative", "        - host: machine", "        - host: [ machine, -1 ]", "TOSCA_TARGET 62"],
+  [
+    "pair negative",
+    "        - host: machine",
+    "        - host: [ machine, -1 ]",
+    "TOSCA_TARGET 62",
+  ],
   [
     "operation unknown assignment",
     "      requirements:\n        - host: machine",

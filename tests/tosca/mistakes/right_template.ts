@@ -5,7 +5,7 @@
 export type Mistake = readonly [title: string, right: string, wrong: string, finds: string];
 
 /** The valid base template into which mistakes are injected. */
-export const rightTemplate = `tosca_definitions_version: tosca_2_0
+export const validTemplate = `tosca_definitions_version: tosca_2_0
 repositories:
   store: { url: "https://example.org/" }
 artifact_types:

@@ -2,7 +2,7 @@ import { Float } from "../../../base/mod.ts";
 import { Scalar } from "../../../clout/mod.ts";
 import type { Content, Datum } from "../datum.ts";
 import { isNumeric, numberOf } from "./compare.ts";
-import { type BuiltIn, type Kind, Refusal, type ResultKind } from "./signature.ts";
+import { type BuiltIn, EvaluationError, type Kind, type ResultKind } from "./signature.ts";
 
 type Number = bigint | Float;
 
@@ -43,7 +43,7 @@ function quantities(
 
 function contentOf({ content }: Datum): Content {
   if (isNumeric(content) || content instanceof Scalar) return content;
-  throw new Refusal("its arguments must be numbers or scalars");
+  throw new EvaluationError("its arguments must be numbers or scalars");
 }
 
 function rounding(round: (value: number) => number): BuiltIn {
@@ -55,7 +55,7 @@ function rounding(round: (value: number) => number): BuiltIn {
     run: ([one]) => {
       const value = numberOf(one.content as Number);
       if (!globalThis.Number.isFinite(value)) {
-        throw new Refusal(`${one.content} is no finite number`);
+        throw new EvaluationError(`${one.content} is no finite number`);
       }
       return checked(BigInt(round(value)));
     },
@@ -64,11 +64,13 @@ function rounding(round: (value: number) => number): BuiltIn {
 
 function add(a: Content, b: Content, sign: bigint): Content {
   if (a instanceof Scalar && b instanceof Scalar) {
-    if (a.unit !== b.unit) throw new Refusal(`"${a.unit}" and "${b.unit}" are of two types`);
+    if (a.unit !== b.unit) {
+      throw new EvaluationError(`"${a.unit}" and "${b.unit}" are of two types`);
+    }
     return new Scalar(addNumbers(a.number, b.number, sign), a.unit);
   }
   if (isNumeric(a) && isNumeric(b)) return addNumbers(a, b, sign);
-  throw new Refusal("a scalar and a number cannot be added");
+  throw new EvaluationError("a scalar and a number cannot be added");
 }
 
 function addNumbers(a: Number, b: Number, sign: bigint): Number {
@@ -78,7 +80,7 @@ function addNumbers(a: Number, b: Number, sign: bigint): Number {
 
 function multiply(a: Content, b: Content): Content {
   if (a instanceof Scalar && b instanceof Scalar) {
-    throw new Refusal("a scalar can be multiplied with a number, not with a scalar");
+    throw new EvaluationError("a scalar can be multiplied with a number, not with a scalar");
   }
   if (b instanceof Scalar) return multiply(b, a);
   if (a instanceof Scalar) {
@@ -93,7 +95,7 @@ function multiplyNumbers(a: Number, b: Number): Number {
 }
 
 function divide(a: Content, b: Number): Content {
-  if (numberOf(b) === 0) throw new Refusal("it divides by zero");
+  if (numberOf(b) === 0) throw new EvaluationError("it divides by zero");
   if (a instanceof Scalar) {
     return new Scalar(keepKind(a.number, new Float(numberOf(a.number) / numberOf(b))), a.unit);
   }
@@ -101,12 +103,12 @@ function divide(a: Content, b: Number): Content {
 }
 
 function remainder(a: Content, b: bigint): Content {
-  if (b === 0n) throw new Refusal("it divides by zero");
+  if (b === 0n) throw new EvaluationError("it divides by zero");
   const of = (value: Number): Number =>
     typeof value === "bigint" ? value % b : new Float(value.value % globalThis.Number(b));
   if (a instanceof Scalar) return new Scalar(of(a.number), a.unit);
   if (typeof a === "bigint") return of(a);
-  throw new Refusal("its first argument must be an integer or a scalar");
+  throw new EvaluationError("its first argument must be an integer or a scalar");
 }
 
 /** Keeps the result of arithmetic on an integer scalar an integer if the result is a whole number. */
@@ -116,6 +118,8 @@ function keepKind(like: Number, value: Number): Number {
 }
 
 function checked(value: bigint): bigint {
-  if (BigInt.asIntN(64, value) !== value) throw new Refusal("the result does not fit into 64 bits");
+  if (BigInt.asIntN(64, value) !== value) {
+    throw new EvaluationError("the result does not fit into 64 bits");
+  }
   return value;
 }

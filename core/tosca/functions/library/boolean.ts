@@ -1,7 +1,7 @@
 import { RE2JS } from "re2js";
 import { type Datum, DatumList, DatumMap } from "../datum.ts";
 import { compare, equal } from "./compare.ts";
-import { type BuiltIn, type Kind, Refusal } from "./signature.ts";
+import { type BuiltIn, EvaluationError, type Kind } from "./signature.ts";
 
 /** Boolean and comparison functions (TOSCA 2.0, section 10.2.2). */
 export const booleanFunctions: Readonly<Record<string, BuiltIn>> = {
@@ -128,15 +128,15 @@ const patterns = new Map<string, RE2JS>();
 export function compilePattern(pattern: string): RE2JS {
   const known = patterns.get(pattern);
   if (known) return known;
-  let made: RE2JS;
+  let result: RE2JS;
   try {
-    made = RE2JS.compile(pattern);
+    result = RE2JS.compile(pattern);
   } catch (error) {
-    throw new Refusal(
+    throw new EvaluationError(
       `the regular expression "${pattern}" is malformed: ${(error as Error).message}`,
     );
   }
   if (patterns.size > 2_000) patterns.clear();
-  patterns.set(pattern, made);
-  return made;
+  patterns.set(pattern, result);
+  return result;
 }

@@ -2,7 +2,7 @@ import { type Content, type Datum, DatumList, DatumMap } from "../datum.ts";
 import { baseOf } from "../align.ts";
 import { base64Length } from "../text_types.ts";
 import { equal } from "./compare.ts";
-import { type BuiltIn, Refusal } from "./signature.ts";
+import { type BuiltIn, EvaluationError } from "./signature.ts";
 
 /** String, collection and set functions (TOSCA 2.0, sections 10.2.3 to 10.2.5). */
 export const collectionFunctions: Readonly<Record<string, BuiltIn>> = {
@@ -26,7 +26,7 @@ export const collectionFunctions: Readonly<Record<string, BuiltIn>> = {
       if (args.every(({ content }) => content instanceof DatumList)) {
         return new DatumList(entriesOf(args));
       }
-      throw new Refusal("its arguments are neither all strings nor all lists");
+      throw new EvaluationError("its arguments are neither all strings nor all lists");
     },
   },
   join: {
@@ -37,7 +37,7 @@ export const collectionFunctions: Readonly<Record<string, BuiltIn>> = {
     run: ([list, delimiter]) =>
       items(list).map(({ content }) => {
         if (typeof content === "string") return content;
-        throw new Refusal("the list holds something that is not a string");
+        throw new EvaluationError("the list holds something that is not a string");
       }).reduce(
         (joined, each, index) =>
           boundedText(joined + (index > 0 && delimiter ? delimiter.content as string : "") + each),
@@ -53,7 +53,9 @@ export const collectionFunctions: Readonly<Record<string, BuiltIn>> = {
       const parts = split(text.content as string, separators.content as string);
       const part = parts[Number(index.content as bigint)];
       if (part === undefined) {
-        throw new Refusal(`there are ${parts.length} tokens, none with the index ${index.content}`);
+        throw new EvaluationError(
+          `there are ${parts.length} tokens, none with the index ${index.content}`,
+        );
       }
       return part;
     },
@@ -90,7 +92,7 @@ const entriesMax = 1_000_000;
 
 function boundedText(text: string): string {
   if (text.length <= textLengthMax) return text;
-  throw new Refusal(`the result is longer than ${textLengthMax} characters`);
+  throw new EvaluationError(`the result is longer than ${textLengthMax} characters`);
 }
 
 function lengthOf({ content, schema }: Datum): number {
@@ -127,7 +129,9 @@ function distinct(all: readonly Datum[]): Content {
 /** Concatenates lists whose entries must have one type. All types that are written as strings count as one type. */
 function entriesOf(lists: readonly Datum[]): readonly Datum[] {
   const count = lists.reduce((sum, each) => sum + items(each).length, 0);
-  if (count > entriesMax) throw new Refusal(`the result has more than ${entriesMax} entries`);
+  if (count > entriesMax) {
+    throw new EvaluationError(`the result has more than ${entriesMax} entries`);
+  }
   const entries = lists.flatMap(items);
   const bases = new Set(entries.map(baseOf).filter((each) => each !== undefined));
   const written = ["string", "scalar", "version", "timestamp", "bytes"];
@@ -136,7 +140,7 @@ function entriesOf(lists: readonly Datum[]): readonly Datum[] {
   );
   if (kinds.has("float")) kinds.delete("integer");
   if (kinds.size <= 1) return entries;
-  throw new Refusal(`the lists hold entries of different types: ${[...bases].join(", ")}`);
+  throw new EvaluationError(`the lists hold entries of different types: ${[...bases].join(", ")}`);
 }
 
 function items({ content }: Datum): readonly Datum[] {

@@ -2,7 +2,7 @@ import { Float } from "../../../base/mod.ts";
 import { Scalar } from "../../../clout/mod.ts";
 import { type Datum, DatumList, DatumMap } from "../datum.ts";
 import { compareTimestamps, compareVersions } from "../text_types.ts";
-import { Refusal } from "./signature.ts";
+import { EvaluationError } from "./signature.ts";
 
 /** Whether two values have the same type and content. The order of map keys is ignored. */
 export function equal(a: Datum, b: Datum): boolean {
@@ -41,7 +41,7 @@ export function compare(a: Datum, b: Datum): number | undefined {
   if (isNumeric(one) && isNumeric(two)) return compareNumbers(one, two);
   if (one instanceof Scalar && two instanceof Scalar) {
     if (one.unit !== two.unit) {
-      throw new Refusal(`"${one.unit}" and "${two.unit}" are of two types`);
+      throw new EvaluationError(`"${one.unit}" and "${two.unit}" are of two types`);
     }
     return compareNumbers(one.number, two.number);
   }
@@ -51,7 +51,7 @@ export function compare(a: Datum, b: Datum): number | undefined {
     if (base === "version") return compareVersions(one, two);
     return compareCodePoints(one, two);
   }
-  throw new Refusal("the two values are of different types");
+  throw new EvaluationError("the two values are of different types");
 }
 
 function compareNumbers(a: bigint | Float, b: bigint | Float): number | undefined {

@@ -9,7 +9,7 @@ import type { BuiltIn } from "./signature.ts";
 
 export { compilePattern } from "./boolean.ts";
 export { compare, equal, numberOf } from "./compare.ts";
-export { type BuiltIn, describeKind, fitsKind, type Kind, Refusal } from "./signature.ts";
+export { type BuiltIn, describeKind, EvaluationError, fitsKind, type Kind } from "./signature.ts";
 
 /** The built-in functions, keyed by name without `$`. */
 export const builtInFunctions: ReadonlyMap<string, BuiltIn> = new Map(

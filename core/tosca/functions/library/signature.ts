@@ -30,7 +30,7 @@ export interface BuiltIn {
 }
 
 /** Thrown if a function cannot compute a result. `why` is a sentence fragment that is reported at the call. */
-export class Refusal extends Error {
+export class EvaluationError extends Error {
   constructor(readonly why: string) {
     super(why);
   }
