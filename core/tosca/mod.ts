@@ -68,7 +68,8 @@ export { ToscaFileCache, type ToscaFileCacheOptions } from "./resolve/tosca_file
 export { toDot, toMermaid } from "./show/dot.ts";
 export { toPucciniClout } from "./show/puccini.ts";
 export { toSvg } from "./show/svg.ts";
-export { describeTypes, listTypes, type TypeSources } from "./types/catalog.ts";
+export { describeTypes, listTypes } from "./types/catalog.ts";
+export type { TypeSources } from "./types/sources.ts";
 export { describeInputs } from "./types/inputs.ts";
 export {
   type CapabilityView,

@@ -1,12 +1,14 @@
 import { nearest } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
-import { checkExpression, type StaticScope } from "../functions/check.ts";
+import { checkExpression, infer } from "../functions/check.ts";
+import type { StaticScope } from "../functions/scope.ts";
 import { parseExpression } from "../read/expression.ts";
 import { capitalised, type Entries, formatNames } from "../read/grammar.ts";
 import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import { attributeValue } from "../resolve/attribute_value.ts";
-import { type Property, reportFixed } from "../resolve/properties.ts";
+import type { Property } from "../resolve/model.ts";
+import { reportFixed } from "../resolve/properties.ts";
 
 /** The entity that receives property or attribute assignments, such as a node template. */
 export interface Assignee {
@@ -91,4 +93,17 @@ export function reportUndefined(
     fix: suggestNearest(name, names.filter((each) => !taken?.has(each))) ??
       `Define "${name}" in the type, or remove it here`,
   });
+}
+
+/** Parses a YAML value as an expression and checks it against the expected schema, if there is one. */
+export function checkValueNode(
+  node: YamlNode,
+  scope: StaticScope,
+  expected: Parameters<typeof checkExpression>[2],
+  label: string,
+): void {
+  const expression = parseExpression(node, scope.model.report);
+  if (!expression) return;
+  if (expected) checkExpression(expression, scope, expected, label);
+  else infer(expression, scope);
 }

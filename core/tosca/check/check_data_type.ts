@@ -1,8 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Expression } from "../read/expression.ts";
-import type { DataType } from "../resolve/data_type.ts";
-import type { Model } from "../resolve/model.ts";
-import type { Property } from "../resolve/properties.ts";
+import type { DataType, Model, Property } from "../resolve/model.ts";
 
 /** Reports a data type whose name is reserved for a built-in type (TOSCA 2.0, section 9.1). */
 export function checkReserved(model: Model, name: string, key: YamlNode): void {

@@ -1,7 +1,6 @@
 import { Collisions } from "../resolve/collisions.ts";
 import { importGroups } from "../resolve/import_groups.ts";
-import type { ResolvedImport, ToscaFile } from "../resolve/load_files.ts";
-import type { Model } from "../resolve/model.ts";
+import type { Model, ResolvedImport, ToscaFile } from "../resolve/model.ts";
 import type { CheckedGroup, ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 import { checkTypes } from "./check_types.ts";
 

@@ -1,15 +1,14 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { StaticScope } from "../functions/check.ts";
+import type { StaticScope } from "../functions/scope.ts";
 import { type Entry, formatNames } from "../read/grammar.ts";
 import { suggestNearest } from "../read/offers.ts";
 import type { TriggerDefinition } from "../read/policy.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
-import type { GroupType, PolicyType } from "../resolve/simple_types.ts";
+import type { GroupType, PolicyType, ValidTypes } from "../resolve/model.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
-import { allowsType, type ValidTypes } from "../resolve/valid_types.ts";
-import { checkAssignments } from "./assignments.ts";
-import { checkValueNode } from "./check_service.ts";
+import { allowsType } from "../resolve/valid_types.ts";
+import { checkAssignments, checkValueNode } from "./assignments.ts";
 import { checkActivities } from "./check_workflows.ts";
 
 type Groups = NonNullable<ServiceParts["definition"]["groups"]>;

@@ -1,19 +1,22 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import { infer, isCompatible, type StaticScope } from "../functions/check.ts";
+import { infer, isCompatible } from "../functions/check.ts";
+import type { StaticScope } from "../functions/scope.ts";
 import type { ArtifactDefinition, ImplementationDefinition } from "../read/artifact.ts";
 import { parseExpression } from "../read/expression.ts";
 import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import type { InterfaceAssignment, OperationAssignment } from "../read/interface.ts";
 import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
-import type { InterfaceSlot, Operation } from "../resolve/interfaces.ts";
-import type { ToscaFile } from "../resolve/load_files.ts";
-import type { Parameter } from "../resolve/parameters.ts";
-import type { Schema } from "../resolve/schema.ts";
-import type { ArtifactType } from "../resolve/simple_types.ts";
+import type {
+  ArtifactType,
+  InterfaceSlot,
+  Operation,
+  Parameter,
+  Schema,
+  ToscaFile,
+} from "../resolve/model.ts";
 import type { Template } from "../resolve/templates.ts";
-import { type Assignee, checkAssignments, reportUndefined } from "./assignments.ts";
-import { checkValueNode } from "./check_service.ts";
+import { type Assignee, checkAssignments, checkValueNode, reportUndefined } from "./assignments.ts";
 
 /** Checks a template's interface assignments against the definitions in its type (TOSCA 2.0, sections 11.3 to 11.9). */
 export function checkInterfaces(

@@ -4,8 +4,8 @@ import { type MappedTargets, readShares } from "../nodes/mapped_requirements.ts"
 import { takeNeeded } from "../nodes/share_targets.ts";
 import { placeOf } from "../read/report.ts";
 import { keyParts, type Mapping, pairOf } from "../read/substitution.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import { type Requirement, showRange } from "../resolve/requirements.ts";
+import type { NodeType, Requirement } from "../resolve/model.ts";
+import { showRange } from "../resolve/requirements.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 import type { MappingReport } from "./mapping_report.ts";
 

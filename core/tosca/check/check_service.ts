@@ -1,16 +1,13 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import { checkExpression, infer, type StaticScope } from "../functions/check.ts";
+import type { StaticScope } from "../functions/scope.ts";
 import type { NodeView, RelationshipView } from "../functions/views.ts";
-import { parseExpression } from "../read/expression.ts";
 import { formatNames } from "../read/grammar.ts";
 import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
-import type { CapabilitySlot } from "../resolve/capabilities.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import type { RelationshipType } from "../resolve/relationship_type.ts";
+import type { CapabilitySlot, NodeType, RelationshipType } from "../resolve/model.ts";
 import type { RelationshipTemplate, ServiceParts, Template } from "../resolve/templates.ts";
-import { checkAssignments, reportUndefined } from "./assignments.ts";
+import { checkAssignments, checkValueNode, reportUndefined } from "./assignments.ts";
 import { checkGroups, checkPolicies } from "./check_groups.ts";
 import { checkArtifact, checkInterfaces } from "./check_interfaces.ts";
 import { checkSubstitution } from "./check_substitution.ts";
@@ -343,17 +340,4 @@ function checkRelationshipTemplate(template: RelationshipTemplate, service: Stat
   const attributes = new Map([...type.properties, ...type.attributes]);
   checkAssignments(definition.attributes, attributes, scope, to, "attribute");
   checkInterfaces(definition.interfaces, type.interfaces, scope, to, undefined);
-}
-
-/** Parses a YAML value as an expression and checks it against the expected schema, if there is one. */
-export function checkValueNode(
-  node: YamlNode,
-  scope: StaticScope,
-  expected: Parameters<typeof checkExpression>[2],
-  label: string,
-): void {
-  const expression = parseExpression(node, scope.model.report);
-  if (!expression) return;
-  if (expected) checkExpression(expression, scope, expected, label);
-  else infer(expression, scope);
 }

@@ -1,5 +1,6 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
-import { infer, isCompatible, type StaticScope } from "../functions/check.ts";
+import { infer, isCompatible } from "../functions/check.ts";
+import type { StaticScope } from "../functions/scope.ts";
 import { parseExpression } from "../read/expression.ts";
 import { placeOf } from "../read/report.ts";
 import {
@@ -8,11 +9,11 @@ import {
   pairOf,
   type SubstitutionDefinition,
 } from "../read/substitution.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import { resolveSchema, type Schema } from "../resolve/schema.ts";
+import type { NodeType, Schema } from "../resolve/model.ts";
+import { resolveSchema } from "../resolve/schema.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
+import { checkValueNode } from "./assignments.ts";
 import { MappedRequirementsCheck } from "./check_mapped_requirements.ts";
-import { checkValueNode } from "./check_service.ts";
 import { MappingReport } from "./mapping_report.ts";
 
 /** Checks the substitution mappings of a service template (TOSCA 2.0, section 15). */

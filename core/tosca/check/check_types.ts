@@ -1,22 +1,27 @@
-import { checkExpression, type StaticScope } from "../functions/check.ts";
+import { checkExpression } from "../functions/check.ts";
 import { conform } from "../functions/conform.ts";
 import { evaluate } from "../functions/evaluate.ts";
+import type { StaticScope } from "../functions/scope.ts";
 import { readVersion } from "../functions/text_types.ts";
 import type { View } from "../functions/views.ts";
 import { isConstant, parseExpression } from "../read/expression.ts";
-import { DataType } from "../resolve/data_type.ts";
-import { type InterfaceSlot, InterfaceType } from "../resolve/interfaces.ts";
-import type { ToscaFile } from "../resolve/load_files.ts";
-import type { AnyType, Model, ValueChecks } from "../resolve/model.ts";
-import type { TypeSection } from "../resolve/names.ts";
-import { NodeType } from "../resolve/node_type.ts";
-import type { ScopedValue } from "../resolve/properties.ts";
-import { RelationshipType } from "../resolve/relationship_type.ts";
-import type { Clause, Schema } from "../resolve/schema.ts";
-import { ArtifactType, CapabilityType, GroupType, PolicyType } from "../resolve/simple_types.ts";
+import type {
+  AnyType,
+  Clause,
+  InterfaceSlot,
+  Model,
+  NodeType,
+  PolicyType,
+  RelationshipType,
+  Schema,
+  ScopedValue,
+  ToscaFile,
+  TypeSection,
+  ValueChecks,
+} from "../resolve/model.ts";
+import { checkValueNode } from "./assignments.ts";
 import { checkDataType, checkReserved } from "./check_data_type.ts";
 import { checkArtifact, checkImplementation, checkMapping } from "./check_interfaces.ts";
-import { checkValueNode } from "./check_service.ts";
 
 /** Returns the value checks that type resolution calls back into. */
 export function valueChecks(model: Model): ValueChecks {
@@ -99,15 +104,15 @@ function checkType(model: Model, type: AnyType): void {
       fix: "Write 1.0, 1.0.2 or 1.0.2.beta-3, in quotes where it has two parts",
     });
   }
-  if (type instanceof DataType) checkDataType(model, type);
-  else if (type instanceof NodeType) checkNodeType(model, type);
-  else if (type instanceof RelationshipType) checkRelationshipType(model, type);
-  else if (type instanceof CapabilityType) {
+  if (type.section === "data_types") checkDataType(model, type);
+  else if (type.section === "node_types") checkNodeType(model, type);
+  else if (type.section === "relationship_types") checkRelationshipType(model, type);
+  else if (type.section === "capability_types") {
     void [type.properties, type.attributes, type.validSources, type.validRelationships];
-  } else if (type instanceof GroupType) void [type.properties, type.attributes, type.members];
-  else if (type instanceof PolicyType) checkPolicyType(model, type);
-  else if (type instanceof ArtifactType) void type.properties;
-  else if (type instanceof InterfaceType) {
+  } else if (type.section === "group_types") void [type.properties, type.attributes, type.members];
+  else if (type.section === "policy_types") checkPolicyType(model, type);
+  else if (type.section === "artifact_types") void type.properties;
+  else if (type.section === "interface_types") {
     checkInterfaceValues(model, type, type.toscaFile!, undefined, type.label, []);
   }
 }

@@ -1,15 +1,15 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { StaticScope } from "../functions/check.ts";
+import type { StaticScope } from "../functions/scope.ts";
 import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { ActivityDefinition, StepDefinition, WorkflowDefinition } from "../read/workflow.ts";
-import type { InterfaceSlot } from "../resolve/interfaces.ts";
-import { type Parameter, resolveParameters } from "../resolve/parameters.ts";
+import type { InterfaceSlot, Parameter } from "../resolve/model.ts";
+import { resolveParameters } from "../resolve/parameters.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
+import { checkValueNode } from "./assignments.ts";
 import { checkMapping } from "./check_interfaces.ts";
-import { checkValueNode } from "./check_service.ts";
 
 /** Checks the workflows of a service template (TOSCA 2.0, section 13). */
 export function checkWorkflows(parts: ServiceParts, scope: StaticScope): void {

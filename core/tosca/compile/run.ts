@@ -8,9 +8,9 @@ import { checkArtifactFiles, type FindArtifact } from "../nodes/artifact_files.t
 import { Instantiation } from "../nodes/instantiation.ts";
 import { Report } from "../read/report.ts";
 import type { ServiceTemplateDefinition } from "../read/service_template.ts";
-import { type CustomFunction, resolveFunction } from "../resolve/custom_function.ts";
-import { Loader, type ToscaFile } from "../resolve/load_files.ts";
-import { Model } from "../resolve/model.ts";
+import { resolveFunction } from "../resolve/custom_function.ts";
+import { Loader } from "../resolve/load_files.ts";
+import type { CustomFunction, Model, ToscaFile } from "../resolve/model.ts";
 import { resolveParameters } from "../resolve/parameters.ts";
 import type { ProfileSource, SourceFiles } from "../resolve/source_files.ts";
 import {
@@ -19,6 +19,7 @@ import {
   type ServiceParts,
 } from "../resolve/templates.ts";
 import type { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
+import { TypeResolver } from "../resolve/type_resolver.ts";
 import { toClout } from "../write/to_clout.ts";
 import { buildGraph } from "./make_graph.ts";
 import { applySubstitutions, Catalog, mappedRequirementKeys } from "./substitution.ts";
@@ -202,7 +203,7 @@ async function loadAll(request: CompileRequest, report: Report): Promise<Loaded 
     if (found?.definition.service_template) substitutes.push(found);
   }
   if (!toscaFile) return undefined;
-  const model = new Model(report);
+  const model = new TypeResolver(report);
   model.checks = valueChecks(model);
   const current = checkFiles(model, loader.toscaFiles, request.cache);
   const templates = substitutes.map((each) => current.get(each)!);

@@ -1,9 +1,8 @@
 import { capabilityView, type NodeView, relationshipView, type View } from "../functions/views.ts";
-import type { Property } from "../resolve/properties.ts";
-import type { Schema } from "../resolve/schema.ts";
+import type { Property, Schema } from "../resolve/model.ts";
 import type { Candidate } from "./candidate.ts";
-import { type EditorContext, valueAt } from "./desk.ts";
 import { capabilityCandidate, propertyCandidate, requirementCandidate } from "./describe.ts";
+import { type EditorContext, valueAt } from "./desk.ts";
 import { nodesOf, nodeTypeOf, textAt } from "./names.ts";
 import { plain } from "./words.ts";
 

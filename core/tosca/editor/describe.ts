@@ -1,10 +1,12 @@
 import { toJson } from "../../yaml/mod.ts";
-import type { AnyType } from "../resolve/model.ts";
-import type { CapabilitySlot } from "../resolve/capabilities.ts";
-import type { Parameter } from "../resolve/parameters.ts";
-import type { Property } from "../resolve/properties.ts";
-import type { Requirement } from "../resolve/requirements.ts";
 import { constraintsOf, describeSchema } from "../functions/words.ts";
+import type {
+  AnyType,
+  CapabilitySlot,
+  Parameter,
+  Property,
+  Requirement,
+} from "../resolve/model.ts";
 import { propertyView, requirementView, valueView } from "../types/catalog.ts";
 import type { ValueDefinition } from "../types/views.ts";
 import type { Candidate } from "./candidate.ts";

@@ -4,9 +4,8 @@ import { type Analysis, analyze } from "../compile/run.ts";
 import type { ProfileSource, SourceFiles } from "../resolve/source_files.ts";
 import type { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 import { type Excerpt, excerptAt, withoutLine } from "./excerpt.ts";
-import { lineStart } from "./lines.ts";
+import { lineStart, type PathPart } from "./lines.ts";
 import type { NodeBlocks } from "./node_blocks.ts";
-import type { PathPart } from "./place.ts";
 
 /** A document that is being edited. Line endings are LF. */
 export interface EditedFile {

@@ -1,4 +1,4 @@
-import type { PathPart } from "./place.ts";
+import type { PathPart } from "./lines.ts";
 
 /** A cursor position inside a YAML flow collection (`{ … }` or `[ … ]`). */
 export interface FlowPlace {

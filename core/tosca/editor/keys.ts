@@ -1,8 +1,5 @@
-import type { AnyType } from "../resolve/model.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import type { Property } from "../resolve/properties.ts";
-import { withArticle } from "../read/grammar.ts";
-import { type Shape, shapeOf } from "../read/shape.ts";
+import { type Shape, shapeOf, withArticle } from "../read/grammar.ts";
+import type { AnyType, NodeType, Property } from "../resolve/model.ts";
 import type { Candidate } from "./candidate.ts";
 import { capabilityCandidate, propertyCandidate, requirementCandidate } from "./describe.ts";
 import type { EditorContext } from "./desk.ts";

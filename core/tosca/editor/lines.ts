@@ -64,3 +64,6 @@ export function lineEnd(text: string, offset: number): number {
 export function isBlankLine(text: string, start: number): boolean {
   return text.slice(start, lineEnd(text, start)).trim() === "";
 }
+
+/** One step of a YAML path: a map key or a list index. */
+export type PathPart = string | number;

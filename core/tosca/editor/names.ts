@@ -1,12 +1,10 @@
 import { builtInDataTypes } from "../resolve/data_type.ts";
-import type { AnyType } from "../resolve/model.ts";
-import type { TypeSection } from "../resolve/names.ts";
-import type { NodeType } from "../resolve/node_type.ts";
+import type { AnyType, NodeType, TypeSection } from "../resolve/model.ts";
 import type { Candidate } from "./candidate.ts";
-import { type EditorContext, valueAt } from "./desk.ts";
 import { typeCandidate } from "./describe.ts";
+import { type EditorContext, valueAt } from "./desk.ts";
+import type { PathPart } from "./lines.ts";
 import { typeNameIn } from "./node_blocks.ts";
-import type { PathPart } from "./place.ts";
 
 /** Resolves a type name in the edited file. */
 export function typeNamed(

@@ -1,8 +1,12 @@
 import { scanFlow } from "./flow.ts";
-import { elementsOf, isBlankLine, type LineElement, lineEnd, lineStart } from "./lines.ts";
-
-/** One step of a YAML path: a map key or a list index. */
-export type PathPart = string | number;
+import {
+  elementsOf,
+  isBlankLine,
+  type LineElement,
+  lineEnd,
+  lineStart,
+  type PathPart,
+} from "./lines.ts";
 
 /** The syntactic context of a cursor position, determined even if the document has syntax errors. */
 export interface Place {

@@ -1,6 +1,6 @@
-import { type AnyReader, type Shape, shapeOf } from "../read/shape.ts";
+import { type AnyReader, type Shape, shapeOf } from "../read/grammar.ts";
 import { anyValue } from "../read/scalars.ts";
-import type { PathPart } from "./place.ts";
+import type { PathPart } from "./lines.ts";
 
 /** A grammar element that encloses the cursor, such as `node template "web"`. */
 export interface Owner {

@@ -1,13 +1,14 @@
+import { stringOf } from "../../yaml/mod.ts";
 import { builtInFunctions, graphFunctions } from "../functions/library/mod.ts";
 import { comparisonsIn, constraintsOf } from "../functions/words.ts";
-import type { Schema } from "../resolve/schema.ts";
-import { stringOf } from "../../yaml/mod.ts";
-import type { Candidate } from "./candidate.ts";
+import type { Schema } from "../resolve/model.ts";
 import { pathCandidates } from "./call_paths.ts";
+import type { Candidate } from "./candidate.ts";
 import { inputCandidate, propertyCandidate } from "./describe.ts";
 import { type EditorContext, valueAt } from "./desk.ts";
 import { propertiesOf } from "./keys.ts";
-import type { PathPart, Place } from "./place.ts";
+import type { PathPart } from "./lines.ts";
+import type { Place } from "./place.ts";
 import type { GrammarContext } from "./site.ts";
 import { plain } from "./words.ts";
 

@@ -1,13 +1,16 @@
 import { mayFulfil } from "../requirements/fits_by_type.ts";
-import type { TypeSection } from "../resolve/names.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import type { Requirement } from "../resolve/requirements.ts";
-import type { GroupType, PolicyType } from "../resolve/simple_types.ts";
+import type {
+  GroupType,
+  NodeType,
+  PolicyType,
+  Requirement,
+  TypeSection,
+} from "../resolve/model.ts";
 import { allowsType } from "../resolve/valid_types.ts";
 import type { Candidate, CandidateKind } from "./candidate.ts";
 import type { EditorContext } from "./desk.ts";
-import { nodesOf, nodeTypeOf, typesOf } from "./names.ts";
 import { typeOfOwner } from "./keys.ts";
+import { nodesOf, nodeTypeOf, typesOf } from "./names.ts";
 import type { GrammarContext, Owner } from "./site.ts";
 
 /** The keyname that each element's short notation stands for. */

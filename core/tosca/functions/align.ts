@@ -1,8 +1,7 @@
 import { Float } from "../../base/mod.ts";
 import { Call, Scalar } from "../../clout/mod.ts";
-import type { Base } from "../resolve/data_type.ts";
+import type { Base, Schema } from "../resolve/model.ts";
 import { readScalar } from "../resolve/scalar_units.ts";
-import type { Schema } from "../resolve/schema.ts";
 import { Datum, DatumList, DatumMap } from "./datum.ts";
 
 /**

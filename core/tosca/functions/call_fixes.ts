@@ -1,10 +1,9 @@
 import { type CallExpression, type Expression, isConstant } from "../read/expression.ts";
 import { type Fix, type Suggestion, suggestString, suggestText } from "../read/offers.ts";
-import type { Schema } from "../resolve/schema.ts";
-import type { StaticScope } from "./check.ts";
+import type { Schema } from "../resolve/model.ts";
 import type { BuiltIn } from "./library/mod.ts";
 import { nativeFunction } from "./own_functions.ts";
-import { findFunction, textOf } from "./scope.ts";
+import { findFunction, type StaticScope, textOf } from "./scope.ts";
 
 /** Returns the fix for a call with the wrong number of arguments. */
 export function countFix(call: CallExpression, { min, max }: BuiltIn): string {

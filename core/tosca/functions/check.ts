@@ -8,12 +8,11 @@ import {
 } from "../read/expression.ts";
 import { formatNames } from "../read/grammar.ts";
 import { type Fix, suggestCorrection, suggestNearest } from "../read/offers.ts";
-import type { Base, DataType } from "../resolve/data_type.ts";
-import type { Parameter } from "../resolve/parameters.ts";
-import type { Schema } from "../resolve/schema.ts";
+import type { Base, DataType, Schema } from "../resolve/model.ts";
 import { countFix, stringFix, stringsFix } from "./call_fixes.ts";
 import { checkGraphCall } from "./check_graph_call.ts";
 import { conform } from "./conform.ts";
+import { successors } from "./earlier_forms.ts";
 import { evaluate } from "./evaluate.ts";
 import {
   type BuiltIn,
@@ -24,25 +23,7 @@ import {
   fitsKind,
   graphFunctions,
 } from "./library/mod.ts";
-import { findFunction, type Scope } from "./scope.ts";
-import type { NodeView, View } from "./views.ts";
-import { successors } from "./earlier_forms.ts";
-
-/** The names and types that an expression can refer to during static checking, before the graph exists. */
-export interface StaticScope extends Pick<Scope, "model" | "toscaFile" | "functions"> {
-  /** The entity that `SELF` refers to; `undefined` if `SELF` is not allowed. */
-  readonly self?: View;
-  /** The node templates; `undefined` in type definitions, whose paths must start at `SELF`. */
-  readonly templates?: ReadonlyMap<string, NodeView>;
-  /** Whether more node templates may exist in a section that failed to parse. */
-  readonly mayHaveMore?: boolean;
-  /** The service's inputs; `undefined` in type definitions. */
-  readonly inputs?: ReadonlyMap<string, Parameter>;
-  /** The type of `$value`; `undefined` outside validation clauses. */
-  readonly validatedSchema?: Schema | "anything";
-  readonly hasNodeIndex?: boolean;
-  readonly hasRelationshipIndex?: boolean;
-}
+import { findFunction, type StaticScope } from "./scope.ts";
 
 /**
  * Statically checks an expression: its function names, arguments, paths and result type.

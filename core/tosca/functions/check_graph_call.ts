@@ -2,10 +2,9 @@ import type { YamlNode } from "../../yaml/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
 import { capitalised, formatNames } from "../read/grammar.ts";
 import { type Fix, suggestNearest } from "../read/offers.ts";
-import type { Property } from "../resolve/properties.ts";
-import type { Schema } from "../resolve/schema.ts";
-import type { StaticScope } from "./check.ts";
+import type { Property, Schema } from "../resolve/model.ts";
 import { parsePath, type PathArgument, type PathStep } from "./path.ts";
+import type { StaticScope } from "./scope.ts";
 import { capabilityView, type NodeView, relationshipView, type View } from "./views.ts";
 
 /** Statically checks a call of a graph query function. Returns the result type, if known. */

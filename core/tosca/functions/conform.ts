@@ -12,9 +12,8 @@ import {
   suggestText,
 } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
-import type { DataType } from "../resolve/data_type.ts";
+import type { Clause, DataType, Schema } from "../resolve/model.ts";
 import { readScalar } from "../resolve/scalar_units.ts";
-import type { Clause, Schema } from "../resolve/schema.ts";
 import {
   type Content,
   Datum,
@@ -25,12 +24,12 @@ import {
   formatDatum,
   hasDeferredCall,
 } from "./datum.ts";
+import { explainEarlierForm } from "./earlier_forms.ts";
 import { evaluate } from "./evaluate.ts";
 import { builtInFunctions, graphFunctions } from "./library/mod.ts";
 import type { Scope } from "./scope.ts";
 import { base64Length, readTimestamp, readVersion } from "./text_types.ts";
 import { describeClauses } from "./words.ts";
-import { explainEarlierForm } from "./earlier_forms.ts";
 
 /**
  * Validates a value against a schema and returns the converted value. Applies TOSCA's implicit conversions (integer to

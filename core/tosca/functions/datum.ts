@@ -1,7 +1,7 @@
 import { Float } from "../../base/mod.ts";
 import { Call, Scalar, type Value } from "../../clout/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { Schema } from "../resolve/schema.ts";
+import type { Schema } from "../resolve/model.ts";
 
 /** The content of a datum. Maps are stored as lists of pairs, because unvalidated keys need not be strings. */
 export type Content =

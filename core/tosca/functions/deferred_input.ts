@@ -1,5 +1,5 @@
 import { Call } from "../../clout/mod.ts";
-import type { Parameter } from "../resolve/parameters.ts";
+import type { Parameter } from "../resolve/model.ts";
 import { Datum } from "./datum.ts";
 
 /** Returns the placeholder for an input with an invalid value: a call that is never evaluated. */

@@ -1,6 +1,6 @@
 import { Call } from "../../clout/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
-import type { Schema } from "../resolve/schema.ts";
+import type { Schema } from "../resolve/model.ts";
 import { baseOf, coerceLiteral } from "./align.ts";
 import {
   type Content,

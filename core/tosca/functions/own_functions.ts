@@ -1,5 +1,5 @@
 import { Float } from "../../base/mod.ts";
-import type { CustomFunction } from "../resolve/custom_function.ts";
+import type { CustomFunction } from "../resolve/model.ts";
 import type { Content, Datum } from "./datum.ts";
 
 /** Native implementations of functions that profiles declare without an implementation (TOSCA 2.0, section 10.4). */

@@ -1,9 +1,8 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { CallExpression } from "../read/expression.ts";
-import type { CustomFunction } from "../resolve/custom_function.ts";
-import type { ToscaFile } from "../resolve/load_files.ts";
-import type { Model } from "../resolve/model.ts";
+import type { CustomFunction, Model, Parameter, Schema, ToscaFile } from "../resolve/model.ts";
 import type { Datum } from "./datum.ts";
+import type { NodeView, View } from "./views.ts";
 
 /** The context in which an expression is evaluated. */
 export interface Scope {
@@ -40,4 +39,20 @@ export function findFunction(
 export function textOf(node: YamlNode, lengthMax = 80): string {
   const text = node.source.text.slice(node.start, node.end).replaceAll(/\s+/g, " ").trim();
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
+}
+
+/** The names and types that an expression can refer to during static checking, before the graph exists. */
+export interface StaticScope extends Pick<Scope, "model" | "toscaFile" | "functions"> {
+  /** The entity that `SELF` refers to; `undefined` if `SELF` is not allowed. */
+  readonly self?: View;
+  /** The node templates; `undefined` in type definitions, whose paths must start at `SELF`. */
+  readonly templates?: ReadonlyMap<string, NodeView>;
+  /** Whether more node templates may exist in a section that failed to parse. */
+  readonly mayHaveMore?: boolean;
+  /** The service's inputs; `undefined` in type definitions. */
+  readonly inputs?: ReadonlyMap<string, Parameter>;
+  /** The type of `$value`; `undefined` outside validation clauses. */
+  readonly validatedSchema?: Schema | "anything";
+  readonly hasNodeIndex?: boolean;
+  readonly hasRelationshipIndex?: boolean;
 }

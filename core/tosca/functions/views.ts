@@ -1,6 +1,4 @@
-import type { Property } from "../resolve/properties.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import type { RelationshipSlot } from "../resolve/requirements.ts";
+import type { NodeType, Property, RelationshipSlot } from "../resolve/model.ts";
 
 /**
  * The static type information about a node, relationship or capability, used to check paths before the graph exists.

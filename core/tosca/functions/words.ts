@@ -1,6 +1,6 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
-import type { Clause, Schema } from "../resolve/schema.ts";
+import type { Clause, Schema } from "../resolve/model.ts";
 import { textOf } from "./scope.ts";
 
 const textMax = 200;

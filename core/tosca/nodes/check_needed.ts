@@ -1,9 +1,9 @@
 import { placeOf } from "../read/report.ts";
-import type { Instantiation } from "./instantiation.ts";
+import type { NodeContext } from "./context.ts";
 import type { MappedTargets } from "./mapped_requirements.ts";
 
 /** Reports a substituted node that has too few targets for a mandatory inner requirement or selectable node. */
-export function checkMandatoryTargets(service: Instantiation, given: MappedTargets): void {
+export function checkMandatoryTargets(service: NodeContext, given: MappedTargets): void {
   const { needed, edges, template, requirement, from } = given;
   if (service.isLenient || edges.length >= needed) return;
   const mappings = service.parts.definition.substitution_mappings!;

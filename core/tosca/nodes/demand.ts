@@ -1,9 +1,13 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import type { RelationshipType } from "../resolve/relationship_type.ts";
-import type { Condition, RelationshipSlot, Requirement } from "../resolve/requirements.ts";
-import type { CapabilityType } from "../resolve/simple_types.ts";
+import type {
+  CapabilityType,
+  Condition,
+  NodeType,
+  RelationshipSlot,
+  RelationshipType,
+  Requirement,
+} from "../resolve/model.ts";
 import type { RelationshipTemplate, Template } from "../resolve/templates.ts";
 import type { GraphNode } from "./graph.ts";
 

@@ -1,10 +1,13 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Entries } from "../read/grammar.ts";
 import type { InterfaceAssignment } from "../read/interface.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import type { RelationshipType } from "../resolve/relationship_type.ts";
-import type { Condition, RelationshipSlot } from "../resolve/requirements.ts";
-import type { CapabilityType } from "../resolve/simple_types.ts";
+import type {
+  CapabilityType,
+  Condition,
+  NodeType,
+  RelationshipSlot,
+  RelationshipType,
+} from "../resolve/model.ts";
 import type { Template } from "../resolve/templates.ts";
 import { type LazyValues, noValues } from "./lazy_value.ts";
 

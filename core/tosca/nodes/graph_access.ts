@@ -17,8 +17,8 @@ import { capitalised, formatNames } from "../read/grammar.ts";
 import { type Fix, suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
+import type { NodeContext } from "./context.ts";
 import { GraphCapability, GraphEdge, GraphNode } from "./graph.ts";
-import type { Instantiation } from "./instantiation.ts";
 import type { LazyValue } from "./lazy_value.ts";
 
 /** A node, relationship or capability of the representation graph. */
@@ -49,7 +49,7 @@ export class CountCycleError extends PendingError {
 /** Evaluates graph query functions relative to `self`. */
 export class GraphReader implements GraphAccess {
   constructor(
-    readonly service: Instantiation,
+    readonly service: NodeContext,
     readonly self: GraphNode | GraphEdge | undefined,
     /**
      * Overrides for `$node_index` and `$relationship_index`, used to evaluate a requirement's count and target index.
@@ -317,7 +317,7 @@ class PathWalker {
   isMany = false;
 
   constructor(
-    readonly service: Instantiation,
+    readonly service: NodeContext,
     readonly call: CallExpression,
     readonly args: readonly Datum[],
   ) {}

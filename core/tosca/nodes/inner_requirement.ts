@@ -1,7 +1,7 @@
 import { stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import type { Entry } from "../read/grammar.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
-import type { Requirement } from "../resolve/requirements.ts";
+import type { Requirement } from "../resolve/model.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 
 /** The number of outer targets that an inner requirement or selectable node template can accept. */

@@ -1,6 +1,6 @@
 import type { Value } from "../../clout/mod.ts";
 import { parseYaml, type YamlNode } from "../../yaml/mod.ts";
-import type { Base } from "../resolve/data_type.ts";
+import type { Base } from "../resolve/model.ts";
 
 /** The base types for which a string input must be parsed as YAML. */
 const parsed = new Set<Base>(["integer", "float", "boolean", "list", "map", "complex"]);

@@ -6,12 +6,12 @@ import { deferredInput } from "../functions/deferred_input.ts";
 import { parseExpression } from "../read/expression.ts";
 import { formatNames } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
+import type { NodeContext } from "./context.ts";
 import { readInputText } from "./input_text.ts";
-import type { Instantiation } from "./instantiation.ts";
 import { LazyValue } from "./lazy_value.ts";
 
 /** Assigns each input its given value or its default. Reports unknown, missing and invalid inputs. */
-export function checkInputs(service: Instantiation): void {
+export function checkInputs(service: NodeContext): void {
   const { inputs: given, inputNodes, isLenient } = service.options;
   const { report } = service.model;
   for (const name of given.keys()) {

@@ -1,14 +1,12 @@
-import type { Value } from "../../clout/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { conform } from "../functions/conform.ts";
 import type { Datum } from "../functions/datum.ts";
 import { evaluate } from "../functions/evaluate.ts";
 import type { Scope } from "../functions/scope.ts";
 import { parseExpression } from "../read/expression.ts";
-import type { ToscaFile } from "../resolve/load_files.ts";
-import type { Model } from "../resolve/model.ts";
-import type { Parameter } from "../resolve/parameters.ts";
+import type { Model, Parameter, ToscaFile } from "../resolve/model.ts";
 import type { RelationshipTemplate, ServiceParts, Template } from "../resolve/templates.ts";
+import type { InstantiationOptions, NodeContext } from "./context.ts";
 import type { Assignment, Demand } from "./demand.ts";
 import { type GraphEdge, type GraphNode, sortByAssignment } from "./graph.ts";
 import { CountCycleError, GraphReader, PendingError } from "./graph_access.ts";
@@ -20,47 +18,21 @@ import { mappedRequirements, type OuterTargets } from "./mapped_requirements.ts"
 import { NodeIndex } from "./node_index.ts";
 import { selectNodes } from "./select_nodes.ts";
 
-export interface InstantiationOptions {
-  /** The input values. A `LazyValue` belongs to the outer service and is evaluated in that service's scope. */
-  readonly inputs: ReadonlyMap<string, Value | LazyValue>;
-  /** The YAML nodes of the input values, if they come from a file. */
-  readonly inputNodes?: ReadonlyMap<string, YamlNode>;
-  /**
-   * Whether inputs, external nodes and substituting templates may be missing, as during validation. Checks that depend
-   * on them are skipped.
-   */
-  readonly isLenient: boolean;
-  /** The requirements that the outer service fulfils, as `template/requirement`. */
-  readonly externallyFulfilled: ReadonlySet<string>;
-  /** For a substituting service, the substituted node. `prefix` is that node's id and a dot. */
-  readonly substitutedNode?: GraphNode;
-  readonly prefix?: string;
-}
-
 /**
  * The state of building a representation graph from a service template: nodes, then relationships, then values (TOSCA
  * 2.0, section 4.2).
  */
-export class Instantiation {
+export class Instantiation implements NodeContext {
   readonly inputs = new Map<string, LazyValue | undefined>();
-  /** Optional inputs that were not given and have no default. */
   readonly omittedInputs = new Set<string>();
-  /** For a substituting service, the targets supplied by the substituted node. Set after the nodes are created. */
   outerTargets: OuterTargets | undefined;
-  /**
-   * Whether attributes evaluate to their initial values. This mode is used for node filters, which run before
-   * deployment.
-   */
   usesInitialAttributes = false;
-  /** Whether paths may read a capability's incoming relationships while requirements are still being fulfilled. */
   allowsPartialGraph = false;
-  /** The number of unsettled demands. */
   openDemands = 0;
   /** Whether the demands of all created nodes have been collected. */
   areDemandsCollected = false;
   /** Explicit targets whose node filters must be re-evaluated after all requirements are fulfilled. */
   readonly rechecks: { demand: Demand; node: GraphNode }[] = [];
-  /** The total number of nodes created so far. */
   nodeCount = 0;
   readonly #nodes = new Map<string, readonly GraphNode[] | "unmade" | "busy" | "unselected">();
   #index: NodeIndex | undefined;
@@ -143,10 +115,6 @@ export class Instantiation {
     return this.#nodes.get(template) === "unselected";
   }
 
-  /**
-   * Returns a template's nodes, or `undefined` for an unknown template. Throws `PendingError` if selection is still
-   * pending.
-   */
   nodesOf(template: string): readonly GraphNode[] | undefined {
     if (!this.#nodes.has(template)) return undefined;
     this.#make(template);
@@ -160,7 +128,6 @@ export class Instantiation {
     return typeof nodes === "object" ? nodes : [];
   }
 
-  /** Yields all nodes by template and then by index. A selected node is yielded only under its own template. */
   *allNodes(): Iterable<GraphNode> {
     for (const name of this.#nodes.keys()) {
       const template = this.templates.get(name);
@@ -178,7 +145,6 @@ export class Instantiation {
 
   // --- values
 
-  /** Returns the evaluation scope for a node, a relationship, or the service if `self` is `undefined`. */
   scopeOf(
     self: GraphNode | GraphEdge | undefined,
     toscaFile: ToscaFile = this.parts.toscaFile,
@@ -188,7 +154,6 @@ export class Instantiation {
     return { model, toscaFile, functions, graph: new GraphReader(this, self, indexes) };
   }
 
-  /** Runs `run` with attributes evaluating to their initial values, or to deferred calls if `usesFirst` is false. */
   evaluating<T>(run: () => T, usesFirst = true): T {
     const before = this.usesInitialAttributes;
     this.usesInitialAttributes = usesFirst;
@@ -219,7 +184,6 @@ export class Instantiation {
 
   // --- demands
 
-  /** Whether a node's requirement still has unsettled demands. */
   isPending(node: GraphNode, requirement: string): boolean {
     return !this.areDemandsCollected || (node.pending?.has(requirement) ?? false);
   }

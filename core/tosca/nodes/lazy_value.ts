@@ -7,10 +7,7 @@ import { type Expression, parseExpression } from "../read/expression.ts";
 import type { Entries } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
 import { attributeValue } from "../resolve/attribute_value.ts";
-import type { ToscaFile } from "../resolve/load_files.ts";
-import type { Evaluated } from "../resolve/model.ts";
-import type { Property } from "../resolve/properties.ts";
-import type { Schema } from "../resolve/schema.ts";
+import type { Evaluated, Property, Schema, ToscaFile } from "../resolve/model.ts";
 import { withoutOmittedInputs } from "./left_out.ts";
 
 /** The source of a value: an assignment, a default, a fixed value, or an already evaluated value from outside. */

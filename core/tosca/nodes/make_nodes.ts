@@ -3,9 +3,9 @@ import { type Datum, describeDatum, formatDatum, hasDeferredCall } from "../func
 import { evaluate } from "../functions/evaluate.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Template } from "../resolve/templates.ts";
+import type { NodeContext } from "./context.ts";
 import { GraphCapability, GraphNode } from "./graph.ts";
 import { CountCycleError, PendingError } from "./graph_access.ts";
-import type { Instantiation } from "./instantiation.ts";
 import { lazyValuesOf } from "./lazy_value.ts";
 import { withoutOmittedInputs } from "./left_out.ts";
 
@@ -15,13 +15,13 @@ const nodesMax = 100_000;
 const serviceNodesMax = 200_000;
 
 /** Creates `count` nodes from a node template (TOSCA 2.0, section 14). */
-export function makeNodes(service: Instantiation, template: Template): GraphNode[] {
+export function makeNodes(service: NodeContext, template: Template): GraphNode[] {
   const count = enforceNodeLimit(service, template, countOf(service, template));
   return Array.from({ length: count }, (_, index) => makeNode(service, template, index, count));
 }
 
 /** Enforces the per-service node limit. Returns `count`, or 0 if the limit is exceeded. */
-function enforceNodeLimit(service: Instantiation, template: Template, count: number): number {
+function enforceNodeLimit(service: NodeContext, template: Template, count: number): number {
   const before = service.nodeCount;
   service.nodeCount += count;
   if (service.nodeCount <= serviceNodesMax) return count;
@@ -36,7 +36,7 @@ function enforceNodeLimit(service: Instantiation, template: Template, count: num
 }
 
 /** Creates a placeholder for a node outside this service, whose values are unknown. */
-export function makeExternalNode(service: Instantiation, template: Template): GraphNode {
+export function makeExternalNode(service: NodeContext, template: Template): GraphNode {
   const node = new GraphNode(template, template.type!, 0, 1, true, service.options.prefix);
   for (const { name, type } of template.type!.capabilities.values()) {
     node.capabilities.set(name, new GraphCapability(node, name, type));
@@ -45,7 +45,7 @@ export function makeExternalNode(service: Instantiation, template: Template): Gr
 }
 
 function makeNode(
-  service: Instantiation,
+  service: NodeContext,
   template: Template,
   index: number,
   count: number,
@@ -67,7 +67,7 @@ function makeNode(
   return node;
 }
 
-function countOf(service: Instantiation, template: Template): number {
+function countOf(service: NodeContext, template: Template): number {
   const { count } = template.definition;
   if (!count) return 1;
   const label = `node template "${template.name}"`;
@@ -90,7 +90,7 @@ function countOf(service: Instantiation, template: Template): number {
  * are known.
  */
 export function readCount(
-  service: Instantiation,
+  service: NodeContext,
   at: YamlNode,
   label: string,
   run: () => Datum | undefined,
@@ -110,7 +110,7 @@ export function readCount(
 
 /** Converts a count to a number. Reports an invalid count and returns `undefined`. */
 export function checkedCount(
-  service: Instantiation,
+  service: NodeContext,
   value: Datum,
   at: YamlNode,
   label: string,
@@ -138,7 +138,7 @@ export function checkedCount(
 }
 
 /** Reports that a node template's count depends on itself. */
-export function reportCountCycle({ model, templates }: Instantiation, name: string): void {
+export function reportCountCycle({ model, templates }: NodeContext, name: string): void {
   const { definition, key } = templates.get(name)!;
   model.report.error("TOSCA_EVALUATION_CYCLE", definition.count ?? key, {
     what: `Cannot tell how many nodes node template "${name}" makes: its count needs itself`,

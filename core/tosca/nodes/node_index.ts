@@ -1,4 +1,4 @@
-import type { NodeType } from "../resolve/node_type.ts";
+import type { NodeType } from "../resolve/model.ts";
 import type { GraphNode } from "./graph.ts";
 
 /** An index of nodes by node type and capability type, including ancestor types. */

@@ -5,8 +5,8 @@ import { parseExpression } from "../read/expression.ts";
 import { placeOf } from "../read/report.ts";
 import type { Template } from "../resolve/templates.ts";
 import { checkMandatoryTargets } from "./check_needed.ts";
+import type { NodeContext } from "./context.ts";
 import type { GraphEdge, GraphNode } from "./graph.ts";
-import type { Instantiation } from "./instantiation.ts";
 import { makeExternalNode, makeNodes } from "./make_nodes.ts";
 import type { MappedTargets } from "./mapped_requirements.ts";
 
@@ -14,7 +14,7 @@ import type { MappedTargets } from "./mapped_requirements.ts";
  * Resolves a node template with the `select` directive (TOSCA 2.0, section 7.2.1) to an existing node, or falls back to
  * the next directive. Throws `PendingError` if the node filter depends on relationships that do not exist yet.
  */
-export function selectNodes(service: Instantiation, template: Template): readonly GraphNode[] {
+export function selectNodes(service: NodeContext, template: Template): readonly GraphNode[] {
   const { isLenient, externallyFulfilled: excused } = service.options;
   const given = service.outerTargets?.given.get(template.name);
   if (given) return givenNodes(service, template, given);
@@ -32,7 +32,7 @@ export function selectNodes(service: Instantiation, template: Template): readonl
  * 15.5.3).
  */
 function givenNodes(
-  service: Instantiation,
+  service: NodeContext,
   template: Template,
   given: MappedTargets,
 ): readonly GraphNode[] {
@@ -46,7 +46,7 @@ function givenNodes(
 }
 
 /** Whether the target of an outer relationship matches a selectable template's type and filter. Reports a mismatch. */
-function fitsTemplate(service: Instantiation, template: Template, outer: GraphEdge): boolean {
+function fitsTemplate(service: NodeContext, template: Template, outer: GraphEdge): boolean {
   const { target, source, at, name } = outer;
   const { report } = service.model;
   const filter = template.definition.node_filter;
@@ -74,7 +74,7 @@ function fitsTemplate(service: Instantiation, template: Template, outer: GraphEd
 }
 
 function findNode(
-  service: Instantiation,
+  service: NodeContext,
   template: Template,
 ): { readonly found?: GraphNode; readonly waiting?: GraphNode } {
   const { report } = service.model;
@@ -94,7 +94,7 @@ function findNode(
   return waiting ? { waiting } : {};
 }
 
-function reportNoMatch(service: Instantiation, template: Template): void {
+function reportNoMatch(service: NodeContext, template: Template): void {
   if (service.model.report.hasErrorIn(template.definition.node_filter ?? template.key)) return;
   const candidates = [...service.allNodes()].filter((each) =>
     each.type.derivesFrom(template.type!)
@@ -110,7 +110,7 @@ function reportNoMatch(service: Instantiation, template: Template): void {
   });
 }
 
-function reportRuntimeFilter(service: Instantiation, template: Template, { id }: GraphNode): void {
+function reportRuntimeFilter(service: NodeContext, template: Template, { id }: GraphNode): void {
   const filter = template.definition.node_filter!;
   service.model.report.error("TOSCA_FILTER_WAITS", filter, {
     what: `Cannot select a node for node template "${template.name}" before anything runs`,

@@ -1,9 +1,8 @@
 import { stringOf } from "../../yaml/mod.ts";
-import { entity, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
+import { entity, listOf, mapOf, type Read, type Reader, shapedLike } from "./grammar.ts";
 import { suggestName } from "./offers.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
-import { shapedLike } from "./shape.ts";
 import { typeKeynames } from "./types.ts";
 
 /** Reads an artifact type (TOSCA 2.0, section 12.1). */

@@ -1,9 +1,8 @@
-import { type Entity, entity, type Reader } from "./grammar.ts";
+import { type Entity, entity, type Reader, shapedLike } from "./grammar.ts";
 import { isLongForm } from "./property_definition.ts";
 import type { Report } from "./report.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 import { legacyValueKeynames, schemaDefinition } from "./schema_definition.ts";
-import { shapedLike } from "./shape.ts";
 
 const fields = {
   type: nameText,

@@ -3,7 +3,15 @@ import { artifactTypeDefinition } from "./artifact.ts";
 import { capabilityTypeDefinition } from "./capability.ts";
 import { dataTypeDefinition } from "./data_type.ts";
 import { functionDefinition } from "./function_definition.ts";
-import { entity, formatNames, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
+import {
+  entity,
+  formatNames,
+  listOf,
+  mapOf,
+  type Read,
+  type Reader,
+  shapedLike,
+} from "./grammar.ts";
 import { groupTypeDefinition } from "./group.ts";
 import { interfaceTypeDefinition } from "./interface.ts";
 import { nodeTypeDefinition } from "./node_type.ts";
@@ -13,7 +21,6 @@ import { relationshipTypeDefinition } from "./relationship.ts";
 import type { Report } from "./report.ts";
 import { anyMap, nameText, text } from "./scalars.ts";
 import { serviceTemplateDefinition } from "./service_template.ts";
-import { shapedLike } from "./shape.ts";
 
 const longRepository = entity("repository definition", {
   url: nameText,

@@ -1,9 +1,8 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { implementationDefinition } from "./artifact.ts";
-import { entity, listOf, type Read, type Reader } from "./grammar.ts";
+import { entity, listOf, type Read, type Reader, shapedLike } from "./grammar.ts";
 import { anyMap, flag, text } from "./scalars.ts";
 import { schemaDefinition } from "./schema_definition.ts";
-import { shapedLike } from "./shape.ts";
 
 const longSignature = entity("function signature", {
   arguments: listOf(schemaDefinition),

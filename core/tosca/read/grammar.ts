@@ -14,7 +14,6 @@ import {
   suggestString,
 } from "./offers.ts";
 import type { Report } from "./report.ts";
-import { shaped } from "./shape.ts";
 
 /**
  * Parses one element of the grammar. `label` names the element in messages, such as `node type "Server"`. If the
@@ -314,4 +313,38 @@ export function withArticle(noun: string): string {
 
 export function capitalised(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
+// deno-lint-ignore no-explicit-any
+export type AnyReader = Reader<any>;
+
+/** The structure that a reader accepts, such as its keynames and their readers. Editor completion uses shapes. */
+export type Shape =
+  | {
+    readonly kind: "entity";
+    readonly noun: string;
+    readonly fields: Readonly<Record<string, AnyReader>>;
+    readonly mandatory: readonly string[];
+  }
+  /** Elements with user-chosen names. In a named list, each element is a list item (`- name: …`). */
+  | { readonly kind: "map" | "named list"; readonly noun: string; readonly entry: AnyReader }
+  | { readonly kind: "list"; readonly item: AnyReader };
+
+const shapes = new WeakMap<AnyReader, () => Shape | undefined>();
+
+/** Registers the shape of a reader. */
+export function shaped<R extends AnyReader>(shape: Shape, reader: R): R {
+  shapes.set(reader, () => shape);
+  return reader;
+}
+
+/** Gives a reader that also accepts short notation the shape of the long-notation reader. */
+export function shapedLike<R extends AnyReader>(long: AnyReader, reader: R): R {
+  shapes.set(reader, () => shapeOf(long));
+  return reader;
+}
+
+/** Returns the shape of a reader, or `undefined` if the reader accepts a name or an arbitrary value. */
+export function shapeOf(reader: AnyReader): Shape | undefined {
+  return shapes.get(reader)?.();
 }

@@ -1,11 +1,17 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { implementationDefinition } from "./artifact.ts";
-import { entity, type EntityOptions, mapOf, type Read, type Reader } from "./grammar.ts";
+import {
+  entity,
+  type EntityOptions,
+  mapOf,
+  type Read,
+  type Reader,
+  shapedLike,
+} from "./grammar.ts";
 import { suggestName } from "./offers.ts";
 import { parameterDefinition } from "./parameter_definition.ts";
 import { isLongForm } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
-import { shapedLike } from "./shape.ts";
 import { typeKeynames } from "./types.ts";
 
 const longOperation = entity("operation definition", {

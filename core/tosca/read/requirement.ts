@@ -1,10 +1,9 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { attributeDefinition } from "./attribute_definition.ts";
-import { entity, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
+import { entity, listOf, mapOf, type Read, type Reader, shapedLike } from "./grammar.ts";
 import { interfaceAssignment, interfaceDefinition } from "./interface.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, flag, nameText, text } from "./scalars.ts";
-import { shapedLike } from "./shape.ts";
 
 const longRelationship = entity("relationship definition", {
   type: nameText,

@@ -1,7 +1,6 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
-import { entity, type Reader } from "./grammar.ts";
+import { entity, type Reader, shapedLike } from "./grammar.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
-import { shapedLike } from "./shape.ts";
 
 /** A schema definition (TOSCA 2.0, section 9.3): the type of the entries or keys of a list or map. */
 export interface SchemaDefinition {

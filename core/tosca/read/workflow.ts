@@ -1,10 +1,9 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { implementationDefinition } from "./artifact.ts";
-import { entity, listOf, mapOf, type Read, type Reader } from "./grammar.ts";
+import { entity, listOf, mapOf, type Read, type Reader, shapedLike } from "./grammar.ts";
 import { suggestName } from "./offers.ts";
 import { parameterDefinition } from "./parameter_definition.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
-import { shapedLike } from "./shape.ts";
 
 const longWorkflowCall = entity("workflow call", {
   workflow: nameText,

@@ -7,8 +7,8 @@ import type { Assignment } from "../nodes/demand.ts";
 import type { GraphCapability, GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { formatNames } from "../read/grammar.ts";
-import type { Condition } from "../resolve/requirements.ts";
-import { readsAllocations } from "./asks_what_is_left.ts";
+import type { Condition } from "../resolve/model.ts";
+import { readsAllocations } from "./dependencies.ts";
 import { capabilityMismatch, nodeMismatch } from "./fits_by_type.ts";
 import { makeEdge } from "./relationships.ts";
 

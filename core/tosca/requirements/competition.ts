@@ -4,7 +4,8 @@ import type { Instantiation } from "../nodes/instantiation.ts";
 import { firstFit, firstFits } from "../search/first_fit.ts";
 import { isUnsatisfiable, search, variablesMax } from "../search/search.ts";
 import { allocationsOf, remainingCapacity } from "./candidates.ts";
-import { allocatesByNumber, AllocationProblem } from "./contest.ts";
+import { AllocationProblem } from "./contest.ts";
+import { allocatesByNumber } from "./dependencies.ts";
 import { type DemandMatches, withoutSource } from "./fitting_targets.ts";
 import { connect, makeEdge } from "./relationships.ts";
 

@@ -1,10 +1,9 @@
-import type { Assignment } from "../nodes/demand.ts";
 import type { GraphCapability, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { type CallExpression, containsCall, parseExpression } from "../read/expression.ts";
 import { fitsInto, type FitVariable, type OptionList } from "../search/first_fit.ts";
-import type { SearchOption, SearchProblem, SearchVariable } from "../search/search.ts";
+import type { SearchOption, SearchProblem, SearchVariable } from "../search/problem.ts";
 import { type Allocation, allocationsOf, remainingCapacity } from "./candidates.ts";
+import { allocatesByNumber, isSameForAllTargets } from "./dependencies.ts";
 import type { DemandMatches } from "./fitting_targets.ts";
 import { makeEdge } from "./relationships.ts";
 
@@ -222,38 +221,4 @@ class RelationshipVariable implements FitVariable, SearchVariable {
   targetOf(option: number): number {
     return this.sourceIndex >= 0 && option >= this.sourceIndex ? option + 1 : option;
   }
-}
-
-/** Whether an allocation uses `$relationship_index`, so that the assignment's relationships are not interchangeable. */
-export function allocatesByNumber(service: Instantiation, assignment: Assignment): boolean {
-  return allocationContainsCall(service, assignment, ({ name }) => name === "relationship_index");
-}
-
-/** Whether an assignment allocates the same amounts from all targets that share a capability definition. */
-export function isSameForAllTargets(service: Instantiation, assignment: Assignment): boolean {
-  return !allocationContainsCall(service, assignment, ({ name, args: [first, second] }) => {
-    if (!pathFunctions.has(name)) return false;
-    // In an allocation, SELF is the relationship, so only paths through SOURCE are independent of the target.
-    const isKnown = first?.kind === "literal" && second?.kind === "literal";
-    return !isKnown || first.value === "SELF" && second.value !== "SOURCE";
-  });
-}
-
-const pathFunctions = new Set([
-  "get_property",
-  "get_attribute",
-  "get_artifact",
-  "available_allocation",
-]);
-
-function allocationContainsCall(
-  { model }: Instantiation,
-  { written }: Assignment,
-  isWanted: (call: CallExpression) => boolean,
-): boolean {
-  for (const { value } of written?.allocation?.values() ?? []) {
-    const expression = parseExpression(value, model.report);
-    if (expression && containsCall(expression, isWanted)) return true;
-  }
-  return false;
 }

@@ -1,6 +1,4 @@
-import type { NodeType } from "../resolve/node_type.ts";
-import type { RelationshipType } from "../resolve/relationship_type.ts";
-import type { CapabilityType } from "../resolve/simple_types.ts";
+import type { CapabilityType, NodeType, RelationshipType } from "../resolve/model.ts";
 import { allowsType } from "../resolve/valid_types.ts";
 
 /** The type constraints of a requirement. */

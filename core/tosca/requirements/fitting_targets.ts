@@ -5,7 +5,7 @@ import type { GraphCapability, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { containsCall, type Expression } from "../read/expression.ts";
 import { allocationsOf, type MatchResult, matchTarget } from "./candidates.ts";
-import { isSameForAllTargets } from "./contest.ts";
+import { isSameForAllTargets } from "./dependencies.ts";
 import { makeEdge } from "./relationships.ts";
 
 /** A demand with its matching targets. */

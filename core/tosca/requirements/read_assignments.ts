@@ -6,11 +6,15 @@ import { capitalised, type Entry, formatNames } from "../read/grammar.ts";
 import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
+import type {
+  CapabilityType,
+  NodeType,
+  RelationshipSlot,
+  RelationshipType,
+  Requirement,
+} from "../resolve/model.ts";
 import { isAdded } from "../resolve/names.ts";
-import type { NodeType } from "../resolve/node_type.ts";
-import type { RelationshipType } from "../resolve/relationship_type.ts";
-import { type RelationshipSlot, type Requirement, showRange } from "../resolve/requirements.ts";
-import type { CapabilityType } from "../resolve/simple_types.ts";
+import { showRange } from "../resolve/requirements.ts";
 import type { Template } from "../resolve/templates.ts";
 
 /**

@@ -4,7 +4,7 @@ import { evaluate } from "../functions/evaluate.ts";
 import { textOf } from "../functions/scope.ts";
 import type { GraphEdge } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import type { Condition } from "../resolve/requirements.ts";
+import type { Condition } from "../resolve/model.ts";
 
 /**
  * Warns about targets whose node filter depends on runtime values. Such targets are chosen by compile-time information

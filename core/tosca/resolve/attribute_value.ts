@@ -1,6 +1,6 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import type { Report } from "../read/report.ts";
-import type { Property } from "./properties.ts";
+import type { Property } from "./model.ts";
 
 /**
  * Returns the value of an attribute assignment. The long notation of earlier TOSCA versions, a map of `description` and

@@ -1,27 +1,17 @@
-import type { YamlNode } from "../../yaml/mod.ts";
 import type { CapabilityDefinition } from "../read/capability.ts";
 import type { Entries, Entry } from "../read/grammar.ts";
 import { reportRefinedType } from "./interfaces.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import type { NodeType } from "./node_type.ts";
-import { describedBy, type Property, resolveAttributes, resolveProperties } from "./properties.ts";
-import type { RelationshipType } from "./relationship_type.ts";
-import type { CapabilityType } from "./simple_types.ts";
-import { resolveValidTypes, type ValidTypes } from "./valid_types.ts";
-
-/** A capability of a node type after all refinements (TOSCA 2.0, section 8.2). */
-export interface CapabilitySlot {
-  readonly name: string;
-  readonly key: YamlNode;
-  /** `undefined` if the capability type is unknown, which was already reported. */
-  readonly type: CapabilityType | undefined;
-  readonly properties: ReadonlyMap<string, Property>;
-  readonly attributes: ReadonlyMap<string, Property>;
-  readonly validSources: ValidTypes<NodeType> | undefined;
-  readonly validRelationships: ValidTypes<RelationshipType> | undefined;
-  readonly description?: string;
-}
+import type {
+  CapabilitySlot,
+  CapabilityType,
+  Model,
+  NodeType,
+  Property,
+  RelationshipType,
+  ToscaFile,
+} from "./model.ts";
+import { describedBy, resolveAttributes, resolveProperties } from "./properties.ts";
+import { resolveValidTypes } from "./valid_types.ts";
 
 interface CapabilitiesOptions {
   readonly inherited?: ReadonlyMap<string, CapabilitySlot>;

@@ -1,8 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { FileDefinition } from "../read/file.ts";
 import { placeOf, type Report } from "../read/report.ts";
-import type { ToscaFile } from "./load_files.ts";
-import { type Section, sections } from "./names.ts";
+import { type Section, sections, type ToscaFile } from "./model.ts";
 
 type NamedSection = Section | "repositories";
 

@@ -1,31 +1,8 @@
-import type { YamlNode } from "../../yaml/mod.ts";
-import type { ImplementationDefinition } from "../read/artifact.ts";
 import type { FunctionDefinition, SignatureDefinition } from "../read/function_definition.ts";
 import type { Entry } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import { resolveSchema, type Schema } from "./schema.ts";
-
-/** A function that a template or profile defines (TOSCA 2.0, section 10.4). */
-export interface CustomFunction {
-  readonly name: string;
-  readonly key: YamlNode;
-  readonly signatures: readonly Signature[];
-}
-
-/** One signature of a custom function. A call uses the first matching signature. */
-export interface Signature {
-  readonly args: readonly (Schema | undefined)[];
-  readonly optional: readonly (Schema | undefined)[];
-  readonly isVariadic: boolean;
-  /** `undefined` if the result may have any type. */
-  readonly result: Schema | undefined;
-  readonly implementation?: {
-    readonly definition: ImplementationDefinition;
-    readonly toscaFile: ToscaFile;
-  };
-}
+import type { CustomFunction, Model, Signature, ToscaFile } from "./model.ts";
+import { resolveSchema } from "./schema.ts";
 
 /** Resolves a function definition. `outer` is the file-level function that a service template refines, if any. */
 export function resolveFunction(

@@ -2,27 +2,20 @@ import { SourceText, YamlMap } from "../../yaml/mod.ts";
 import type { DataTypeDefinition } from "../read/data_type.ts";
 import type { Entry } from "../read/grammar.ts";
 import { inheritedBy } from "./inherited.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import { type Property, resolveProperties } from "./properties.ts";
-import { resolveUnits, type ScalarUnits } from "./scalar_units.ts";
-import { type Clause, resolveClause, resolveSchema, type Schema } from "./schema.ts";
-import { TypeBase } from "./type_base.ts";
-
-/** The built-in type at the root of a data type's derivation chain, or `complex` for a type with properties. */
-export type Base =
-  | "string"
-  | "integer"
-  | "float"
-  | "boolean"
-  | "bytes"
-  | "nil"
-  | "timestamp"
-  | "scalar"
-  | "version"
-  | "list"
-  | "map"
-  | "complex";
+import type {
+  Base,
+  Clause,
+  DataType,
+  Model,
+  Property,
+  ScalarUnits,
+  Schema,
+  ToscaFile,
+} from "./model.ts";
+import { resolveProperties } from "./properties.ts";
+import { resolveUnits } from "./scalar_units.ts";
+import { resolveClause, resolveSchema } from "./schema.ts";
+import { LazyType } from "./type_base.ts";
 
 const builtInBases: readonly Base[] = [
   "string",
@@ -38,8 +31,9 @@ const builtInBases: readonly Base[] = [
   "map",
 ];
 
-/** A data type (TOSCA 2.0, section 9): built in, or defined in a file. */
-export class DataType extends TypeBase<DataTypeDefinition> {
+export class LazyDataType extends LazyType<DataTypeDefinition> implements DataType {
+  declare readonly section: "data_types";
+
   readonly base: Base;
   readonly isBuiltIn: boolean;
   #properties: ReadonlyMap<string, Property> | undefined;
@@ -60,18 +54,15 @@ export class DataType extends TypeBase<DataTypeDefinition> {
     this.base = builtIn ?? parent?.base ?? "complex";
   }
 
-  /** Whether this is the abstract type `scalar`, which has no values of its own. */
   get isAbstractScalar(): boolean {
     return this.isBuiltIn && this.base === "scalar";
   }
 
-  /** Whether the type's structure is unknown because of an already reported error. */
   get isUnknown(): boolean {
     if (this.above) return this.above.isUnknown;
     return this.mayInheritMore && !this.isBuiltIn && !this.definition.properties?.size;
   }
 
-  /** The properties of a complex type, with inherited properties first. */
   get properties(): ReadonlyMap<string, Property> {
     return this.#properties ??= this.base === "complex" && this.toscaFile
       ? resolveProperties(this.model, this.toscaFile, this.definition.properties, {
@@ -82,7 +73,6 @@ export class DataType extends TypeBase<DataTypeDefinition> {
       : new Map();
   }
 
-  /** Validation clauses of the type and its ancestors, ancestors first. */
   get clauses(): readonly Clause[] {
     return this.#clauses ??= [
       ...this.above?.clauses ?? [],
@@ -92,7 +82,6 @@ export class DataType extends TypeBase<DataTypeDefinition> {
     ];
   }
 
-  /** The units of a scalar type, or `undefined` if the units are invalid. */
   get units(): ScalarUnits | undefined {
     this.#units ??= {
       value: this.base === "scalar" && this.toscaFile ? resolveUnits(this.model, this) : undefined,
@@ -108,7 +97,6 @@ export class DataType extends TypeBase<DataTypeDefinition> {
     return this.#resolveSchemas().entry;
   }
 
-  /** The schema of this type without additional constraints. */
   get schema(): Schema {
     const { key, entry } = this.#resolveSchemas();
     return { type: this, clauses: [], ...(key ? { key } : {}), ...(entry ? { entry } : {}) };
@@ -136,6 +124,6 @@ export function builtInDataTypes(): ReadonlyMap<string, DataType> {
   return builtIns ??= new Map(builtInBases.map((base) => {
     const at = new YamlMap([], new SourceText("built in", "{}"), 0, 2);
     const entry: Entry<DataTypeDefinition> = { name: base, key: at, value: { at } };
-    return [base, new DataType(undefined, undefined, entry, undefined, false, base)];
+    return [base, new LazyDataType(undefined, undefined, entry, undefined, false, base)];
   }));
 }

@@ -1,5 +1,5 @@
 import { compareStrings } from "../../base/mod.ts";
-import type { ToscaFile } from "./load_files.ts";
+import type { ToscaFile } from "./model.ts";
 
 /** A stack frame of the depth-first search: a file and the index of its next import. */
 interface Visit {

@@ -1,5 +1,5 @@
 import type { Entry } from "../read/grammar.ts";
-import type { TypeBase, TypeDefinition } from "./type_base.ts";
+import type { TypeBase, TypeDefinition } from "./model.ts";
 
 /** The keynames whose definitions derived types inherit. */
 type Keyname = "properties" | "attributes" | "capabilities" | "requirements" | "interfaces";

@@ -1,5 +1,4 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { ImplementationDefinition } from "../read/artifact.ts";
 import { type Expression, parseExpression } from "../read/expression.ts";
 import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import type {
@@ -9,34 +8,22 @@ import type {
 } from "../read/interface.ts";
 import { suggestNearest } from "../read/offers.ts";
 import { placeOf } from "../read/report.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import { type Parameter, resolveParameters } from "./parameters.ts";
+import type {
+  InterfaceParts,
+  InterfaceSlot,
+  InterfaceType,
+  Model,
+  Operation,
+  Parameter,
+  ToscaFile,
+} from "./model.ts";
+import { resolveParameters } from "./parameters.ts";
 import { describedBy } from "./properties.ts";
-import { TypeBase } from "./type_base.ts";
+import { LazyType } from "./type_base.ts";
 
-/** An operation or notification after all refinements (TOSCA 2.0, sections 11.4 and 11.8). */
-export interface Operation {
-  readonly name: string;
-  readonly key: YamlNode;
-  readonly implementation?: {
-    readonly definition: ImplementationDefinition;
-    readonly toscaFile: ToscaFile;
-  };
-  readonly inputs: ReadonlyMap<string, Parameter>;
-  readonly outputs: ReadonlyMap<string, Parameter>;
-  readonly description?: string;
-}
+export class LazyInterfaceType extends LazyType<InterfaceTypeDefinition> implements InterfaceType {
+  declare readonly section: "interface_types";
 
-/** The members that interface types and interface definitions have in common. */
-export interface InterfaceParts {
-  readonly inputs: ReadonlyMap<string, Parameter>;
-  readonly operations: ReadonlyMap<string, Operation>;
-  readonly notifications: ReadonlyMap<string, Operation>;
-}
-
-/** An interface type (TOSCA 2.0, section 11.1). */
-export class InterfaceType extends TypeBase<InterfaceTypeDefinition> implements InterfaceParts {
   #parts: InterfaceParts | undefined;
 
   get inputs(): ReadonlyMap<string, Parameter> {
@@ -66,13 +53,6 @@ export class InterfaceType extends TypeBase<InterfaceTypeDefinition> implements 
     checkInTypeInputs(model, definition.inputs, label);
     return this.#parts = resolveParts(model, toscaFile!, definition, label, above, true);
   }
-}
-
-/** An interface of a node or relationship type (TOSCA 2.0, section 11.2). */
-export interface InterfaceSlot extends InterfaceParts {
-  readonly name: string;
-  readonly key: YamlNode;
-  readonly type: InterfaceType;
 }
 
 /** Resolves the interfaces of a type, with inherited interfaces first. */

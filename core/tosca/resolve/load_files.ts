@@ -1,54 +1,12 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import type { FileDefinition, ImportDefinition } from "../read/file.ts";
-import { capitalised, type Entry, formatNames } from "../read/grammar.ts";
+import { capitalised, formatNames } from "../read/grammar.ts";
 import { suggestNearest } from "../read/offers.ts";
 import { placeOf, type Report } from "../read/report.ts";
-import type { CustomFunction } from "./custom_function.ts";
-import type { AnyType } from "./model.ts";
+import type { ToscaFile } from "./model.ts";
 import { parseFile } from "./parsed_file.ts";
 import { joinPath, type ProfileSource, type SourceFiles } from "./source_files.ts";
 import type { ToscaFileCache } from "./tosca_file_cache.ts";
-
-/** A parsed TOSCA file with its resolved imports. */
-export interface ToscaFile {
-  /** Unique in the process, because a run may use cached files of earlier runs. */
-  readonly id: string;
-  readonly path: string;
-  /** The file name that problems show. */
-  readonly file: string;
-  /** The root of the repository that the file was imported from, or `undefined` for a file of the package itself. */
-  readonly root: string | undefined;
-  /** Whether paths in the file must stay within the root of its package or archive. */
-  readonly isContained: boolean;
-  /** The prefix for the file's artifact paths in the Clout. */
-  readonly artifactPrefix: string;
-  /** See `SourceFiles.profilePaths`. */
-  readonly profilePaths?: ReadonlySet<string>;
-  readonly definition: FileDefinition;
-  /**
-   * The names that later profile versions added, from the `khutulun.added` metadata. Other definitions of these names
-   * take priority.
-   */
-  readonly added: ReadonlySet<string>;
-  /**
-   * The profile that the file's types belong to: the file's own profile, or else the importer's (TOSCA 2.0, section
-   * 6.7).
-   */
-  readonly profile: string | undefined;
-  readonly imports: ResolvedImport[];
-  /** The namespaces of failed imports. Unknown names in these namespaces are not reported. */
-  readonly failed: (string | undefined)[];
-  /** The cache of the file's resolved types. `functions` caches its resolved functions. */
-  readonly types: Map<Entry<unknown>, AnyType | "resolving">;
-  readonly functions: Map<Entry<unknown>, CustomFunction>;
-}
-
-/** An import whose file was loaded successfully. */
-export interface ResolvedImport {
-  readonly toscaFile: ToscaFile;
-  readonly namespace: string | undefined;
-  readonly definition: ImportDefinition;
-}
 
 /** A request to load a file. */
 interface FileRequest {

@@ -1,67 +1,37 @@
 import { nearest } from "../../base/mod.ts";
-import { type Entry, formatNames } from "../read/grammar.ts";
-import { type Fix, suggestCorrection, suggestName, suggestNearest } from "../read/offers.ts";
+import { formatNames } from "../read/grammar.ts";
+import { suggestCorrection, suggestName, suggestNearest } from "../read/offers.ts";
 import { placeOf, type Report } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
-import type { ResolvedImport, ToscaFile } from "./load_files.ts";
-
-/** The file sections whose names are namespaced, each with the noun for its entries. */
-export const sections = {
-  artifact_types: "artifact type",
-  data_types: "data type",
-  capability_types: "capability type",
-  interface_types: "interface type",
-  relationship_types: "relationship type",
-  node_types: "node type",
-  group_types: "group type",
-  policy_types: "policy type",
-  functions: "function",
-} as const;
-
-export type Section = keyof typeof sections;
-
-/** The sections that hold types. */
-export type TypeSection = Exclude<Section, "functions">;
-
-/** Hints for reporting an unknown name. */
-export interface UnknownName {
-  /** The explanation to use if no similar name exists. */
-  readonly absent?: { readonly why: string; readonly fix: Fix };
-  /** Built-in names to suggest in addition to the names defined in files. */
-  readonly builtIn?: readonly string[];
-  /** Whether a name is valid in this position and may be suggested. */
-  readonly isFit?: (name: string) => boolean;
-}
-
-/** A definition and the file that contains it. */
-export interface FoundDefinition {
-  readonly toscaFile: ToscaFile;
-  // deno-lint-ignore no-explicit-any
-  readonly entry: Entry<any>;
-}
+import {
+  type FoundDefinition,
+  type Names,
+  type ResolvedImport,
+  type Section,
+  sections,
+  type ToscaFile,
+  type UnknownName,
+} from "./model.ts";
 
 /** Whether a later profile version added the definition. Any other definition of the same name then takes priority. */
 export function isAdded({ toscaFile, entry }: FoundDefinition): boolean {
   return toscaFile.added.has(entry.name);
 }
 
-/** Resolves names in the namespaces of a file (TOSCA 2.0, section 6.8.4). */
-export class Names {
+/** Implements `Names` with a cached depth-first search through the imports. */
+export class NameResolver implements Names {
   readonly #visible = new Map<string, readonly string[]>();
   readonly #found = new Map<ToscaFile, Map<string, FoundDefinition | null>>();
   readonly #used = new Set<ResolvedImport>();
 
-  /** Whether any name was resolved through an import. */
   isUsed(each: ResolvedImport): boolean {
     return this.#used.has(each);
   }
 
-  /** Marks imports as used. */
   markUsed(imports: Iterable<ResolvedImport>): void {
     for (const each of imports) this.#used.add(each);
   }
 
-  /** Returns the definition that `name` refers to in `toscaFile`. */
   find(toscaFile: ToscaFile, section: Section, name: string): FoundDefinition | undefined {
     let known = this.#found.get(toscaFile);
     if (!known) this.#found.set(toscaFile, known = new Map());
@@ -77,10 +47,6 @@ export class Names {
     return found ?? undefined;
   }
 
-  /**
-   * Like `find`, but ignores definitions added in later profile versions. Used if the name could also refer to another
-   * kind of entity.
-   */
   findIgnoringAdded(
     toscaFile: ToscaFile,
     section: Section,
@@ -116,7 +82,6 @@ export class Names {
     return best?.found;
   }
 
-  /** Reports an unknown name and suggests the most similar known name. */
   reportUnknown(
     toscaFile: ToscaFile,
     section: Section,
@@ -176,7 +141,6 @@ export class Names {
     });
   }
 
-  /** Whether a name could be defined in a file that failed to import. The failed import was already reported. */
   mayBeMissing(toscaFile: ToscaFile, name: string): boolean {
     return this.#mayHaveFailed(toscaFile, name, new Set());
   }
@@ -192,10 +156,6 @@ export class Names {
     });
   }
 
-  /**
-   * Returns a bounded list of the names visible in a file, as spelling suggestions for `name`. Names with more
-   * namespace prefixes than `name` are omitted, because they are never similar.
-   */
   visibleNames(toscaFile: ToscaFile, section: Section, name: string): readonly string[] {
     const spaces = name.split(":").length;
     const key = `${section}\n${spaces}\n${toscaFile.id}`;

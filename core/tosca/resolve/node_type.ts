@@ -1,25 +1,24 @@
-import type { YamlNode } from "../../yaml/mod.ts";
 import type { ArtifactDefinition } from "../read/artifact.ts";
 import type { Entry } from "../read/grammar.ts";
 import type { NodeTypeDefinition } from "../read/node_type.ts";
 import { placeOf } from "../read/report.ts";
-import { type CapabilitySlot, resolveCapabilities } from "./capabilities.ts";
+import { resolveCapabilities } from "./capabilities.ts";
 import { inheritedBy } from "./inherited.ts";
-import { type InterfaceSlot, resolveInterfaces } from "./interfaces.ts";
-import type { ToscaFile } from "./load_files.ts";
-import { type Requirement, resolveRequirements } from "./requirements.ts";
-import { ValuedType } from "./valued_type.ts";
+import { resolveInterfaces } from "./interfaces.ts";
+import type {
+  ArtifactSlot,
+  CapabilitySlot,
+  InterfaceSlot,
+  NodeType,
+  Requirement,
+  ToscaFile,
+} from "./model.ts";
+import { resolveRequirements } from "./requirements.ts";
+import { LazyValuedType } from "./valued_type.ts";
 
-/** An artifact definition with the file that its paths are relative to. */
-export interface ArtifactSlot {
-  readonly name: string;
-  readonly key: YamlNode;
-  readonly definition: ArtifactDefinition;
-  readonly toscaFile: ToscaFile;
-}
+export class LazyNodeType extends LazyValuedType<NodeTypeDefinition> implements NodeType {
+  declare readonly section: "node_types";
 
-/** A node type (TOSCA 2.0, section 7.1). */
-export class NodeType extends ValuedType<NodeTypeDefinition> {
   #capabilities: ReadonlyMap<string, CapabilitySlot> | undefined;
   #requirements: ReadonlyMap<string, Requirement> | undefined;
   #interfaces: ReadonlyMap<string, InterfaceSlot> | undefined;
@@ -68,7 +67,6 @@ export class NodeType extends ValuedType<NodeTypeDefinition> {
     );
   }
 
-  /** The position of the type's definition, for messages. */
   get place(): string {
     return this.key ? placeOf(this.key) : "built in";
   }

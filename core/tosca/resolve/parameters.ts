@@ -2,24 +2,8 @@ import type { YamlNode } from "../../yaml/mod.ts";
 import type { Entries, Entry } from "../read/grammar.ts";
 import { type ParameterDefinition, readAsLongParameter } from "../read/parameter_definition.ts";
 import { placeOf } from "../read/report.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import type { ScopedValue } from "./properties.ts";
-import { resolveSchema, type Schema } from "./schema.ts";
-
-/** An input or output parameter (TOSCA 2.0, section 9.9). */
-export interface Parameter {
-  readonly name: string;
-  readonly key: YamlNode;
-  readonly owner: string;
-  /** `undefined` if the parameter has no type or an unknown type. */
-  readonly schema: Schema | undefined;
-  readonly isRequired: boolean;
-  readonly default?: ScopedValue;
-  readonly fixed?: ScopedValue;
-  /** The attribute selection that stores the parameter's value. */
-  readonly mapping?: ScopedValue;
-}
+import type { Model, Parameter, ScopedValue, ToscaFile } from "./model.ts";
+import { resolveSchema } from "./schema.ts";
 
 /**
  * An `outgoing` parameter gets its value from the template. An `incoming` parameter gets its value from outside and may

@@ -6,32 +6,8 @@ import { suggestNearest } from "../read/offers.ts";
 import { type PropertyDefinition, readAsLongProperty } from "../read/property_definition.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import { resolveSchema, type Schema } from "./schema.ts";
-
-/** A YAML value with the file whose namespace resolves the names in the value. */
-export interface ScopedValue {
-  readonly node: YamlNode;
-  readonly toscaFile: ToscaFile;
-}
-
-/** A property or attribute definition after all refinements (TOSCA 2.0, sections 9.4 and 9.7). */
-export interface Property {
-  readonly name: string;
-  /** The key of the most recent definition or refinement. */
-  readonly key: YamlNode;
-  /** The label of the defining type, such as `node type "Server"`. */
-  readonly owner: string;
-  /** `undefined` if the data type is unknown, which was already reported. Values are then not checked. */
-  readonly schema: Schema | undefined;
-  readonly isRequired: boolean;
-  readonly default?: ScopedValue;
-  /** A fixed value, which templates and derived types cannot override. */
-  readonly fixed?: ScopedValue;
-  readonly metadata?: YamlNode;
-  readonly description?: string;
-}
+import type { Model, Property, Schema, ScopedValue, ToscaFile } from "./model.ts";
+import { resolveSchema } from "./schema.ts";
 
 export interface PropertiesOptions {
   readonly inherited?: ReadonlyMap<string, Property>;

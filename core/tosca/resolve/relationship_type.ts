@@ -1,13 +1,19 @@
 import type { RelationshipTypeDefinition } from "../read/relationship.ts";
 import { inheritedBy } from "./inherited.ts";
-import { type InterfaceSlot, resolveInterfaces } from "./interfaces.ts";
-import type { NodeType } from "./node_type.ts";
-import type { CapabilityType } from "./simple_types.ts";
-import type { ValidTypes } from "./valid_types.ts";
-import { ValuedType } from "./valued_type.ts";
+import { resolveInterfaces } from "./interfaces.ts";
+import type {
+  CapabilityType,
+  InterfaceSlot,
+  NodeType,
+  RelationshipType,
+  ValidTypes,
+} from "./model.ts";
+import { LazyValuedType } from "./valued_type.ts";
 
-/** A relationship type (TOSCA 2.0, section 7.3). */
-export class RelationshipType extends ValuedType<RelationshipTypeDefinition> {
+export class LazyRelationshipType extends LazyValuedType<RelationshipTypeDefinition>
+  implements RelationshipType {
+  declare readonly section: "relationship_types";
+
   #interfaces: ReadonlyMap<string, InterfaceSlot> | undefined;
 
   get interfaces(): ReadonlyMap<string, InterfaceSlot> {

@@ -1,58 +1,24 @@
 import { stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
-import { type Expression, parseExpression } from "../read/expression.ts";
+import { parseExpression } from "../read/expression.ts";
 import { type Entry, formatNames } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
 import type { RelationshipDefinition, RequirementDefinition } from "../read/requirement.ts";
-import { type InterfaceSlot, reportRefinedType, resolveInterfaces } from "./interfaces.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import type { NodeType } from "./node_type.ts";
-import { describedBy, type Property, resolveAttributes, resolveProperties } from "./properties.ts";
-import type { RelationshipType } from "./relationship_type.ts";
-import type { CapabilityType } from "./simple_types.ts";
-import { allowsType, type ValidTypes } from "./valid_types.ts";
-
-/** The `count_range` of a requirement. `max` is `Infinity` for UNBOUNDED. */
-export interface CountRange {
-  readonly min: number;
-  readonly max: number;
-  readonly at: YamlNode | undefined;
-}
-
-/** The relationship of a requirement definition, after all refinements (TOSCA 2.0, section 8.4). */
-export interface RelationshipSlot {
-  readonly type: RelationshipType;
-  readonly properties: ReadonlyMap<string, Property>;
-  readonly attributes: ReadonlyMap<string, Property>;
-  readonly interfaces: ReadonlyMap<string, InterfaceSlot>;
-}
-
-/** A boolean expression with the file whose namespace resolves the names in the expression. */
-export interface Condition {
-  readonly expression: Expression;
-  readonly toscaFile: ToscaFile;
-}
-
-/** A requirement of a node type after all refinements. */
-export interface Requirement {
-  readonly name: string;
-  readonly key: YamlNode;
-  /** The body of the most recent definition or refinement. */
-  readonly at: YamlNode;
-  readonly owner: NodeType;
-  /** `undefined` if the capability type is unknown, which was already reported. */
-  readonly capability: CapabilityType | undefined;
-  /** The symbolic name of the target capability, if the definition names one. */
-  readonly capabilityName: string | undefined;
-  readonly node: NodeType | undefined;
-  /** `undefined` if the relationship type is unconstrained or unknown. */
-  readonly relationship: RelationshipSlot | undefined;
-  readonly filters: readonly Condition[];
-  readonly count: CountRange;
-  /** Whether part of the requirement could not be resolved, which was already reported. */
-  readonly isPartial: boolean;
-  readonly description?: string;
-}
+import { reportRefinedType, resolveInterfaces } from "./interfaces.ts";
+import type {
+  CapabilityType,
+  CountRange,
+  InterfaceSlot,
+  Model,
+  NodeType,
+  Property,
+  RelationshipSlot,
+  RelationshipType,
+  Requirement,
+  ToscaFile,
+  ValidTypes,
+} from "./model.ts";
+import { describedBy, resolveAttributes, resolveProperties } from "./properties.ts";
+import { allowsType } from "./valid_types.ts";
 
 /** Resolves the requirements of a node type, with inherited requirements first. */
 export function resolveRequirements(

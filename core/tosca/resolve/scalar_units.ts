@@ -3,17 +3,7 @@ import { Scalar } from "../../clout/mod.ts";
 import { readNumber, stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import { formatNames } from "../read/grammar.ts";
 import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
-import type { DataType } from "./data_type.ts";
-import type { Model } from "./model.ts";
-
-/** The units of a scalar type (TOSCA 2.0, section 9.1.2.2). */
-export interface ScalarUnits {
-  /** The data type of the scalar's number: integer, float, or a type derived from either. */
-  readonly number: DataType;
-  /** The multiplier that converts each valid unit, including prefixed units, to the canonical unit. */
-  readonly multipliers: ReadonlyMap<string, bigint | Float>;
-  readonly canonical: string;
-}
+import type { DataType, Model, ScalarUnits } from "./model.ts";
 
 /** Resolves the units of a scalar type. Reports inconsistent units and returns `undefined`. */
 export function resolveUnits(model: Model, type: DataType): ScalarUnits | undefined {

@@ -1,29 +1,9 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import { type Expression, parseExpression } from "../read/expression.ts";
+import { parseExpression } from "../read/expression.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { SchemaDefinition } from "../read/schema_definition.ts";
-import type { DataType } from "./data_type.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-
-/** The constraints on a value: a data type, plus additional validation clauses and key and entry schemas. */
-export interface Schema {
-  readonly type: DataType;
-  /** The validation clauses that apply in addition to those of the data type. */
-  readonly clauses: readonly Clause[];
-  /** The schema of a map's keys. */
-  readonly key?: Schema;
-  /** The schema of a list's or map's entries. */
-  readonly entry?: Schema;
-}
-
-/** A validation clause (TOSCA 2.0, section 9.11). */
-export interface Clause {
-  readonly expression: Expression;
-  /** The file in which names of functions are looked up. */
-  readonly toscaFile: ToscaFile;
-}
+import type { Clause, DataType, Model, Schema, ToscaFile } from "./model.ts";
 
 /** The keynames that schema, property, attribute and parameter definitions have in common. */
 export interface SchemaParts {

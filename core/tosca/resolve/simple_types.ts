@@ -4,16 +4,26 @@ import type { Entry } from "../read/grammar.ts";
 import type { GroupTypeDefinition } from "../read/group.ts";
 import type { PolicyTypeDefinition, TriggerDefinition } from "../read/policy.ts";
 import { placeOf } from "../read/report.ts";
-import type { NodeType } from "./node_type.ts";
-import type { RelationshipType } from "./relationship_type.ts";
-import type { ValidTypes } from "./valid_types.ts";
-import { PropertiedType, ValuedType } from "./valued_type.ts";
+import type {
+  ArtifactType,
+  CapabilityType,
+  GroupType,
+  NodeType,
+  PolicyType,
+  RelationshipType,
+  ValidTypes,
+} from "./model.ts";
+import { LazyPropertiedType, LazyValuedType } from "./valued_type.ts";
 
-/** An artifact type (TOSCA 2.0, section 12.1). */
-export class ArtifactType extends PropertiedType<ArtifactTypeDefinition> {}
+export class LazyArtifactType extends LazyPropertiedType<ArtifactTypeDefinition>
+  implements ArtifactType {
+  declare readonly section: "artifact_types";
+}
 
-/** A capability type (TOSCA 2.0, section 8.1). */
-export class CapabilityType extends ValuedType<CapabilityTypeDefinition> {
+export class LazyCapabilityType extends LazyValuedType<CapabilityTypeDefinition>
+  implements CapabilityType {
+  declare readonly section: "capability_types";
+
   get validSources(): ValidTypes<NodeType> | undefined {
     return this.validTypes("valid_source_node_types", ["node_types"]);
   }
@@ -23,22 +33,23 @@ export class CapabilityType extends ValuedType<CapabilityTypeDefinition> {
   }
 }
 
-/** A group type (TOSCA 2.0, section 16.1). */
-export class GroupType extends ValuedType<GroupTypeDefinition> {
+export class LazyGroupType extends LazyValuedType<GroupTypeDefinition> implements GroupType {
+  declare readonly section: "group_types";
+
   get members(): ValidTypes<NodeType> | undefined {
     return this.validTypes("members", ["node_types"]);
   }
 }
 
-/** A policy type (TOSCA 2.0, section 16.3). */
-export class PolicyType extends PropertiedType<PolicyTypeDefinition> {
+export class LazyPolicyType extends LazyPropertiedType<PolicyTypeDefinition> implements PolicyType {
+  declare readonly section: "policy_types";
+
   #triggers: ReadonlyMap<string, Entry<TriggerDefinition>> | undefined;
 
   get targets(): ValidTypes<NodeType | GroupType> | undefined {
     return this.validTypes("targets", ["node_types", "group_types"]);
   }
 
-  /** The triggers, with inherited triggers first. An inherited trigger must not be changed. */
   get triggers(): ReadonlyMap<string, Entry<TriggerDefinition>> {
     if (this.#triggers) return this.#triggers;
     const triggers = new Map(this.above?.triggers);

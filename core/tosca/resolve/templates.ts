@@ -6,12 +6,14 @@ import type { RelationshipTemplateDefinition } from "../read/relationship.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { ServiceTemplateDefinition } from "../read/service_template.ts";
-import type { CustomFunction } from "./custom_function.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { Model } from "./model.ts";
-import type { NodeType } from "./node_type.ts";
-import type { Parameter } from "./parameters.ts";
-import type { RelationshipType } from "./relationship_type.ts";
+import type {
+  CustomFunction,
+  Model,
+  NodeType,
+  Parameter,
+  RelationshipType,
+  ToscaFile,
+} from "./model.ts";
 
 /** A resolved node template, with `copy` applied. */
 export interface Template {

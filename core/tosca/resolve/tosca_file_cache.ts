@@ -1,5 +1,5 @@
 import type { Findings } from "../read/report.ts";
-import type { ResolvedImport, ToscaFile } from "./load_files.ts";
+import type { ResolvedImport, ToscaFile } from "./model.ts";
 import { type ParsedFile, parseFile } from "./parsed_file.ts";
 
 /** A group of files with fully resolved and checked types, and the problems found in them. */

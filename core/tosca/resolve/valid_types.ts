@@ -1,15 +1,6 @@
-import type { YamlNode } from "../../yaml/mod.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
-import type { ToscaFile } from "./load_files.ts";
-import type { AnyType, Model } from "./model.ts";
-import type { TypeSection } from "./names.ts";
-
-/** A list of valid types, such as `valid_source_node_types`. An absent list allows all types. */
-export interface ValidTypes<T extends AnyType = AnyType> {
-  readonly types: readonly T[];
-  readonly at: YamlNode | undefined;
-}
+import type { AnyType, Model, ToscaFile, TypeSection, ValidTypes } from "./model.ts";
 
 /**
  * Resolves a list of valid types, such as `valid_source_node_types` or `members`.

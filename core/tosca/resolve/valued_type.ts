@@ -1,31 +1,25 @@
-import type { AttributeDefinition } from "../read/attribute_definition.ts";
-import type { Entries } from "../read/grammar.ts";
-import type { PropertyDefinition } from "../read/property_definition.ts";
 import type { Text } from "../read/scalars.ts";
 import { inheritedBy, shadowingNames } from "./inherited.ts";
-import type { AnyType } from "./model.ts";
-import type { TypeSection } from "./names.ts";
-import { type Property, resolveAttributes, resolveProperties } from "./properties.ts";
-import { TypeBase, type TypeDefinition } from "./type_base.ts";
-import { resolveValidTypes, type ValidTypes } from "./valid_types.ts";
+import type {
+  AnyType,
+  PropertiedDefinition,
+  PropertiedType,
+  Property,
+  TypeSection,
+  ValidTypes,
+  ValuedDefinition,
+  ValuedType,
+} from "./model.ts";
+import { resolveAttributes, resolveProperties } from "./properties.ts";
+import { LazyType } from "./type_base.ts";
+import { resolveValidTypes } from "./valid_types.ts";
 
-/** The definition of a type that has properties. */
-export interface PropertiedDefinition extends TypeDefinition {
-  readonly properties?: Entries<PropertyDefinition>;
-}
-
-/** The definition of a type that has properties and attributes. */
-export interface ValuedDefinition extends PropertiedDefinition {
-  readonly attributes?: Entries<AttributeDefinition>;
-}
-
-/** A resolved type that has properties. */
-export abstract class PropertiedType<D extends PropertiedDefinition> extends TypeBase<D> {
+export abstract class LazyPropertiedType<D extends PropertiedDefinition> extends LazyType<D>
+  implements PropertiedType<D> {
   #properties: ReadonlyMap<string, Property> | undefined;
   #own: readonly string[] | undefined;
   readonly #validTypes = new Map<string, ValidTypes | undefined>();
 
-  /** The properties: first those that the type defines or refines, then those inherited unchanged. */
   get properties(): ReadonlyMap<string, Property> {
     return this.#properties ??= withFirst(
       this.definition.properties?.keys() ?? [],
@@ -42,10 +36,6 @@ export abstract class PropertiedType<D extends PropertiedDefinition> extends Typ
     );
   }
 
-  /**
-   * The names of the properties and attributes, defined by this type or an ancestor, that shadow later additions to a
-   * profile.
-   */
   get own(): readonly string[] {
     return this.#own ??= [...shadowingNames(this), ...this.above?.own ?? []];
   }
@@ -70,11 +60,10 @@ export abstract class PropertiedType<D extends PropertiedDefinition> extends Typ
   }
 }
 
-/** A resolved type that has properties and attributes. */
-export abstract class ValuedType<D extends ValuedDefinition> extends PropertiedType<D> {
+export abstract class LazyValuedType<D extends ValuedDefinition> extends LazyPropertiedType<D>
+  implements ValuedType<D> {
   #attributes: ReadonlyMap<string, Property> | undefined;
 
-  /** The attributes, with inherited attributes first. */
   get attributes(): ReadonlyMap<string, Property> {
     return this.#attributes ??= resolveAttributes(
       this.model,

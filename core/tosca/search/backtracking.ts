@@ -1,6 +1,6 @@
 import { WasteBound } from "./fill.ts";
 import { tolerance } from "./first_fit.ts";
-import type { SearchOption, SearchProblem, SearchResult } from "./search.ts";
+import type { SearchOption, SearchProblem, SearchResult } from "./problem.ts";
 import { PlaceSymmetry, variableClasses } from "./search_symmetry.ts";
 
 /** The heuristic that selects the next variable to assign. */

@@ -1,4 +1,4 @@
-import type { SearchOption, SearchProblem } from "./search.ts";
+import type { SearchOption, SearchProblem } from "./problem.ts";
 
 /** Waste pruning is disabled if a capacity exceeds this multiple of the amounts' greatest common divisor. */
 const cellsMax = 4_096;

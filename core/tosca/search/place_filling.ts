@@ -1,4 +1,4 @@
-import type { SearchProblem, SearchResult } from "./search.ts";
+import type { SearchProblem, SearchResult } from "./problem.ts";
 
 /** Bin completion is skipped if the product of a place's two capacities exceeds this limit. */
 const cellsMax = 200_000;

@@ -1,4 +1,4 @@
-import type { SearchOption, SearchProblem } from "./search.ts";
+import type { SearchOption, SearchProblem } from "./problem.ts";
 
 /**
  * Returns the equivalence class of each variable. Variables are interchangeable if they have the same options and are

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { BinCompletion } from "./place_filling.ts";
-import { search, type SearchProblem, type SearchResult } from "./search.ts";
+import type { SearchProblem, SearchResult } from "./problem.ts";
+import { search } from "./search.ts";
 
 /** Decides by exhaustive search whether a problem has a solution. */
 function bruteForce({ variables, capacities }: SearchProblem): boolean {

@@ -4,17 +4,11 @@ import { checkFiles } from "../check/check_files.ts";
 import { valueChecks } from "../check/check_types.ts";
 import { constraintsOf, describeClauses, describeSchema } from "../functions/words.ts";
 import { Report } from "../read/report.ts";
-import { DataType } from "../resolve/data_type.ts";
-import { type InterfaceSlot, InterfaceType } from "../resolve/interfaces.ts";
-import { Loader, type ToscaFile } from "../resolve/load_files.ts";
-import { type AnyType, Model } from "../resolve/model.ts";
-import { NodeType } from "../resolve/node_type.ts";
-import type { Property } from "../resolve/properties.ts";
-import { RelationshipType } from "../resolve/relationship_type.ts";
-import type { Requirement } from "../resolve/requirements.ts";
-import type { ProfileSource } from "../resolve/source_files.ts";
-import type { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
+import { Loader } from "../resolve/load_files.ts";
+import type { InterfaceSlot, Model, Property, Requirement, ToscaFile } from "../resolve/model.ts";
+import { TypeResolver } from "../resolve/type_resolver.ts";
 import { exampleOf } from "./example.ts";
+import type { CatalogedType, TypeSources } from "./sources.ts";
 import {
   type InterfaceView,
   type RequirementView,
@@ -24,20 +18,6 @@ import {
   type TypeSummary,
   type ValueDefinition,
 } from "./views.ts";
-
-/** The profiles whose types are listed or described. */
-export interface TypeSources {
-  readonly profiles: readonly ProfileSource[];
-  /** A cache of parsed and checked files, shared between compilations. */
-  readonly cache?: ToscaFileCache;
-}
-
-/** A type with its kind and the profile that provides it. */
-export interface CatalogedType {
-  readonly kind: TypeKind;
-  readonly profile: string;
-  readonly type: AnyType;
-}
 
 /** Lists the types of all profiles, sorted by profile, then by kind, then in source order. */
 export async function listTypes(sources: TypeSources): Promise<TypeSummary[]> {
@@ -72,7 +52,7 @@ async function catalogOf({ profiles, cache }: TypeSources): Promise<CatalogedTyp
     const toscaFile = await loader.loadEntry(files, entry);
     if (toscaFile) entries.set(name, toscaFile);
   }
-  const model = new Model(report);
+  const model = new TypeResolver(report);
   model.checks = valueChecks(model);
   const current = checkFiles(model, loader.toscaFiles, cache);
   return [...entries].sort(([a], [b]) => compareStrings(a, b))
@@ -115,29 +95,29 @@ function summaryOf({ kind, profile, type }: CatalogedType): TypeSummary {
 
 function detailOf(cataloged: CatalogedType): TypeDetail {
   const { type } = cataloged;
-  const hasInterfaces = type instanceof NodeType || type instanceof RelationshipType;
-  const units = type instanceof DataType ? type.units?.multipliers.keys() : undefined;
+  const hasInterfaces = type.section === "node_types" || type.section === "relationship_types";
+  const units = type.section === "data_types" ? type.units?.multipliers.keys() : undefined;
   return {
     ...summaryOf(cataloged),
     ancestors: type.lineage.slice(1),
     properties: "properties" in type ? [...type.properties.values()].map(propertyView) : [],
     attributes: "attributes" in type ? [...type.attributes.values()].map(valueView) : [],
-    capabilities: type instanceof NodeType
+    capabilities: type.section === "node_types"
       ? [...type.capabilities.values()].map((each) => ({
         name: each.name,
         type: each.type?.name ?? "?",
         ...described(each),
       }))
       : [],
-    requirements: type instanceof NodeType
+    requirements: type.section === "node_types"
       ? [...type.requirements.values()].map(requirementView)
       : [],
-    interfaces: type instanceof InterfaceType
+    interfaces: type.section === "interface_types"
       ? [interfaceView({ name: type.name, type, operations: type.operations })]
       : hasInterfaces
       ? [...type.interfaces.values()].map(interfaceView)
       : [],
-    constraints: type instanceof DataType ? describeClauses(type.clauses) : [],
+    constraints: type.section === "data_types" ? describeClauses(type.clauses) : [],
     ...(units && { units: [...units] }),
   };
 }

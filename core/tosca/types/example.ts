@@ -1,16 +1,11 @@
 import { hasErrors } from "../../base/mod.ts";
 import { type Writable, writeYaml } from "../../yaml/mod.ts";
 import { validate } from "../compile/run.ts";
-import { CapabilityType, PolicyType } from "../resolve/simple_types.ts";
-import type { DataType } from "../resolve/data_type.ts";
-import type { AnyType } from "../resolve/model.ts";
-import { NodeType } from "../resolve/node_type.ts";
-import type { Property } from "../resolve/properties.ts";
-import type { Requirement } from "../resolve/requirements.ts";
+import type { AnyType, DataType, NodeType, Property, Requirement } from "../resolve/model.ts";
 import { memoryFiles } from "../resolve/source_files.ts";
 import { allowsType } from "../resolve/valid_types.ts";
-import type { CatalogedType, TypeSources } from "./catalog.ts";
 import { sampleProperties, sampleValue } from "./samples.ts";
+import type { CatalogedType, TypeSources } from "./sources.ts";
 
 /** The maximum depth to which an example adds target nodes for mandatory requirements. */
 const depthMax = 8;
@@ -65,10 +60,10 @@ class ExampleTemplate {
         return {};
       case "policy":
       case "group": {
-        const admitted = type instanceof PolicyType ? type.targets : undefined;
+        const admitted = type.section === "policy_types" ? type.targets : undefined;
         const members = "members" in type ? type.members : admitted;
         const target = this.#all.find((each): each is CatalogedType & { readonly type: NodeType } =>
-          each.type instanceof NodeType && allowsType(members, each.type)
+          each.type.section === "node_types" && allowsType(members, each.type)
         );
         const given = {
           type: name,
@@ -132,7 +127,8 @@ class ExampleTemplate {
       capability === undefined ||
       [...type.capabilities.values()].some((each) => each.type?.derivesFrom(capability));
     const isFitting = (type: AnyType): type is NodeType =>
-      type instanceof NodeType && (node === undefined || type.derivesFrom(node)) && offers(type);
+      type.section === "node_types" && (node === undefined || type.derivesFrom(node)) &&
+      offers(type);
     if (node && isFitting(node)) return node;
     return this.#all.map(({ type }) => type).find(isFitting);
   }
@@ -141,7 +137,7 @@ class ExampleTemplate {
   #capabilityFor(relationship: AnyType): string {
     const list = "validCapabilities" in relationship ? relationship.validCapabilities : undefined;
     const found = this.#all.find((each) =>
-      each.type instanceof CapabilityType && allowsType(list, each.type)
+      each.type.section === "capability_types" && allowsType(list, each.type)
     );
     if (found) this.#profiles.add(found.profile);
     return found?.type.name ?? "Example";

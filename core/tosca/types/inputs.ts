@@ -2,8 +2,7 @@ import type { Json } from "../../base/mod.ts";
 import { toJson } from "../../yaml/mod.ts";
 import { analyze, type CompileRequest } from "../compile/run.ts";
 import { comparisonsIn, constraintsOf, describeSchema } from "../functions/words.ts";
-import type { Parameter } from "../resolve/parameters.ts";
-import type { Schema } from "../resolve/schema.ts";
+import type { Parameter, Schema } from "../resolve/model.ts";
 import type { InputDefinition } from "./views.ts";
 
 /** Describes a service template's inputs in source order. Returns an empty list if the template cannot be read. */

@@ -2,8 +2,7 @@ import { Float, type Json } from "../../base/mod.ts";
 import { toJson, type Writable } from "../../yaml/mod.ts";
 import { type Comparison, comparisonsIn } from "../functions/words.ts";
 import type { Expression } from "../read/expression.ts";
-import type { Property } from "../resolve/properties.ts";
-import type { Schema } from "../resolve/schema.ts";
+import type { Property, Schema } from "../resolve/model.ts";
 
 /** The maximum nesting depth of a sample value. */
 const depthMax = 6;

@@ -1,5 +1,5 @@
 import type { Json } from "../../base/mod.ts";
-import type { TypeSection } from "../resolve/names.ts";
+import type { TypeSection } from "../resolve/model.ts";
 
 /** The kinds of types, each with the section of a file that defines them. */
 export const typeKinds = {

@@ -1,4 +1,4 @@
-import type { ToscaFile } from "../resolve/load_files.ts";
+import type { ToscaFile } from "../resolve/model.ts";
 
 /** Whether a template imports the first release of the built-in profile, which had no `Workload` type. */
 export function usesFirstRelease(template: ToscaFile): boolean {

@@ -27,10 +27,15 @@ import { parseExpression } from "../read/expression.ts";
 import type { Entries } from "../read/grammar.ts";
 import type { InterfaceAssignment } from "../read/interface.ts";
 import { runTimeFilter } from "../requirements/uncertain_targets.ts";
-import type { InterfaceSlot, Operation as DefinedOperation } from "../resolve/interfaces.ts";
-import type { ToscaFile } from "../resolve/load_files.ts";
-import type { Property } from "../resolve/properties.ts";
-import type { ArtifactType, GroupType, PolicyType } from "../resolve/simple_types.ts";
+import type {
+  ArtifactType,
+  GroupType,
+  InterfaceSlot,
+  Operation as DefinedOperation,
+  PolicyType,
+  Property,
+  ToscaFile,
+} from "../resolve/model.ts";
 import { joinPath } from "../resolve/source_files.ts";
 import { usesFirstRelease } from "./first_profile.ts";
 import { toTriggers, workflowsOf } from "./workflows_to_clout.ts";

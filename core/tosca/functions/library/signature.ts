@@ -1,4 +1,4 @@
-import type { Base } from "../../resolve/data_type.ts";
+import type { Base } from "../../resolve/model.ts";
 import type { Content, Datum } from "../datum.ts";
 
 /** The kind of a function parameter. Each kind accepts one or more base types. */
