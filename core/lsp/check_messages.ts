@@ -1,5 +1,5 @@
 import type { Problem } from "../base/mod.ts";
-import type { ProfileFiles } from "./world.ts";
+import type { ProfileFiles } from "./environment.ts";
 
 /** A message from the language server to the validation worker. */
 export type CheckCommand =

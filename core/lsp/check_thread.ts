@@ -1,7 +1,7 @@
 import { toProblem } from "../base/mod.ts";
 import { findProfiles, type ProfileSource, ToscaFileCache, validate } from "../tosca/mod.ts";
 import type { CheckCommand, CheckResponse } from "./check_messages.ts";
-import type { ProfileFiles } from "./world.ts";
+import type { ProfileFiles } from "./environment.ts";
 
 /** The size limit of the file cache between validations. A template with 10,000 nodes has about 2 MB. */
 const cacheBytesMax = 16 << 20;

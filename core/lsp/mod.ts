@@ -7,4 +7,4 @@
 export { answerChecks } from "./check_thread.ts";
 export { BrokenStream, encodeMessage, readMessages } from "./framing.ts";
 export { serveEditor } from "./server.ts";
-export type { EditorWorld, ProfileFiles, StartThread } from "./world.ts";
+export type { EditorWorld, ProfileFiles, StartThread } from "./environment.ts";

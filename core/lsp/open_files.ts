@@ -2,7 +2,7 @@ import { type EditedFile, type ProfileSource, ToscaFileCache } from "../tosca/mo
 import { profilesIn } from "./check_thread.ts";
 import type { OpenDocument } from "./document.ts";
 import { pathOf, uriOf } from "./uris.ts";
-import type { EditorWorld, ProfileFiles } from "./world.ts";
+import type { EditorWorld, ProfileFiles } from "./environment.ts";
 
 /** The open documents, as an overlay on the file system: unsaved content takes precedence over the file on disk. */
 export class OpenFiles {

@@ -1,12 +1,12 @@
 import { toProblem } from "../base/mod.ts";
-import { RequestHandler } from "./answers.ts";
-import { DiagnosticsManager } from "./checks.ts";
+import { RequestHandler } from "./request_handler.ts";
+import { DiagnosticsManager } from "./diagnostics.ts";
 import { diagnosticOf } from "./convert.ts";
 import { type ChangedLines, OpenDocument } from "./document.ts";
 import { encodeMessage, readMessages } from "./framing.ts";
 import { OpenFiles, pathFor } from "./open_files.ts";
 import { type ContentChange, errorCodes, type Message } from "./protocol.ts";
-import type { EditorWorld } from "./world.ts";
+import type { EditorWorld } from "./environment.ts";
 
 /** Serves one editor until the editor sends `exit` or closes the stream. Returns the exit code. */
 export async function serveEditor(env: EditorWorld): Promise<number> {

@@ -4,9 +4,13 @@ import { type Outcome, type Problem, problem, type ProblemCode } from "../base/m
 import { readNumber, readPlain } from "./core_schema.ts";
 import { parseCollectionKeys, type ParsedDocument, parseTolerantly } from "./tolerant.ts";
 import { readQuickly } from "./quick.ts";
-import { findLookalikeSpace, type LookalikeSpace, lookalikeSpaceProblem } from "./odd_blanks.ts";
+import {
+  findLookalikeSpace,
+  type LookalikeSpace,
+  lookalikeSpaceProblem,
+} from "./lookalike_spaces.ts";
 import { SourceText } from "./source_text.ts";
-import { explainSyntaxError, sentence } from "./syntax_fault.ts";
+import { explainSyntaxError, sentence } from "./syntax_error.ts";
 import {
   positionOf,
   type ScalarValue,

@@ -6,7 +6,7 @@ import { writeClout } from "../../core/clout/mod.ts";
 import { compile, validate } from "../../core/tosca/mod.ts";
 import { parseData } from "../../core/yaml/mod.ts";
 import { offsetOf, withFix, withFixes } from "./fixes.ts";
-import { type MutatedFile, mutations } from "./slips.ts";
+import { type MutatedFile, mutations } from "./mutations.ts";
 import { requestOf, type SourceService } from "./source_services.ts";
 
 /** Identifies a problem independently of its position. */

@@ -4,7 +4,7 @@ import { checkExpression, infer } from "../functions/check.ts";
 import type { StaticScope } from "../functions/scope.ts";
 import { parseExpression } from "../read/expression.ts";
 import { capitalised, type Entries, formatNames } from "../read/grammar.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import { attributeValue } from "../resolve/attribute_value.ts";
 import type { Property } from "../resolve/model.ts";

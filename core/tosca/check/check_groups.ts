@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { StaticScope } from "../functions/scope.ts";
 import { type Entry, formatNames } from "../read/grammar.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import type { TriggerDefinition } from "../read/policy.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";

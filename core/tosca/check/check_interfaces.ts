@@ -5,7 +5,7 @@ import type { ArtifactDefinition, ImplementationDefinition } from "../read/artif
 import { parseExpression } from "../read/expression.ts";
 import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import type { InterfaceAssignment, OperationAssignment } from "../read/interface.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import type {
   ArtifactType,

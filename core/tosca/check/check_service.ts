@@ -2,7 +2,7 @@ import type { YamlNode } from "../../yaml/mod.ts";
 import type { StaticScope } from "../functions/scope.ts";
 import type { NodeView, RelationshipView } from "../functions/views.ts";
 import { formatNames } from "../read/grammar.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
 import type { CapabilitySlot, NodeType, RelationshipType } from "../resolve/model.ts";

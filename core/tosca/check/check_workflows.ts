@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { StaticScope } from "../functions/scope.ts";
 import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
-import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
+import { type Fix, suggestName, suggestNearest } from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { ActivityDefinition, StepDefinition, WorkflowDefinition } from "../read/workflow.ts";

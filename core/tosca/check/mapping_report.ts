@@ -1,6 +1,6 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { formatNames } from "../read/grammar.ts";
-import { type Fix, suggestNearest } from "../read/offers.ts";
+import { type Fix, suggestNearest } from "../read/suggestions.ts";
 import type { ServiceParts, Template } from "../resolve/templates.ts";
 
 /** Reports problems in substitution mappings with consistent wording. */

@@ -21,7 +21,7 @@ import {
 import type { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
 import { TypeResolver } from "../resolve/type_resolver.ts";
 import { toClout } from "../write/to_clout.ts";
-import { buildGraph } from "./make_graph.ts";
+import { buildGraph } from "./build_graph.ts";
 import { applySubstitutions, Catalog, mappedRequirementKeys } from "./substitution.ts";
 
 /** The files and profiles to compile. */

@@ -13,7 +13,7 @@ import { warnOfUnmapped } from "../requirements/unmapped.ts";
 import type { Model, ToscaFile } from "../resolve/model.ts";
 import { resolveParameters } from "../resolve/parameters.ts";
 import type { ServiceParts } from "../resolve/templates.ts";
-import { buildGraph } from "./make_graph.ts";
+import { buildGraph } from "./build_graph.ts";
 
 /** The service templates that are available for substitution. */
 export class Catalog {

@@ -2,9 +2,9 @@ import { capabilityView, type NodeView, relationshipView, type View } from "../f
 import type { Property, Schema } from "../resolve/model.ts";
 import type { Candidate } from "./candidate.ts";
 import { capabilityCandidate, propertyCandidate, requirementCandidate } from "./describe.ts";
-import { type EditorContext, valueAt } from "./desk.ts";
+import { type EditorContext, valueAt } from "./context.ts";
 import { nodesOf, nodeTypeOf, textAt } from "./names.ts";
-import { plain } from "./words.ts";
+import { plain } from "./name_candidates.ts";
 
 /**
  * Returns completions for the next path argument of `$get_property` and similar functions. `self` is the enclosing node

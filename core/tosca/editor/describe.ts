@@ -1,5 +1,5 @@
 import { toJson } from "../../yaml/mod.ts";
-import { constraintsOf, describeSchema } from "../functions/words.ts";
+import { constraintsOf, describeSchema } from "../functions/describe_schema.ts";
 import type {
   AnyType,
   CapabilitySlot,

@@ -3,10 +3,10 @@ import type { SourcePosition } from "../../base/mod.ts";
 import { positionOf, type Writable, type YamlMap, type YamlNode } from "../../yaml/mod.ts";
 import { fileShape } from "../read/file.ts";
 import { sampleProperties } from "../types/samples.ts";
-import { type EditedFile, type EditorContext, openContext, valueAt } from "./desk.ts";
+import { type EditedFile, type EditorContext, openContext, valueAt } from "./context.ts";
 import { propertiesOf } from "./keys.ts";
 import { placeAt } from "./place.ts";
-import { grammarContextAt } from "./site.ts";
+import { grammarContextAt } from "./grammar_context.ts";
 
 /** A replacement of the text in a source range. */
 export interface Edit {

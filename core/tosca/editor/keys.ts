@@ -2,9 +2,9 @@ import { type Shape, shapeOf, withArticle } from "../read/grammar.ts";
 import type { AnyType, NodeType, Property } from "../resolve/model.ts";
 import type { Candidate } from "./candidate.ts";
 import { capabilityCandidate, propertyCandidate, requirementCandidate } from "./describe.ts";
-import type { EditorContext } from "./desk.ts";
+import type { EditorContext } from "./context.ts";
 import { nodeTypeOf, textAt, typeNamed } from "./names.ts";
-import type { GrammarContext, Owner } from "./site.ts";
+import type { GrammarContext, Owner } from "./grammar_context.ts";
 
 /** Returns the keynames of an element of the grammar. */
 export function keynamesOf(shape: Shape & { kind: "entity" }): Candidate[] {

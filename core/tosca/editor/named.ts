@@ -1,4 +1,4 @@
-import type { EditedFile } from "./desk.ts";
+import type { EditedFile } from "./context.ts";
 import { placeIn } from "./node_blocks.ts";
 
 /** The range of a name in its definition. */

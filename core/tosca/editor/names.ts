@@ -2,7 +2,7 @@ import { builtInDataTypes } from "../resolve/data_type.ts";
 import type { AnyType, NodeType, TypeSection } from "../resolve/model.ts";
 import type { Candidate } from "./candidate.ts";
 import { typeCandidate } from "./describe.ts";
-import { type EditorContext, valueAt } from "./desk.ts";
+import { type EditorContext, valueAt } from "./context.ts";
 import type { PathPart } from "./lines.ts";
 import { typeNameIn } from "./node_blocks.ts";
 

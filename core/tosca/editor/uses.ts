@@ -1,6 +1,6 @@
 import { lineStart } from "./lines.ts";
-import type { EditedFile } from "./desk.ts";
-import type { LanguageService } from "./look.ts";
+import type { EditedFile } from "./context.ts";
+import type { LanguageService } from "./language_service.ts";
 import { type NamedPlace, placeOfName } from "./named.ts";
 
 /** A definition of a name or a reference to it. */

@@ -1,16 +1,16 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { builtInFunctions, graphFunctions } from "../functions/library/mod.ts";
-import { comparisonsIn, constraintsOf } from "../functions/words.ts";
+import { comparisonsIn, constraintsOf } from "../functions/describe_schema.ts";
 import type { Schema } from "../resolve/model.ts";
 import { pathCandidates } from "./call_paths.ts";
 import type { Candidate } from "./candidate.ts";
 import { inputCandidate, propertyCandidate } from "./describe.ts";
-import { type EditorContext, valueAt } from "./desk.ts";
+import { type EditorContext, valueAt } from "./context.ts";
 import { propertiesOf } from "./keys.ts";
 import type { PathPart } from "./lines.ts";
 import type { Place } from "./place.ts";
-import type { GrammarContext } from "./site.ts";
-import { plain } from "./words.ts";
+import type { GrammarContext } from "./grammar_context.ts";
+import { plain } from "./name_candidates.ts";
 
 /** The map keys and scalars that are valid inside a value. */
 export interface ValueCandidates {

@@ -1,8 +1,8 @@
 import { type CallExpression, type Expression, isConstant } from "../read/expression.ts";
-import { type Fix, type Suggestion, suggestString, suggestText } from "../read/offers.ts";
+import { type Fix, type Suggestion, suggestString, suggestText } from "../read/suggestions.ts";
 import type { Schema } from "../resolve/model.ts";
 import type { BuiltIn } from "./library/mod.ts";
-import { nativeFunction } from "./own_functions.ts";
+import { nativeFunction } from "./native_functions.ts";
 import { findFunction, type StaticScope, textOf } from "./scope.ts";
 
 /** Returns the fix for a call with the wrong number of arguments. */

@@ -7,7 +7,7 @@ import {
   type MapExpression,
 } from "../read/expression.ts";
 import { formatNames } from "../read/grammar.ts";
-import { type Fix, suggestCorrection, suggestNearest } from "../read/offers.ts";
+import { type Fix, suggestCorrection, suggestNearest } from "../read/suggestions.ts";
 import type { Base, DataType, Schema } from "../resolve/model.ts";
 import { countFix, stringFix, stringsFix } from "./call_fixes.ts";
 import { checkGraphCall } from "./check_graph_call.ts";

@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
 import { capitalised, formatNames } from "../read/grammar.ts";
-import { type Fix, suggestNearest } from "../read/offers.ts";
+import { type Fix, suggestNearest } from "../read/suggestions.ts";
 import type { Property, Schema } from "../resolve/model.ts";
 import { parsePath, type PathArgument, type PathStep } from "./path.ts";
 import type { StaticScope } from "./scope.ts";

@@ -10,7 +10,7 @@ import {
   suggestNearest,
   suggestString,
   suggestText,
-} from "../read/offers.ts";
+} from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import type { Clause, DataType, Schema } from "../resolve/model.ts";
 import { readScalar } from "../resolve/scalar_units.ts";
@@ -29,7 +29,7 @@ import { evaluate } from "./evaluate.ts";
 import { builtInFunctions, graphFunctions } from "./library/mod.ts";
 import type { Scope } from "./scope.ts";
 import { base64Length, readTimestamp, readVersion } from "./text_types.ts";
-import { describeClauses } from "./words.ts";
+import { describeClauses } from "./describe_schema.ts";
 
 /**
  * Validates a value against a schema and returns the converted value. Applies TOSCA's implicit conversions (integer to

@@ -1,7 +1,7 @@
 import { Call } from "../../clout/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
 import type { Schema } from "../resolve/model.ts";
-import { baseOf, coerceLiteral } from "./align.ts";
+import { baseOf, coerceLiteral } from "./coerce.ts";
 import {
   type Content,
   Datum,
@@ -20,7 +20,7 @@ import {
   fitsKind,
   graphFunctions,
 } from "./library/mod.ts";
-import { nativeFunction } from "./own_functions.ts";
+import { nativeFunction } from "./native_functions.ts";
 import { findFunction, type Scope } from "./scope.ts";
 
 /**

@@ -2,8 +2,8 @@ import { Call, type GraphCall, isDeferred, readGraphCall, type Value } from "../
 import { Datum, fromValue, toValue } from "./datum.ts";
 import { selectNested } from "./evaluate.ts";
 import { builtInFunctions, EvaluationError, fitsKind } from "./library/mod.ts";
-import { baseOf } from "./align.ts";
-import { nativeFunction } from "./own_functions.ts";
+import { baseOf } from "./coerce.ts";
+import { nativeFunction } from "./native_functions.ts";
 
 /** The result of evaluating a value at run time. */
 export type Evaluation =

@@ -1,5 +1,5 @@
 import { Call, graphCall, type GraphFunction, type GraphPath, Scalar } from "../../clout/mod.ts";
-import { baseOf } from "../functions/align.ts";
+import { baseOf } from "../functions/coerce.ts";
 import {
   type Content,
   Datum,
@@ -14,7 +14,7 @@ import { parsePath, type PathIndex, type PathStep } from "../functions/path.ts";
 import type { GraphAccess } from "../functions/scope.ts";
 import type { CallExpression } from "../read/expression.ts";
 import { capitalised, formatNames } from "../read/grammar.ts";
-import { type Fix, suggestNearest } from "../read/offers.ts";
+import { type Fix, suggestNearest } from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import type { NodeContext } from "./context.ts";

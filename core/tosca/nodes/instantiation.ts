@@ -12,7 +12,7 @@ import { type GraphEdge, type GraphNode, sortByAssignment } from "./graph.ts";
 import { CountCycleError, GraphReader, PendingError } from "./graph_access.ts";
 import { checkInputs } from "./inputs.ts";
 import type { LazyValue } from "./lazy_value.ts";
-import { withoutOmittedInputs } from "./left_out.ts";
+import { withoutOmittedInputs } from "./omitted_inputs.ts";
 import { makeNodes, reportCountCycle } from "./make_nodes.ts";
 import { mappedRequirements, type OuterTargets } from "./mapped_requirements.ts";
 import { NodeIndex } from "./node_index.ts";

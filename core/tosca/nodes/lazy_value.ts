@@ -8,7 +8,7 @@ import type { Entries } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
 import { attributeValue } from "../resolve/attribute_value.ts";
 import type { Evaluated, Property, Schema, ToscaFile } from "../resolve/model.ts";
-import { withoutOmittedInputs } from "./left_out.ts";
+import { withoutOmittedInputs } from "./omitted_inputs.ts";
 
 /** The source of a value: an assignment, a default, a fixed value, or an already evaluated value from outside. */
 export type Origin = "assigned" | "default" | "fixed" | "external";

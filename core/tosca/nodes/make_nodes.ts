@@ -7,7 +7,7 @@ import type { NodeContext } from "./context.ts";
 import { GraphCapability, GraphNode } from "./graph.ts";
 import { CountCycleError, PendingError } from "./graph_access.ts";
 import { lazyValuesOf } from "./lazy_value.ts";
-import { withoutOmittedInputs } from "./left_out.ts";
+import { withoutOmittedInputs } from "./omitted_inputs.ts";
 
 /** The maximum number of nodes per node template. */
 const nodesMax = 100_000;

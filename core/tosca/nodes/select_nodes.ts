@@ -4,7 +4,7 @@ import { textOf } from "../functions/scope.ts";
 import { parseExpression } from "../read/expression.ts";
 import { placeOf } from "../read/report.ts";
 import type { Template } from "../resolve/templates.ts";
-import { checkMandatoryTargets } from "./check_needed.ts";
+import { checkMandatoryTargets } from "./check_mandatory_targets.ts";
 import type { NodeContext } from "./context.ts";
 import type { GraphEdge, GraphNode } from "./graph.ts";
 import { makeExternalNode, makeNodes } from "./make_nodes.ts";

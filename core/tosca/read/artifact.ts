@@ -1,6 +1,6 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { entity, listOf, mapOf, type Read, type Reader, shapedLike } from "./grammar.ts";
-import { suggestName } from "./offers.ts";
+import { suggestName } from "./suggestions.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
 import { typeKeynames } from "./types.ts";

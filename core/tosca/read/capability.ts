@@ -1,7 +1,7 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { attributeDefinition } from "./attribute_definition.ts";
 import { entity, listOf, mapOf, type Read, type Reader, shapedLike } from "./grammar.ts";
-import { suggestName } from "./offers.ts";
+import { suggestName } from "./suggestions.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 import { typeKeynames } from "./types.ts";

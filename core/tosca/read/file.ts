@@ -15,7 +15,7 @@ import {
 import { groupTypeDefinition } from "./group.ts";
 import { interfaceTypeDefinition } from "./interface.ts";
 import { nodeTypeDefinition } from "./node_type.ts";
-import { type Fix, suggestName, suggestNearest } from "./offers.ts";
+import { type Fix, suggestName, suggestNearest } from "./suggestions.ts";
 import { policyTypeDefinition } from "./policy.ts";
 import { relationshipTypeDefinition } from "./relationship.ts";
 import type { Report } from "./report.ts";

@@ -12,7 +12,7 @@ import {
   suggestCorrection,
   type Suggestion,
   suggestString,
-} from "./offers.ts";
+} from "./suggestions.ts";
 import type { Report } from "./report.ts";
 
 /**

@@ -8,7 +8,7 @@ import {
   type Reader,
   shapedLike,
 } from "./grammar.ts";
-import { suggestName } from "./offers.ts";
+import { suggestName } from "./suggestions.ts";
 import { parameterDefinition } from "./parameter_definition.ts";
 import { isLongForm } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";

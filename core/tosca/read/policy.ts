@@ -1,5 +1,5 @@
 import { entity, listOf, mapOf, type Read } from "./grammar.ts";
-import { suggestName } from "./offers.ts";
+import { suggestName } from "./suggestions.ts";
 import { propertyDefinition } from "./property_definition.ts";
 import { anyMap, anyValue, nameText, text } from "./scalars.ts";
 import { typeKeynames } from "./types.ts";

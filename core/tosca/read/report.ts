@@ -1,6 +1,6 @@
 import { compareStrings, type Problem, problem, type ProblemCode } from "../../base/mod.ts";
 import { lookalikeSpaceOf, positionOf, stringOf, type YamlNode } from "../../yaml/mod.ts";
-import { type Fix, replacementFor, sentenceFor } from "./offers.ts";
+import { type Fix, replacementFor, sentenceFor } from "./suggestions.ts";
 
 /** The text of a problem, as supplied by a check. */
 export interface Finding {

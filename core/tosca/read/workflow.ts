@@ -1,7 +1,7 @@
 import { stringOf } from "../../yaml/mod.ts";
 import { implementationDefinition } from "./artifact.ts";
 import { entity, listOf, mapOf, type Read, type Reader, shapedLike } from "./grammar.ts";
-import { suggestName } from "./offers.ts";
+import { suggestName } from "./suggestions.ts";
 import { parameterDefinition } from "./parameter_definition.ts";
 import { anyMap, anyValue, nameText, type Text, text } from "./scalars.ts";
 

@@ -4,9 +4,9 @@ import type { Instantiation } from "../nodes/instantiation.ts";
 import { firstFit, firstFits } from "../search/first_fit.ts";
 import { isUnsatisfiable, search, variablesMax } from "../search/search.ts";
 import { allocationsOf, remainingCapacity } from "./candidates.ts";
-import { AllocationProblem } from "./contest.ts";
+import { AllocationProblem } from "./allocation_problem.ts";
 import { allocatesByNumber } from "./dependencies.ts";
-import { type DemandMatches, withoutSource } from "./fitting_targets.ts";
+import { type DemandMatches, withoutSource } from "./target_matcher.ts";
 import { connect, makeEdge } from "./relationships.ts";
 
 /**

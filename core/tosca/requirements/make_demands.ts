@@ -2,11 +2,11 @@ import { hasDeferredCall } from "../functions/datum.ts";
 import type { Assignment, Demand } from "../nodes/demand.ts";
 import type { GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
-import { withoutOmittedInputs } from "../nodes/left_out.ts";
+import { withoutOmittedInputs } from "../nodes/omitted_inputs.ts";
 import { checkedCount, readCount } from "../nodes/make_nodes.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Template } from "../resolve/templates.ts";
-import { connectGiven } from "./given_targets.ts";
+import { connectGiven } from "./mapped_targets.ts";
 import { checkCounts, readAssignments } from "./read_assignments.ts";
 
 /** Creates the demands of a template's nodes in requirement order, and marks those requirements as pending. */

@@ -3,7 +3,7 @@ import { type Assignment, impliedAssignment } from "../nodes/demand.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { parseExpression } from "../read/expression.ts";
 import { capitalised, type Entry, formatNames } from "../read/grammar.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import type { RequirementAssignment } from "../read/requirement.ts";
 import type {

@@ -4,7 +4,7 @@ import type { Assignment } from "../nodes/demand.ts";
 import { type GraphCapability, GraphEdge, type GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { LazyValue, type LazyValues, lazyValuesOf } from "../nodes/lazy_value.ts";
-import { withoutOmittedInputs } from "../nodes/left_out.ts";
+import { withoutOmittedInputs } from "../nodes/omitted_inputs.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Entries } from "../read/grammar.ts";
 

@@ -5,7 +5,7 @@ import { capitalised } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
 import type { Template } from "../resolve/templates.ts";
 import type { MatchResult } from "./candidates.ts";
-import type { DemandMatches } from "./fitting_targets.ts";
+import type { DemandMatches } from "./target_matcher.ts";
 
 /** Reports that a demand has too few matching targets, with the rejection reason for each other node. */
 export function reportUnfulfilled(

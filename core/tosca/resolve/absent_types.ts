@@ -1,4 +1,4 @@
-import { type Fix, suggestCorrection } from "../read/offers.ts";
+import { type Fix, suggestCorrection } from "../read/suggestions.ts";
 import { sections, type TypeSection } from "./model.ts";
 
 /** The explanation for a type name that is not part of TOSCA 2.0 but is known from another language or version. */

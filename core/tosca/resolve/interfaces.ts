@@ -6,7 +6,7 @@ import type {
   InterfaceTypeDefinition,
   OperationDefinition,
 } from "../read/interface.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import { placeOf } from "../read/report.ts";
 import type {
   InterfaceParts,

@@ -1,7 +1,7 @@
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import type { FileDefinition, ImportDefinition } from "../read/file.ts";
 import { capitalised, formatNames } from "../read/grammar.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import { placeOf, type Report } from "../read/report.ts";
 import type { ToscaFile } from "./model.ts";
 import { parseFile } from "./parsed_file.ts";

@@ -20,7 +20,7 @@ import type { Entries, Entry } from "../read/grammar.ts";
 import type { GroupTypeDefinition } from "../read/group.ts";
 import type { InterfaceTypeDefinition } from "../read/interface.ts";
 import type { NodeTypeDefinition } from "../read/node_type.ts";
-import type { Fix } from "../read/offers.ts";
+import type { Fix } from "../read/suggestions.ts";
 import type { PolicyTypeDefinition, TriggerDefinition } from "../read/policy.ts";
 import type { PropertyDefinition } from "../read/property_definition.ts";
 import type { RelationshipTypeDefinition } from "../read/relationship.ts";

@@ -1,6 +1,6 @@
 import { nearest } from "../../base/mod.ts";
 import { formatNames } from "../read/grammar.ts";
-import { suggestCorrection, suggestName, suggestNearest } from "../read/offers.ts";
+import { suggestCorrection, suggestName, suggestNearest } from "../read/suggestions.ts";
 import { placeOf, type Report } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";
 import {

@@ -2,7 +2,7 @@ import { nearest } from "../../base/mod.ts";
 import { stringOf, type YamlNode } from "../../yaml/mod.ts";
 import { type AttributeDefinition, readAsLongAttribute } from "../read/attribute_definition.ts";
 import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
-import { suggestNearest } from "../read/offers.ts";
+import { suggestNearest } from "../read/suggestions.ts";
 import { type PropertyDefinition, readAsLongProperty } from "../read/property_definition.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";

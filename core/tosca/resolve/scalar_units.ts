@@ -2,7 +2,7 @@ import { Float } from "../../base/mod.ts";
 import { Scalar } from "../../clout/mod.ts";
 import { readNumber, stringOf, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 import { formatNames } from "../read/grammar.ts";
-import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
+import { type Fix, suggestName, suggestNearest } from "../read/suggestions.ts";
 import type { DataType, Model, ScalarUnits } from "./model.ts";
 
 /** Resolves the units of a scalar type. Reports inconsistent units and returns `undefined`. */

@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { type Entries, type Entry, formatNames } from "../read/grammar.ts";
 import type { NodeTemplateDefinition } from "../read/node_template.ts";
-import { type Fix, suggestName, suggestNearest } from "../read/offers.ts";
+import { type Fix, suggestName, suggestNearest } from "../read/suggestions.ts";
 import type { RelationshipTemplateDefinition } from "../read/relationship.ts";
 import { placeOf } from "../read/report.ts";
 import type { Text } from "../read/scalars.ts";

@@ -1,4 +1,4 @@
-import { WasteBound } from "./fill.ts";
+import { WasteBound } from "./waste_bound.ts";
 import { tolerance } from "./first_fit.ts";
 import type { SearchOption, SearchProblem, SearchResult } from "./problem.ts";
 import { PlaceSymmetry, variableClasses } from "./search_symmetry.ts";

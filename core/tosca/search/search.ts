@@ -1,6 +1,6 @@
 import { Backtracking, type SearchOrder } from "./backtracking.ts";
 import { firstFit, fitsInto, type OptionList } from "./first_fit.ts";
-import { BinCompletion } from "./place_filling.ts";
+import { BinCompletion } from "./bin_completion.ts";
 import type { SearchOption, SearchProblem, SearchResult } from "./problem.ts";
 
 /**

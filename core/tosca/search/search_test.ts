@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { BinCompletion } from "./place_filling.ts";
+import { BinCompletion } from "./bin_completion.ts";
 import type { SearchProblem, SearchResult } from "./problem.ts";
 import { search } from "./search.ts";
 

@@ -2,7 +2,7 @@ import { compareStrings } from "../../base/mod.ts";
 import { toJson } from "../../yaml/mod.ts";
 import { checkFiles } from "../check/check_files.ts";
 import { valueChecks } from "../check/check_types.ts";
-import { constraintsOf, describeClauses, describeSchema } from "../functions/words.ts";
+import { constraintsOf, describeClauses, describeSchema } from "../functions/describe_schema.ts";
 import { Report } from "../read/report.ts";
 import { Loader } from "../resolve/load_files.ts";
 import type { InterfaceSlot, Model, Property, Requirement, ToscaFile } from "../resolve/model.ts";

@@ -1,7 +1,7 @@
 import type { Json } from "../../base/mod.ts";
 import { toJson } from "../../yaml/mod.ts";
 import { analyze, type CompileRequest } from "../compile/run.ts";
-import { comparisonsIn, constraintsOf, describeSchema } from "../functions/words.ts";
+import { comparisonsIn, constraintsOf, describeSchema } from "../functions/describe_schema.ts";
 import type { Parameter, Schema } from "../resolve/model.ts";
 import type { InputDefinition } from "./views.ts";
 

@@ -1,6 +1,6 @@
 import { Float, type Json } from "../../base/mod.ts";
 import { toJson, type Writable } from "../../yaml/mod.ts";
-import { type Comparison, comparisonsIn } from "../functions/words.ts";
+import { type Comparison, comparisonsIn } from "../functions/describe_schema.ts";
 import type { Expression } from "../read/expression.ts";
 import type { Property, Schema } from "../resolve/model.ts";
 

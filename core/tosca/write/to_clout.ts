@@ -21,7 +21,7 @@ import { evaluate } from "../functions/evaluate.ts";
 import { type GraphCapability, type GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";
 import { type LazyValues, lazyValuesOf, noValues } from "../nodes/lazy_value.ts";
-import { withoutOmittedInputs } from "../nodes/left_out.ts";
+import { withoutOmittedInputs } from "../nodes/omitted_inputs.ts";
 import type { ArtifactDefinition, ImplementationDefinition } from "../read/artifact.ts";
 import { parseExpression } from "../read/expression.ts";
 import type { Entries } from "../read/grammar.ts";
@@ -37,7 +37,7 @@ import type {
   ToscaFile,
 } from "../resolve/model.ts";
 import { joinPath } from "../resolve/source_files.ts";
-import { usesFirstRelease } from "./first_profile.ts";
+import { usesFirstRelease } from "./first_release.ts";
 import { toTriggers, workflowsOf } from "./workflows_to_clout.ts";
 
 /** Converts a representation graph to a Clout. Evaluates every value and reports evaluation errors. */

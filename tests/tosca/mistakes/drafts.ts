@@ -1,4 +1,4 @@
-import type { Mistake } from "./right_template.ts";
+import type { Mistake } from "./valid_template.ts";
 
 /** Mistakes that use the syntax of earlier TOSCA drafts and versions. */
 export const drafts: readonly Mistake[] = [

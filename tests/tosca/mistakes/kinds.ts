@@ -1,4 +1,4 @@
-import type { Mistake } from "./right_template.ts";
+import type { Mistake } from "./valid_template.ts";
 
 /** YAML syntax errors, and values of the wrong YAML kind. */
 export const kinds: readonly Mistake[] = [

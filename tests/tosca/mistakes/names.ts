@@ -1,4 +1,4 @@
-import type { Mistake } from "./right_template.ts";
+import type { Mistake } from "./valid_template.ts";
 
 /** Mistakes that refer to unknown or incompatible names. */
 export const names: readonly Mistake[] = [

@@ -1,4 +1,4 @@
-import type { Mistake } from "./right_template.ts";
+import type { Mistake } from "./valid_template.ts";
 
 /** Invalid values and counts, and functions used in the wrong context. */
 export const values: readonly Mistake[] = [

@@ -1,5 +1,5 @@
 import { type Content, type Datum, DatumList, DatumMap } from "../datum.ts";
-import { baseOf } from "../align.ts";
+import { baseOf } from "../coerce.ts";
 import { base64Length } from "../text_types.ts";
 import { equal } from "./compare.ts";
 import { type BuiltIn, EvaluationError } from "./signature.ts";

@@ -4,7 +4,7 @@ import { fitsInto, type FitVariable, type OptionList } from "../search/first_fit
 import type { SearchOption, SearchProblem, SearchVariable } from "../search/problem.ts";
 import { type Allocation, allocationsOf, remainingCapacity } from "./candidates.ts";
 import { allocatesByNumber, isSameForAllTargets } from "./dependencies.ts";
-import type { DemandMatches } from "./fitting_targets.ts";
+import type { DemandMatches } from "./target_matcher.ts";
 import { makeEdge } from "./relationships.ts";
 
 /**

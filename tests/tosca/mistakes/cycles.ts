@@ -1,4 +1,4 @@
-import type { Mistake } from "./right_template.ts";
+import type { Mistake } from "./valid_template.ts";
 
 /** Mistakes that create dependency cycles. */
 export const cycles: readonly Mistake[] = [

@@ -1,4 +1,4 @@
-import { checkMandatoryTargets } from "../nodes/check_needed.ts";
+import { checkMandatoryTargets } from "../nodes/check_mandatory_targets.ts";
 import { type Assignment, impliedAssignment } from "../nodes/demand.ts";
 import type { GraphCapability, GraphEdge, GraphNode } from "../nodes/graph.ts";
 import type { Instantiation } from "../nodes/instantiation.ts";

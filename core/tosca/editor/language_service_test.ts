@@ -2,9 +2,9 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { readTree } from "../../../tests/tosca/files.ts";
 import { findProfiles, memoryFiles } from "../resolve/source_files.ts";
 import { ToscaFileCache } from "../resolve/tosca_file_cache.ts";
-import { type EditedFile, openContext } from "./desk.ts";
+import { type EditedFile, openContext } from "./context.ts";
 import { fixFor } from "./fixes.ts";
-import { LanguageService } from "./look.ts";
+import { LanguageService } from "./language_service.ts";
 import { findNodeBlocks } from "./node_blocks.ts";
 import { type OutlineEntry, outlineOf } from "./outline.ts";
 

@@ -8,10 +8,10 @@ import type {
 } from "../resolve/model.ts";
 import { allowsType } from "../resolve/valid_types.ts";
 import type { Candidate, CandidateKind } from "./candidate.ts";
-import type { EditorContext } from "./desk.ts";
+import type { EditorContext } from "./context.ts";
 import { typeOfOwner } from "./keys.ts";
 import { nodesOf, nodeTypeOf, typesOf } from "./names.ts";
-import type { GrammarContext, Owner } from "./site.ts";
+import type { GrammarContext, Owner } from "./grammar_context.ts";
 
 /** The keyname that each element's short notation stands for. */
 const shortForms: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { jsonToClout, jsonToValue } from "../../clout/mod.ts";
-import { bindWritten } from "./bind_written.ts";
+import { bindWritten } from "./bind_calls.ts";
 import { evaluateValue } from "./runtime.ts";
 
 const clout = jsonToClout({

@@ -1,14 +1,14 @@
 import type { SourcePosition } from "../../base/mod.ts";
 import { fileShape } from "../read/file.ts";
 import type { Candidate } from "./candidate.ts";
-import { type EditedFile, type EditorContext, openContext } from "./desk.ts";
+import { type EditedFile, type EditorContext, openContext } from "./context.ts";
 import { definedKeys, keynamesOf } from "./keys.ts";
 import { lineStart } from "./lines.ts";
 import { placeIn } from "./node_blocks.ts";
 import type { Place } from "./place.ts";
-import { grammarContextAt } from "./site.ts";
+import { grammarContextAt } from "./grammar_context.ts";
 import { valueCandidatesAt } from "./values.ts";
-import { namesAt } from "./words.ts";
+import { namesAt } from "./name_candidates.ts";
 
 /** A completion candidate with the text that replaces the typed prefix. */
 export interface CompletionItem extends Candidate {

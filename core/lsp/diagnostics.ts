@@ -4,7 +4,7 @@ import type { CheckCommand, CheckResponse } from "./check_messages.ts";
 import type { ChangedLines, OpenDocument } from "./document.ts";
 import { type OpenFiles, pathFor } from "./open_files.ts";
 import { between, shiftProblems } from "./problem_lines.ts";
-import type { EditorWorld, Thread } from "./world.ts";
+import type { EditorWorld, Thread } from "./environment.ts";
 
 /** The result of the last validation of an open file. */
 interface ValidationResult {
