@@ -382,7 +382,7 @@ function readTagged(key: string, json: Json, path: string): Value {
     const at = `${path}.${key}`;
     return new Call(key.slice(1), json.map((each, index) => readValue(each, `${at}[${index}]`)));
   }
-  return failFormat(`${path}.${key}`, "what this tag holds", json);
+  return failFormat(`${path}.${key}`, "a valid value for this tag", json);
 }
 
 function readFloat(text: string, path: string): Float {

@@ -65,7 +65,8 @@ export class RequestHandler {
     if (!/^[A-Za-z_][\w.-]*$/.test(name)) {
       fail("CLI_USAGE", {
         what: `Cannot rename it to "${name}"`,
-        why: "It begins with a letter, and has letters, digits, dots, dashes and underscores",
+        why:
+          "A name must start with a letter and contain only letters, digits, dots, dashes and underscores",
       });
     }
     const uses = await this.#uses(document, position);

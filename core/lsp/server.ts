@@ -12,8 +12,9 @@ import type { EditorWorld } from "./environment.ts";
 export async function serveEditor(env: EditorWorld): Promise<number> {
   const server = new Server(env);
   for await (const message of readMessages(env.input)) {
-    if (message === undefined) server.sendError(null, errorCodes.parse, "The message is no JSON");
-    else if (message.method === "exit") return server.isShutDown ? 0 : 1;
+    if (message === undefined) {
+      server.sendError(null, errorCodes.parse, "The message is not valid JSON");
+    } else if (message.method === "exit") return server.isShutDown ? 0 : 1;
     else await server.handle(message);
   }
   return 0;
@@ -90,17 +91,25 @@ class Server {
   async #handleRequest(id: Message["id"], method: string, params: Params): Promise<void> {
     if (method === "initialize") return await this.#initialize(id);
     if (!this.#isReady) {
-      return this.sendError(id, errorCodes.notInitialized, '"initialize" comes first');
+      return this.sendError(
+        id,
+        errorCodes.notInitialized,
+        'The first request must be "initialize"',
+      );
     }
     if (this.isShutDown) {
-      return this.sendError(id, errorCodes.invalidRequest, "The server has ended");
+      return this.sendError(id, errorCodes.invalidRequest, "The server has shut down");
     }
     if (method === "shutdown") {
       this.isShutDown = true;
       return this.#send({ id, result: null });
     }
     if (!Object.hasOwn(this.#requests, method)) {
-      return this.sendError(id, errorCodes.methodUnknown, `"${method}" is unknown here`);
+      return this.sendError(
+        id,
+        errorCodes.methodUnknown,
+        `The method "${method}" is not supported`,
+      );
     }
     const document = this.#files.get(String(params?.textDocument?.uri));
     const result = document?.isTosca || document?.text.trim() === ""

@@ -38,7 +38,7 @@ function keyOf(key: YamlNode): string {
   if (text !== undefined) return text;
   if (key.kind === "scalar") return String(key.value);
   fail("YAML_SYNTAX", {
-    what: "Cannot take a map or a list as a key",
+    what: "Cannot use a map or a list as a key",
     where: { position: positionOf(key) },
   });
 }
@@ -47,7 +47,7 @@ function toNumber(value: bigint, node: YamlNode): number {
   const number = Number(value);
   if (Number.isSafeInteger(number)) return number;
   fail("YAML_NUMBER", {
-    what: `Cannot hold the integer "${value}" exactly`,
+    what: `Cannot represent the integer "${value}" exactly`,
     where: { position: positionOf(node) },
     fix: "Write it as a string",
   });

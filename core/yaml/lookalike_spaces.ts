@@ -77,7 +77,7 @@ export function lookalikeSpaceProblem(
   return problem("YAML_SYNTAX", {
     what: "Cannot read the YAML text",
     where: { position: source.position(start, start + 1) },
-    why: `There is ${label} where a blank belongs; YAML takes it for a letter`,
-    fix: "Replace it with a blank",
+    why: `Found ${label} instead of a space; YAML treats it as text, not as whitespace`,
+    fix: "Replace it with a normal space",
   });
 }

@@ -74,7 +74,7 @@ function notPrintable(source: SourceText, { 0: found, index }: RegExpExecArray):
   return problem("YAML_SYNTAX", {
     what: "Cannot read the YAML text",
     where: { position: source.position(index, index + 1) },
-    why: `It holds the control character U+${name}`,
+    why: `The text contains the control character U+${name}`,
     fix: `Remove it; in a double-quoted string it is written "\\u${name}"`,
   });
 }
@@ -183,7 +183,7 @@ class Reader {
       const entries = this.#entries((node as YAMLMap.Parsed).items, depth, start);
       return new YamlMap(entries, this.source, start, end);
     }
-    throw new LimitExceeded("it holds a value of no known kind");
+    throw new LimitExceeded("it contains a value of an unknown kind");
   }
 
   #entries(pairs: readonly Pair[], depth: number, mapStart: number): YamlEntry[] {
@@ -226,7 +226,7 @@ class Reader {
         const isReported = map.kind === "scalar" && map.value === null && map.alias;
         if (isReported) continue; // The missing anchor was already reported.
         this.#report("YAML_MERGE", map.start || mapStart, map.end || mapStart, {
-          what: "Cannot merge what is not a map",
+          what: "Cannot merge a value that is not a map",
           why: 'The merge key "<<" takes a map or a list of maps',
           fix: "Write an alias of a map after it: *NAME",
         });
@@ -284,10 +284,10 @@ class Reader {
 
   #reportTag(tag: string, start: number, end: number): void {
     this.#report("YAML_TAG", start, end, {
-      what: `Cannot take a value with the tag "${tag.replace(tagPrefix, "!!")}"`,
+      what: `Cannot use a value with the tag "${tag.replace(tagPrefix, "!!")}"`,
       why: "TOSCA values are those of YAML's core schema: " +
         "string, integer, float, boolean, null, list and map",
-      fix: "Remove the tag, and write the value as a string where it is one",
+      fix: "Remove the tag, and put the value in quotes if it is a string",
     });
   }
 
@@ -300,7 +300,7 @@ class Reader {
         what: `Cannot find the anchor of alias "*${name}"`,
         why: this.#open.has(name)
           ? "The value would contain itself"
-          : `No anchor "&${name}" stands before it in this file`,
+          : `No anchor "&${name}" is defined earlier in this file`,
         fix: "Define the anchor earlier in the file, or remove the alias",
       });
       const nothing = new YamlScalar(null, this.source, start, end);
@@ -316,7 +316,7 @@ class Reader {
   #duplicate(name: string, key: YamlNode, first: YamlNode): void {
     const at = positionOf(first);
     this.#report("YAML_DUPLICATE_KEY", key.start, key.end, {
-      what: `Cannot take the key "${name}" twice in one map`,
+      what: `Cannot use the key "${name}" twice in one map`,
       why: `"${name}" is defined first at ${at.line}:${at.column}`,
       fix: "Rename one of the two, or remove it",
     });

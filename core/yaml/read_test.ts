@@ -134,7 +134,7 @@ Deno.test("parseYaml() identifies a no-break space that is used instead of a spa
   const { problems: [found] } = parseYaml("a:\n  b:\u00a01\n  c: 2\n", "a.yaml");
   deepEqual(
     [found.where?.position?.line, found.where?.position?.column, found.fix],
-    [2, 5, "Replace it with a blank"],
+    [2, 5, "Replace it with a normal space"],
   );
   match(found.why!, /no-break space \(U\+00A0\)/);
   deepEqual(parseYaml("a: 5\u00a0€\nb: x:\u00a0y\n", "a.yaml").problems, []);

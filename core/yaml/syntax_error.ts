@@ -17,17 +17,17 @@ export interface SyntaxErrorInfo {
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  MULTIPLE_DOCS: 'A second document begins here: "---" stands between documents',
+  MULTIPLE_DOCS: 'A second document begins here: "---" separates documents',
 };
 
 const fixes: Readonly<Record<string, string>> = {
   MULTIPLE_DOCS: "Remove the line, or put each document into a file of its own",
-  TAB_AS_INDENT: "Indent with blanks",
-  BAD_INDENT:
-    "Begin the line at the column of its neighbours, and close brackets that are opened above",
-  MISSING_CHAR: "Add it; text with a colon, a hash or a bracket in it needs quotes",
+  TAB_AS_INDENT: "Indent with spaces",
+  BAD_INDENT: "Align the line with its sibling lines, and close any brackets that are opened above",
+  MISSING_CHAR:
+    "Add the missing character; text with a colon, a hash or a bracket in it needs quotes",
   BLOCK_AS_IMPLICIT_KEY: "Begin a new line after the first colon, or put the text into quotes",
-  MULTILINE_IMPLICIT_KEY: "Write each key on one line, with a colon and a blank after it",
+  MULTILINE_IMPLICIT_KEY: "Write each key on one line, followed by a colon and a space",
   UNEXPECTED_TOKEN: "Check the quotes, brackets and indentation here and on the line above",
 };
 

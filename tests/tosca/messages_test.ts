@@ -92,7 +92,10 @@ Deno.test("validate() suggests a string conversion function if one is imported",
     (await fixesOf(`imports: [ { profile: "org.khutulun:1.0", namespace: k } ]\n${service}`))[0],
     "7: Write { $k:text: [ { $get_input: port } ] }",
   );
-  deepEqual((await fixesOf(service))[0], "6: Give such a value; values are not converted");
+  deepEqual(
+    (await fixesOf(service))[0],
+    "6: Pass a value of the required type; values are not converted",
+  );
 });
 
 Deno.test("validate() says how many arguments to add or remove", async () => {
@@ -258,9 +261,9 @@ service_template:
       properties:
         ${line}
 `;
-  deepEqual(await fixesOf(text("port:\u00a080")), ["8: Replace it with a blank"]);
-  deepEqual(await fixesOf(text("port: 80\u00a0")), ["8: Replace it with a blank"]);
-  deepEqual(await fixesOf(text("{ port:\u00a080 }")), ["8: Replace it with a blank"]);
+  deepEqual(await fixesOf(text("port:\u00a080")), ["8: Replace it with a normal space"]);
+  deepEqual(await fixesOf(text("port: 80\u00a0")), ["8: Replace it with a normal space"]);
+  deepEqual(await fixesOf(text("{ port:\u00a080 }")), ["8: Replace it with a normal space"]);
   deepEqual(await fixesOf(text("port: 80").replaceAll("\n", "\r")), []);
 });
 

@@ -48,7 +48,7 @@ export function checkDataType(model: Model, type: DataType): void {
   else {
     complain(
       "properties",
-      `It derives from the built-in type "${base}", whose values have no parts`,
+      `It derives from the built-in type "${base}", which cannot have properties`,
       'Remove "properties", or "derived_from"',
     );
   }
@@ -57,7 +57,7 @@ export function checkDataType(model: Model, type: DataType): void {
       if (!site(name)) continue;
       complain(
         name,
-        "It belongs to types that derive from scalar",
+        "This keyname is valid only in types that derive from scalar",
         'Write "derived_from: scalar", or remove it',
       );
       break;
@@ -96,7 +96,7 @@ function checkComplex(model: Model, type: DataType): void {
   const wasRead = definition.properties ?? definition.derived_from;
   if (!wroteProperties && !wroteParent && !wasRead) {
     model.report.error("TOSCA_DATA_TYPE_FORM", type.key!, {
-      what: `Cannot tell what ${type.label} is`,
+      what: `Cannot determine the structure of ${type.label}`,
       why: 'It has neither "derived_from" nor "properties"',
       fix: 'Add "derived_from: string" (or another type), or "properties"',
     });
@@ -107,8 +107,8 @@ function checkComplex(model: Model, type: DataType): void {
     wroteProperties.value.entries.length === 0
   ) {
     model.report.error("TOSCA_DATA_TYPE_FORM", wroteProperties.key, {
-      what: `Cannot take an empty "properties" in ${type.label}`,
-      why: "Properties, where they are given, are at least one",
+      what: `Cannot have an empty "properties" in ${type.label}`,
+      why: "If a data type has the properties keyname, it must define at least one property",
       fix: 'Add a property, or remove "properties"',
     });
   }
@@ -165,9 +165,9 @@ function reportContainmentCycle(model: Model, found: readonly CycleFrame[]): voi
   const names = cycle.slice(0, shownMax).map((each) => `${each.type.name}.${each.name}`);
   if (cycle.length > names.length) names.push("…");
   model.report.error("TOSCA_DATA_TYPE_INFINITE", type.key!, {
-    what: `Cannot make a value of ${type.label}: it contains itself`,
-    why: `The circle is ${[...names, type.name].join(" → ")}`,
-    fix: 'Give one of the properties that lead on "required: false", or make it a list',
+    what: `Cannot create a value of ${type.label}: it contains itself`,
+    why: `The cycle is ${[...names, type.name].join(" → ")}`,
+    fix: 'Set "required: false" on one of the properties in the cycle, or make it a list',
   });
 }
 

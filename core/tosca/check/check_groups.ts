@@ -94,10 +94,10 @@ function containsGroup(groups: Groups, from: string, wanted: string): boolean {
 
 function reportGroupCycle(parts: ServiceParts, member: Text, group: string): void {
   parts.model.report.error("TOSCA_GROUP", member.node, {
-    what: `Cannot take "${member.value}" as a member of group "${group}"`,
+    what: `Cannot use "${member.value}" as a member of group "${group}"`,
     why: member.value === group
-      ? "A group cannot hold itself"
-      : `Group "${member.value}" holds "${group}" in turn`,
+      ? "A group cannot contain itself"
+      : `Group "${member.value}" already contains "${group}"`,
     fix: "Remove it here",
   });
 }
@@ -151,8 +151,10 @@ function reportMember(
   owner: string,
 ): void {
   parts.model.report.error("TOSCA_GROUP", name.node, {
-    what: `Cannot take "${name.value}" as a ${noun} of ${label}`,
-    why: `It is of ${found}; ${owner} admits ${formatNames(valid.types.map((each) => each.name))}` +
+    what: `Cannot use "${name.value}" as a ${noun} of ${label}`,
+    why: `It has ${found}, but ${owner} allows only ${
+      formatNames(valid.types.map((each) => each.name))
+    }` +
       (valid.at ? ` (${placeOf(valid.at)})` : ""),
     fix: `Remove it, or use another type of ${label.split(" ")[0]}`,
   });

@@ -137,7 +137,7 @@ export function checkMapping(
   scope.model.report.error("TOSCA_VALUE_TYPE", node, {
     what: `Cannot map ${label} to an attribute of the type "${found.type.name}"`,
     why: `It is of the type "${schema.type.name}"; values are not converted`,
-    fix: "Map it to an attribute of its type, or change the type of one of the two",
+    fix: "Map the output to an attribute of the same type, or change one of the two types",
   });
 }
 
@@ -166,7 +166,8 @@ export function checkImplementation(
     if (artifacts.includes(each.value)) continue;
     const near = suggestNearest(each.value, artifacts);
     scope.model.report.warn("TOSCA_IMPLEMENTATION_PATH", each.node, {
-      what: `Cannot find the artifact "${each.value}" of ${label}; it is taken as a file`,
+      what:
+        `Cannot find the artifact "${each.value}" of ${label}; the name is treated as a file path`,
       why: `The artifacts are ${formatNames(artifacts)}`,
       fix: near ?? `Define it under "artifacts", with its type and file`,
     });
@@ -228,8 +229,8 @@ function checkArtifactPath(
     else if (part !== "." && part !== "") level++;
     if (level >= 0) continue;
     scope.model.report.error("TOSCA_IMPORT_ESCAPES", definition.file!.node, {
-      what: `Cannot take the file "${file}" of ${label}: the path leaves the package`,
-      why: "What a package uses must be inside it",
+      what: `Cannot use the file "${file}" of ${label}: the path leaves the package`,
+      why: "A package must contain all files that it uses",
       fix: "Put the file into the package",
     });
     return;

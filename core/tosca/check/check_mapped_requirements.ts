@@ -57,7 +57,9 @@ export class MappedRequirementsCheck {
         this.report.error(
           key,
           `the requirement "${name}" again`,
-          `The mapping at ${placeOf(unbounded.get(name)!)} is UNBOUNDED and takes all`,
+          `The mapping at ${
+            placeOf(unbounded.get(name)!)
+          } is UNBOUNDED and already receives all remaining targets`,
           "Move the unbounded mapping to the end",
         );
       }
@@ -85,7 +87,7 @@ export class MappedRequirementsCheck {
     this.report.error(
       at,
       `the requirement "${from}" to "${requirement}" of "${template}"`,
-      `That needs ${needed} targets, and its mappings give it ${given}`,
+      `The inner requirement needs ${needed} targets, but its mappings supply ${given}`,
       `Write [ ${from}, ${needed} ] for the requirement`,
     );
   }
@@ -113,7 +115,7 @@ export class MappedRequirementsCheck {
       this.report.error(
         sum.tooManyNeeded,
         `the requirement "${outer.name}" to ${sum.needed} requirements that must be fulfilled`,
-        `${range}, so that only ${min} are certain to be there`,
+        `${range}, so only ${min} targets are guaranteed`,
         "Make the inner requirements optional, or raise the minimum of the outer one",
         // Only warn if the count range is the default: the TOSCA committee's examples omit the range but assume a
         // target.
@@ -125,7 +127,7 @@ export class MappedRequirementsCheck {
         sum.tooMany,
         `the requirement "${outer.name}" ${sum.total} times`,
         range,
-        `Leave ${max} of the mappings, or raise the maximum of the outer requirement`,
+        `Keep only ${max} of the mappings, or raise the maximum of the outer requirement`,
       );
     }
   }
@@ -164,7 +166,7 @@ export class MappedRequirementsCheck {
         this.report.error(
           item,
           `the requirement "${name}" to node template "${template.name}"`,
-          "The template does not select: its node is made here and cannot be the outer target",
+          "The node template has no select directive, so its node is created here and cannot be the outer target",
           'Add "directives: [ select ]", or map to one of its requirements: [ TEMPLATE, REQUIREMENT ]',
         );
       } else if (template) this.#targetType(item, name, outer, template.type, `"${template.name}"`);
@@ -184,7 +186,7 @@ export class MappedRequirementsCheck {
     this.report.error(
       at,
       `the requirement "${name}" to ${where}`,
-      `Its targets are of the node type "${given.name}", and "${wanted.name}" is wanted there`,
+      `Its targets are of the node type "${given.name}", but the mapping requires "${wanted.name}"`,
     );
   }
 
@@ -211,7 +213,7 @@ export class MappedRequirementsCheck {
       this.report.error(
         node,
         `the requirement "${name}" to "${innerName}" of "${template.name}"`,
-        `That requirement has its targets already (${placeOf(fixed)})`,
+        `The inner requirement already has explicit targets (${placeOf(fixed)})`,
         "Leave the inner requirement without a target",
       );
     }

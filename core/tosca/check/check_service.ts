@@ -112,8 +112,8 @@ function checkTemplate(parts: ServiceParts, template: Template, service: StaticS
 function checkKeywordName(parts: ServiceParts, { name, key }: Template): void {
   if (!["SELF", "SOURCE", "TARGET", "RELATIONSHIP", "CAPABILITY", "ALL"].includes(name)) return;
   parts.model.report.warn("TOSCA_KEYWORD_NAME", key, {
-    what: `Cannot name node template "${name}" in paths`,
-    why: `"${name}" is a keyword of paths, and the keyword wins`,
+    what: `Cannot refer to node template "${name}" in paths`,
+    why: `"${name}" is a TOSCA Path keyword, and the keyword takes precedence`,
     fix: "Give it another name",
   });
 }
@@ -124,7 +124,7 @@ function checkFilterKeynames(parts: ServiceParts, template: Template): void {
   if (filter && !directives.includes("select")) {
     parts.model.report.warn("TOSCA_DIRECTIVE", filter.site ?? filter, {
       what: `Cannot use the node filter of node template "${name}"`,
-      why: 'A node filter has a meaning only with the directive "select"',
+      why: 'A node filter takes effect only with the directive "select"',
       fix: 'Add "directives: [ select ]", or remove the filter',
     });
   }
@@ -183,7 +183,7 @@ function checkScopeDirectives(
   for (const { value, node } of written ?? []) {
     if (value === "internal" || value === "external") continue;
     scope.model.report.error("TOSCA_DIRECTIVE", node, {
-      what: `Cannot follow the directive "${value}" of ${label}`,
+      what: `Cannot use the directive "${value}" of ${label}`,
       why: 'The directives here are "internal" and "external"',
       fix: suggestNearest(value, ["internal", "external"]),
     });
@@ -309,7 +309,7 @@ function checkAllocation(
         why: property
           ? `Its type is "${
             property.schema!.type.name
-          }"; what is allocated is an integer, a float or a scalar`
+          }"; only integers, floats and scalars can be allocated`
           : `The target capability has no such property; it has ${formatNames(properties.keys())}` +
             (requirement?.capability?.key ? ` (${placeOf(requirement.capability.key)})` : ""),
         fix: property === undefined && suggestNearest(allocated, properties.keys()) ||

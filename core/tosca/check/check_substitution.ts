@@ -143,7 +143,7 @@ class SubstitutionCheck {
     const last = parts.at(-1);
     const name = last && stringOf(last);
     if (!last || name === undefined) {
-      return void this.#report.error(key, `a ${noun}`, `The key is no name and no list of names`);
+      return void this.#report.error(key, `a ${noun}`, `The key must be a name or a list of names`);
     }
     const slot = this.#owner(first, parts, key, noun);
     if (!slot) return undefined;
@@ -200,7 +200,7 @@ class SubstitutionCheck {
       return this.#report.error(
         value,
         `the capability "${name}"`,
-        "It is mapped to a list: a node template and one of its capabilities",
+        "A capability mapping must be a list of a node template and one of its capabilities",
         "Write [ TEMPLATE, CAPABILITY ]",
       );
     }

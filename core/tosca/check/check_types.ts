@@ -101,7 +101,7 @@ function checkType(model: Model, type: AnyType): void {
     model.report.error("TOSCA_VERSION_FORM", version.node, {
       what: `Cannot read the version "${version.value}" of ${type.label}`,
       why: "A version is major.minor[.fix[.qualifier[-build]]]",
-      fix: "Write 1.0, 1.0.2 or 1.0.2.beta-3, in quotes where it has two parts",
+      fix: "Write 1.0, 1.0.2 or 1.0.2.beta-3, in quotes if it has only two parts",
     });
   }
   if (type.section === "data_types") checkDataType(model, type);

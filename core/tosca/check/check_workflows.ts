@@ -38,7 +38,7 @@ function checkWorkflow(
 ): void {
   const label = `workflow "${name}"`;
   if (value.steps && value.implementation) {
-    report(parts, value.implementation.at.site ?? key, `Cannot tell how ${label} is done`, {
+    report(parts, value.implementation.at.site ?? key, `Cannot determine how to run ${label}`, {
       why: 'It has both "steps" and "implementation"',
       fix: "Remove one of the two",
     });
@@ -122,7 +122,7 @@ export function checkActivities(
     if (activity.at.kind !== "map") continue; // Already reported by the parser.
     const kinds = activity.at.entries.length;
     if (kinds !== 1) {
-      report(parts, activity.at, `Cannot tell what ${label} does`, {
+      report(parts, activity.at, `Cannot determine the kind of ${label}`, {
         why: `It has ${kinds} keynames, and an activity has exactly one`,
         fix: "Write one of delegate, set_state, call_operation and inline",
       });
@@ -181,7 +181,7 @@ function checkCall(
 ): void {
   const dot = name.value.lastIndexOf(".");
   if (dot <= 0 || dot === name.value.length - 1) {
-    report(parts, name.node, `Cannot tell which operation "${name.value}" of ${label} is`, {
+    report(parts, name.node, `Cannot resolve the operation "${name.value}" of ${label}`, {
       why: "An operation is written as INTERFACE.OPERATION",
       fix: operationNames(interfaces, name.value),
     });
@@ -295,10 +295,15 @@ function checkStepCycle(parts: ServiceParts, steps: Entries<StepDefinition>, lab
     const at = path.indexOf(name);
     if (at >= 0) {
       const cycle = [...path.slice(at), name];
-      report(parts, steps.get(name)!.key, `Cannot end ${label}: its steps lead back to "${name}"`, {
-        why: `The circle is ${cycle.join(" → ")}`,
-        fix: "Remove one of the steps from on_success or on_failure",
-      });
+      report(
+        parts,
+        steps.get(name)!.key,
+        `Cannot run ${label}: its steps form a cycle through "${name}"`,
+        {
+          why: `The cycle is ${cycle.join(" → ")}`,
+          fix: "Remove one of the steps from on_success or on_failure",
+        },
+      );
       return true;
     }
     const step = steps.get(name);

@@ -260,7 +260,7 @@ function resolveService(
 function reportNoTemplate(toscaFile: ToscaFile, report: Report): void {
   report.error("TOSCA_KEYNAME_MISSING", toscaFile.definition.at, {
     what: "Cannot compile a file without a service template",
-    why: "It holds types alone, which other files import",
+    why: "The file contains only types, for other files to import",
     fix: 'Compile a file with "service_template", or use validate',
   });
 }

@@ -78,7 +78,7 @@ function substituteNode(
     service.model.report.error("TOSCA_SUBSTITUTION_DEPTH", node.template.key, {
       what: `Cannot substitute ${node.label}: substitutions nest deeper than ${depthMax}`,
       why:
-        "A template that substitutes a node holds a node that is substituted in turn, without end",
+        "A substituting template contains a node that is itself substituted, in an endless recursion",
       fix: "Give the inner node another directive",
     });
     return;
@@ -89,7 +89,7 @@ function substituteNode(
     const mayCreate = node.template.directives.includes("create");
     if (mayCreate || service.isLenient) return;
     service.model.report.error("TOSCA_SUBSTITUTE", node.template.key, {
-      what: `Cannot substitute ${node.label}: no service template stands in for it`,
+      what: `Cannot substitute ${node.label}: no substituting template matches`,
       why: rejections.length > 0
         ? rejections.join("; ")
         : "No template with substitution mappings is registered",
@@ -144,7 +144,7 @@ function chooseTemplate(
     const type = service.model.nodeType(toscaFile, mappings.node_type, "the substitution mapping");
     if (!type) continue;
     if (!type.derivesFrom(node.type)) {
-      rejections.push(`"${toscaFile.path}" stands in for "${type.name}"`);
+      rejections.push(`"${toscaFile.path}" substitutes the node type "${type.name}"`);
       continue;
     }
     const filter = mappings.substitution_filter;

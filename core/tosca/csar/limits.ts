@@ -20,7 +20,7 @@ export class ArchiveError extends Error {
  */
 export function entryPath(name: string): string | undefined {
   if (name.includes("\\") || name.includes("\0")) {
-    throw new ArchiveError("its name holds a backslash or a null character", name);
+    throw new ArchiveError("its name contains a backslash or a null character", name);
   }
   if (name.startsWith("/") || /^[A-Za-z]:/.test(name)) {
     throw new ArchiveError("its name is an absolute path", name);
@@ -37,7 +37,7 @@ export class ExtractionBudget {
 
   addEntry(): void {
     if (++this.#entries > archiveLimits.entriesMax) {
-      throw new ArchiveError(`it holds more than ${archiveLimits.entriesMax} entries`);
+      throw new ArchiveError(`it contains more than ${archiveLimits.entriesMax} entries`);
     }
   }
 

@@ -40,8 +40,8 @@ export function readMeta(text: string, file: string): Outcome<ArchiveMeta | unde
   if (!version) {
     complain(
       1,
-      'Cannot tell the archive\'s version: "CSAR-Version" is missing',
-      "The first block of TOSCA.meta has it",
+      'Cannot determine the archive\'s version: "CSAR-Version" is missing',
+      "The first block of TOSCA.meta must contain this keyname",
       'Add "CSAR-Version: 2.0"',
     );
   } else if (version.value !== "2.0") {

@@ -74,8 +74,8 @@ async function openMembers(
   if (metas.length > 1) {
     return rejectArchive(
       name,
-      "Cannot tell which TOSCA.meta describes the archive",
-      `It has ${metas.join(" and ")}, and an archive holds at most one`,
+      "Cannot determine which TOSCA.meta describes the archive",
+      `It has ${metas.join(" and ")}, but an archive may contain only one`,
       "Remove one of them",
     );
   }
@@ -139,7 +139,9 @@ async function readMembers(source: ArchiveSource): Promise<ArchiveMember[]> {
 function index(members: readonly ArchiveMember[]): Members {
   const byPath = new Map<string, ArchiveMember>();
   for (const member of members) {
-    if (byPath.has(member.path)) throw new ArchiveError("it is there twice", member.path);
+    if (byPath.has(member.path)) {
+      throw new ArchiveError("it appears twice in the archive", member.path);
+    }
     byPath.set(member.path, member);
   }
   return byPath;
@@ -202,10 +204,10 @@ function onlyRootFile(contents: Members): string | undefined {
 function noEntry(contents: Members, subject: string): Problem {
   const files = rootFiles(contents);
   return problem("TOSCA_ARCHIVE_ENTRY", {
-    what: "Cannot tell with which file the archive begins",
+    what: "Cannot determine the entry file of the archive",
     why: files.length === 0
-      ? "It has no TOSCA.meta that says so, and no YAML file at its root"
-      : `It has no TOSCA.meta that says so, and several YAML files at its root: ${
+      ? "It has no TOSCA.meta that names the entry file, and no YAML file at its root"
+      : `It has no TOSCA.meta that names the entry file, and several YAML files at its root: ${
         files.join(", ")
       }`,
     fix: "Add a TOSCA.meta with Entry-Definitions",

@@ -99,7 +99,7 @@ Deno.test("openArchive() rejects duplicate entry names and decompression bombs",
   view.setUint32(view.getUint32(end + 16, true) + 24, 100, true);
   const { value, problems } = await openArchive(bomb, "bomb.zip");
   equal(value, undefined);
-  ok(problems[0].why?.includes("larger than it says"));
+  ok(problems[0].why?.includes("larger than its declared size"));
 });
 
 Deno.test("openArchive() supports long names, base-256 sizes, chained links and CRLF line endings", async () => {

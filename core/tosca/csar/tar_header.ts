@@ -51,7 +51,9 @@ function readNumber(block: Uint8Array, at: number, length: number): number {
     if (!/^[0-7]*$/.test(digits)) throw new ArchiveError("a header is damaged: no octal number");
     value = digits === "" ? 0 : Number.parseInt(digits, 8);
   }
-  if (!Number.isSafeInteger(value)) throw new ArchiveError("a header names a size beyond measure");
+  if (!Number.isSafeInteger(value)) {
+    throw new ArchiveError("a header declares an impossibly large size");
+  }
   return value;
 }
 

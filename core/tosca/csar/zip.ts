@@ -20,7 +20,7 @@ export async function readZip(
     if (path === undefined) continue;
     if (entry.method !== 0 && entry.method !== 8) {
       throw new ArchiveError(
-        `it is packed by the method ${entry.method}, not deflated`,
+        `it uses the unsupported compression method ${entry.method}`,
         entry.name,
       );
     }
@@ -58,7 +58,7 @@ function inflate(packed: Uint8Array, size: number, name: string): Uint8Array {
   let length = 0;
   const inflater = new Inflate((chunk) => {
     if (length + chunk.length > result.length) {
-      throw new ArchiveError("it is larger than it says", name);
+      throw new ArchiveError("it is larger than its declared size", name);
     }
     result.set(chunk, length);
     length += chunk.length;

@@ -30,7 +30,7 @@ export async function readDirectory(
 ): Promise<ZipEntry[]> {
   const { count, offset, end } = await findDirectory(source);
   if (count > entriesMax) {
-    throw new ArchiveError(`it holds more than ${entriesMax} entries`);
+    throw new ArchiveError(`it contains more than ${entriesMax} entries`);
   }
   if (offset > end || end - offset > entriesMax * bytesPerEntryMax) {
     throw new ArchiveError("its central directory is damaged");
@@ -100,7 +100,7 @@ function readEntry(
     const value = view.getUint32(at + each, true);
     if (value !== 0xffffffff) return value;
     const found = large.shift();
-    if (found === undefined) throw new ArchiveError("its size is not told", name);
+    if (found === undefined) throw new ArchiveError("its size is missing", name);
     return found;
   });
   const mode = view.getUint32(at + 38, true) >>> 16;

@@ -73,11 +73,11 @@ const graphFunctionDocs: Readonly<Record<string, string>> = {
   get_input: "The value of an input",
   get_property: "The value of a property of a node, capability or relationship",
   get_attribute: "The value of an attribute, which is known at run time",
-  get_artifact: "The place of an artifact's file on the host",
-  value: "The value that a validation looks at",
-  node_index: "The number of the node among those of its template, from 0",
-  relationship_index: "The number of the relationship among those of its requirement, from 0",
-  available_allocation: "What is left of a capability's property",
+  get_artifact: "The path of an artifact's file on the host",
+  value: "The value that is being validated",
+  node_index: "The zero-based index of the node within its node template",
+  relationship_index: "The zero-based index of the relationship within its requirement",
+  available_allocation: "The unallocated amount of a capability property",
 };
 
 function functionsOf({ analysis: { model, toscaFile, parts } }: EditorContext): Candidate[] {
@@ -92,7 +92,7 @@ function functionsOf({ analysis: { model, toscaFile, parts } }: EditorContext): 
     ...[...builtInFunctions].map(([name, { params, result }]): Candidate => ({
       name: `$${name}`,
       kind: "function",
-      description: () => `Takes [ ${params.join(", ")} ], gives ${result}`,
+      description: () => `Takes [ ${params.join(", ")} ], returns ${result}`,
     })),
     ...[...new Set([...own, ...visible])].map((name): Candidate => {
       const found = model.names.find(toscaFile, "functions", name);

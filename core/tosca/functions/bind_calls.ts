@@ -77,7 +77,9 @@ function inputOf([name, ...keys]: readonly Value[], { inputs }: WrittenPlace): V
 
 function selfOf({ self }: WrittenPlace, asked: string): Vertex {
   if (self) return self;
-  throw new EvaluationError(`"${asked}" means nothing here: this belongs to no node`);
+  throw new EvaluationError(
+    `"${asked}" is not available here: the expression does not belong to a node`,
+  );
 }
 
 /** The current position while following a TOSCA Path. */
@@ -104,7 +106,7 @@ function readOf(name: GraphFunction, args: readonly Value[], place: WrittenPlace
   );
   if (parsed.steps.some((step) => "index" in step && step.index === "ALL")) return calls;
   if (calls.length > 0) return calls[0];
-  throw new EvaluationError(`the path of "$${name}" leads nowhere`);
+  throw new EvaluationError(`the path of "$${name}" matches no node or relationship`);
 }
 
 function follow(from: readonly Position[], step: PathStep, place: WrittenPlace): Position[] {

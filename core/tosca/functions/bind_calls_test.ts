@@ -50,6 +50,6 @@ Deno.test("bindWritten() substitutes inputs and node indexes, including inside o
 
 Deno.test("bindWritten() reports unknown inputs, a missing SELF and paths that match no node", () => {
   assert.equal(bound({ $get_input: ["from"] }), 'the input "from" has no value');
-  assert.match(bound({ $get_attribute: ["SELF", "port"] }), /SELF means nothing here/);
-  assert.match(bound({ $get_attribute: ["nobody", "port"] }), /leads nowhere/);
+  assert.match(bound({ $get_attribute: ["SELF", "port"] }), /SELF is not available here/);
+  assert.match(bound({ $get_attribute: ["nobody", "port"] }), /matches no node or relationship/);
 });

@@ -122,12 +122,12 @@ function reportMismatch(
   label: string,
   fix?: Fix,
 ): void {
-  const call = expression.kind === "call" ? `"$${expression.name}" gives` : "Found";
+  const call = expression.kind === "call" ? `"$${expression.name}" returns` : "Found";
   scope.model.report.error("TOSCA_VALUE_TYPE", expression.at, {
-    what: `Cannot take this value as ${label}: it must be of the type "${expected.type.name}"`,
+    what: `Cannot use this value as ${label}: it must be of the type "${expected.type.name}"`,
     why: `${call} a value of the type "${found}"; values are not converted`,
     fix: fix ??
-      `Give a value of the type "${expected.type.name}", or change the type of one of the two`,
+      `Give a value of the type "${expected.type.name}", or change one of the two types`,
   });
 }
 
@@ -262,7 +262,7 @@ function inferBuiltIn(
       what: `Cannot call "$${call.name}" with a value of the type "${schema.type.name}"`,
       why: `Argument ${index} must be ${describeKind(kind)}`,
       fix: textKinds.includes(kind) && stringFix(args[index], schema, scope) ||
-        "Give such a value; values are not converted",
+        "Pass a value of the required type; values are not converted",
     });
     return undefined;
   }
@@ -302,7 +302,7 @@ function checkJoined(list: Expression, scope: StaticScope): boolean {
   const [[first, { type }]] = odd;
   scope.model.report.error("TOSCA_ARGUMENTS", odd.size === 1 ? first.at : list.at, {
     what: `Cannot join a value of the type "${type.name}"`,
-    why: "Only strings are joined",
+    why: "Only strings can be joined",
     fix: stringsFix(list.items, odd, scope) ?? "Give strings; values are not converted",
   });
   return false;
@@ -363,6 +363,6 @@ function reportUnknown(call: CallExpression, scope: StaticScope): void {
     what: `Cannot find the function "$${call.name}"`,
     why: "TOSCA does not define it, and neither this file nor its imports do",
     fix: successors[call.name] ?? suggestion() ??
-      `Define it under "functions"; for a text that begins with $, write "$$${call.name}"`,
+      `Define it under "functions"; for a string that begins with $, write "$$${call.name}"`,
   });
 }

@@ -53,13 +53,13 @@ function checkValue(call: CallExpression, scope: StaticScope): Schema | undefine
   if (!scope.validatedSchema) {
     scope.model.report.error("TOSCA_CONTEXT", call.at, {
       what: 'Cannot use "$value" here',
-      why: "It is the value under test, which exists in validation clauses alone",
+      why: "It refers to the validated value, which exists only in validation clauses",
       fix: 'Use "$get_property" or "$get_input"',
     });
     return undefined;
   }
   if (scope.validatedSchema === "anything") return undefined;
-  return nestedSchema(scope.validatedSchema, call.args, scope, "the value under test");
+  return nestedSchema(scope.validatedSchema, call.args, scope, "the validated value");
 }
 
 function checkIndex(
@@ -71,8 +71,8 @@ function checkIndex(
   if (!isAllowed) {
     scope.model.report.error("TOSCA_CONTEXT", call.at, {
       what: `Cannot use "$${call.name}" here`,
-      why: `It is the index of ${what}, and this value belongs to none`,
-      fix: `Use it in values of ${what === "a node" ? "node templates" : "requirements"} alone`,
+      why: `It is the index of ${what}, but this value does not belong to ${what}`,
+      fix: `Use it only in values of ${what === "a node" ? "node templates" : "requirements"}`,
     });
   }
   return scope.model.builtIn("integer").schema;
@@ -112,7 +112,7 @@ function nestedSchema(
         scope,
         label,
         `it is of the type "${type.name}"`,
-        "That type has no parts",
+        "Values of this type have no entries or properties",
       );
     }
     if (key.kind !== "literal") return undefined;
@@ -153,7 +153,7 @@ function checkPathCall(call: CallExpression, scope: StaticScope): Schema | undef
   if (!call.hasList || args.length < 2) {
     scope.model.report.error("TOSCA_ARGUMENTS", call.at, {
       what: `Cannot call "$${call.name}" with these arguments`,
-      why: "It takes a list: a path, and the name of what to read at its end",
+      why: "The function takes a list: a path, followed by the name of the value to read",
       fix: `Write { $${call.name}: [ SELF, NAME ] }`,
     });
     return undefined;
@@ -173,7 +173,7 @@ function checkPathCall(call: CallExpression, scope: StaticScope): Schema | undef
   if (!walked) return undefined;
   const name = args[parsed.length];
   if (!name) {
-    reportPath(call, scope, call.at, "The name of what to read is missing after the path");
+    reportPath(call, scope, call.at, "The path must be followed by the name of the value to read");
     return undefined;
   }
   if (typeof name.content !== "string") return undefined;
@@ -306,7 +306,7 @@ function readEnd(
       call,
       scope,
       at,
-      "The path must end at a capability, whose properties are what is allocated",
+      "The path must end at a capability, because only capability properties can be allocated",
       "Write [ …, CAPABILITY, NAME, PROPERTY ]",
     );
     return undefined;

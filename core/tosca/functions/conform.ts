@@ -65,8 +65,8 @@ let depth = 0;
 function reportDepth({ at }: Datum, { model }: Scope): void {
   if (!at || model.report.hasErrorIn(at)) return;
   model.report.error("TOSCA_LIMIT", at, {
-    what: `Cannot complete a value: defaults hold defaults more than ${depthMax} deep`,
-    why: "Values that are so deep are not processed",
+    what: `Cannot complete a value: defaults are nested more than ${depthMax} levels deep`,
+    why: "The processor limits the nesting depth of values",
     fix: "Remove one of the defaults",
   });
 }
@@ -175,7 +175,7 @@ function shapeText(datum: Datum, type: DataType): Content | TypeMismatch {
   }
   if (type.base === "timestamp" && !readTimestamp(content)) {
     return new TypeMismatch(
-      `${formatDatum(datum)} is not a time of RFC 3339`,
+      `${formatDatum(datum)} is not an RFC 3339 timestamp`,
       "Write 2025-07-22T10:00:00Z, or with an offset such as +02:00",
     );
   }
@@ -199,7 +199,7 @@ function shapeScalar(datum: Datum, type: DataType): Content | TypeMismatch {
   if (typeof content !== "string") {
     return new TypeMismatch(
       `Found ${describeDatum(datum)}: ${formatDatum(datum)}`,
-      `Write a number, a blank and one of the units ${formatNames(units.multipliers.keys())}`,
+      `Write a number, a space and one of the units ${formatNames(units.multipliers.keys())}`,
     );
   }
   const read = readScalar(content, units);
@@ -367,7 +367,7 @@ function report(
   if (datum.content === null && datum.at.alias) return; // The alias has no anchor, which was already reported.
   const kind = type.isBuiltIn ? articled(type.name) : `a "${type.name}"`;
   scope.model.report.error("TOSCA_VALUE_TYPE", datum.at, {
-    what: `Cannot take ${formatDatum(datum, 40)} as ${label}: it must be ${kind}`,
+    what: `Cannot use ${formatDatum(datum, 40)} as ${label}: it must be ${kind}`,
     why: misfit.why,
     fix: callFix(datum) ?? misfit.fix ?? kindFixes[type.base] ?? "Write a value of that type",
     ...explainEarlierForm(datum.at, type.base === "boolean"),
@@ -375,7 +375,7 @@ function report(
 }
 
 const kindFixes: Readonly<Record<string, string>> = {
-  string: "Write a text, in quotes where it looks like something else",
+  string: "Write a string, in quotes if it looks like a number or boolean",
   integer: "Write a whole number, without quotes and decimal point",
   float: "Write a number, without quotes",
   list: "Write [ … ], or each entry on a line of its own with a dash",
@@ -419,7 +419,7 @@ export function passes(clause: Clause, datum: Datum, scope: Scope, label: string
   if (scope.model.report.hasErrorIn(expression.at)) return true;
   if (datum.at) {
     scope.model.report.error("TOSCA_VALIDATION", datum.at, {
-      what: `Cannot take ${formatDatum(datum, 40)} as ${label}: it is not allowed`,
+      what: `Cannot use ${formatDatum(datum, 40)} as ${label}: it is not allowed`,
       why: `Allowed: ${describeClauses([clause]).join(", ")} (${placeOf(expression.at)})`,
       fix: "Write a value that is allowed",
     });

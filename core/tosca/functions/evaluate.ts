@@ -203,7 +203,7 @@ function selectValue(call: CallExpression, scope: Scope): Datum | undefined {
     const inner = selectNested(at, key.content);
     if (!inner) {
       scope.model.report.error("TOSCA_PATH", each.at, {
-        what: `Cannot find ${formatDatum(key)} in the value under test`,
+        what: `Cannot find ${formatDatum(key)} in the validated value`,
         why: `The value is ${formatDatum(at)}`,
       });
       return undefined;
@@ -225,7 +225,7 @@ export function selectNested(datum: Datum, key: Content): Datum | undefined {
 function reportContext(call: CallExpression, scope: Scope): void {
   scope.model.report.error("TOSCA_CONTEXT", call.at, {
     what: 'Cannot use "$value" here',
-    why: "It is the value under test, which exists in validation clauses alone",
+    why: "It refers to the validated value, which exists only in validation clauses",
     fix: 'Use "$get_property" or "$get_input"',
   });
 }

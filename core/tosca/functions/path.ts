@@ -83,7 +83,8 @@ class PathParser {
       if (!self) {
         return {
           argument: 0,
-          why: "SELF means nothing here: this belongs to no node or relationship",
+          why:
+            "SELF is not available here: the expression does not belong to a node or relationship",
         };
       }
       this.#end = self;
@@ -139,7 +140,7 @@ class PathParser {
     if (next === "SOURCE" || next === "TARGET") {
       return {
         argument: this.#at,
-        why: `${next} follows a relationship, and here is a node`,
+        why: `${next} must follow a relationship, but here it follows a node`,
         fix: `Write RELATIONSHIP, REQUIREMENT, ${next}`,
       };
     }
@@ -160,7 +161,7 @@ class PathParser {
     if (next === "RELATIONSHIP") {
       return {
         argument: this.#at,
-        why: "RELATIONSHIP follows a node or a capability, and here is a relationship",
+        why: "RELATIONSHIP must follow a node or a capability, but here it follows a relationship",
         fix: "Write TARGET or SOURCE before it",
       };
     }

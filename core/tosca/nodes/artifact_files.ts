@@ -44,8 +44,8 @@ export async function checkArtifactFiles(
         what: `Cannot find the file "${definition.file.value}" of ${label}`,
         why: isPath ? `There is no "${file}" beside the template` : `"${file}" was not fetched`,
         fix: isPath
-          ? "Correct the path: it begins at the file that names it"
-          : "Give the command where the server can be reached, or download the file and name its path",
+          ? "Correct the path; it is relative to the file that defines the artifact"
+          : "Run the command on a machine that can reach the server, or download the file and use its path",
       });
     } else {
       await checkDigest(definition, found, label, report);
@@ -81,7 +81,7 @@ async function checkDigest(
   const name = algorithm.value.toLowerCase().replace("-", "");
   if (!algorithms.has(name)) {
     report.warn("TOSCA_ARTIFACT_FILE", algorithm.node, {
-      what: `Cannot verify ${label}: "${algorithm.value}" is no algorithm that is known here`,
+      what: `Cannot verify ${label}: "${algorithm.value}" is not a supported checksum algorithm`,
       fix: 'Use "sha256"',
     });
     return;

@@ -63,6 +63,6 @@ Deno.test("compile() verifies an artifact's checksum", async () => {
   const [wrong] = await summed(hello.replace("2", "3"));
   match(wrong, /^error .* its checksum differs: Its SHA-256 checksum is 2cf24dba/);
   const [unknown, ...others] = await summed(hello, "crc32");
-  match(unknown, /^warning .* "crc32" is no algorithm that is known here/);
+  match(unknown, /^warning .* "crc32" is not a supported checksum algorithm/);
   equal(others.length, 0);
 });

@@ -401,7 +401,9 @@ class PathWalker {
     report.error("TOSCA_PATH", this.args[site]?.at ?? this.call.at, {
       what: `Cannot follow the path of "$${this.call.name}"`,
       why: `There are ${all.length} ${what}, none with the index ${index}`,
-      fix: all.length === 0 ? "Lead the path elsewhere" : `Write 0 to ${all.length - 1}, or ALL`,
+      fix: all.length === 0
+        ? "Change the path to refer to an existing node or relationship"
+        : `Write 0 to ${all.length - 1}, or ALL`,
     });
     return undefined;
   }

@@ -20,7 +20,7 @@ export function checkInputs(service: NodeContext): void {
     report.add({
       code: "TOSCA_INPUT",
       severity: "error",
-      what: `Cannot take a value for the input "${name}": it is not declared`,
+      what: `Cannot set the input "${name}": it is not declared`,
       where: {
         ...(node ? { position: positionOf(node.site ?? node) } : {}),
         subject: `input ${name}`,

@@ -144,12 +144,12 @@ export class LazyValue {
     if (!first) return;
     this.scope.model.report.error("TOSCA_EVALUATION_CYCLE", first.at, {
       what: `Cannot evaluate ${cycle[0].label}: it depends on itself`,
-      why: `The circle is ${
+      why: `The cycle is ${
         [...cycle, cycle[0]].map((each) =>
           `${each.label}${each.expression ? ` (${placeOf(each.expression.at)})` : ""}`
         ).join(" → ")
       }`,
-      fix: "Give one of them a value that does not depend on the others",
+      fix: "Break the cycle by assigning one of these values directly",
     });
   }
 }
@@ -160,7 +160,7 @@ const depthMax = 100;
 /** Thrown if evaluations nest too deeply. `lazyValue` must be evaluated first. */
 class TooDeepError extends Error {
   constructor(readonly lazyValue: LazyValue) {
-    super(`${lazyValue.label} is needed far inside of others`);
+    super(`${lazyValue.label} is nested too deeply in other evaluations`);
   }
 }
 

@@ -27,9 +27,9 @@ function enforceNodeLimit(service: NodeContext, template: Template, count: numbe
   if (service.nodeCount <= serviceNodesMax) return count;
   if (before <= serviceNodesMax) {
     service.model.report.error("TOSCA_COUNT", template.definition.count ?? template.key, {
-      what: `Cannot make ${count} of node template "${template.name}"`,
-      why: `With those of other node templates they are more than ${serviceNodesMax}`,
-      fix: "Make several services of it",
+      what: `Cannot create ${count} nodes of node template "${template.name}"`,
+      why: `The service would have more than ${serviceNodesMax} nodes in total`,
+      fix: "Split the service into several services",
     });
   }
   return 0;
@@ -100,8 +100,9 @@ export function readCount(
   } catch (error) {
     if (!(error instanceof PendingError) || error instanceof CountCycleError) throw error;
     service.model.report.error("TOSCA_COUNT", at, {
-      what: `Cannot take the count of ${label} from a relationship`,
-      why: `It needs ${error.message}, and relationships are made when all counts are known`,
+      what: `Cannot compute the count of ${label} from a relationship`,
+      why:
+        `It needs ${error.message}, but relationships are created only after all counts are known`,
       fix: "Take it from an input, or from a property of a node",
     });
     return undefined;
@@ -120,17 +121,17 @@ export function checkedCount(
   if (report.hasErrorIn(at)) return undefined;
   if (typeof content !== "bigint" || content < 0n) {
     report.error("TOSCA_COUNT", at, {
-      what: `Cannot take ${formatDatum(value)} as the count of ${label}`,
+      what: `Cannot use ${formatDatum(value)} as the count of ${label}`,
       why: `A count is an integer of at least 0, found ${describeDatum(value)}`,
-      fix: "Write how many nodes are wanted: 0, 1, 2, …",
+      fix: "Write the number of nodes: 0, 1, 2, …",
     });
     return undefined;
   }
   if (content > BigInt(nodesMax)) {
     report.error("TOSCA_COUNT", at, {
-      what: `Cannot make ${content} of ${label}`,
-      why: `At most ${nodesMax} are made of one`,
-      fix: "Make several services of it",
+      what: `Cannot use ${content} as the count of ${label}`,
+      why: `The maximum count is ${nodesMax}`,
+      fix: "Split the service into several services",
     });
     return undefined;
   }
@@ -141,7 +142,7 @@ export function checkedCount(
 export function reportCountCycle({ model, templates }: NodeContext, name: string): void {
   const { definition, key } = templates.get(name)!;
   model.report.error("TOSCA_EVALUATION_CYCLE", definition.count ?? key, {
-    what: `Cannot tell how many nodes node template "${name}" makes: its count needs itself`,
+    what: `Cannot evaluate the count of node template "${name}": it depends on itself`,
     fix: "Write a number, or take it from an input",
   });
 }

@@ -53,7 +53,7 @@ function fitsTemplate(service: NodeContext, template: Template, outer: GraphEdge
   const expression = filter && parseExpression(filter, report);
   let why: string | undefined;
   if (!target.type.derivesFrom(template.type!) && !target.type.isPartial) {
-    why = `It is of ${target.type.label}, which does not derive from "${template.type!.name}"`;
+    why = `It has ${target.type.label}, which does not derive from "${template.type!.name}"`;
   } else if (expression && !service.isLenient) {
     const result = service.evaluating(() =>
       report.quietly(() => evaluate(expression, service.scopeOf(target, template.toscaFile)))
@@ -65,9 +65,9 @@ function fitsTemplate(service: NodeContext, template: Template, outer: GraphEdge
   if (why === undefined) return true;
   report.error("TOSCA_TARGET", at, {
     what:
-      `Cannot take "${target.id}" for node template "${template.name}", which stands in for ${source.label}`,
+      `Cannot use "${target.id}" for node template "${template.name}" in the substitution of ${source.label}`,
     why: `${why} (${placeOf(filter ?? template.key)})`,
-    fix: `Name another target for "${name}", or change the template that stands in`,
+    fix: `Name another target for "${name}", or change the substituting template`,
     topic: name,
   });
   return false;
@@ -103,18 +103,18 @@ function reportNoMatch(service: NodeContext, template: Template): void {
     what: `Cannot select a node for node template "${template.name}"`,
     why: candidates.length === 0
       ? `There is no node of the type "${template.type!.name}"`
-      : `The filter admits none of ${
+      : `The filter matches none of ${
         candidates.slice(0, 8).map((each) => `"${each.id}"`).join(", ")
       }`,
-    fix: 'Add "create" to its directives, or a node template that fits',
+    fix: 'Add "create" to its directives, or add a matching node template',
   });
 }
 
 function reportRuntimeFilter(service: NodeContext, template: Template, { id }: GraphNode): void {
   const filter = template.definition.node_filter!;
   service.model.report.error("TOSCA_FILTER_WAITS", filter, {
-    what: `Cannot select a node for node template "${template.name}" before anything runs`,
-    why: `For "${id}" the filter ${textOf(filter)} needs what is known only at run time`,
-    fix: "Filter by properties, or give the attribute a first value",
+    what: `Cannot select a node for node template "${template.name}" at compile time`,
+    why: `For "${id}" the filter ${textOf(filter)} depends on runtime values`,
+    fix: "Filter by properties, or give the attribute an initial value",
   });
 }

@@ -30,7 +30,7 @@ export const artifactDefinition = entity("artifact definition", {
   mandatory: ["type", "file"],
   legacy: {
     version: suggestName("artifact_version"),
-    deploy_path: "Remove it: where an artifact goes is the business of whoever deploys it",
+    deploy_path: "Remove it: the orchestrator decides where an artifact is deployed",
   },
 });
 
@@ -53,8 +53,8 @@ const longImplementation = entity("implementation", {
   dependencies: listOf(artifactReference),
 }, {
   legacy: {
-    timeout: "Remove it: how long an operation may take is the orchestrator's business",
-    operation_host: "Remove it: where an operation runs is the orchestrator's business",
+    timeout: "Remove it: the orchestrator decides an operation's timeout",
+    operation_host: "Remove it: the orchestrator decides where an operation runs",
   },
 });
 

@@ -26,7 +26,7 @@ const long = entity("attribute definition", fields, {
   legacy: {
     ...legacyValueKeynames,
     required: "Remove it: attributes may always be undefined",
-    value: 'Write "default": an attribute has a first value, not a fixed one',
+    value: 'Write "default": an attribute has an initial value, not a fixed value',
   },
 });
 

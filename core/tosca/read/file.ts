@@ -28,7 +28,7 @@ const longRepository = entity("repository definition", {
   metadata: anyMap,
 }, {
   mandatory: ["url"],
-  legacy: { credential: "Remove it: how a repository is reached is not said in a template" },
+  legacy: { credential: "Remove it: repository credentials do not belong in a template" },
 });
 
 /** A repository definition (TOSCA 2.0, section 6.5). */
@@ -119,7 +119,7 @@ export const fileShape = readFields;
 export function readFile(root: YamlNode, report: Report): FileDefinition | undefined {
   if (root.kind !== "map") {
     report.error("TOSCA_FILE", root, {
-      what: `Cannot read the file as TOSCA: it holds ${describeNode(root)}`,
+      what: `Cannot read the file as TOSCA: its root is ${describeNode(root)}`,
       why: "A TOSCA file is a map of keynames",
       fix: 'Begin it with "tosca_definitions_version: tosca_2_0"',
     });
@@ -152,7 +152,7 @@ function checkVersion(root: YamlNode & { kind: "map" }, report: Report): boolean
         value === undefined ? describeNode(entry.value) : `"${value}"`
       }`,
       why: isEarlier
-        ? `It is an earlier TOSCA; the one that is read is "${version}"`
+        ? `This is an earlier TOSCA version; the supported version is "${version}"`
         : `The known versions are ${formatNames([version, ...earlierVersions])}`,
       fix: isEarlier
         ? "Rewrite the file for TOSCA 2.0"
@@ -165,9 +165,9 @@ function checkVersion(root: YamlNode & { kind: "map" }, report: Report): boolean
   }
   if (root.entries[0].key !== entry.key) {
     report.error("TOSCA_VERSION", entry.key, {
-      what: 'Cannot take "tosca_definitions_version" after other keynames',
-      why: `"${stringOf(root.entries[0].key)}" stands before it`,
-      fix: "Move it to the first line; comments may stand before it",
+      what: 'Cannot have "tosca_definitions_version" after other keynames',
+      why: `"${stringOf(root.entries[0].key)}" comes before it`,
+      fix: "Move it to the first line; only comments may come before it",
     });
   }
   return true;
@@ -180,11 +180,11 @@ function reportMissing(root: YamlMap, report: Report): void {
     return report.error("TOSCA_VERSION", first, {
       what: "Cannot read the file as a template",
       why: "It is a compose file",
-      fix: "Make a template of it: khutulun import FILE",
+      fix: "Convert it to a template: khutulun import FILE",
     });
   }
   report.error("TOSCA_VERSION", first, {
-    what: 'Cannot tell the file\'s TOSCA version: "tosca_definitions_version" is missing',
+    what: 'Cannot determine the file\'s TOSCA version: "tosca_definitions_version" is missing',
     fix: suggestNearest(stringOf(first) ?? "", ["tosca_definitions_version"]) ??
       suggestVersion(first),
   });

@@ -238,7 +238,7 @@ function readEntry<T>(
   const name = stringOf(key);
   if (name === undefined || name === "") {
     report.error("TOSCA_NAME", key, {
-      what: `Cannot take ${name === "" ? "an empty string" : describeNode(key)} as the name of ${
+      what: `Cannot use ${name === "" ? "an empty string" : describeNode(key)} as the name of ${
         withArticle(noun)
       }`,
       why: "Names are strings of at least one character",
@@ -294,7 +294,7 @@ function suggestForKind(kind: string, node: YamlNode): Suggestion | undefined {
 const fixes: Readonly<Record<string, string>> = {
   "a map": "Write keynames below it, each with a colon",
   "a name": "Write one name",
-  "a string": "Write one text, in quotes where it looks like a number",
+  "a string": "Write one string, in quotes if it looks like a number",
   "true or false": "Write true or false, in lower case and without quotes",
 };
 

@@ -165,14 +165,14 @@ export class Report {
     const path = root && pathTo(root, at);
     const blank = severity === "error" ? lookalikeSpaceOf(at) : undefined;
     const reason = blank
-      ? `It holds ${blank.label}, which YAML takes for a letter, not for a blank`
+      ? `The value contains ${blank.label}, which YAML treats as text, not as whitespace`
       : finding.why;
     const why = at.alias
-      ? `${reason ? `${reason}; ` : ""}the value was taken by alias "*${at.alias.name}" at ${
+      ? `${reason ? `${reason}; ` : ""}the value comes from the alias "*${at.alias.name}" at ${
         placeOf(at.alias)
       }`
       : reason;
-    const fix = blank ? "Replace it with a blank" : finding.fix ?? defaultFixes[code];
+    const fix = blank ? "Replace it with a normal space" : finding.fix ?? defaultFixes[code];
     const replacement = replacementFor(at, fix);
     const result = problem(code, {
       severity,
@@ -189,16 +189,16 @@ export class Report {
 
 /** The fallback fix for each problem code, used if a check supplies no fix. */
 const defaultFixes: Partial<Record<ProblemCode, string>> = {
-  TOSCA_ARGUMENTS: "Give such a value; values are not converted",
+  TOSCA_ARGUMENTS: "Pass a value of the required type; values are not converted",
   TOSCA_COPY: "Name another template, or remove the keyname",
-  TOSCA_DIRECTIVE: "Write one of those that there are, or remove it",
-  TOSCA_EVALUATION: "Change the arguments, or give the call a value that always has a result",
+  TOSCA_DIRECTIVE: "Use a valid directive, or remove it",
+  TOSCA_EVALUATION: "Change the arguments so that the function can compute a result",
   TOSCA_INPUT: "Change the value or the definition of the input",
-  TOSCA_PATH: "Lead the path to something that is there",
-  TOSCA_SCALAR_TYPE: "Change the keynames of the data type so that they fit together",
-  TOSCA_SUBSTITUTION: "Map it to something that is there and fits, or remove the mapping",
-  TOSCA_TARGET: "Name something that fits, or change the definition of the requirement",
-  TOSCA_WORKFLOW: "Name something that is there, or remove it",
+  TOSCA_PATH: "Change the path to refer to an existing element",
+  TOSCA_SCALAR_TYPE: "Change the keynames of the data type so that they are consistent",
+  TOSCA_SUBSTITUTION: "Map it to an existing, compatible element, or remove the mapping",
+  TOSCA_TARGET: "Name a compatible target, or change the requirement definition",
+  TOSCA_WORKFLOW: "Use an existing name, or remove the reference",
 };
 
 /** Codes that are reported at most once per position, because repeats differ only in which entity uses the value. */

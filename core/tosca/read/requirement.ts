@@ -56,8 +56,9 @@ export const requirementDefinition: Reader<RequirementDefinition> = shapedLike(
     const value = stringOf(node);
     if (value !== undefined && value !== "") {
       report.warn("TOSCA_REQUIREMENT_SHORT", node, {
-        what: `Cannot tell the relationship of ${label}: it is written as a capability type alone`,
-        why: "TOSCA 2.0 wants a relationship type; any that the capability admits is taken here",
+        what: `Cannot determine the relationship of ${label}: it names only a capability type`,
+        why:
+          "TOSCA 2.0 requires a relationship type; without one, any type that the capability allows is accepted",
         fix: `Write { capability: ${value}, relationship: TYPE }`,
       });
       return { at: node, capability: { value, node }, isShort: true };
@@ -104,7 +105,7 @@ const longAssignment = entity("requirement assignment", {
   description: text,
   metadata: anyMap,
 }, {
-  legacy: { occurrences: 'Write "count", and "optional: true" where it may stay unfulfilled' },
+  legacy: { occurrences: 'Write "count", and "optional: true" if it may stay unfulfilled' },
 });
 
 /** A requirement assignment in a node template (TOSCA 2.0, section 8.5). */

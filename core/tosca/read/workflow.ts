@@ -76,7 +76,7 @@ const stepDefinition = entity("workflow step", {
 }, {
   mandatory: ["target", "activities"],
   legacy: {
-    operation_host: "Remove it: where an operation runs is the orchestrator's business",
+    operation_host: "Remove it: the orchestrator decides where an operation runs",
   },
 });
 

@@ -50,7 +50,7 @@ export function matchTarget(
   const best = narrowest(fitting, assignment);
   if (best.length > 1) {
     return refuse(
-      `several of its capabilities fit: ${formatNames(best.map((each) => each.name))}`,
+      `several of its capabilities match: ${formatNames(best.map((each) => each.name))}`,
       "ambiguous",
     );
   }

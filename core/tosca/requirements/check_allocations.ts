@@ -35,8 +35,10 @@ function checkAllocation(
     "TOSCA_ALLOCATION_EXCEEDED",
     last.allocation.get(property)!.expression!.at,
     {
-      what: `Cannot allocate "${property}" of ${capability.label}: it has too little`,
-      why: `It has ${total ? formatDatum(total) : "nothing"}; allocated are ${taken.join(", ")}`,
+      what: `Cannot allocate "${property}" of ${capability.label}: its capacity is insufficient`,
+      why: `It has ${total ? formatDatum(total) : "nothing"}; the allocations are ${
+        taken.join(", ")
+      }`,
       fix: `Raise "${property}" of the target, or allocate less`,
     },
   );

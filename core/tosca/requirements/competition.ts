@@ -64,7 +64,7 @@ export function reportBudget(service: Instantiation, group: readonly Demand[]): 
   service.model.report.error("TOSCA_SEARCH_BUDGET", assignment.at, {
     what:
       `Cannot decide within the search budget how ${group.length} requirements share their targets`,
-    why: "There may be a solution: the search has ended before it had tried all",
+    why: "A solution may exist, but the search stopped before trying all combinations",
     fix: "Name the targets of some of the requirements",
   });
 }
@@ -91,8 +91,10 @@ function reportConflict(service: Instantiation, group: readonly DemandMatches[])
     what: core.length === 1
       ? `Cannot fulfil requirement ${names[0]}`
       : `Cannot fulfil these requirements together: ${names.join(", ")}`,
-    why: `There is ${rooms.join("; ")}. Without any one of them the others could be fulfilled`,
-    fix: "Add a target, raise what the targets have, or allocate less",
+    why: `The remaining capacity is ${
+      rooms.join("; ")
+    }. Removing any one of these requirements would resolve the conflict`,
+    fix: "Add a target, raise the targets' capacity, or allocate less",
   });
 }
 

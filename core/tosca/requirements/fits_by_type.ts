@@ -25,13 +25,13 @@ export function nodeMismatch(
   target: NodeType,
 ): string | undefined {
   if (targetType && !target.derivesFrom(targetType) && !target.isPartial) {
-    return `it is of ${target.label}, which does not derive from "${targetType.name}"`;
+    return `it has ${target.label}, which does not derive from "${targetType.name}"`;
   }
   if (relationshipType && !allowsType(relationshipType.validTargets, target)) {
-    return `${relationshipType.label} does not admit targets of "${target.name}"`;
+    return `${relationshipType.label} does not allow targets of "${target.name}"`;
   }
   if (relationshipType && !allowsType(relationshipType.validSources, source)) {
-    return `${relationshipType.label} does not admit sources of "${source.name}"`;
+    return `${relationshipType.label} does not allow sources of "${source.name}"`;
   }
 }
 
@@ -51,14 +51,14 @@ export function capabilityMismatch(
     return `it has no capability of the type "${capabilityType.name}"`;
   }
   if (relationshipType && !allowsType(relationshipType.validCapabilities, type)) {
-    return `${relationshipType.label} does not admit capabilities of "${type.name}"`;
+    return `${relationshipType.label} does not allow capabilities of "${type.name}"`;
   }
   const slot = target.capabilities.get(name);
   const relationships = slot?.validRelationships ?? type.validRelationships;
   if (relationshipType && !allowsType(relationships, relationshipType)) {
-    return `its capability "${name}" does not admit ${relationshipType.label}`;
+    return `its capability "${name}" does not allow ${relationshipType.label}`;
   }
   if (!allowsType(slot?.validSources ?? type.validSources, source)) {
-    return `its capability "${name}" does not admit sources of "${source.name}"`;
+    return `its capability "${name}" does not allow sources of "${source.name}"`;
   }
 }

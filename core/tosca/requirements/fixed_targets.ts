@@ -66,9 +66,9 @@ function targetIndex(service: Instantiation, { assignment, source }: Demand): bi
   if (hasDeferredCall(value)) return undefined;
   if (service.model.report.hasErrorIn(node)) return undefined;
   service.model.report.error("TOSCA_TARGET", node, {
-    what: `Cannot take ${formatDatum(value)} as the index of a target`,
+    what: `Cannot use ${formatDatum(value)} as the index of a target`,
     why: `An index is an integer of at least 0, found ${describeDatum(value)}`,
-    fix: "Nodes of a template are counted from 0",
+    fix: "Use an index of 0 or higher; the first node of a template has the index 0",
   });
   return undefined;
 }
@@ -80,7 +80,7 @@ function reportIndex(service: Instantiation, demand: Demand, index: bigint, coun
     what: `Cannot fulfil requirement "${assignment.requirement.name}" of ${source.label}`,
     why: `Node template "${
       assignment.target!.name
-    }" makes ${count} nodes, none with the index ${index}`,
+    }" has ${count} nodes, none with the index ${index}`,
     fix: "Raise the count of the target, or compute another index",
   });
 }
@@ -118,7 +118,7 @@ export function reportFixed(
   const at = siteOf(assignment);
   if (rejection?.code === "ambiguous") {
     service.model.report.error("TOSCA_TARGET_AMBIGUOUS", at, {
-      what: `Cannot tell which capability of "${assignment.target!.name}" fulfils ${name}`,
+      what: `Cannot determine which capability of "${assignment.target!.name}" fulfils ${name}`,
       why: rejection.why,
       fix: 'Name one with "capability"',
     });
@@ -126,11 +126,11 @@ export function reportFixed(
   }
   if (!rejection && connected > 0) {
     service.model.report.error("TOSCA_UNFULFILLED", at, {
-      what: `Cannot make ${demand.count} relationships for ${name}`,
-      why: `Each goes to a different node, and "${
+      what: `Cannot create ${demand.count} relationships for ${name}`,
+      why: `Each relationship needs a different node, but "${
         assignment.target!.name
-      }" has ${connected} that fit`,
-      fix: 'Lower "count", or raise that of the target',
+      }" has only ${connected} matching nodes`,
+      fix: 'Lower "count", or raise the count of the target',
     });
     return;
   }
@@ -139,7 +139,9 @@ export function reportFixed(
     at,
     {
       what: `Cannot fulfil ${name} with "${assignment.target!.name}"`,
-      why: rejection ? capitalised(rejection.why) : "No node of it has room for what is allocated",
+      why: rejection
+        ? capitalised(rejection.why)
+        : "No node of the target template has enough capacity for the allocation",
       fix: `The requirement is defined at ${placeOf(assignment.requirement.key)}`,
     },
   );

@@ -64,9 +64,9 @@ function capabilityFor(
   if ("capability" in found) return found.capability;
   service.model.report.error("TOSCA_TARGET", outer.at, {
     what:
-      `Cannot take "${outer.target.id}" for requirement "${requirement.name}" of "${source.template.name}", which stands in for ${outer.source.label}`,
+      `Cannot use "${outer.target.id}" for requirement "${requirement.name}" of "${source.template.name}" in the substitution of ${outer.source.label}`,
     why: `${found.why} (${placeOf(requirement.key)})`,
-    fix: `Name another target for "${outer.name}", or change the template that stands in`,
+    fix: `Name another target for "${outer.name}", or change the substituting template`,
     topic: outer.name,
   });
 }

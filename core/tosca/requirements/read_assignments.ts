@@ -182,7 +182,7 @@ function checkTargetType(
     at,
     label,
     type,
-    `Node template "${target.name}" is of ${type.label}, which`,
+    `Node template "${target.name}" has ${type.label}, which`,
   );
   return false;
 }
@@ -197,8 +197,8 @@ function reportTargetType(
 ): void {
   const wanted = requirement.node!.nameBeside(type);
   service.model.report.error("TOSCA_TARGET", at, {
-    what: `Cannot take this target for ${label}`,
-    why: `${subject} does not derive from "${wanted}", which the requirement wants (${
+    what: `Cannot use this target for ${label}`,
+    why: `${subject} does not derive from "${wanted}", the required node type (${
       placeOf(requirement.key)
     })`,
     fix: `Name a node template of the type "${wanted}" or of one derived from it`,
@@ -252,7 +252,7 @@ function reportCapability(
   type: CapabilityType,
 ): "wrong" {
   service.model.report.error("TOSCA_TARGET", at, {
-    what: `Cannot take this capability for ${label}`,
+    what: `Cannot use this capability for ${label}`,
     why: `It is of the type "${type.name}", which does not derive from "${
       requirement.capability!.name
     }" (${placeOf(requirement.key)})`,
@@ -296,7 +296,7 @@ function readRelationship(
           ? "It is neither a relationship type nor a relationship template"
           : "There is no such relationship type",
         fix: suggestNearest(name.value, names) ??
-          "Define it, or leave the relationship to the requirement",
+          "Define the relationship, or omit it to use the type from the requirement definition",
       });
       return "wrong";
     }
@@ -304,7 +304,7 @@ function readRelationship(
   }
   if (type && base && !type.derivesFrom(base.type)) {
     model.report.error("TOSCA_TARGET", name.node, {
-      what: `Cannot take the relationship "${name.value}" for ${label}`,
+      what: `Cannot use the relationship "${name.value}" for ${label}`,
       why: `${type.label} does not derive from "${base.type.name}" (${placeOf(requirement.key)})`,
     });
     return "wrong";
@@ -359,18 +359,20 @@ export function checkCounts(
   const many = all > max
     ? `${all} relationships`
     : all < min
-    ? `only ${all}`
-    : `only ${mandatory} for sure`;
+    ? `only ${all} relationships`
+    : `only ${mandatory} mandatory relationships`;
   service.model.report.error(
     "TOSCA_REQUIREMENT_COUNT",
     all > max ? firstBeyond(counts, max) : counts[0].at,
     {
-      what: `Cannot make ${many} for requirement "${requirement.name}" of ${label}`,
+      what: `Cannot have ${many} for requirement "${requirement.name}" of ${label}`,
       why:
         `The count range is ${showRange(requirement.count)} (${
           placeOf(requirement.count.at ?? requirement.key)
         })` +
-        (mandatory < min && all >= min ? "; optional ones do not count towards its minimum" : ""),
+        (mandatory < min && all >= min
+          ? "; optional assignments do not count towards its minimum"
+          : ""),
       fix: all > max
         ? "Remove assignments, or widen the range in the node type"
         : all >= min

@@ -106,12 +106,12 @@ function matchOrReject(
     if (!(error instanceof PendingError)) throw error;
     return {
       node,
-      why: `its filter looks at ${error.message}, which is not there yet`,
+      why: `the node filter depends on ${error.message}, which cannot be determined yet`,
       code: "filter",
     };
   }
 }
 
 function insufficientCapacity({ name }: GraphCapability): string {
-  return `its capability "${name}" has too little left for what is allocated`;
+  return `its capability "${name}" has too little remaining capacity for the allocation`;
 }

@@ -27,11 +27,11 @@ export function warnOfUncertain(service: Instantiation): void {
 function warn(service: Instantiation, edge: GraphEdge, { expression }: Condition): void {
   service.model.report.warn("TOSCA_FILTER_WAITS", edge.at, {
     what:
-      `Cannot be certain of the target of requirement "${edge.name}" of ${edge.source.label} before it runs: "${edge.target.id}" is taken`,
+      `Cannot verify the target of requirement "${edge.name}" of ${edge.source.label} at compile time: using "${edge.target.id}"`,
     why: `The filter ${
       textOf(expression.at)
-    } needs what is known only at run time; it is looked at again then`,
-    fix: "Filter by properties, or give the attribute a first value",
+    } depends on runtime values and will be re-evaluated at run time`,
+    fix: "Filter by properties, or give the attribute an initial value",
   });
 }
 

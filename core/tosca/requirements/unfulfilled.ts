@@ -20,7 +20,7 @@ export function reportUnfulfilled(
   const name = `requirement "${requirement.name}" of ${source.label}`;
   if (ambiguous && "why" in ambiguous && fitting.length === 0) {
     service.model.report.error("TOSCA_TARGET_AMBIGUOUS", assignment.at, {
-      what: `Cannot tell which capability of ${ambiguous.node.label} fulfils ${name}`,
+      what: `Cannot determine which capability of ${ambiguous.node.label} fulfils ${name}`,
       why: ambiguous.why,
       fix: 'Name one with "capability"',
     });
@@ -30,9 +30,9 @@ export function reportUnfulfilled(
   service.model.report[service.isLenient ? "warn" : "error"]("TOSCA_UNFULFILLED", assignment.at, {
     what: count === 1
       ? `Cannot fulfil ${name}`
-      : `Cannot fulfil ${name}: it wants ${count} targets, and ${fitting.length} fit`,
+      : `Cannot fulfil ${name}: it needs ${count} targets, but only ${fitting.length} match`,
     why: explain(rejections, wanted(assignment)),
-    fix: `Add a node template that fits, or name the target (the requirement is defined at ${
+    fix: `Add a matching node template, or name the target (the requirement is defined at ${
       placeOf(requirement.key)
     })`,
   });
@@ -76,7 +76,7 @@ export function reportCycle(service: Instantiation, waiting: readonly Postponed[
     "TOSCA_EVALUATION_CYCLE",
     demand ? demand.assignment.at : template!.key,
     {
-      what: "Cannot fulfil requirements that wait for each other",
+      what: "Cannot fulfil requirements that depend on each other",
       why: `${capitalised(names.join("; "))}${more > 0 ? `; and ${more} more` : ""}`,
       fix: "Name the target of one of them, without a node filter",
     },

@@ -19,7 +19,7 @@ export function warnOfUnmapped(
   for (const [name, edges] of Map.groupBy(left, (each) => each.name)) {
     const all = node.edges.get(name)!.length;
     warn(inner, edges[0], {
-      what: `Cannot connect what stands in for ${node.label} to ${
+      what: `Cannot connect the substitution of ${node.label} to ${
         shown(edges.map(({ target }) => target.id))
       }`,
       why: edges.length === all
@@ -28,7 +28,7 @@ export function warnOfUnmapped(
           all - edges.length
         } of ${all} targets of "${name}"`,
       fix:
-        `Remove the target, or map it there: requirements: [ ${name}: [ TEMPLATE, REQUIREMENT ] ]`,
+        `Remove the target, or add a mapping to the substituting template: requirements: [ ${name}: [ TEMPLATE, REQUIREMENT ] ]`,
     });
   }
   for (const { name, incoming } of node.capabilities.values()) {
@@ -36,9 +36,10 @@ export function warnOfUnmapped(
     warn(inner, incoming[0], {
       what: `Cannot connect ${
         shown(incoming.map(({ source }) => source.id))
-      } to what stands in for ${node.label}`,
+      } to the substitution of ${node.label}`,
       why: `"${inner.parts.toscaFile.path}" maps the capability "${name}" to none of its nodes`,
-      fix: `Map it there: capabilities: { ${name}: [ TEMPLATE, CAPABILITY ] }`,
+      fix:
+        `Add a mapping to the substituting template: capabilities: { ${name}: [ TEMPLATE, CAPABILITY ] }`,
     });
   }
 }

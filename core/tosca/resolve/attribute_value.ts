@@ -17,7 +17,7 @@ export function attributeValue(
   const isLong = node.entries.every(({ key }) => ["description", "value"].includes(stringOf(key)!));
   if (!isLong) return node;
   report?.warn("TOSCA_KEYNAME_DRAFT", node, {
-    what: `Cannot find the long notation of ${label} in TOSCA 2.0`,
+    what: `Cannot use the long notation for ${label} in TOSCA 2.0`,
     why: 'A map of "description" and "value" was an attribute assignment in earlier TOSCA',
     fix: "Write the value alone",
   });

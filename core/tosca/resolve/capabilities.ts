@@ -114,7 +114,7 @@ function resolveType(
     if (!inherited && !isOpen && !(at.kind === "map" && at.entry("type"))) {
       model.report.error("TOSCA_KEYNAME_MISSING", entry.key, {
         what: `Cannot read ${label}: the mandatory keyname "type" is missing`,
-        why: "It refines no inherited capability from which it could take its type",
+        why: "It has no inherited capability to take the type from",
         fix: 'Add "type"',
       });
     }

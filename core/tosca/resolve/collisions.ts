@@ -187,7 +187,7 @@ function reportCollision(
   report[isOwn ? "warn" : "error"]("TOSCA_NAME_COLLISION", at, {
     what: `Cannot tell two ${plural(kind)} named "${name}" apart in "${toscaFile.path}"`,
     why: `One is defined at ${placeOf(one)}, the other at ${placeOf(two)}` +
-      (isOwn ? "; the file's own is taken" : ""),
+      (isOwn ? "; the file's own definition is used" : ""),
     fix: 'Give one of the imports a "namespace"',
   });
 }

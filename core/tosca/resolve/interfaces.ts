@@ -74,7 +74,7 @@ export function resolveInterfaces(
     if (!inherited && options.refines !== undefined) {
       model.report.error("TOSCA_NOT_REFINING", entry.key, {
         what: `Cannot add the interface "${entry.name}" in ${options.owner}`,
-        why: `Only what ${options.refines} defines may be refined here: ${
+        why: `Only the definitions of ${options.refines} may be refined here: ${
           formatNames(slots.keys())
         }`,
         fix: suggestNearest(entry.name, slots.keys()) ?? `Define it in ${options.refines}`,
@@ -252,7 +252,7 @@ function checkInTypeOperation(
     const at = implementation.at.site ?? implementation.at;
     model.report.error("TOSCA_INTERFACE_TYPE", at, {
       what: `Cannot implement "${entry.name}" in ${owner}`,
-      why: "An interface type says what operations are, not how they are done",
+      why: "An interface type declares operations but must not implement them",
       fix: "Move the implementation to the interface of a node type, relationship type or template",
     });
   }
@@ -261,7 +261,7 @@ function checkInTypeOperation(
     if (!mapping) continue;
     model.report.error("TOSCA_INTERFACE_TYPE", mapping.site ?? mapping, {
       what: `Cannot map output "${output.name}" of "${entry.name}" in ${owner}`,
-      why: "An interface type knows of no node whose attribute could be set",
+      why: "An interface type does not belong to a node, so it has no attribute to set",
       fix: "Move the mapping to a node type, relationship type or template",
     });
   }
@@ -282,7 +282,8 @@ function checkInTypeInputs(
     if (!name) continue;
     model.report.error("TOSCA_INTERFACE_TYPE", node, {
       what: `Cannot use "$${name}" in the value of input "${input.name}" of ${owner}`,
-      why: "An interface type knows of no node that has properties or attributes",
+      why:
+        "An interface type does not belong to a node, so it has no properties or attributes to read",
       fix: "Give the value in a node type, relationship type or template",
     });
   }

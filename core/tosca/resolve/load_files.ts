@@ -115,7 +115,7 @@ export class Loader {
         what: `Cannot have a service template in the profile "${definition.profile.value}"`,
         why: `The file declares a profile at ${
           placeOf(definition.profile.node)
-        }, and a profile holds types alone`,
+        }, and a profile may contain only types`,
         fix:
           'Move the service template to a file of its own that imports the profile, or remove "profile"',
       });
@@ -139,8 +139,8 @@ export class Loader {
     if (imported.definition.service_template && imported !== toscaFile) {
       this.report.warn("TOSCA_IMPORT_TEMPLATE", (definition.url ?? definition.profile!).node, {
         what: `Cannot use the service template of "${imported.path}" by importing it`,
-        why: "An import brings types, functions and repositories alone",
-        fix: "Move what is shared to a file without a service template",
+        why: "An import provides only types, functions and repositories",
+        fix: "Move the shared definitions to a file without a service template",
       });
     }
     toscaFile.imports.push({
@@ -173,7 +173,7 @@ export class Loader {
     if (url && profile || !url && !profile) {
       if (!url && !profile && hasUnread(definition)) return undefined;
       this.report.error("TOSCA_IMPORT_FORM", importSite(definition), {
-        what: "Cannot tell what to import",
+        what: "Cannot determine the file to import",
         why: url ? 'It has both "url" and "profile"' : 'It has neither "url" nor "profile"',
         fix: 'Give exactly one of "url" and "profile"',
       });
@@ -247,7 +247,7 @@ export class Loader {
     if (path.startsWith("../") && toscaFile.isContained) {
       this.report.error("TOSCA_IMPORT_ESCAPES", definition.url!.node, {
         what: `Cannot import "${url}": the path leaves the archive`,
-        why: "What a package imports must be inside it, or be a profile",
+        why: "A package may import only its own files and profiles",
         fix: "Put the file into the package, or import a profile by name",
       });
       return undefined;

@@ -118,14 +118,14 @@ function checkForm(
     return complain(
       mapping,
       `Cannot give ${label} both a value and a mapping`,
-      "One says what it is, the other where it goes",
+      "A value is only for outgoing parameters, and a mapping is only for incoming parameters",
       'Remove "value" or "mapping"',
     );
   }
   if (value && direction === "incoming") {
     return complain(
       value,
-      `Cannot give ${label} a value: it comes from outside`,
+      `Cannot give ${label} a value: it is an incoming parameter`,
       "Incoming parameters may be mapped to an attribute, not given a value",
       'Write "default", or "mapping: [ SELF, ATTRIBUTE ]"',
     );
@@ -133,7 +133,7 @@ function checkForm(
   if (mapping && direction === "outgoing") {
     return complain(
       mapping,
-      `Cannot map ${label}: it goes out`,
+      `Cannot map ${label}: it is an outgoing parameter`,
       "Outgoing parameters are given a value, not mapped to an attribute",
       'Give it a "value" in place of the mapping',
     );

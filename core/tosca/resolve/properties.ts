@@ -154,11 +154,11 @@ function checkInheritedDefault(
   const found = findings.find(({ problem }) => problem.severity === "error")?.problem;
   if (!found) return;
   model.report.error(found.code, refinement, {
-    what: `Cannot refine ${label} like this: its inherited default does not fit`,
+    what: `Cannot refine ${label} like this: its inherited default would be invalid`,
     why: `The default ${
       scoped.node.source.text.slice(scoped.node.start, scoped.node.end).trim()
     } is at ${placeOf(scoped.node)}`,
-    fix: 'Add a "default" that fits, or refine the property less',
+    fix: 'Add a valid "default", or loosen the refinement',
   });
 }
 
@@ -195,7 +195,7 @@ function resolveDefault(
     if (definition.value) {
       model.report.warn("TOSCA_DEFAULT_OPTIONAL", at, {
         what: `Cannot use the default of ${label}: its value is fixed`,
-        why: "Whatever is required, it always has the fixed value",
+        why: "The property always has the fixed value, even if it is not required",
         fix: 'Remove "default" and "required"',
       });
       return undefined;
@@ -317,7 +317,7 @@ function reportNoType(
   if (at.kind !== "map" || at.entry("type") || isPartial) return; // Already reported by the parser.
   model.report.error("TOSCA_KEYNAME_MISSING", entry.key, {
     what: `Cannot read ${label}: the mandatory keyname "type" is missing`,
-    why: "It refines no inherited definition from which it could take its type",
+    why: "It has no inherited definition to take the type from",
     fix: 'Add "type"',
   });
 }
@@ -332,7 +332,7 @@ function reportAddition(
   const names = [...known];
   model.report.error("TOSCA_NOT_REFINING", entry.key, {
     what: `Cannot add the ${noun} "${entry.name}" in ${options.owner}`,
-    why: `Only what ${options.refines} defines may be refined here: ${formatNames(names)}`,
+    why: `Only the definitions of ${options.refines} may be refined here: ${formatNames(names)}`,
     fix: suggestNearest(entry.name, names) ?? `Define "${entry.name}" in ${options.refines}`,
   });
 }

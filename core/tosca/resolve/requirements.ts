@@ -99,7 +99,7 @@ function checkMandatory(model: Model, entry: Entry<RequirementDefinition>, label
     if (entry.value[name] || at.entry(name)) continue;
     model.report.error("TOSCA_KEYNAME_MISSING", entry.key, {
       what: `Cannot read ${label}: the mandatory keyname "${name}" is missing`,
-      why: "It refines no inherited requirement from which it could take it",
+      why: "It has no inherited requirement to take this keyname from",
       fix: `Add "${name}" with the name of a ${name} type`,
     });
   }
@@ -138,7 +138,7 @@ function resolveCapability(
       model.report.error("TOSCA_COUNT_RANGE", written.node, {
         what:
           `Cannot change the capability of ${label} from "${inherited.capabilityName}" to "${written.value}"`,
-        why: "A capability given by its name in the target stays the same in refinements",
+        why: "A refinement must not change a capability that is specified by name",
         fix: `Keep "${inherited.capabilityName}"`,
       });
     }
@@ -215,7 +215,7 @@ function reportNoRelationshipType(
   if (at.kind !== "map" || at.entry("type")) return; // An invalid `type` was already reported.
   model.report.error("TOSCA_KEYNAME_MISSING", at.site ?? at, {
     what: `Cannot read the relationship of ${label}: the mandatory keyname "type" is missing`,
-    why: "It refines no inherited relationship from which it could take its type",
+    why: "It has no inherited relationship to take the type from",
     fix: 'Add "type" with the name of a relationship type',
   });
 }
@@ -297,7 +297,7 @@ function checkFits(model: Model, result: Requirement, definition: RequirementDef
     model.report.error("TOSCA_REQUIREMENT_DEFINITION", at, {
       what: `Cannot fulfil ${label}: ${what}`,
       why,
-      fix: fix ?? "Use other types, or change what they admit",
+      fix: fix ?? "Use other types, or change their lists of valid types",
     });
   };
   // A node type without any capabilities is accepted, because its derived types may add them.
@@ -323,35 +323,35 @@ function checkFits(model: Model, result: Requirement, definition: RequirementDef
   if (capability && !mayAllow(relationship.validCapabilities, capability)) {
     complain(
       at,
-      `${relationship.label} does not admit the capability type "${capability.name}"`,
+      `${relationship.label} does not allow the capability type "${capability.name}"`,
       describeAllowed(relationship.validCapabilities!),
     );
   }
   if (node && !mayAllow(relationship.validTargets, node)) {
     complain(
       at,
-      `${relationship.label} does not admit the target "${node.name}"`,
+      `${relationship.label} does not allow the target "${node.name}"`,
       describeAllowed(relationship.validTargets!),
     );
   }
   if (!mayAllow(relationship.validSources, owner)) {
     complain(
       at,
-      `${relationship.label} does not admit the source "${owner.name}"`,
+      `${relationship.label} does not allow the source "${owner.name}"`,
       describeAllowed(relationship.validSources!),
     );
   }
   if (capability && !mayAllow(capability.validRelationships, relationship)) {
     complain(
       at,
-      `${capability.label} does not admit ${relationship.label}`,
+      `${capability.label} does not allow ${relationship.label}`,
       describeAllowed(capability.validRelationships!),
     );
   }
   if (capability && !mayAllow(capability.validSources, owner)) {
     complain(
       definition.capability?.node ?? result.key,
-      `${capability.label} does not admit the source "${owner.name}"`,
+      `${capability.label} does not allow the source "${owner.name}"`,
       describeAllowed(capability.validSources!),
     );
   }
@@ -364,6 +364,6 @@ function mayAllow(list: ValidTypes | undefined, type: ValidTypes["types"][number
 }
 
 function describeAllowed(list: ValidTypes): string {
-  return `It admits ${formatNames(list.types.map((each) => each.name))}` +
+  return `It allows ${formatNames(list.types.map((each) => each.name))}` +
     (list.at ? ` (${placeOf(list.at)})` : "");
 }

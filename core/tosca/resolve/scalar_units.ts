@@ -14,7 +14,7 @@ export function resolveUnits(model: Model, type: DataType): ScalarUnits | undefi
   if (!parent.isAbstractScalar && !inherited) return undefined;
   const complain = (at: YamlNode, what: string, why?: string, fix?: Fix) =>
     void model.report.error("TOSCA_SCALAR_TYPE", at, {
-      what: `Cannot take the units of ${type.label}: ${what}`,
+      what: `Cannot define the units of ${type.label}: ${what}`,
       ...(why ? { why } : {}),
       ...(fix ? { fix } : {}),
     });
@@ -76,8 +76,8 @@ function readMultipliers(type: DataType, isInteger: boolean, complain: Complain)
     if (/\s/.test(name)) {
       complain(
         key,
-        `the unit "${name}" holds a blank`,
-        "A blank stands between the number and the unit of a value",
+        `the unit "${name}" contains a space`,
+        "A space separates the number from the unit in a value",
         suggestName(name.replace(/\s+/g, "")),
       );
     } else if (!(node instanceof YamlScalar) || !isNumber(node.value)) {
@@ -150,7 +150,7 @@ function combine(
         site("prefixes"),
         '"prefixes" needs exactly one unit, of multiplier 1',
         `There are ${units.size} units`,
-        'Write out every unit under "units", or leave one and put the rest into "prefixes"',
+        'Write out every unit under "units", or keep one unit and put the rest into "prefixes"',
       );
       return undefined;
     }
@@ -186,7 +186,7 @@ function findCanonical(
         : `${formatNames(ones)} all have the multiplier 1, and "canonical_unit" does not say which`,
       undefined,
       ones.length === 0
-        ? "Give one unit the multiplier 1: the others are counted in it"
+        ? "Give one unit the multiplier 1: all other units are multiples of that unit"
         : 'Add "canonical_unit"',
     );
   }
@@ -194,7 +194,7 @@ function findCanonical(
   if (multiplier === undefined) {
     return void complain(
       written.node,
-      `the canonical unit "${written.value}" is not one of them`,
+      `the canonical unit "${written.value}" is not a defined unit`,
       `The units are ${formatNames(multipliers.keys())}`,
       suggestNearest(written.value, multipliers.keys()),
     );
@@ -222,7 +222,7 @@ export function readScalar(text: string, units: ScalarUnits): Scalar | ScalarErr
     const glued = text.match(/^([-+.0-9eE]+)(\D\S*)$/);
     const gluedUnit = glued ? findUnit(glued[2], units) : undefined;
     return {
-      why: "A scalar is a number, a blank and a unit",
+      why: "A scalar consists of a number, a space and a unit",
       fix: gluedUnit !== undefined
         ? suggestName(`${glued![1]} ${gluedUnit}`)
         : `Write a number and one of the units ${formatNames(units.multipliers.keys())}`,
@@ -238,7 +238,7 @@ export function readScalar(text: string, units: ScalarUnits): Scalar | ScalarErr
   if (units.number.base === "integer") {
     if (typeof number !== "bigint") {
       return {
-        why: `"${amount}" is a float, and the type counts in integers`,
+        why: `"${amount}" is a float, but the type requires an integer`,
         fix: "Write an integer in a smaller unit",
       };
     }
@@ -264,7 +264,7 @@ function unknownUnit(amount: string, unit: string, units: ScalarUnits): ScalarEr
   return {
     why: sameLetters
       ? `Units are case sensitive: "${unit}" is not "${sameLetters}"`
-      : `"${unit}" is no unit of the type; there are ${formatNames(names)}`,
+      : `"${unit}" is not a unit of this type; the units are ${formatNames(names)}`,
     fix: sameLetters
       ? suggestName(`${amount} ${sameLetters}`)
       : `Write one of the units ${formatNames(names)}`,

@@ -38,7 +38,7 @@ export function resolveSchema(
   if (type.isAbstractScalar && parts.type) {
     model.report.error("TOSCA_SCALAR_TYPE", parts.type.node, {
       what: `Cannot give ${label} the type "scalar"`,
-      why: "It has no units: it is there to derive types from",
+      why: "The type scalar is abstract and has no units",
       fix: "Use a data type that derives from scalar and defines units",
     });
     return undefined;
@@ -137,7 +137,7 @@ function resolveEntry(
     }
     const at = parts.entry_schema.at;
     model.report.error("TOSCA_SCHEMA", at.site ?? at, {
-      what: `Cannot give ${label} an "entry_schema": its type "${type.name}" is no list or map`,
+      what: `Cannot give ${label} an "entry_schema": its type "${type.name}" is not a list or map`,
       fix: 'Remove "entry_schema", or make the type a list or map',
     });
     return undefined;
@@ -147,8 +147,8 @@ function resolveEntry(
     hasKeyname(parts.at, "entry_schema");
   if (isCollection && !base && !isReported) {
     model.report.error("TOSCA_SCHEMA", parts.type?.node ?? parts.at, {
-      what: `Cannot tell the entries of ${label}: "entry_schema" is missing`,
-      why: `"${type.name}" is a ${type.base}, and the type of its entries must be said`,
+      what: `Cannot determine the entry type of ${label}: "entry_schema" is missing`,
+      why: `"${type.name}" is a ${type.base}, so the type of its entries must be specified`,
       fix: 'Add "entry_schema: TYPE"',
     });
   }
@@ -158,7 +158,7 @@ function resolveEntry(
 function reportNoType(model: Model, at: YamlNode, label: string): void {
   model.report.error("TOSCA_KEYNAME_MISSING", at.site ?? at, {
     what: `Cannot read the schema of ${label}: the mandatory keyname "type" is missing`,
-    why: "It refines no inherited schema from which it could take its type",
+    why: "It has no inherited schema to take the type from",
     fix: 'Add "type"',
   });
 }

@@ -146,7 +146,7 @@ function readDirectives(
     }
     const successor = { selectable: "select", substitutable: "substitute" }[each.value];
     model.report.error("TOSCA_DIRECTIVE", each.node, {
-      what: `Cannot follow the directive "${each.value}" of ${label}`,
+      what: `Cannot use the directive "${each.value}" of ${label}`,
       why: successor
         ? "It belongs to an earlier TOSCA, not to 2.0"
         : `The directives are ${formatNames(directives)}`,

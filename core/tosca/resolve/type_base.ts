@@ -28,7 +28,7 @@ export abstract class LazyType<D extends TypeDefinition> implements TypeBase<D> 
 
   /** The model of the run that resolves the type. Unavailable after `seal`. */
   protected get model(): Model {
-    assert(this.#model, `all of ${this.label} is worked out before it is sealed`);
+    assert(this.#model, `${this.label} is fully resolved before it is sealed`);
     return this.#model;
   }
 

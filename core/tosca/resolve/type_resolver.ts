@@ -184,8 +184,8 @@ export class TypeResolver implements Model {
     this.report.error("TOSCA_LIMIT", from.node, {
       what:
         `Cannot derive "${name}" from "${from.value}": it would have more than ${depthMax} ancestors`,
-      why: "Types that derive from each other in so long a line are not processed",
-      fix: "Derive from a type further up",
+      why: "The processor limits the length of derivation chains",
+      fix: "Derive from a more distant ancestor to shorten the chain",
     });
   }
 
@@ -204,10 +204,10 @@ export class TypeResolver implements Model {
     const from: Text = start.entry.value.derived_from;
     this.report.error("TOSCA_TYPE_CYCLE", from.node, {
       what: `Cannot derive "${start.entry.name}" from itself`,
-      why: `The circle is ${shortened(names).join(" → ")} (${
+      why: `The cycle is ${shortened(names).join(" → ")} (${
         shortened(places.map(placeOf)).join(", ")
       })`,
-      fix: 'Remove "derived_from" from one of them',
+      fix: 'Remove "derived_from" from one of these types',
     });
   }
 

@@ -37,8 +37,9 @@ export function resolveValidTypes<T extends AnyType>(
     types.push(type);
     if (!inherited || allowsType(inherited, type)) continue;
     model.report.error("TOSCA_VALID_LIST", name.node, {
-      what: `Cannot admit "${name.value}" in "${keyname}" of ${owner}`,
-      why: `The list may only be narrowed, and "${name.value}" derives from none of the inherited` +
+      what: `Cannot allow "${name.value}" in "${keyname}" of ${owner}`,
+      why:
+        `The list may only be narrowed, and "${name.value}" derives from none of the inherited types` +
         (inherited.at ? ` (${placeOf(inherited.at)})` : ""),
       fix: `Use ${
         inherited.types.map((each) => `"${each.name}"`).join(", ")

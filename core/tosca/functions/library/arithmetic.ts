@@ -55,7 +55,7 @@ function rounding(round: (value: number) => number): BuiltIn {
     run: ([one]) => {
       const value = numberOf(one.content as Number);
       if (!globalThis.Number.isFinite(value)) {
-        throw new EvaluationError(`${one.content} is no finite number`);
+        throw new EvaluationError(`${one.content} is not a finite number`);
       }
       return checked(BigInt(round(value)));
     },
@@ -65,7 +65,7 @@ function rounding(round: (value: number) => number): BuiltIn {
 function add(a: Content, b: Content, sign: bigint): Content {
   if (a instanceof Scalar && b instanceof Scalar) {
     if (a.unit !== b.unit) {
-      throw new EvaluationError(`"${a.unit}" and "${b.unit}" are of two types`);
+      throw new EvaluationError(`"${a.unit}" and "${b.unit}" are units of different scalar types`);
     }
     return new Scalar(addNumbers(a.number, b.number, sign), a.unit);
   }

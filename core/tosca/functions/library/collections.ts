@@ -37,7 +37,7 @@ export const collectionFunctions: Readonly<Record<string, BuiltIn>> = {
     run: ([list, delimiter]) =>
       items(list).map(({ content }) => {
         if (typeof content === "string") return content;
-        throw new EvaluationError("the list holds something that is not a string");
+        throw new EvaluationError("the list contains an entry that is not a string");
       }).reduce(
         (joined, each, index) =>
           boundedText(joined + (index > 0 && delimiter ? delimiter.content as string : "") + each),
@@ -140,7 +140,9 @@ function entriesOf(lists: readonly Datum[]): readonly Datum[] {
   );
   if (kinds.has("float")) kinds.delete("integer");
   if (kinds.size <= 1) return entries;
-  throw new EvaluationError(`the lists hold entries of different types: ${[...bases].join(", ")}`);
+  throw new EvaluationError(
+    `the lists contain entries of different types: ${[...bases].join(", ")}`,
+  );
 }
 
 function items({ content }: Datum): readonly Datum[] {

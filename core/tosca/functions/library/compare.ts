@@ -41,7 +41,9 @@ export function compare(a: Datum, b: Datum): number | undefined {
   if (isNumeric(one) && isNumeric(two)) return compareNumbers(one, two);
   if (one instanceof Scalar && two instanceof Scalar) {
     if (one.unit !== two.unit) {
-      throw new EvaluationError(`"${one.unit}" and "${two.unit}" are of two types`);
+      throw new EvaluationError(
+        `"${one.unit}" and "${two.unit}" are units of different scalar types`,
+      );
     }
     return compareNumbers(one.number, two.number);
   }
