@@ -288,13 +288,13 @@ function mappedAttributes(node: GraphNode, key: YamlNode, value: Datum): MappedA
  * Returns the mapped inner requirements and node templates, which the substituted node is responsible for fulfilling.
  */
 export function mappedRequirementKeys(parts: ServiceParts): ReadonlySet<string> {
-  const excused = new Set<string>();
+  const keys = new Set<string>();
   const add = (value: YamlNode) => {
     const pair = pairOf(value);
-    if (pair) excused.add(`${stringOf(pair[0])}/${stringOf(pair[1])}`);
+    if (pair) keys.add(`${stringOf(pair[0])}/${stringOf(pair[1])}`);
     if (value.kind === "list") value.items.forEach(add);
-    else excused.add(stringOf(value) ?? "");
+    else keys.add(stringOf(value) ?? "");
   };
   for (const { value } of parts.definition.substitution_mappings?.requirements ?? []) add(value);
-  return excused;
+  return keys;
 }

@@ -68,10 +68,10 @@ export class Instantiation implements NodeContext {
       if (type) this.#nodes.set(name, directives[0] === "select" ? "unselected" : "unmade");
     }
     for (const name of this.#nodes.keys()) this.#make(name);
-    const { substitutedNode: standsFor } = this.options;
-    this.outerTargets = standsFor && mappedRequirements(
+    const { substitutedNode } = this.options;
+    this.outerTargets = substitutedNode && mappedRequirements(
       this.parts,
-      standsFor,
+      substitutedNode,
       (name) => this.isUnselected(name) ? 1 : this.existingNodesOf(name).length,
     );
   }

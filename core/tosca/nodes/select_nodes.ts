@@ -15,13 +15,15 @@ import type { MappedTargets } from "./mapped_requirements.ts";
  * the next directive. Throws `PendingError` if the node filter depends on relationships that do not exist yet.
  */
 export function selectNodes(service: NodeContext, template: Template): readonly GraphNode[] {
-  const { isLenient, externallyFulfilled: excused } = service.options;
+  const { isLenient, externallyFulfilled } = service.options;
   const given = service.outerTargets?.given.get(template.name);
   if (given) return givenNodes(service, template, given);
   const { found, waiting } = findNode(service, template);
   if (found) return [found];
   if (template.directives.length > 1) return makeNodes(service, template);
-  if (isLenient || excused.has(template.name)) return [makeExternalNode(service, template)];
+  if (isLenient || externallyFulfilled.has(template.name)) {
+    return [makeExternalNode(service, template)];
+  }
   if (waiting) reportRuntimeFilter(service, template, waiting);
   else reportNoMatch(service, template);
   return [];
