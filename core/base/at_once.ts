@@ -1,4 +1,4 @@
-/** Does the work for each value, at most so many at a time; returns what came of them in the order given. */
+/** Like `Promise.all(values.map(work))`, but with a concurrency limit. The results keep the order of `values`. */
 export async function mapAtOnce<T, U>(
   values: readonly T[],
   atOnceMax: number,

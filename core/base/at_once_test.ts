@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { mapAtOnce } from "./at_once.ts";
 
-Deno.test("mapAtOnce() keeps the order and to its bound", async () => {
+Deno.test("mapConcurrently() preserves the order of results and respects the concurrency limit", async () => {
   let [now, most] = [0, 0];
   const results = await mapAtOnce([30, 0, 20, 10, 0], 2, async (value) => {
     most = Math.max(most, ++now);
@@ -13,7 +13,7 @@ Deno.test("mapAtOnce() keeps the order and to its bound", async () => {
   assert.equal(most, 2);
 });
 
-Deno.test("mapAtOnce() fails with the first that fails", async () => {
+Deno.test("mapConcurrently() rejects with the first error", async () => {
   await assert.rejects(
     mapAtOnce(
       [1, 2, 3],

@@ -1,6 +1,6 @@
 /**
- * Returns what people are told that something waits for. A relationship to one of many copies ends in the id of that copy
- * (`balancer-0.connection.0.web-1`): where it is there too, that says enough.
+ * Filters the ids that an item waits for, for display. The id of a relationship to a replica ends in the replica's id
+ * (`balancer-0.connection.0.web-1`), and is omitted if the replica is listed too.
  */
 export function awaitedNames(ids: readonly string[]): string[] {
   const known = new Set(ids);

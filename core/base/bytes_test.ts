@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import { formatBytes } from "./mod.ts";
 
-Deno.test("formatBytes() uses the unit in which a number is short", () => {
+Deno.test("formatBytes() chooses the unit that gives the shortest number", () => {
   const bytes = [0, 1, 999, 1_000, 1_234, 9_949, 9_950, 999_499, 999_500, 1.2e9, 3.4e13, 5e18];
   deepEqual(bytes.map(formatBytes), [
     "0 bytes",

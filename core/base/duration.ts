@@ -6,7 +6,9 @@ const UNITS_MS: Readonly<Record<string, number>> = {
   d: 86_400_000,
 };
 
-/** Returns the milliseconds of a duration such as `500ms`, `1.5s`, `2m30s`; nothing where the text is none. */
+/**
+ * Parses a duration such as `500ms`, `1.5s` or `2m30s` into milliseconds. Returns `undefined` if the text is invalid.
+ */
 export function parseDurationMs(text: string): number | undefined {
   const compact = text.replaceAll(/\s+/g, "");
   if (!/^(\d+(\.\d+)?(ms|s|m|h|d))+$/.test(compact)) return undefined;
@@ -17,7 +19,7 @@ export function parseDurationMs(text: string): number | undefined {
   return total;
 }
 
-/** Returns a duration for people: the two largest units that say something (`2m 30s`, `1.5s`, `40ms`). */
+/** Formats a duration with at most its two largest units: `2m 30s`, `1.5s`, `40ms`. */
 export function formatDurationMs(durationMs: number): string {
   if (durationMs < 1_000) return `${Math.round(durationMs)}ms`;
   if (durationMs < 60_000) return `${Math.round(durationMs / 100) / 10}s`;

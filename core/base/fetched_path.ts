@@ -1,4 +1,7 @@
-/** Returns where in a package the copy of a file is that a URL names: `fetched/https/example.org/types.yaml`. */
+/**
+ * Returns the path inside a package at which a file downloaded from a URL is stored:
+ * `fetched/https/example.org/types.yaml`.
+ */
 export function fetchedPath(url: string): string {
   const parts = /^(https?):\/\/([^?#]*)(.*)$/i.exec(url);
   if (!parts) return url;

@@ -1,4 +1,4 @@
-/** File systems that several machines have at the same time; other kinds of fuse may be anything. */
+/** File system types that several machines can mount at once. Unlisted FUSE types are treated as local. */
 const sharedTypes: ReadonlySet<string> = new Set([
   "nfs",
   "nfs4",
@@ -23,14 +23,14 @@ const sharedTypes: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether several machines may have the same files on a file system of that type, by the name that the kernel or mount(8) has for it:
- * what is mounted as `glusterfs` is shown as `fuse.glusterfs`.
+ * Whether a file system type can be shared between machines. Accepts the kernel's name (`fuse.glusterfs`) and the name
+ * used by mount(8) (`glusterfs`).
  */
 export function isSharedFileSystem(type: string): boolean {
   return sharedTypes.has(type) || sharedTypes.has(`fuse.${type}`);
 }
 
-/** Whether what is on a file system of that type is gone after a boot. */
+/** Whether a file system type loses its content on reboot. */
 export function isMemoryFileSystem(type: string): boolean {
   return type === "tmpfs" || type === "ramfs";
 }

@@ -1,13 +1,13 @@
 /**
- * A floating-point number that was written as one.
+ * Wraps a number that was written as a float.
  *
- * JavaScript cannot tell `1` from `1.0`, TOSCA must: integers are `bigint` and floats are this, from
- * `yaml/` up (TOSCA 2.0, section 9.1.1).
+ * JavaScript cannot distinguish `1` from `1.0`, but TOSCA must (TOSCA 2.0, section 9.1.1). The YAML parser therefore
+ * returns integers as `bigint` and floats as `Float`.
  */
 export class Float {
   constructor(readonly value: number) {}
 
-  /** Returns the shortest text that reads back as this float and as nothing else: `1.0`, `1e21`, `.inf`. */
+  /** Returns the shortest YAML text that parses back to the same float: `1.0`, `1e21`, `.inf`. */
   toString(): string {
     if (Number.isNaN(this.value)) return ".nan";
     if (!Number.isFinite(this.value)) return this.value > 0 ? ".inf" : "-.inf";

@@ -1,17 +1,16 @@
-/** What JSON can say. Own documents and messages are made of it; TOSCA values are not (see `clout/`). */
+/** A JSON value. Khutulun's documents and messages use this type; TOSCA values have their own type in `clout/`. */
 export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
 
-/** A JSON object. */
 export interface JsonObject {
   readonly [key: string]: Json;
 }
 
-/** Returns the JSON text of a value with keys sorted at every level, so that equal values give equal bytes. */
+/** Serialises a value with keys sorted at every level, so that equal values produce identical text. */
 export function stableJson(value: unknown, indent?: number): string {
   return JSON.stringify(sorted(value), undefined, indent);
 }
 
-/** Whether two values have the same stable JSON. */
+/** Whether two values serialise to the same `stableJson` text. */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a === "string" && typeof b === "string") return false;
@@ -22,7 +21,7 @@ export function sameJson(a: unknown, b: unknown): boolean {
   return Array.isArray(a) ? sameArrays(a, b as never) : sameObjects(a as never, b as never);
 }
 
-/** Whether a value is compared by what is in it: no text has to be made of it. */
+/** Whether a value is an object or array that can be compared member by member, without serialising it. */
 function isPlain(value: unknown): value is object {
   return typeof value === "object" && value !== null && !("toJSON" in value);
 }
@@ -31,13 +30,13 @@ function isScalar(value: unknown): boolean {
   return typeof value !== "object" || value === null;
 }
 
-/** In an array what JSON cannot say is null. */
+/** Treats `undefined` elements as `null`, as `JSON.stringify` does. */
 function sameArrays(a: readonly unknown[], b: readonly unknown[]): boolean {
   return a.length === b.length &&
     a.every((each, index) => sameJson(each ?? null, b[index] ?? null));
 }
 
-/** In an object what is undefined is not there. */
+/** Ignores properties that are `undefined`, as `JSON.stringify` does. */
 function sameObjects(a: Record<string, unknown>, b: Record<string, unknown>): boolean {
   let left = 0;
   for (const key of Object.keys(b)) if (b[key] !== undefined) left++;
@@ -50,13 +49,16 @@ function sameObjects(a: Record<string, unknown>, b: Record<string, unknown>): bo
   return left === 0;
 }
 
-/** Returns the value with keys sorted; itself, where they are. (A replacer would be called for each value: ten times slower.) */
+/**
+ * Returns the value with sorted keys, without copying parts that are already sorted. A `JSON.stringify` replacer would
+ * be ten times slower.
+ */
 function sorted(value: unknown): unknown {
   if (typeof value !== "object" || value === null || "toJSON" in value) return value;
   return Array.isArray(value) ? sortedArray(value) : sortedObject(value as Record<string, unknown>);
 }
 
-/** Nothing is made anew before the first element that differs: most are sorted already. */
+/** Copies the array only if an element changes, because most values are already sorted. */
 function sortedArray(array: readonly unknown[]): readonly unknown[] {
   let copy: unknown[] | undefined;
   for (let index = 0; index < array.length; index++) {
@@ -96,7 +98,7 @@ function copyUntil(
   return copy;
 }
 
-/** Sets a property of its own, whatever its name. */
+/** Sets an own property, even if the key is `__proto__`. */
 function assign(object: Record<string, unknown>, key: string, value: unknown): void {
   if (key !== "__proto__") object[key] = value;
   else {
@@ -109,7 +111,7 @@ function assign(object: Record<string, unknown>, key: string, value: unknown): v
   }
 }
 
-/** Orders strings by UTF-16 code units: the same on every machine and locale. */
+/** Compares strings by UTF-16 code units, so that the order is independent of the locale. */
 export function compareStrings(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { compareStrings, sameJson, stableJson } from "./json.ts";
 
-/** What it is meant to be: the plain way, with a replacer. */
+/** The reference implementation, which uses a `JSON.stringify` replacer. */
 function plainly(value: unknown): string {
   return JSON.stringify(
     value,
@@ -13,20 +13,20 @@ function plainly(value: unknown): string {
   );
 }
 
-Deno.test("stableJson() sorts keys at every level and leaves the rest as JSON has it", () => {
+Deno.test("stableJson() sorts keys at every level and otherwise behaves like JSON.stringify()", () => {
   const value = { b: [{ d: 1, c: undefined }], a: new Date(0), 10: "x", 9: null };
   assert.equal(stableJson(value), plainly(value));
   assert.equal(stableJson({ b: 1, a: { d: 1, c: 2 } }), '{"a":{"c":2,"d":1},"b":1}');
   assert.equal(stableJson({ b: 1, a: 2 }, 1), '{\n "a": 2,\n "b": 1\n}');
 });
 
-Deno.test("stableJson() of any JSON is what the plain way gives", () => {
+Deno.test("stableJson() matches the reference implementation for any JSON value", () => {
   fc.assert(fc.property(fc.jsonValue(), (value) => {
     assert.equal(stableJson(value), plainly(value));
   }));
 });
 
-Deno.test("sameJson() says what the texts say, without making them", () => {
+Deno.test("sameJson() agrees with comparing the stableJson() texts", () => {
   const leaf = fc.oneof(
     fc.constantFrom(undefined, null, NaN, 0, -0, 1, "", "a", true, new Date(0)),
     fc.record({ a: fc.constant(1) }),

@@ -1,6 +1,6 @@
 /**
- * Returns a host's liveness as people read it: `dead`, the word of gossip and of JSON output, is `down`; one that does not
- * answer, as its agent has said that it restarts, is `restarting`.
+ * Formats a host's liveness for users. The state `dead` of gossip and JSON output is shown as `down`. A host whose
+ * agent has announced a restart is shown as `restarting`.
  */
 export function livenessText(liveness: string, isRestarting?: boolean): string {
   if (isRestarting) return "restarting";

@@ -1,4 +1,7 @@
-/** Returns a sentence without its capital, to follow a colon. Names such as `NFS` stay as they are. */
+/**
+ * Lowercases the first letter of a sentence so that the sentence can follow a colon. Acronyms such as `NFS` are
+ * unchanged.
+ */
 export function lowerFirst(text: string): string {
   return /^[A-Z][a-z]* /.test(text) ? text[0].toLowerCase() + text.slice(1) : text;
 }

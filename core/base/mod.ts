@@ -1,7 +1,8 @@
 /**
- * What every room speaks: problems and where they are, plain values, names and durations.
+ * Utilities shared by all modules: `Problem` (the error type) and its codes, JSON values, names, paths, durations, text
+ * formatting and `LruCache`.
  *
- * Nothing here does input or output, and nothing here knows what an orchestrator is.
+ * This module does no I/O and contains no orchestration logic.
  */
 export { formatBytes, formatMemory } from "./bytes.ts";
 export { assert, InvariantError, unreachable } from "./assert.ts";

@@ -1,12 +1,11 @@
 /**
- * Returns the candidate that `word` was probably meant to be, or nothing where none is near.
+ * Spelling suggestion: returns the candidate closest to `word`, or `undefined` if no candidate is close.
  *
- * Near means an optimal-string-alignment distance (one insertion, deletion, replacement or swap of
- * neighbours costs 1) of at most a third of the word's length, at least 1. Capitals are no difference: so
- * nothing else is near to a single letter. Of equal distances the one with the same capitals is taken, then the
- * one that sorts first.
+ * A candidate is close if its case-insensitive edit distance (optimal string alignment) is at most a third of the
+ * word's length, and at least one edit is allowed for words of two or more letters. Ties are broken by matching case,
+ * then alphabetically.
  *
- * Where none is near, it is the shortest candidate that begins with the word, as `working_directory` does with
+ * If no candidate is close, returns the shortest candidate that starts with the word: `working_directory` for
  * `working_dir`.
  */
 export function nearest(word: string, candidates: Iterable<string>): string | undefined {
@@ -22,7 +21,7 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
     }
     if (Math.abs(candidate.length - word.length) > bestDistance) continue;
     const other = candidate.toLowerCase();
-    // Most candidates share few letters: what is counted need not be aligned.
+    // Fast path: letter counts rule out most candidates without computing the edit distance.
     if (letters.leastDistance(other) > bestDistance) continue;
     const distance = editDistance(lower, other, bestDistance);
     if (distance > bestDistance) continue;
@@ -34,7 +33,7 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
   return best ?? longer;
 }
 
-/** How many letters say enough to complete them. */
+/** The minimum length of a word that is completed as a prefix. */
 const beginningMin = 3;
 
 function isBeginning(lower: string, candidate: string): boolean {
@@ -47,19 +46,19 @@ function isShorter(one: string, other: string | undefined): boolean {
     one.length === other.length && one < other;
 }
 
-/** Whether a candidate as near as another is nearer in its capitals, or else sorts before it. */
+/** Breaks a tie between two candidates by case-sensitive edit distance, then alphabetically. */
 function isNearer(word: string, candidate: string, other: string): boolean {
   const [one, two] = [candidate, other].map((each) => editDistance(word, each, Infinity));
   return one < two || one === two && candidate < other;
 }
 
-/** Returns the sentence `Did you mean "x"?` for a near candidate, or nothing. */
+/** Returns `Did you mean "x"?` for the closest candidate, or `undefined` if no candidate is close. */
 export function didYouMean(word: string, candidates: Iterable<string>): string | undefined {
   const near = nearest(word, candidates);
   return near === undefined ? undefined : `Did you mean "${near}"?`;
 }
 
-/** How often each letter stands in a word, letters that are equal in their last seven bits taken for one. */
+/** A histogram of a word's letters. Characters with the same low seven bits share a bucket. */
 class Letters {
   readonly #counts = new Int32Array(128);
   readonly #length: number;
@@ -69,7 +68,7 @@ class Letters {
     for (let at = 0; at < word.length; at++) this.#counts[word.charCodeAt(at) & 127]++;
   }
 
-  /** Returns what no alignment can be nearer than: an edit mends at most one letter too many and one too few. */
+  /** Returns a lower bound of the edit distance: one edit fixes at most one extra letter and one missing letter. */
   leastDistance(other: string): number {
     const counts = this.#counts;
     let shared = 0;
@@ -81,7 +80,7 @@ class Letters {
   }
 }
 
-/** Returns the distance of two texts; something larger than `limit` as soon as it is known to be larger. */
+/** Returns the edit distance of two texts. Stops early and returns `limit + 1` once the distance exceeds `limit`. */
 function editDistance(a: string, b: string, limit: number): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, index) => index);

@@ -1,6 +1,8 @@
 const noBytes = new Uint8Array(0);
 
-/** Returns an IP address as 4 or 16 bytes; none where the text is no IP address. A zone (`%eth0`) is left out. */
+/**
+ * Parses an IP address into 4 or 16 bytes, ignoring a zone (`%eth0`). Returns an empty array if the text is invalid.
+ */
 export function parseIp(text: string): Uint8Array {
   const [plain] = text.split("%");
   if (!plain.includes(":")) return parseIpv4(plain);

@@ -1,15 +1,15 @@
-/** Returns the folder of a path, without a slash at its end; `""` for a bare name. */
+/** Returns the parent directory of a path, without a trailing slash. Returns `""` for a bare name. */
 export function parentOf(path: string): string {
   const at = path.lastIndexOf("/");
   return at < 0 ? "" : path.slice(0, at);
 }
 
-/** Returns a path inside a folder; `""` is the working directory. */
+/** Joins a directory and a name. The directory `""` means the working directory. */
 export function joinPath(folder: string, name: string): string {
   return folder === "" || name.startsWith("/") ? name : `${folder}/${name}`;
 }
 
-/** Returns a path without `.`, doubled slashes and inner `..`; `..` at the start stay. */
+/** Normalises a path by removing `.`, repeated slashes and inner `..`. A relative path keeps its leading `..`. */
 export function normalPath(path: string): string {
   const out: string[] = [];
   for (const part of path.split("/")) {
@@ -20,7 +20,7 @@ export function normalPath(path: string): string {
   return (path.startsWith("/") ? "/" : "") + out.join("/");
 }
 
-/** Returns how a path is written in a file of `folder`; both are absolute. */
+/** Returns `path` relative to `folder`. Both arguments must be absolute. */
 export function relativePath(folder: string, path: string): string {
   const from = folder.split("/").filter((part) => part !== "");
   const to = path.split("/").filter((part) => part !== "");

@@ -1,14 +1,14 @@
 import type { ProblemCode } from "./codes/mod.ts";
 import { formatWhere, type Where } from "./where.ts";
 
-/** How much a problem matters: an `error` stops what was asked, a `warning` does not. */
+/** An `error` makes the request fail; a `warning` does not. */
 export type Severity = "error" | "warning";
 
 /**
- * What went wrong, where, why, and how to mend it.
+ * An error or warning for users: the failure, its location, its cause and a fix.
  *
- * `what` is one sentence without a closing period that names the action that failed, with values in
- * double quotes; `why` and `fix` are sentences of the same form.
+ * `what` names the failed action in one sentence, with values in double quotes and no final period. `why` and `fix`
+ * have the same form.
  */
 export interface Problem {
   readonly code: ProblemCode;
@@ -17,27 +17,26 @@ export interface Problem {
   readonly where?: Where;
   readonly why?: string;
   readonly fix?: string;
-  /** What `fix` says to write, where it offers text: it stands in place of what `where.position` spans, as it is. */
+  /** A quick fix for editors: the literal text that replaces the range `where.position`. */
   readonly replacement?: string;
-  /** The problem or error behind this one. */
+  /** The underlying problem. */
   readonly cause?: Problem;
 }
 
-/** What a processor that collects problems returns: a value, as far as one could be made, and every problem. */
+/** The result of a processor that collects problems instead of throwing: a possibly partial value, and all problems. */
 export interface Outcome<T> {
   readonly value: T;
   readonly problems: readonly Problem[];
 }
 
-/** The parts of a problem that its maker writes; `severity` is `error` unless it says otherwise. */
+/** The fields that the creator of a problem supplies. `severity` defaults to `error`. */
 export type ProblemParts = Omit<Problem, "severity" | "code"> & { readonly severity?: Severity };
 
-/** Returns a problem of the given code. */
 export function problem(code: ProblemCode, parts: ProblemParts): Problem {
   return { code, severity: "error", ...parts };
 }
 
-/** Carries a `Problem` up the stack. It is for expected failures; a broken invariant is an `assert`. */
+/** An exception that carries a `Problem`. Use it for expected failures, and `assert` for invariants. */
 export class ProblemError extends Error {
   override readonly name = "ProblemError";
 
@@ -46,14 +45,14 @@ export class ProblemError extends Error {
   }
 }
 
-/** Throws a `ProblemError` of the given code. */
+/** Throws a `ProblemError` with the given code. */
 export function fail(code: ProblemCode, parts: ProblemParts): never {
   throw new ProblemError(problem(code, parts));
 }
 
 /**
- * Returns the problem that `error` carries; an error that carries none is a bug of ours and becomes
- * `BASE_INTERNAL`, which keeps its message and never shows a stack.
+ * Extracts the problem from a `ProblemError`. Any other error is a bug and becomes `BASE_INTERNAL`, with its message
+ * but without a stack trace.
  */
 export function toProblem(error: unknown, doing: string): Problem {
   if (error instanceof ProblemError) return error.problem;
@@ -65,13 +64,12 @@ export function toProblem(error: unknown, doing: string): Problem {
   });
 }
 
-/** Whether any of the problems is an error. */
 export function hasErrors(problems: readonly Problem[]): boolean {
   return problems.some((each) => each.severity === "error");
 }
 
 /**
- * Returns the problem as lines of text, without colour:
+ * Formats a problem as plain text:
  *
  *     shop.yaml:14:7: TOSCA_PROPERTY_MISSING
  *       what: Cannot compile node template "web": property "port" has no value

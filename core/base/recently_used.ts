@@ -1,16 +1,16 @@
-/** What is kept at most; the weights are in whatever unit the caller counts. */
+/** Limits of an `LruCache`. The caller chooses the unit of the weights. */
 export interface RecentlyUsedBounds {
   readonly entriesMax: number;
   readonly weightMax?: number;
 }
 
 /**
- * Values by key, of which the least lately used give way where there are too many, or they weigh too much. A value that alone
- * weighs too much is not kept.
+ * A cache that evicts the least recently used entries if the entry count or the total weight exceeds its limit. A value
+ * heavier than the weight limit is not cached.
  */
 export class RecentlyUsed<Value> {
   readonly #bounds: Required<RecentlyUsedBounds>;
-  /** Least lately used first. */
+  /** Ordered from least to most recently used. */
   readonly #entries = new Map<string, { readonly value: Value; readonly weight: number }>();
   #weight = 0;
 

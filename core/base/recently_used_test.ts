@@ -5,7 +5,7 @@ function keysIn(kept: RecentlyUsed<number>): string {
   return ["a", "b", "c", "d"].filter((key) => kept.get(key) !== undefined).join("");
 }
 
-Deno.test("set() lets the least lately used give way", () => {
+Deno.test("LruCache evicts the least recently used entry", () => {
   const kept = new RecentlyUsed<number>({ entriesMax: 2 });
   kept.set("a", 1);
   kept.set("b", 2);
@@ -16,11 +16,11 @@ Deno.test("set() lets the least lately used give way", () => {
   assert.equal(keysIn(kept), "c");
 });
 
-Deno.test("set() keeps to the weight, and does not keep what alone is too heavy", () => {
+Deno.test("LruCache respects the weight limit and does not store a value heavier than the limit", () => {
   const kept = new RecentlyUsed<number>({ entriesMax: 10, weightMax: 10 });
   kept.set("a", 1, 4);
   kept.set("b", 2, 4);
-  kept.set("b", 3, 6); // in place of the one before
+  kept.set("b", 3, 6); // Replaces the previous value of "b".
   assert.equal(keysIn(kept), "ab");
   kept.set("c", 4, 5);
   assert.equal(keysIn(kept), "c");

@@ -1,4 +1,7 @@
-/** Returns the steps that export a state directory from the disk of `server`, and mount it at the same path on `client`. */
+/**
+ * Returns instructions for exporting a state directory from `server` over NFS and mounting it at the same path on
+ * `client`.
+ */
 export function shareLines(
   { path, server, client, mode }: {
     readonly path: string;
@@ -7,7 +10,7 @@ export function shareLines(
     readonly mode: "system" | "user";
   },
 ): string[] {
-  // Both files take octal escapes for blanks.
+  // Both /etc/exports and /etc/fstab need octal escapes for whitespace.
   const escaped = path.replaceAll(
     /[ \t\\]/g,
     (each) => `\\${each.charCodeAt(0).toString(8).padStart(3, "0")}`,

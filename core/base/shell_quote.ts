@@ -1,9 +1,9 @@
-/** Quotes a word for sh, where it needs it. */
+/** Quotes a word for sh if it contains special characters. */
 export function shellQuote(word: string): string {
   return /^[A-Za-z0-9_./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Returns an argument vector as a line that a shell reads back as the same. */
+/** Formats an argument vector as a shell command line. */
 export function shellLine(argv: readonly string[]): string {
   return argv.map(shellQuote).join(" ");
 }

@@ -1,16 +1,16 @@
 /**
- * What a terminal obeys instead of showing it: control characters but for tabs and line breaks, and those that turn the
- * direction of writing.
+ * Characters that a terminal interprets instead of displaying: control characters other than tab and newline, and
+ * bidirectional text controls.
  */
 // deno-lint-ignore no-control-regex -- these are what has to be written otherwise
 const unseen = /[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
-/** Returns a text with what a terminal would obey written out: `\x1b[2J` as four characters and `[2J`. */
+/** Escapes terminal control characters: ESC becomes the four characters `\x1b`. */
 export function visibleText(text: string): string {
   return text.replaceAll(unseen, writtenOut);
 }
 
-/** Returns a text as one line, with what a terminal would obey written out. */
+/** Joins a text into one line and escapes terminal control characters. */
 export function visibleLine(text: string): string {
   return visibleText(text.replaceAll(/\s*[\r\n\u2028\u2029]\s*/g, " "));
 }

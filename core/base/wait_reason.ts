@@ -1,6 +1,6 @@
 import type { ProblemCode } from "./codes/mod.ts";
 
-/** The closed list of what an item can wait for. Like the codes of problems, they are stable: scripts may match on them. */
+/** The complete list of reasons why an item can wait. The codes are stable, because scripts may match on them. */
 export const waitCodes = {
   WAIT_VALUE: "A value that it needs is not known yet",
   WAIT_PLUGIN: "Its plugin says what it waits for, or looks again later",
@@ -19,7 +19,7 @@ export const waitCodes = {
 
 export type WaitCode = keyof typeof waitCodes;
 
-/** Why an item waits, or is left as it is: a code for programs, and a sentence for people. */
+/** The reason why an item waits or is left unchanged: a code for programs and a message for users. */
 export interface WaitReason {
   readonly code: WaitCode | ProblemCode;
   readonly why: string;

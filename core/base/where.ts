@@ -1,6 +1,6 @@
-/** A place in a text file. Lines and columns count from 1; columns count UTF-16 code units. */
+/** A position in a text file. Lines and columns start at 1, and columns count UTF-16 code units. */
 export interface SourcePosition {
-  /** The file as its user named it, or the path inside a package. */
+  /** The file name as the user gave it, or the path inside a package. */
   readonly file: string;
   readonly line: number;
   readonly column: number;
@@ -8,24 +8,24 @@ export interface SourcePosition {
   readonly endColumn?: number;
 }
 
-/** Where a problem is: a place in a file, an operation on a host, or both. */
+/** The location of a problem: a position in a file, an operation on a host, or both. */
 export interface Where {
   readonly position?: SourcePosition;
   /** The element's path inside its document: `node_templates.web.requirements[0].host`. */
   readonly path?: string;
   readonly host?: string;
-  /** The instance, plugin, file or command that the operation was about. */
+  /** The instance, plugin, file or command that the problem concerns. */
   readonly subject?: string;
-  /** All instances that it is about, where those are several. */
+  /** All affected instances, if there are several. */
   readonly subjects?: readonly string[];
 }
 
-/** Returns a place as `file:line:column`. */
+/** Formats a position as `file:line:column`. */
 export function formatPosition(position: SourcePosition): string {
   return `${position.file}:${position.line}:${position.column}`;
 }
 
-/** Returns where a problem is, most precise part first. */
+/** Formats the location of a problem, starting with the most precise part. */
 export function formatWhere(where: Where): string {
   const parts: string[] = [];
   if (where.position) parts.push(formatPosition(where.position));

@@ -1,9 +1,9 @@
 /**
- * Returns which of the held places is taken from its holder where all are taken and one more wants one: the oldest of
- * the network that holds the most. Nothing where the newcomer's own network would then hold as many: it has to wait.
+ * Fair eviction for a full pool of connection slots: returns the oldest slot of the network that holds the most slots.
+ * Returns `undefined` if the newcomer's network would then hold at least as many; the newcomer must wait.
  *
- * So nobody can keep others out by holding all places: an attacker with one address takes them from itself.
- * `held` has the oldest first, each with the address that holds it.
+ * This prevents a client from locking others out by holding all slots. `held` lists each slot with its holder's
+ * address, oldest first.
  */
 export function whoGivesWay<Place>(
   held: Iterable<readonly [place: Place, address: string]>,
@@ -20,7 +20,7 @@ export function whoGivesWay<Place>(
   return most.length > own + 1 ? most[0] : undefined;
 }
 
-/** Returns what one machine is given of addresses: one of IPv4, 64 bits of IPv6. */
+/** Returns the address range that counts as one client: a single IPv4 address, or an IPv6 /64 prefix. */
 function networkOf(address: string): string {
   const mapped = /^::ffff:([\d.]+)$/i.exec(address)?.[1];
   if (mapped !== undefined) return mapped;

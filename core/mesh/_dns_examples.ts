@@ -1,16 +1,16 @@
 import { dnsTypes } from "./dns_query.ts";
 
-/** How a question is asked in tests. */
+/** Options for a DNS query in tests. */
 export interface Asking {
   readonly type?: number;
   readonly class?: number;
   readonly flags?: number;
-  /** Adds an OPT record with this size. */
+  /** Adds an OPT record with this maximum reply size. */
   readonly bytesMax?: number;
   readonly ednsVersion?: number;
 }
 
-/** Writes a question as resolvers do. */
+/** Encodes a DNS query. */
 export function writeQuestion(name: string, asking: Asking = {}): Uint8Array {
   const { type = dnsTypes.a, flags = 0x0100, bytesMax, ednsVersion = 0 } = asking;
   const word = (value: number) => [value >> 8, value & 255];
@@ -34,7 +34,7 @@ export function writeQuestion(name: string, asking: Asking = {}): Uint8Array {
   ]);
 }
 
-/** A reply as tests look at it; records are texts such as `web.shop.home.khutulun.internal A 10.0.0.1`. */
+/** A decoded DNS reply for tests. Records are strings such as `web.shop.home.khutulun.internal A 10.0.0.1`. */
 export interface ReadReply {
   readonly code: number;
   readonly isCut: boolean;
@@ -44,7 +44,7 @@ export interface ReadReply {
   readonly additional: readonly string[];
 }
 
-/** Reads a reply, by the letter of RFC 1035 and apart from the code that writes it. */
+/** Decodes a DNS reply according to RFC 1035, independently of the encoder under test. */
 export function readReply(bytes: Uint8Array): ReadReply {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let at = 12;

@@ -1,6 +1,6 @@
 import type { Copy } from "./view.ts";
 
-/** Returns a copy for tests: `web-1` is on a host of its own, at 10.0.0.2. */
+/** Creates a replica for tests. Each index gets its own host: `web-1` is at 10.0.0.2. */
 export function copy(node: string, index: number, parts: Partial<Copy> = {}): Copy {
   return {
     instance: `${node}-${index}`,

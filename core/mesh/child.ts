@@ -2,12 +2,12 @@ import { type Json, type JsonObject, problem, sameJson } from "../base/mod.ts";
 import type { ControlRule } from "../plan/mod.ts";
 import { type Proposer, reasonProblem, type Refusal } from "./propose.ts";
 
-/** How many child services a service may have. */
+/** The maximum number of child services per service. */
 const childrenMax = 256;
-/** How deep they may be: a child may have children, and these none. */
+/** The maximum nesting depth: a service may have children and grandchildren. */
 const depthMax = 2;
 
-/** What an instance wants a child service of its own service to be. */
+/** An instance's request to deploy a child service. */
 export interface ChildRequest {
   /** The name of a registered template. */
   readonly template: string;
@@ -15,23 +15,26 @@ export interface ChildRequest {
   readonly why?: string;
 }
 
-/** The service whose instance asks. */
+/** The service whose instance requests the child service. */
 export interface Parent {
   readonly service: string;
   readonly controls: readonly ControlRule[];
-  /** How many services it is below: 0 for one that a person has deployed. */
+  /** The number of ancestor services: 0 for a service that a user deployed. */
   readonly depth: number;
-  /** How many child services it has. */
+  /** The current number of child services. */
   readonly children: number;
 }
 
-/** What there is already under the name that a child is to have. */
+/** An existing service that has the name requested for a child service. */
 export interface Namesake {
-  /** The service whose child it is, if it is one. */
+  /** The parent service, if the existing service is a child. */
   readonly parent?: string;
 }
 
-/** Refuses what an instance may not deploy as a child service; nothing where it may. Whether it comes too soon is not looked at. */
+/**
+ * Checks whether an instance may deploy a child service. Returns the refusal, or `undefined` if the deploy is allowed.
+ * The rate limit is checked separately.
+ */
 export function refuseChild(
   service: string,
   request: ChildRequest,
@@ -58,7 +61,10 @@ export function refuseChild(
   return { problem: problem("MESH_NOT_ALLOWED", { what, why, fix }) };
 }
 
-/** Refuses to let an instance delete what is no child of its service, or of a template that it may not deploy. */
+/**
+ * Checks whether an instance may delete a service. The service must be a child of the instance's service, with a
+ * template that the instance may deploy.
+ */
 export function refuseDeletion(
   service: string,
   { template, why }: { readonly template: string; readonly why?: string },
@@ -83,7 +89,7 @@ export function refuseDeletion(
   };
 }
 
-/** Returns the rules by which an instance may have child services of a template. */
+/** Returns the Control rules that allow a node to deploy child services from a template. */
 export function rulesFor(
   template: string,
   node: string,
@@ -122,8 +128,8 @@ function taken(what: string, service: string, parent: Parent): Refusal {
 }
 
 /**
- * Returns the inputs of a child service that a program has asked for before, and asks for again: what it wants otherwise than the last
- * time changes, and nothing else. So what a person has set stays, however often the program repeats itself.
+ * Three-way merge of a child service's inputs: applies only the values that differ from the program's previous request.
+ * A value that a user has set therefore survives a repeated request.
  */
 export function mergeInputs(
   now: JsonObject,

@@ -20,14 +20,14 @@ function codeOf(refusal: ReturnType<typeof refuseChild>): string | undefined {
   return refusal?.problem.code;
 }
 
-Deno.test("refuseChild() lets an instance deploy what its Control policy names, and nothing else", () => {
+Deno.test("refuseChild() allows only the templates that the instance's Control policy lists", () => {
   const check = (template: string, expected: string | undefined) =>
     assert.equal(codeOf(refuseChild("eve", { ...site, template }, tenants, { parent })), expected);
   check("site", undefined);
   for (const other of ["job", "sit", "", "constructor"]) check(other, "MESH_NOT_ALLOWED");
 });
 
-Deno.test("refuseChild() lets names and bounds be", () => {
+Deno.test("refuseChild() rejects a name that is taken, and enforces the count and depth limits", () => {
   const check = (
     parts: Partial<Parent>,
     namesake: { parent?: string } | undefined,
@@ -49,7 +49,7 @@ Deno.test("refuseChild() lets names and bounds be", () => {
   assert.equal(codeOf(refuseChild("eve", long, tenants, { parent })), "MESH_BAD_REQUEST");
 });
 
-Deno.test("refuseDeletion() lets an instance delete children of its service alone", () => {
+Deno.test("refuseDeletion() allows an instance to delete only children of its own service", () => {
   const check = (template: string, namesake: { parent?: string }, code?: string) =>
     assert.equal(
       codeOf(refuseDeletion("eve", { template }, tenants, { parent, namesake })),
@@ -61,7 +61,7 @@ Deno.test("refuseDeletion() lets an instance delete children of its service alon
   check("site", {}, "MESH_NOT_ALLOWED");
 });
 
-Deno.test("mergeInputs() changes what a program wants otherwise than before, and leaves the rest to people", () => {
+Deno.test("mergeInputs() applies only the inputs that the program changed, and keeps a user's edits", () => {
   const now = { size: 3, name: "eve", note: "by a person" };
   const last = { size: 1, name: "eve" };
   assert.deepEqual(mergeInputs(now, last, last), now);

@@ -1,32 +1,30 @@
+/** Rate limiting of input changes, with exponential backoff if several programs revert each other's changes. */
 import { type Json, sameJson, stableJson } from "../base/mod.ts";
 import { hashText } from "../plan/mod.ts";
 
-/** One change of an input. */
 export interface PastChange {
   readonly from: Json;
   readonly to: Json;
-  /** Who made it, as records name it. */
+  /** The author of the change, as shown in the service's history. */
   readonly by: string;
-  /** How long ago. */
   readonly ageMs: number;
-  /** A program has asked for it. */
+  /** A program requested the change. */
   readonly isProposed?: true;
-  /** It came with the end of an update that had failed. */
+  /** The change was part of the rollback of a failed update. */
   readonly isRolledBack?: true;
 }
 
-/** For how long it counts that a change undid another one. */
+/** Only reverts within this period increase the backoff. */
 const recentMs = 60 * 60_000;
-/** Each of these makes the wait so many times as long … */
+/** Each revert multiplies the backoff by this factor. */
 const factor = 4;
-/** … up to this. */
 const waitMsMax = 10 * 60_000;
-/** A policy that wants no wait cannot have two rivals write a generation at every moment. */
+/** A lower bound on the interval, so that competing programs cannot write generations continuously. */
 const waitMsMin = 1_000;
 
 /**
- * Returns the changes since a person made the last one. People are no rivals of programs: what they set may be wrong a second later,
- * as when the database fails that they have chosen.
+ * Returns the changes after the last change by a user. A user's change resets the rate limit, because a program may
+ * have to correct the value a second later, for example if the chosen database fails.
  */
 export function sincePerson(changes: readonly PastChange[]): readonly PastChange[] {
   const last = changes.findLastIndex(({ isProposed, isRolledBack }) =>
@@ -36,8 +34,8 @@ export function sincePerson(changes: readonly PastChange[]): readonly PastChange
 }
 
 /**
- * Returns how long an input keeps its value before the last of these changes may come, which are its latest ones, oldest first.
- * That is `everyMs`, unless writers undo each other's changes: then each such change makes it longer.
+ * Returns the minimum delay before the last of `changes`, which are ordered oldest first. The delay is `everyMs`, and
+ * grows exponentially with each change that reverts another writer's change.
  */
 export function leastMs(everyMs: number, changes: readonly PastChange[]): number {
   const recent = changes.filter(({ ageMs }) => ageMs <= recentMs);
@@ -47,8 +45,8 @@ export function leastMs(everyMs: number, changes: readonly PastChange[]): number
 }
 
 /**
- * Returns what the writers of an input want, the last one first, if they undo each other's changes; nothing once one of them has the
- * last word.
+ * Detects writers that keep reverting each other's changes to an input. Returns each writer's latest change, newest
+ * first, or an empty list if the latest change is not a repeated revert.
  */
 export function rivalsOf<T extends Omit<PastChange, "ageMs">>(changes: readonly T[]): readonly T[] {
   const undone = changes.filter((_, at) => isUndoing(changes, at));
@@ -57,7 +55,7 @@ export function rivalsOf<T extends Omit<PastChange, "ageMs">>(changes: readonly 
   return changes.filter((each) => last.get(each.by) === each).reverse();
 }
 
-/** Whether a change takes an input back to a value that another writer had changed. */
+/** Whether a change restores a value that another writer had replaced. */
 function isUndoing(changes: readonly Omit<PastChange, "ageMs">[], at: number): boolean {
   const { by, to } = changes[at];
   return changes.slice(0, at).some((earlier) =>
@@ -65,10 +63,10 @@ function isUndoing(changes: readonly Omit<PastChange, "ageMs">[], at: number): b
   );
 }
 
-/** How long a value is at most that is kept as it is. */
+/** Longer values are recorded as a length and a hash. */
 const wholeCharactersMax = 100;
 
-/** Returns a value as changes keep it: of a long one, what tells it from others. */
+/** Returns a value in the form stored in the change history: a long value is replaced by its length and hash. */
 export function shortOf(value: Json): Json {
   const text = stableJson(value);
   if (text.length <= wholeCharactersMax) return value;

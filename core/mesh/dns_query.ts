@@ -1,4 +1,4 @@
-/** Codes of replies (RFC 1035, section 4.1.1; RFC 6891, section 9). */
+/** DNS response codes (RFC 1035, section 4.1.1; RFC 6891, section 9). */
 export const dnsCodes = {
   done: 0,
   malformed: 1,
@@ -9,22 +9,25 @@ export const dnsCodes = {
   ednsVersion: 16,
 } as const;
 
-/** Types of records, and of questions. */
+/** DNS record and query types. */
 export const dnsTypes = { a: 1, soa: 6, aaaa: 28, srv: 33, opt: 41, any: 255 } as const;
 
-/** One question as it came (RFC 1035, section 4). */
+/** A parsed DNS query (RFC 1035, section 4). */
 export interface DnsQuery {
   readonly id: number;
-  /** The header's second word, of which a reply repeats a part. */
+  /** The flags field of the header. The reply echoes some of the flags. */
   readonly flags: number;
-  /** Why it gets no answer, as the code of the reply. */
+  /** The response code, if the query is malformed or unsupported. */
   readonly fault?: number;
-  /** The labels of the name in lower case, without that of the root. */
+  /** The lowercased labels of the name, without the root label. */
   readonly labels: readonly string[];
   readonly type: number;
-  /** The question as it was written: the reply repeats it letter for letter. */
+  /** The raw question section, which the reply echoes unchanged. */
   readonly question: Uint8Array;
-  /** What is said by an OPT record (RFC 6891): a reply has one too, or resolvers take us for a server without. */
+  /**
+   * The query's OPT record (RFC 6891). The reply must include an OPT record too, or resolvers assume that the server
+   * lacks EDNS.
+   */
   readonly edns?: { readonly bytesMax: number; readonly isDnssecOk: boolean };
 }
 
@@ -38,8 +41,8 @@ const nameBytesMax = 255;
 const dnssecOkFlag = 0x8000;
 
 /**
- * Reads a message that asks something. What cannot be read or is not supported has a `fault`. Returns nothing where there is nobody
- * to reply to: a reply to a reply might be answered for ever.
+ * Parses a DNS query. A malformed or unsupported query has `fault` set. Returns `undefined` for a message that must be
+ * dropped, such as a reply: answering replies could cause an endless loop.
  */
 export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
   if (bytes.length < headerBytes) return undefined;
@@ -72,14 +75,14 @@ export function readQuery(bytes: Uint8Array): DnsQuery | undefined {
   return { ...query, ...(opt && { edns: opt }), ...(fault !== undefined && { fault }) };
 }
 
-/** Reads a name that is written out, as that of a question has to be. */
+/** Reads an uncompressed name, as required in the question section. */
 function readLabels(bytes: Uint8Array, start: number) {
   const labels: string[] = [];
   for (let at = start; at < bytes.length;) {
     const length = bytes[at++];
     if (length === 0) return { labels, end: at };
     const next = at + length;
-    // One more byte is that of the root.
+    // The root label needs one more byte.
     if (length > labelBytesMax || next - start >= nameBytesMax) return undefined;
     labels.push(String.fromCharCode(...bytes.subarray(at, next)).toLowerCase());
     at = next;
@@ -87,7 +90,7 @@ function readLabels(bytes: Uint8Array, start: number) {
   return undefined;
 }
 
-/** Looks for the OPT record among those that follow the question. */
+/** Finds the OPT record among the records after the question section. */
 function findOpt(view: DataView, start: number, records: number) {
   let at = start;
   for (let left = records; left > 0; left--) {
@@ -109,7 +112,10 @@ function findOpt(view: DataView, start: number, records: number) {
   return undefined;
 }
 
-/** Returns where a name ends, which may end in a pointer; beyond the message where it does not end. */
+/**
+ * Returns the offset after a possibly compressed name. If the name is truncated, the offset is at or past the end of
+ * the message.
+ */
 function skipName(view: DataView, start: number): number {
   let at = start;
   while (at < view.byteLength) {

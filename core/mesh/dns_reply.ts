@@ -1,31 +1,30 @@
 import { type DnsQuery, dnsTypes, headerBytes, isReplyFlag, opcodeFlags } from "./dns_query.ts";
 
-/** One record; names are labels, first to last. */
+/** A DNS resource record. Names are lists of labels. */
 export type DnsRecord =
-  /** A or AAAA, by the length of the address. */
+  /** An A or AAAA record, depending on the length of the address. */
   | { readonly name: readonly string[]; readonly address: Uint8Array }
-  /** SRV. */
+  /** An SRV record. */
   | {
     readonly name: readonly string[];
     readonly port: number;
     readonly target: readonly string[];
   }
-  /** SOA, for the zone of that name. */
+  /** The SOA record of the zone `name`. */
   | { readonly name: readonly string[]; readonly isAuthority: true };
 
-/** What a question is answered with. */
 export interface DnsReply {
   readonly code: number;
-  /** Whether the name is in a zone that we answer for. */
+  /** Whether the name is in the cluster's zone. Sets the authoritative flag. */
   readonly isOurs: boolean;
   readonly answers?: readonly DnsRecord[];
-  /** Says for how long it holds that there is no answer. */
+  /** The authority section, whose SOA record gives the TTL of a negative answer. */
   readonly authority?: readonly DnsRecord[];
-  /** What is asked for next: left out where it does not fit. */
+  /** The additional section. Records that do not fit are omitted. */
   readonly additional?: readonly DnsRecord[];
 }
 
-/** How long others may keep an answer: who takes new work changes at any time. */
+/** The TTL is short, because the set of serving replicas can change at any time. */
 const keptSeconds = 1;
 
 const authoritativeFlag = 0x0400;
@@ -34,22 +33,22 @@ const recursionDesiredFlag = 0x0100;
 const classInternet = 1;
 const optBytes = 11;
 const dnssecOkFlag = 0x8000;
-/** What a datagram holds that no network cuts up (DNS flag day 2020), and what each asker can take. */
+/** UDP size limits: 1,232 bytes avoid fragmentation (DNS flag day 2020), and every client accepts 512 bytes. */
 const datagramBytesMax = 1_232;
 const datagramBytesMin = 512;
 const streamBytesMax = 65_535;
-/** Pointers have 14 bits. */
+/** Compression pointers have 14 bits. */
 const pointedMax = 0x3fff;
 
-/** Returns how long a reply may be. */
+/** Returns the maximum size of the reply to a query. */
 export function replyBytesMax({ edns }: DnsQuery, over: "udp" | "tcp"): number {
   if (over === "tcp") return streamBytesMax;
   return Math.min(Math.max(edns?.bytesMax ?? 0, datagramBytesMin), datagramBytesMax);
 }
 
 /**
- * Writes a reply. Where the answers do not fit, as many as do are in it and it says so: the question is then asked again over a
- * connection.
+ * Encodes a DNS reply. If the answers do not fit, the reply is truncated and flagged, so that the client retries over
+ * TCP.
  */
 export function writeReply(query: DnsQuery, reply: DnsReply, bytesMax: number): Uint8Array {
   const { id, flags, question, edns } = query;
@@ -68,11 +67,11 @@ export function writeReply(query: DnsQuery, reply: DnsReply, bytesMax: number): 
   return writer.finish([head, ...counts]);
 }
 
-/** Writes into a message of limited length; a record that does not fit leaves no trace. */
+/** Writes a DNS message of limited size. A record that does not fit is removed completely. */
 class MessageWriter {
   readonly #buffer: Uint8Array;
   readonly #bytesMax: number;
-  /** Where names begin that are written already, by their labels. */
+  /** The offsets of the names written so far, for name compression. */
   readonly #names = new Map<string, number>();
   #length = 0;
 
@@ -81,7 +80,7 @@ class MessageWriter {
     this.#buffer = new Uint8Array(bytesMax + optBytes);
   }
 
-  /** Writes a big-endian number; what is beyond the end of the buffer is lost, and `records` sees it. */
+  /** Writes a big-endian number. Bytes past the end of the buffer are dropped, and `records` detects the overflow. */
   unsigned(value: number, bytes: number): this {
     for (let shift = (bytes - 1) * 8; shift >= 0; shift -= 8) {
       this.#buffer[this.#length++] = value >>> shift;
@@ -94,7 +93,10 @@ class MessageWriter {
     return this;
   }
 
-  /** Notes that a name is written at a place, and so are the names that it ends in; `written` of its labels are. */
+  /**
+   * Registers a name and its suffixes as compression targets. `written` is the number of labels written uncompressed at
+   * `start`.
+   */
   point(labels: readonly string[], start: number, written = labels.length): void {
     let at = start;
     for (let index = 0; index < written && at <= pointedMax; index++) {
@@ -104,7 +106,7 @@ class MessageWriter {
     }
   }
 
-  /** Writes records as long as they fit; returns how many did. */
+  /** Writes as many records as fit, and returns their number. */
   records(records: readonly DnsRecord[]): number {
     for (const [index, record] of records.entries()) {
       const before = this.#length;
@@ -117,14 +119,14 @@ class MessageWriter {
     return records.length;
   }
 
-  /** Writes the OPT record, for which there always is room. */
+  /** Writes the OPT record, for which space is reserved. */
   opt(codeHigh: number, isDnssecOk: boolean): void {
     this.unsigned(0, 1).unsigned(dnsTypes.opt, 2).unsigned(datagramBytesMax, 2)
       .unsigned(codeHigh, 1).unsigned(0, 1).unsigned(isDnssecOk ? dnssecOkFlag : 0, 2)
       .unsigned(0, 2);
   }
 
-  /** @param head The header from its second word on. */
+  /** @param head The 16-bit header fields after the id. */
   finish(head: readonly number[]): Uint8Array {
     const length = this.#length;
     this.#length = 2;
@@ -146,7 +148,7 @@ class MessageWriter {
     this.#length = end;
   }
 
-  /** Priority and weight are the same for all. The target is written out: a pointer is not allowed there (RFC 2782). */
+  /** Writes SRV data with a fixed priority and weight. The target must not be compressed (RFC 2782). */
   #service({ port, target }: Extract<DnsRecord, { port: number }>): void {
     this.unsigned(0, 2).unsigned(1, 2).unsigned(port, 2);
     this.point(target, this.#length);
@@ -157,11 +159,11 @@ class MessageWriter {
   #authority(zone: readonly string[]): void {
     this.#name(zone);
     this.#name(["hostmaster", ...zone]);
-    // Serial, refresh, retry, expire, and how long it holds that there is no such name.
+    // Serial, refresh, retry, expire, and the TTL of negative answers.
     for (const value of [1, 3_600, 600, 86_400, keptSeconds]) this.unsigned(value, 4);
   }
 
-  /** Writes a name; its end is a pointer where that is written already. */
+  /** Writes a name, compressing any suffix that the message already contains. */
   #name(labels: readonly string[]): void {
     const start = this.#length;
     for (let index = 0; index < labels.length; index++) {

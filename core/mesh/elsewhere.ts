@@ -3,13 +3,13 @@ import type { Edge } from "../clout/mod.ts";
 import { leadsToAll } from "../plan/mod.ts";
 import type { Copy } from "./view.ts";
 
-/** The copies of one node of another service: those that take new work, and all that are wanted. */
+/** The replicas of a node in another service: the serving replicas (`to`) and all desired replicas (`all`). */
 export interface CopiesElsewhere {
   readonly to: readonly Copy[];
   readonly all: readonly Copy[];
 }
 
-/** Returns those of them that a relationship leads to, each with the port that it means. */
+/** Selects the external replicas that a relationship targets, each with the port that the relationship names. */
 export function ledElsewhere(edge: Edge, { to, all }: CopiesElsewhere): CopiesElsewhere {
   const name = edge.properties.get("port_name");
   const meant = (copies: readonly Copy[]) =>
@@ -20,7 +20,7 @@ export function ledElsewhere(edge: Edge, { to, all }: CopiesElsewhere): CopiesEl
       }))
       : copies;
   if (leadsToAll(edge)) return { to: meant(to), all: meant(all) };
-  // The service that it belongs to decides about copies: the first is the one that stays longest.
+  // The other service controls scaling, so choose the first replica, which is removed last.
   const first = all.slice(0, 1);
   const serving = to.filter(({ instance }) => instance === first[0]?.instance);
   return {
@@ -29,7 +29,7 @@ export function ledElsewhere(edge: Edge, { to, all }: CopiesElsewhere): CopiesEl
   };
 }
 
-/** Returns an attribute of a relationship to another service; nothing while a copy has no port yet. */
+/** Returns an attribute of a relationship to another service, or `undefined` while a replica has no port yet. */
 export function readElsewhere(
   edge: Edge,
   name: string,

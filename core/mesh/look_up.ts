@@ -1,23 +1,26 @@
 import { compareStrings } from "../base/mod.ts";
 import type { HostFunctionInputs, Manifest, SeenInstance } from "../plugin/mod.ts";
 
-/** What is asked for: see `HostFunctionInputs.lookup`. */
+/** The argument of the host function `lookup`; see `HostFunctionInputs.lookup`. */
 export type LookupQuery = HostFunctionInputs["lookup"];
 
-/** Who looks: the service whose items a plugin was asked about, and how far its manifest lets it see. */
+/**
+ * The caller of a lookup: the service that the plugin is working on, and the visibility declared in the plugin's
+ * manifest.
+ */
 export interface Viewer {
   readonly service: string;
   readonly sees: Manifest["sees"];
 }
 
-/** Whose instances a query is about. */
+/** The services that a lookup covers. */
 export interface LookupScope {
   readonly own: boolean;
-  /** Another service by name; `*` for every other one of the namespace. */
+  /** The name of another service, or `*` for all other services in the namespace. */
   readonly others?: string;
 }
 
-/** Returns whose instances are asked for, or why the viewer may not see them: half a sentence. */
+/** Returns the scope of a lookup. If the viewer lacks permission, returns a phrase that describes the denied action. */
 export function lookupScope(query: LookupQuery, { service, sees }: Viewer): LookupScope | string {
   const wanted = query.service ?? service;
   if (sees === undefined) return "look up instances of its own service";
@@ -28,7 +31,7 @@ export function lookupScope(query: LookupQuery, { service, sees }: Viewer): Look
     : `look up instances of service "${wanted}"`;
 }
 
-/** Returns the instances that a query means, by service and then by id; those that are to go are left out. */
+/** Returns the instances that match a query, sorted by service and id. Instances being removed are excluded. */
 export function selectInstances(
   instances: readonly SeenInstance[],
   { node, type }: LookupQuery,

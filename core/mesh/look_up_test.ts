@@ -17,7 +17,7 @@ function seen(service: string, node: string, parts: Partial<SeenInstance> = {}):
   };
 }
 
-Deno.test("lookupScope() lets a plugin see what its manifest says, and nothing without a word", () => {
+Deno.test("lookupScope() allows only the lookups that the plugin's manifest declares", () => {
   const check = (service: string | undefined, sees: "service" | "namespace" | undefined) =>
     lookupScope(service === undefined ? {} : { service }, { service: "shop", sees });
   assert.match(String(check(undefined, undefined)), /own service/);
@@ -30,7 +30,7 @@ Deno.test("lookupScope() lets a plugin see what its manifest says, and nothing w
   assert.deepEqual(check("*", "namespace"), { own: true, others: "*" });
 });
 
-Deno.test("selectInstances() finds by node and by type, subtypes included, in one order", () => {
+Deno.test("selectInstances() filters by node and by type, includes subtypes, and sorts the result", () => {
   const all = [
     seen("shop", "web"),
     seen("shop", "db", { types: ["example::Database", "org.khutulun:1.0::Process"] }),

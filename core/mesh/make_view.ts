@@ -11,22 +11,24 @@ import { type PlacedService, portMeant, portsOf, type Related, showsCopies } fro
 import type { Steadiness } from "./steadiness.ts";
 import type { Copy, ServiceView, View } from "./view.ts";
 
-/** A service as its hosts have observed it: what copies are made of. */
+/** A placed service together with the status that its hosts report. */
 export interface ObservedService extends PlacedService {
   readonly instances: readonly Instance[];
-  /** Address of each host, by id. */
+  /** The address of each host, by host id. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** As its own host has told: `pending` until that has taken up the newest epoch. */
+  /**
+   * The phase that the instance's host reports. It is `pending` until the host has seen the instance's current epoch.
+   */
   readonly phaseOf: (instance: Instance) => Copy["phase"];
-  /** Whether its host is about to stop it, or to start it again: nothing new is sent to it. */
+  /** Whether the instance is draining before a stop or restart, and must get no new traffic. */
   readonly isEnding?: (instance: Instance) => boolean;
-  /** Which observations count already; all do where absent. */
+  /** Flap damping. If absent, the reported phases take effect immediately. */
   readonly steadiness?: Pick<Steadiness, "isServing">;
   /** Returns the attributes that one host has reported. For a replica that moves, `attributes` has only those of the new host. */
   readonly attributesOn?: (host: string) => ReadonlyMap<string, JsonObject>;
 }
 
-/** All that views are made of. */
+/** All the data needed to build the views of a service. */
 export interface KnownService extends ObservedService {
   readonly ref: ServiceRef;
   readonly generation: number;
@@ -34,13 +36,14 @@ export interface KnownService extends ObservedService {
   readonly asOf: string;
   readonly inputs: JsonObject;
   readonly propertiesOf: (instance: Instance) => JsonObject;
-  /** The copies of other services' nodes, by the vertexes that stand for these. */
+  /** The replicas of nodes in other services, by the id of the vertex that represents the node. */
   readonly elsewhere?: ReadonlyMap<string, CopiesElsewhere>;
 }
 
 /**
- * Whether a copy takes new work: it is wanted to run, does, and is not about to end. One that waits for its turn to restart serves on
- * until then. What the graph says holds at once, and what is observed once it has lasted.
+ * Whether a replica should get new traffic: it is meant to run, is ready, and is not draining. A replica that waits for
+ * its turn in a rolling update keeps serving. Changes to the graph apply immediately, whereas changes of readiness are
+ * damped.
  */
 export function takesNewWork(service: ObservedService, instance: Instance): boolean {
   return instance.want === "running" && isServing(service, instance);
@@ -51,7 +54,7 @@ function isServing(service: ObservedService, instance: Instance): boolean {
   return isReady && !service.isEnding?.(instance);
 }
 
-/** Returns what one instance may know: nothing of what no relationship of its own leads to. */
+/** Returns an instance's view, which includes only the targets of the instance's own relationships. */
 export function viewFrom(service: KnownService, instance: Instance): View {
   const { generation, asOf, inputs, addresses, attributes, clout, elsewhere, ref } = service;
   const ends = service.relatedTo(instance).filter(({ edge }) => showsCopies(edge));
@@ -83,13 +86,13 @@ function nameOf({ clout }: KnownService, vertex: string): string {
   return clout.vertexes.get(vertex)?.name ?? vertex;
 }
 
-/** Returns all that a service runs, for whoever answers without knowing who asks. */
+/** Returns the view of a whole service, for DNS, which cannot identify the client. */
 export function viewOfAll(service: KnownService): ServiceView {
   const { ref, generation, asOf } = service;
   return { ...ref, generation, asOf, ...copiesOfAll(service) };
 }
 
-/** Returns the copies of each node of a service. Ports and directories have none. */
+/** Returns the replicas of each node of a service, excluding ports and directories. */
 export function copiesOfAll(service: ObservedService): Pick<ServiceView, "to" | "all"> {
   const { clout, instances } = service;
   const nodes = [...clout.vertexes.values()].filter((each) =>
@@ -103,8 +106,9 @@ export function copiesOfAll(service: ObservedService): Pick<ServiceView, "to" | 
 type End = Pick<Related, "target"> & Partial<Related>;
 
 /**
- * Returns the copies at some ends, by node: those that take new work, and all that are wanted. Where none takes new work, those are
- * tried that are to run: what was observed may be wrong or late, and only the graph makes a list empty.
+ * Groups relationship targets by node, as serving replicas (`to`) and desired replicas (`all`). Fails open: if no
+ * replica is serving, `to` lists all replicas that should be running, because the reported status may be wrong or
+ * stale.
  */
 function seenCopies(
   service: ObservedService,
@@ -145,7 +149,7 @@ function predecessorAt(
   if (previous === undefined || target.want !== "running" || !service.attributesOn) {
     return undefined;
   }
-  // Relationships lead to the ports on the new host, which have the same ids as those on the previous host.
+  // Relationships target the ports on the new host, which have the same ids as the ports on the previous host.
   const attributes = service.attributesOn(previous.host);
   return copyAt({ ...service, attributes }, { target: previous, edge });
 }

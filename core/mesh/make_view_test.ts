@@ -36,7 +36,7 @@ function instance(id: string, parts: Partial<Instance> = {}): Instance {
   return { id, vertex, index: Number(index), host: "alpha", want: "running", ...parts } as Instance;
 }
 
-/** Three copies of web, the last on another host, with their ports. */
+/** A service with three replicas of `web` and their ports. The last replica is on another host. */
 function shop(
   phases: Record<string, Copy["phase"]>,
   changes: Record<string, Partial<Instance>> = {},
@@ -71,7 +71,7 @@ function ids(copies: CopiesByNode): Record<string, string[]> {
   );
 }
 
-Deno.test("viewFrom() has what its relationships lead to, and nothing else", () => {
+Deno.test("viewFrom() includes only the targets of the instance's relationships", () => {
   const { service, front } = shop({ "web-1": "starting" });
   const view = viewFrom(service, front);
   assert.deepEqual(view, {
@@ -91,7 +91,7 @@ Deno.test("viewFrom() has what its relationships lead to, and nothing else", () 
   });
 });
 
-Deno.test("where no copy takes new work, all that are to run are tried", () => {
+Deno.test("if no replica is serving, the view lists all replicas that should be running", () => {
   const { service, front } = shop(
     { "web-0": "failed", "web-1": "lost" },
     { "web-2": { want: "stopped" } },
@@ -103,7 +103,7 @@ Deno.test("where no copy takes new work, all that are to run are tried", () => {
   assert.deepEqual(ids(viewFrom(stopped, front).to), { web: [] });
 });
 
-Deno.test("who has gone for a moment, or is back for a moment, is told as before", () => {
+Deno.test("the view follows the damped readiness, so a brief failure or recovery changes no target", () => {
   const { service, front } = shop({ "web-0": "failed" });
   const steadiness = { isServing: ({ id }: Pick<Instance, "id">) => id !== "web-1" };
   assert.deepEqual(ids(viewFrom({ ...service, steadiness }, front).to), {
@@ -111,19 +111,19 @@ Deno.test("who has gone for a moment, or is back for a moment, is told as before
   });
 });
 
-Deno.test("a node without copies has an empty list: a template may go over it", () => {
+Deno.test("a node without replicas has an empty list, so that templates can iterate over it", () => {
   const gone = { want: "absent" } as const;
   const { service, front } = shop({}, { "web-0": gone, "web-1": gone, "web-2": gone });
   assert.deepEqual(ids(viewFrom(service, front).to), { web: [] });
   assert.deepEqual(ids(viewOfAll(service).all), { web: [], db: ["db-0"], front: ["front-0"] });
 });
 
-Deno.test("what is to go is in no view", () => {
+Deno.test("an instance that is being removed is not in the view", () => {
   const { service, front } = shop({}, { "web-1": { want: "absent" } });
   assert.deepEqual(ids(viewFrom(service, front).all), { web: ["web-0", "web-2"] });
 });
 
-Deno.test("viewOfAll() has everything that runs", () => {
+Deno.test("viewOfAll() lists the replicas of every program in the service", () => {
   const { service } = shop({ "db-0": "failed" });
   const view = viewOfAll(service);
   assert.deepEqual(ids(view.to), {

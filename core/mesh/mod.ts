@@ -1,15 +1,15 @@
 /**
- * What components may see of each other, and what they may change. A plugin asks for instances (host function `lookup`); who may
- * see which is decided here, from its manifest alone. An instance proposes other inputs for its service; the template's Control
- * policies say which it may change, and which child services it may have.
+ * Service discovery and self-management: the data that components may read about each other, and the changes that they
+ * may request.
  *
- * Nothing is read here, and nothing evaluated: the instances come from whoever has the graphs (`agent/`). Looking up
- * changes nothing, and no component can change the service of another.
+ * - A `View` lists the replicas that an instance's relationships target. `FlapDamper` delays changes caused by
+ *   readiness.
+ * - `lookupScope` limits a plugin's `lookup` calls according to its manifest.
+ * - `decide` and `refuseChild` check an instance's requests for new inputs or child services against the Control
+ *   policies.
+ * - `Zone` answers DNS queries. DNS names are visible to all, because DNS cannot identify the client.
  *
- *     lookupScope({ service: "bank" }, { service: "shop", sees: "service" });
- *     // 'look up instances of service "bank"': refused
- *
- * Names are what all may see: DNS cannot tell who asks. `Zone` says what a question is about, and answers it once that is known.
+ * This module does no I/O and evaluates no graph; `agent/` supplies the data.
  */
 export {
   type LookupQuery,

@@ -1,36 +1,38 @@
 import { isDnsLabel } from "../base/mod.ts";
 import type { Copy, ServiceView } from "./view.ts";
 
-/** A service as names show it: made once for a view, and asked many times. */
+/** The DNS names of a service, computed once per view and reused for many queries. */
 export interface NamedService {
-  /** By label: `web` for the copies of a node that take new work, `web-0` for that very copy. */
+  /** By DNS label: `web` resolves to the node's serving replicas, and `web-0` to that one replica. */
   readonly names: ReadonlyMap<string, NamedCopies>;
-  /** The nodes that lack a name, by name, each with why: a sentence without its end. */
+  /** For each node that has no DNS name, a message that explains why. */
   readonly unnamed: ReadonlyMap<string, string>;
 }
 
-/** What one name leads to. */
+/** The replicas that a DNS name resolves to. */
 export interface NamedCopies {
   readonly copies: readonly NamedCopy[];
-  /** The labels of all ports that the node has. */
+  /** The DNS labels of all the node's ports. */
   readonly ports: ReadonlySet<string>;
 }
 
 export interface NamedCopy {
-  /** `web-0` */
+  /** For example `web-0`. */
   readonly label: string;
   readonly address: string;
-  /** By label. */
+  /** Port numbers by DNS label. */
   readonly ports: ReadonlyMap<string, number>;
 }
 
-/** A name that a node is to have. */
+/** A candidate DNS name, before collisions are resolved. */
 interface WantedName extends NamedCopies {
   readonly label: string;
   readonly node: string;
 }
 
-/** Returns a service's names: each node with a port has one. Where two would have the same, neither has it. */
+/**
+ * Assigns DNS names to the nodes that have a port. If two nodes would get the same name, neither node gets the name.
+ */
 export function nameService({ to, all }: Pick<ServiceView, "to" | "all">): NamedService {
   const wanted = Object.entries(all).flatMap(([node, copies]) =>
     namesOf(node, copies, new Set(to[node]?.map(({ instance }) => instance)))
@@ -42,14 +44,14 @@ export function nameService({ to, all }: Pick<ServiceView, "to" | "all">): Named
       names.set(label, users[0]);
       continue;
     }
-    // The name of the node comes before those of its copies.
+    // Keep the first reason per node, which concerns the node's own name rather than a replica's name.
     const why = whyNot(label, users);
     for (const { node } of users) if (!unnamed.has(node)) unnamed.set(node, why);
   }
   return { names, unnamed };
 }
 
-/** @param working The instances that take new work. */
+/** @param working The ids of the serving instances. */
 function namesOf(
   node: string,
   copies: readonly Copy[],
@@ -63,7 +65,7 @@ function namesOf(
     ports: new Map(Object.entries(ports).map(([name, port]) => [labelOf(name), port])),
   }));
   const ports = new Set(named.flatMap((each) => [...each.ports.keys()]));
-  // Of a node without copies nobody knows whether they would have ports.
+  // A node without replicas keeps its name, because it is unknown whether the replicas would have ports.
   if (copies.length > 0 && ports.size === 0) return [];
   return [
     { label, node, ports, copies: named.filter(({ instance }) => working.has(instance)) },
@@ -71,8 +73,7 @@ function namesOf(
   ];
 }
 
-/** Returns a name as a label of DNS, as far as it can be one: `Web_Server` is `web-server`. */
-/** Returns the name of a node or port as a part of a DNS name. */
+/** Converts the name of a node or port to a DNS label: `Web_Server` becomes `web-server`. */
 export function labelOf(name: string): string {
   return name.toLowerCase().replaceAll(/[^a-z0-9]/g, "-").replaceAll(/^-+|-+$/g, "");
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { copy } from "./_examples.ts";
 import { nameService } from "./named_service.ts";
 
-Deno.test("nameService() names nodes with ports, and each of their copies", () => {
+Deno.test("nameService() gives a DNS name to each node with a port, and to each of its replicas", () => {
   const web = [copy("web", 0, { ports: { http: 80 } }), copy("web", 1, { ports: { http: 81 } })];
   const { names, unnamed } = nameService({
     all: { web, job: [copy("job", 0)], none: [] },
@@ -14,7 +14,7 @@ Deno.test("nameService() names nodes with ports, and each of their copies", () =
   assert.equal(unnamed.size, 0);
 });
 
-Deno.test("nameService() makes labels of names, and gives nobody one that two would have", () => {
+Deno.test("nameService() converts node names to DNS labels, and omits labels that collide", () => {
   const ports = { http: 80 };
   const of = (...nodes: string[]) => {
     const all = Object.fromEntries(nodes.map((each) => [each, [copy(each, 0, { ports })]]));

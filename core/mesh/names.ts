@@ -10,33 +10,38 @@ import { dnsCodes, type DnsQuery, dnsTypes } from "./dns_query.ts";
 import type { DnsRecord, DnsReply } from "./dns_reply.ts";
 import type { NamedCopies, NamedService } from "./named_service.ts";
 
-/** What has to be known before a question is answered. */
+/** The data that must be loaded to answer a DNS query. */
 export interface NameSubject {
-  /** The services that the name may lead to. */
+  /** The services that the queried name may refer to. */
   readonly services: readonly ServiceRef[];
-  /** The host, or the namespace, that the name may be. */
+  /** A single label, which may be the name of a host or a namespace. */
   readonly alone?: string;
 }
 
-/** What is known of a question's subject. */
+/** The data loaded for a `NameSubject`. */
 export interface KnownNames {
-  /** By `formatServiceRef`; those that there are. */
+  /** The services that exist, keyed by `formatServiceRef`. */
   readonly services: ReadonlyMap<string, NamedService>;
-  /** Of the host with that name. */
+  /** The address of the host with the queried name. */
   readonly address?: string;
   readonly isNamespace?: boolean;
 }
 
-/** How many addresses an answer has: that many fit into 512 bytes, and older musl asks for no more. */
+/**
+ * The maximum number of addresses per answer. Eight fit into 512 bytes, and older musl versions do not retry over TCP.
+ */
 const addressesMax = 8;
 
-/** Where hosts and services of all clusters are: kept free for private use, like all of `internal`. */
+/** The parent zone of all clusters. The top-level domain `internal` is reserved for private use. */
 const parentZone = ["khutulun", "internal"];
 
-/** What a name in the zone leads to: nothing where there is no such name; no records where others end in it. */
+/**
+ * The records of a name: `undefined` if the name does not exist, and empty if it exists only as a suffix of other
+ * names.
+ */
 type Found = readonly DnsRecord[] | undefined;
 
-/** The names of one cluster, such as `web.shop.home.khutulun.internal`. */
+/** The DNS zone of a cluster, with names such as `web.shop.home.khutulun.internal`. */
 export class Zone {
   readonly #labels: readonly string[];
 
@@ -44,34 +49,34 @@ export class Zone {
     this.#labels = [cluster.toLowerCase(), ...parentZone];
   }
 
-  /** Returns the zone's own name. */
   get name(): string {
     return this.#labels.join(".");
   }
 
-  /** Returns the name of a service's node, or of one of its copies, by its label. */
+  /** Returns the fully qualified name for the label of a node or replica. */
   nameOf(label: string, ref: ServiceRef): string {
     return this.#fullName(label, ref).join(".");
   }
 
-  /** Returns what a question is about. */
+  /** Returns the services, host or namespace that must be loaded to answer a query. */
   subjectOf(query: DnsQuery): NameSubject {
     const { path } = this.#read(query) ?? {};
-    // Other labels may have any bytes, and name nothing.
+    // Query labels can contain arbitrary bytes, but only valid DNS labels can match a name.
     const mayBe = path && path.length > 0 && path.length <= 3 && path.every(isDnsLabel);
     if (!mayBe) return { services: [] };
     const [first, second = defaultNamespace, third] = path;
     if (path.length === 1) return { services: [refOf(first)], alone: first };
-    // `web.shop` is a node of a service, or a service of a namespace in which others are.
+    // `web.shop` is either node `web` of service `shop`, or service `web` in namespace `shop`.
     if (path.length === 2) return { services: [refOf(second), refOf(first, second)] };
     return { services: [refOf(second, third)] };
   }
 
   /**
-   * Returns the answer to a question.
+   * Answers a DNS query.
    *
-   * @param known Nothing where the state does not answer, and never has: then it cannot be said that there is no such name.
-   * @param turn From 0 to 1, another one each time: where a list begins, and which part of a long one is told.
+   * @param known `undefined` if shared storage has never been reachable. The reply is then SERVFAIL rather than
+   * NXDOMAIN.
+   * @param turn A number from 0 to 1 that differs per query and rotates the answers (round robin).
    */
   answer(query: DnsQuery, known: KnownNames | undefined, turn: number): DnsReply {
     if (query.fault !== undefined) return { code: query.fault, isOurs: false };
@@ -94,7 +99,10 @@ export class Zone {
     };
   }
 
-  /** Returns the labels before the zone's, with those that ask for a port (`_http._tcp`) apart; nothing of other zones. */
+  /**
+   * Strips the zone from the queried name and splits off SRV labels (`_http._tcp`). Returns `undefined` for names in
+   * other zones.
+   */
   #read({ labels }: DnsQuery): AskedName | undefined {
     const length = labels.length - this.#labels.length;
     if (length < 0 || this.#labels.some((label, at) => labels[length + at] !== label)) {
@@ -128,7 +136,7 @@ export class Zone {
     return isService ? [] : undefined;
   }
 
-  /** Returns where the copies have a port, which is asked for as `_http._tcp`. */
+  /** Returns the SRV records for a port, which is queried as `_http._tcp`. */
   #ports(
     name: readonly string[],
     asked: readonly string[],
@@ -146,7 +154,7 @@ export class Zone {
     });
   }
 
-  /** Returns the addresses of what answers lead to, so that nobody has to ask for them. */
+  /** Returns the address records of the SRV targets, which saves the client further queries. */
   #targets(answers: readonly DnsRecord[], known: KnownNames): DnsRecord[] {
     return answers.flatMap((answer) => {
       if (!("port" in answer)) return [];
@@ -175,7 +183,7 @@ function serviceIn({ services }: KnownNames, ref: ServiceRef): NamedService | un
   return services.get(formatServiceRef(ref));
 }
 
-/** Returns a record for each address, once; a host that is known by a name of other zones has none. */
+/** Returns one record per distinct IP address. Hosts whose address is a DNS name are skipped. */
 function addressRecords(name: readonly string[], addresses: readonly string[]): DnsRecord[] {
   return [...new Set(addresses)].map((each) => ({ name, address: parseIp(each) }))
     .filter(({ address }) => address.length > 0);

@@ -11,7 +11,7 @@ const web = [0, 1, 2].map((index) => copy("web", index, { ports: { http: 8080 + 
 const db = [copy("db", 0, { address: "fd00::5", ports: { sql: 5432 } })];
 const shop = nameService({ all: { web, db }, to: { web: web.slice(0, 2), db } });
 
-/** What a state with two services and one host has, as far as a question is about it. */
+/** Loads the data for a query from a fixed cluster with two services and one host. */
 function lookUp({ services, alone }: ReturnType<Zone["subjectOf"]>): KnownNames {
   const known = [["shop", shop], ["team/shop", shop]] as const;
   const refs = services.map((ref) =>
@@ -38,13 +38,13 @@ function ask(name: string, { turn = 0, over = "udp", known = lookUp, ...asking }
   return { ...readReply(bytes), bytes };
 }
 
-/** Says whether there is such a name and what its records are. */
+/** Summarises a reply as its error or its records. */
 function told({ code, answers }: ReadReply): string {
   if (code !== 0) return ["malformed", "failed", "none", "unsupported", "refused"][code - 1];
   return answers.map((each) => each.split(" ").slice(1).join(" ")).join(", ") || "no data";
 }
 
-Deno.test("Zone.answer() knows hosts, nodes, copies and ports, and what only other names end in", () => {
+Deno.test("Zone.answer() resolves hosts, nodes, replicas and ports, and returns no data for parent names", () => {
   const cases: [string, number, string][] = [
     ["alpha", dnsTypes.a, "A 10.0.0.9"],
     ["alpha", dnsTypes.aaaa, "no data"],
@@ -82,7 +82,7 @@ Deno.test("Zone.answer() knows hosts, nodes, copies and ports, and what only oth
   }
 });
 
-Deno.test("Zone.answer() says for how long there is no answer, and refuses other zones", () => {
+Deno.test("Zone.answer() includes the SOA record in negative answers, and refuses other zones", () => {
   const soa = "home.khutulun.internal SOA home.khutulun.internal";
   assert.deepEqual(ask("nobody.home.khutulun.internal").authority, [soa]);
   assert.deepEqual(ask("web.shop.home.khutulun.internal", { type: 28 }).authority, [soa]);
@@ -92,7 +92,7 @@ Deno.test("Zone.answer() says for how long there is no answer, and refuses other
   }
 });
 
-Deno.test("Zone.subjectOf() looks up nothing that cannot be a name of ours", () => {
+Deno.test("Zone.subjectOf() requests no data for a name that cannot be in the zone", () => {
   const subject = (...labels: string[]) => {
     const query = readQuery(writeQuestion("x"));
     assert.ok(query);
@@ -108,13 +108,13 @@ Deno.test("Zone.subjectOf() looks up nothing that cannot be a name of ours", () 
   }
 });
 
-Deno.test("Zone.answer() admits that it does not know while the state has never answered", () => {
+Deno.test("Zone.answer() returns SERVFAIL if shared storage has never been reachable", () => {
   const known = () => undefined;
   assert.equal(told(ask("web.shop.home.khutulun.internal", { known })), "failed");
   assert.equal(told(ask("example.org", { known })), "refused");
 });
 
-Deno.test("Zone.answer() tells eight addresses of many, others each time, and each once", () => {
+Deno.test("Zone.answer() returns at most eight distinct addresses, and rotates them between queries", () => {
   const many = Array.from({ length: 60 }, (_, index) => copy("web", index, { ports: { http: 1 } }));
   const named = nameService({ all: { web: many }, to: { web: many } });
   const known = () => ({ services: new Map([["shop", named]]) });
@@ -132,7 +132,7 @@ Deno.test("Zone.answer() tells eight addresses of many, others each time, and ea
   assert.equal(reply.answers.length, 1);
 });
 
-Deno.test("writeReply() fits addresses into 512 bytes, and has the rest asked for over a connection", () => {
+Deno.test("writeReply() fits the addresses into 512 bytes, and truncates longer replies so that the client uses TCP", () => {
   const label = "x".repeat(50);
   const many = Array.from(
     { length: 60 },
@@ -159,7 +159,7 @@ Deno.test("writeReply() fits addresses into 512 bytes, and has the rest asked fo
   );
 });
 
-Deno.test("readQuery() answers what it cannot read with the right code, and never a reply", () => {
+Deno.test("readQuery() sets the right error code for an invalid query, and ignores replies", () => {
   const name = "web.shop.home.khutulun.internal";
   const whole = writeQuestion(name);
   assert.equal(readQuery(whole.slice(0, 11)), undefined);
@@ -174,12 +174,12 @@ Deno.test("readQuery() answers what it cannot read with the right code, and neve
   pointer.set([0xc0, 12], 12);
   assert.equal(readQuery(pointer)?.fault, 1);
   const newer = ask(name, { bytesMax: 1_232, ednsVersion: 1 });
-  assert.equal(newer.code, 0); // the rest of the code is in the OPT record
+  assert.equal(newer.code, 0); // The upper bits of the response code are in the OPT record.
   assert.deepEqual(newer.additional, ["OPT 1232 1"]);
   assert.equal(ask(name, { bytesMax: 1_232 }).additional[0], "OPT 1232 0");
 });
 
-Deno.test("readQuery() and writeReply() bear any bytes", () => {
+Deno.test("readQuery() and writeReply() do not throw on random bytes", () => {
   let seed = 1;
   const byte = () => (seed = seed * 48_271 % 2_147_483_647) & 255;
   const whole = writeQuestion("_http._tcp.web.shop.home.khutulun.internal", { bytesMax: 1_232 });

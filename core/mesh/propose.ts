@@ -9,58 +9,58 @@ import {
 import type { ControlRule } from "../plan/mod.ts";
 import { leastMs, type PastChange, sincePerson } from "./damping.ts";
 
-/** How much of a reason is kept. */
+/** The maximum length of a proposal's reason. */
 const whyCharactersMax = 200;
-/** How much of a value is in a sentence. */
+/** Values are truncated to this length in messages. */
 const shownCharactersMax = 60;
 
-/** How an instance wants to change its service. */
+/** An instance's request to change the inputs of its service, as a compare-and-swap. */
 export interface Proposal {
-  /** The values that inputs are to get. */
+  /** The new input values. */
   readonly inputs: JsonObject;
-  /** The values that these inputs had when that was decided; of others too, if it rests on them. */
+  /** The expected current values of the changed inputs, and of any other inputs on which the decision depends. */
   readonly if: JsonObject;
-  /** Of the view that it was decided on: set by who wants nothing at all to have changed since. */
+  /** If set, the proposal is refused unless the service is still at this generation. */
   readonly generation?: number;
-  /** For people: `the load is 1.9`. */
+  /** A reason for users: `the load is 1.9`. */
   readonly why: string;
 }
 
-/** Who proposes. */
+/** The instance that makes a proposal. */
 export interface Proposer {
-  /** As records name it: `shop/scaler-0`. */
+  /** The name shown in the service's history: `shop/scaler-0`. */
   readonly by: string;
-  /** The node template that it is an instance of. */
+  /** The instance's node template. */
   readonly template: string;
 }
 
-/** A service as a proposal meets it. */
+/** The current state of the service that a proposal targets. */
 export interface ProposedService {
   readonly generation: number;
-  /** As views have them: see `View.inputs`. */
+  /** In the same form as `View.inputs`. */
   readonly inputs: JsonObject;
   readonly controls: readonly ControlRule[];
-  /** How inputs came to their values, oldest first, as far as that is kept. */
+  /** The retained change history of each input, oldest first. */
   readonly changes: ReadonlyMap<string, readonly PastChange[]>;
 }
 
-/** Why nothing comes of a proposal, with what its program needs to go on. */
+/** A rejected proposal, with the data that the program needs to retry. */
 export interface Refusal {
   readonly problem: Problem;
-  /** The values by now, if others were expected. */
+  /** The current values of the inputs that differ from the expected values. */
   readonly inputs?: JsonObject;
-  /** When it may succeed, if it comes too soon. */
+  /** Set if the proposal was rate limited. */
   readonly retryAfterMs?: number;
 }
 
-/** The inputs that are to change, with their new values: none if all are as proposed already. */
+/** The inputs to change, or a refusal. `change` is empty if all inputs already have the proposed values. */
 export type Decision = { readonly change: JsonObject } | Refusal;
 
 /**
- * Decides about a proposal: an instance changes those inputs alone that a Control policy gives to its node, only from the values
- * that it has seen, and not too often. Whether the new values are valid is for the compiler to say.
+ * Accepts or refuses a proposal. A Control policy must allow each input, the expected values must match, and the rate
+ * limit must be respected. The compiler validates the new values later.
  *
- * Whoever asks again because the answer got lost is told that nothing is left to change.
+ * The call is idempotent: a retry after a lost reply succeeds with an empty change.
  */
 export function decide(
   proposal: Proposal,
@@ -112,7 +112,7 @@ function checkForm({ inputs, if: seen, why }: Proposal): Problem | undefined {
   });
 }
 
-/** Refuses a reason that says nothing, or is too long to be kept; none is right where it may be left out. */
+/** Rejects a reason that is blank or too long. An omitted reason is accepted. */
 export function reasonProblem(why: string | undefined): Problem | undefined {
   const reason = why === undefined
     ? undefined
@@ -160,7 +160,10 @@ function otherGeneration(seen: number, now: number): Problem {
   });
 }
 
-/** Refuses a change that comes too soon after the last one of the same thing by a program. */
+/**
+ * Rate limit: refuses a change that follows too soon after a program's previous change of the same input or child
+ * service.
+ */
 export function tooSoon(
   what: string,
   wanted: PastChange,
@@ -187,7 +190,7 @@ export function tooSoon(
   };
 }
 
-/** A shell has texts alone: `"2"` is as good as `2`. */
+/** Compares loosely, because shell scripts send only strings: `"2"` equals `2`. */
 function isSame(a: Json, b: Json): boolean {
   return sameJson(a, b) || (isScalar(a) && isScalar(b) && String(a) === String(b));
 }
@@ -196,7 +199,7 @@ function isScalar(value: Json): boolean {
   return value !== null && typeof value !== "object";
 }
 
-/** Returns a value of an object, and null if it has none. */
+/** Returns an own property of an object, or `null` if the property is missing. */
 function own(object: JsonObject, name: string): Json {
   return Object.hasOwn(object, name) ? object[name] : null;
 }

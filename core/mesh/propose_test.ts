@@ -31,7 +31,7 @@ function propose(inputs: JsonObject, seen: JsonObject, parts: Partial<Proposal> 
   return { inputs, if: seen, why: "the load is 1.9", ...parts };
 }
 
-/** A decision in short: what changes, or the code with what a program goes on by. */
+/** Summarises a decision as the change, or as the problem code with its details. */
 function inShort(decision: Decision): Json {
   if ("change" in decision) return decision.change;
   const { problem, inputs, retryAfterMs } = decision;
@@ -43,11 +43,11 @@ function check(proposal: Proposal, expected: Json, service: Partial<ProposedServ
   assert.deepEqual(inShort(decide(proposal, scaler, { ...shop, ...service })), expected);
 }
 
-Deno.test("decide() gives an instance the inputs of its Control policy, and no other", () => {
+Deno.test("decide() allows an instance to change only the inputs in its Control policy", () => {
   check(propose({ copies: 3 }, { copies: 2 }), { copies: 3 });
   const primary = `No Control policy gives it to "scaler"`;
   check(propose({ primary: 1 }, { primary: 0 }), ["MESH_NOT_ALLOWED", primary]);
-  // One that is allowed does not bring another in, nor is a refusal a way to read what was asked.
+  // An allowed input does not authorise another input, and the refusal reveals no values.
   check(propose({ copies: 3, primary: 1 }, { copies: 9, primary: 9 }), [
     "MESH_NOT_ALLOWED",
     primary,
@@ -67,7 +67,7 @@ Deno.test("decide() gives an instance the inputs of its Control policy, and no o
   }
 });
 
-Deno.test("decide() compares values, and answers with those that are others by now", () => {
+Deno.test("decide() reports a conflict with the current values if the expected values are outdated", () => {
   check(propose({ copies: 4 }, { copies: 1 }), ["MESH_CONFLICT", { copies: 2 }]);
   check(propose({ copies: 4 }, { copies: 2, primary: 1 }), ["MESH_CONFLICT", { primary: 0 }]);
   check(propose({ copies: 4 }, { copies: 2, primary: 0 }), { copies: 4 });
@@ -76,7 +76,7 @@ Deno.test("decide() compares values, and answers with those that are others by n
     { sites: ["ada", "bob"] },
   ]);
   check(propose({ sites: ["ada"] }, { sites: ["ada", "bob"] }), { sites: ["ada"] });
-  check(propose({ copies: "4" }, { copies: "2" }), { copies: "4" }); // A shell has texts alone.
+  check(propose({ copies: "4" }, { copies: "2" }), { copies: "4" }); // Shell scripts send only strings.
   check(propose({ copies: 4 }, { copies: 2 }, { generation: 14 }), { copies: 4 });
   check(propose({ copies: 4 }, { copies: 2 }, { generation: 13 }), [
     "MESH_CONFLICT",
@@ -86,14 +86,14 @@ Deno.test("decide() compares values, and answers with those that are others by n
   check(propose({ copies: 4 }, { copies: null }), { copies: 4 }, { inputs });
 });
 
-Deno.test("decide() has nothing left to change for who asks again because the answer got lost", () => {
+Deno.test("decide() accepts a retried proposal with an empty change", () => {
   check(propose({ copies: 2 }, { copies: 2 }), {});
   const changes = new Map([["copies", [change(1, 2, scaler.by, 0)]]]);
   check(propose({ copies: 2 }, { copies: 1 }, { generation: 13 }), {}, { changes });
   check(propose({ copies: 2, sites: [] }, { copies: 1, sites: ["ada", "bob"] }), { sites: [] });
 });
 
-Deno.test("decide() refuses a proposal that says too little", () => {
+Deno.test("decide() rejects an incomplete proposal", () => {
   const wrong = (proposal: Proposal, why: string) => check(proposal, ["MESH_BAD_REQUEST", why]);
   wrong(propose({}, {}), `"inputs" is empty`);
   wrong(propose({ copies: 3 }, {}), `"if" does not have the present value of "copies"`);
@@ -110,7 +110,7 @@ function change(from: Json, to: Json, by: string, agoS: number): PastChange {
   return { from, to, by, ageMs: agoS * 1_000, ...(by !== ada && { isProposed: true }) };
 }
 
-Deno.test("decide() lets an input change once in `every`, whichever program changed it last", () => {
+Deno.test("decide() allows one change of an input per `every` interval, across all programs", () => {
   const up = propose({ copies: 3 }, { copies: 2 });
   const after = (...changes: PastChange[]) => ({ changes: new Map([["copies", changes]]) });
   check(up, ["MESH_TOO_SOON", 12_000], after(change(1, 2, scaler.by, 18)));
@@ -119,10 +119,10 @@ Deno.test("decide() lets an input change once in `every`, whichever program chan
   check(propose({ sites: [] }, { sites: ["ada", "bob"] }), { sites: [] }, {
     changes: new Map([["copies", [change(1, 2, scaler.by, 18)]]]),
   });
-  // Up and down by one writer is what it is there for.
+  // A single writer may scale up and down without a backoff.
   const own = [change(2, 3, scaler.by, 60), change(3, 2, scaler.by, 30)];
   check(up, { copies: 3 }, after(...own));
-  // The longest time of all policies that name the input holds.
+  // The longest interval among the policies that list the input applies.
   const slow = {
     policy: "slow",
     templates: ["other"],
@@ -136,20 +136,20 @@ Deno.test("decide() lets an input change once in `every`, whichever program chan
   });
 });
 
-Deno.test("decide() does not wait after a person's change, however much was changed before", () => {
+Deno.test("decide() resets the rate limit after a change by a user", () => {
   const up = propose({ copies: 3 }, { copies: 2 });
   const after = (...changes: PastChange[]) => ({ changes: new Map([["copies", changes]]) });
   const fight = [1, 2, 3, 4].map((at) =>
     at % 2 === 0 ? change(2, 3, scaler.by, 50 - at) : change(3, 2, "shop/rival-0", 50 - at)
   );
   check(up, { copies: 3 }, after(...fight, change(3, 2, ada, 1)));
-  // A program counts again from its next change on, and so does a rollback that takes one back.
+  // The limit applies again after the program's next change, and after a rollback.
   check(up, ["MESH_TOO_SOON", 29_000], after(change(3, 2, ada, 2), change(2, 2, scaler.by, 1)));
   const { isProposed: _, ...undone } = change(3, 2, "alpha", 1);
   check(up, ["MESH_TOO_SOON", 119_000], after({ ...undone, isRolledBack: true }));
 });
 
-Deno.test("decide() tells who fights whom", () => {
+Deno.test("decide() names the programs that keep reverting each other's changes", () => {
   const changes = new Map([["copies", [
     change(2, 3, scaler.by, 300),
     change(3, 2, "shop/rival-0", 100),
@@ -161,7 +161,7 @@ Deno.test("decide() tells who fights whom", () => {
   ]);
 });
 
-/** Has controllers that want one value each ask every 5 s for some hours, and returns how often the input changed in each. */
+/** Simulates controllers that each request their own value every 5 s. Returns the number of changes in each hour. */
 function fight(wants: readonly Json[], everyMs: number, hours: number): number[] {
   const made: { from: Json; to: Json; by: string; atMs: number; isProposed: true }[] = [];
   let value: Json = 0;
@@ -192,7 +192,7 @@ function fight(wants: readonly Json[], everyMs: number, hours: number): number[]
   );
 }
 
-Deno.test("two or three rivals make no more than 12 changes in an hour, whatever their policy says", () => {
+Deno.test("two or three competing controllers cause at most 12 changes per hour, regardless of the policy", () => {
   for (const everyMs of [0, 1_000, 10_000, 30_000]) {
     for (const wants of [[1, 3], [1, 2, 3]]) {
       const changes = fight(wants, everyMs, 3);

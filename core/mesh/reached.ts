@@ -6,28 +6,28 @@ const reservesType = "org.khutulun:1.0::Reserves";
 const connectionType = "org.khutulun:1.0::Connection";
 const watchType = "org.khutulun:1.0::Watch";
 
-/** One relationship of an instance, and what is at its end. */
+/** A relationship of an instance, with its target instance. */
 export interface Related {
   readonly edge: Edge;
   readonly target: Instance;
 }
 
-/** A service as it is placed, as far as it has to be known to say where its copies are reached. */
+/** The parts of a placed service that are needed to compute the endpoints of its replicas. */
 export interface PlacedService {
   readonly clout: Clout;
-  /** What an instance leads to. */
+  /** Returns the relationships of an instance. */
   readonly relatedTo: (instance: Instance) => readonly Related[];
-  /** What is known of instances, by id. */
+  /** The reported attributes, by instance id. */
   readonly attributes: ReadonlyMap<string, JsonObject>;
 }
 
 /** A port that an instance has reserved. */
 export interface ReachedPort {
-  /** Its node. */
+  /** The name of the port's node. */
   readonly name: string;
-  /** Nothing until it is claimed. */
+  /** Absent until the port is claimed. */
   readonly port?: number;
-  /** Where it is bound; nothing where that is its host's address. */
+  /** The bind address. Absent if the port uses the host's address. */
   readonly address?: string;
 }
 
@@ -44,29 +44,32 @@ export function portsOf(service: PlacedService, instance: Instance): readonly Re
   });
 }
 
-/** Returns the port that a relationship means: the one of its property `port_name`, or the first. */
+/** Returns the port that a relationship uses: the port named by its `port_name` property, or else the first port. */
 export function portMeant<T extends ReachedPort>(edge: Edge, ports: readonly T[]): T | undefined {
   const name = edge.properties.get("port_name");
   return typeof name === "string" ? ports.find((each) => each.name === name) : ports[0];
 }
 
-/** Whether the source of a relationship may know where the copies at its end are. */
+/** Whether a relationship allows its source to discover the replicas of its target. */
 export function showsCopies(edge: Edge): boolean {
   return hasType(edge, connectionType) || hasType(edge, watchType);
 }
 
 const placeNames: ReadonlySet<string> = new Set(["address", "port", "endpoints"]);
 
-/** Whether an attribute of a relationship says where its other end is, and is not one of the template's own. */
+/**
+ * Whether an attribute of a relationship is a built-in endpoint attribute, rather than an attribute that the template
+ * defines.
+ */
 export function tellsPlace(edge: Edge, name: string): boolean {
   return placeNames.has(name) && showsCopies(edge) && !ownNames(edge).has(name);
 }
 
 /**
- * Returns where the copies are that a relationship leads to, as `ADDRESS:PORT`; nothing while one of them has no port yet.
+ * Returns the `ADDRESS:PORT` endpoints of a relationship's targets, or `undefined` while any target has no port yet.
  *
- * They are those that the graph wants, whether or not they are ready at this moment: a program that has them in its environment
- * would be restarted for each that ends.
+ * The list includes replicas that are not ready. Otherwise a program with the list in its environment would restart
+ * whenever a replica stops.
  */
 export function endpointsOf(
   service: PlacedService,

@@ -30,7 +30,7 @@ const clout = jsonToClout({
 const instance = (vertex: string, index: number) =>
   ({ id: `${vertex}-${index}`, vertex, index }) as Instance;
 
-/** Each copy of web with its own ports. */
+/** A service in which each replica of `web` has its own ports. */
 function service(attributes: Record<string, JsonObject>): PlacedService {
   return {
     clout,
@@ -51,22 +51,22 @@ const ports = {
   "admin-0": { port: 90, address: "10.0.0.1" },
 };
 
-Deno.test("endpointsOf() has each copy with the port that is meant", () => {
+Deno.test("endpointsOf() lists each replica with the port that the relationship names", () => {
   const endpoints = endpointsOf(service(ports), toWeb(connection));
   assert.deepEqual(endpoints, ["10.0.0.1:80", "[fd00::2]:81"]);
   assert.deepEqual(endpointsOf(service(ports), [toWeb(admin)[0]]), ["10.0.0.1:90"]);
 });
 
-Deno.test("endpointsOf() has nothing while a port is missing: a part of a list looks like all", () => {
+Deno.test("endpointsOf() returns undefined instead of a partial list while a port is unclaimed", () => {
   assert.equal(endpointsOf(service(ports), toWeb(admin)), undefined);
 });
 
-Deno.test("endpointsOf() leaves out what has no port", () => {
+Deno.test("endpointsOf() omits targets that have no port", () => {
   const related = [{ edge: connection, target: instance("http", 0) }];
   assert.deepEqual(endpointsOf(service(ports), related), []);
 });
 
-Deno.test("tellsPlace() is so for relationships of the profile, unless a template has a meaning of its own for the name", () => {
+Deno.test("isEndpointAttribute() matches built-in endpoint attributes unless the template defines the same name", () => {
   assert.equal(tellsPlace(connection, "endpoints"), true);
   assert.equal(tellsPlace(admin, "endpoints"), true);
   assert.equal(tellsPlace(connection, "port_name"), false);

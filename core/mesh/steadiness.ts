@@ -1,37 +1,37 @@
 import type { Instance } from "../plan/mod.ts";
 
-/** How long a copy has to be unwell until nothing is sent to it any more: a moment is not worth a reload. */
+/** A replica must be unhealthy for this long before it loses traffic, so that a brief failure causes no reload. */
 const leavesAfterMs = 1_000;
 
-/** How long it has to be well again until it gets work again. */
+/** A recovered replica must be healthy for this long before it gets traffic again. */
 const returnsAfterMs = 5_000;
 
-/** One that has left so often within `restlessMs` has to be well for as long. */
+/** A replica that was removed this many times within `flapWindowMs` must then stay healthy for `flapWindowMs`. */
 const lossesMax = 3;
 const restlessMs = 60_000;
 
 interface Known {
-  /** Whether it gets work. */
+  /** Whether the replica gets traffic. */
   isServing: boolean;
-  /** Since when it has been otherwise (monotonic). */
+  /** The monotonic time since which the replica's readiness has differed from `isServing`. */
   sinceMs?: number;
-  /** When it has left, lately. */
+  /** The most recent times at which the replica was removed from traffic. */
   losses: readonly number[];
 }
 
-/** One copy where it is now: one that has moved is another. */
+/** Identifies a replica on its current host. A replica that moved has a new epoch and counts as new. */
 type Placed = Pick<Instance, "id" | "epoch">;
 
 /**
- * Decides when what is observed of copies changes who gets work. A copy that ends and begins again and again would otherwise have
- * all load balancers reload each time.
+ * Flap damping: delays the effect of readiness changes on traffic. Without damping, a crash-looping replica would make
+ * all load balancers reload on every crash.
  */
 export class Steadiness {
   readonly #known = new Map<string, Known>();
 
   /**
-   * Takes how the instances of a service are now; others are forgotten. Returns after how long there may be something new though
-   * nothing changes any more.
+   * Records the current readiness of a service's instances and forgets all other instances. Returns the delay until the
+   * next pending transition, or `undefined` if no transition is pending.
    */
   note<T extends Placed>(
     instances: readonly T[],
@@ -46,7 +46,7 @@ export class Steadiness {
     return waits.length > 0 ? Math.min(...waits) : undefined;
   }
 
-  /** Whether a copy was ready for long enough, or not away for long enough, to get new work. */
+  /** Whether a replica gets new traffic, after damping. */
   isServing(instance: Placed): boolean {
     return this.#known.get(keyOf(instance))?.isServing ?? false;
   }
@@ -75,7 +75,7 @@ function keyOf({ id, epoch }: Placed): string {
   return `${id} ${epoch}`;
 }
 
-/** A new copy gets work as soon as it is ready. */
+/** Returns the damping delay of the next transition. A new replica gets traffic as soon as it is ready. */
 function waitMs({ isServing, losses }: Known): number {
   if (isServing) return leavesAfterMs;
   if (losses.length === 0) return 0;

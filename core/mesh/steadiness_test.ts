@@ -3,7 +3,7 @@ import { Steadiness } from "./steadiness.ts";
 
 const copy = (id: string, epoch = 1) => ({ id, epoch });
 
-/** One copy over time: notes how it is at each moment, and returns whether it gets work then. */
+/** Records one replica's readiness at each moment, and returns whether the replica gets traffic at each moment. */
 function served(moments: readonly (readonly [second: number, isReady: boolean])[]): boolean[] {
   const steadiness = new Steadiness();
   return moments.map(([second, isReady]) => {
@@ -12,22 +12,22 @@ function served(moments: readonly (readonly [second: number, isReady: boolean])[
   });
 }
 
-Deno.test("a copy leaves after a second, and is back after five", () => {
+Deno.test("a replica loses traffic after one unhealthy second, and regains it after five healthy seconds", () => {
   const [before, moment, gone] = served([[0, true], [10, false], [11, false]]);
   assert.deepEqual([before, moment, gone], [true, true, false]);
   const back = served([[0, true], [1, false], [2, false], [3, true], [7, true], [8, true]]);
   assert.deepEqual(back, [true, true, false, false, false, true]);
 });
 
-Deno.test("what is over within a second is nothing", () => {
+Deno.test("a failure shorter than one second does not affect traffic", () => {
   assert.deepEqual(served([[0, true], [1, false], [1.5, true], [2.4, false]]), Array(4).fill(true));
 });
 
-Deno.test("a new copy gets work as soon as it is ready", () => {
+Deno.test("a new replica gets traffic as soon as it is ready", () => {
   assert.deepEqual(served([[0, false], [60, true]]), [false, true]);
 });
 
-Deno.test("one that leaves again and again has to be well for a minute", () => {
+Deno.test("a flapping replica must be healthy for a minute before it gets traffic again", () => {
   const losses = [0, 10, 20].flatMap((at): [number, boolean][] => [
     [at, true],
     [at + 5, true],
@@ -38,7 +38,7 @@ Deno.test("one that leaves again and again has to be well for a minute", () => {
   assert.deepEqual(all.slice(-4), [false, false, false, true]);
 });
 
-Deno.test("note() says when to look again, and forgets copies that are gone", () => {
+Deno.test("record() returns the delay until the next transition, and forgets removed replicas", () => {
   const steadiness = new Steadiness();
   const [a, b] = [copy("a"), copy("b")];
   assert.equal(steadiness.note([a, b], () => true, 0), undefined);
@@ -48,7 +48,7 @@ Deno.test("note() says when to look again, and forgets copies that are gone", ()
   assert.equal(steadiness.isServing(a), false);
 });
 
-Deno.test("a copy that has moved is a new one: it gets no work before it is ready there", () => {
+Deno.test("a replica that moved gets no traffic until it is ready on the new host", () => {
   const steadiness = new Steadiness();
   steadiness.note([copy("web-0")], () => true, 0);
   steadiness.note([copy("web-0", 2)], () => false, 100);

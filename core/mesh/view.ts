@@ -2,62 +2,62 @@ import type { JsonObject } from "../base/mod.ts";
 import type { Phase } from "../plugin/mod.ts";
 
 /**
- * All that one instance may know, as plain data: itself, the inputs of its service, and what its edges lead to. Variables,
- * rendered files and the instance's socket show this one value; what no edge leads to is not in it.
+ * The data visible to one instance: its own details, its service's inputs, and the targets of its relationships.
+ * Variables, rendered files and the instance's socket all expose this value.
  */
 export interface View {
-  /** `web-0` */
+  /** For example `web-0`. */
   readonly instance: string;
   readonly service: string;
-  /** Of the service's graph. */
+  /** The generation of the service's graph. */
   readonly generation: number;
-  /** When the state was read last, RFC 3339. Two views that differ in this alone say the same. */
+  /** The time at which the state was last read, RFC 3339. Views that differ only in this field are equivalent. */
   readonly asOf: string;
   /** The service's inputs, defaults included. */
   readonly inputs: JsonObject;
   readonly self: ViewedSelf;
-  /** The copies to send work to: those that take new work. */
+  /** The replicas that should get new traffic. */
   readonly to: CopiesByNode;
-  /** Every copy that is wanted, whatever its phase: for those who decide. */
+  /** All desired replicas, in any phase, for programs such as autoscalers. */
   readonly all: CopiesByNode;
 }
 
-/** The instance itself. */
+/** The viewing instance's own details. */
 export interface ViewedSelf {
   readonly host: string;
-  /** Where other hosts reach it. */
+  /** The address at which other hosts reach the instance. */
   readonly address: string;
-  /** Its own ports, by the name of their node. */
+  /** The instance's ports, by node name. */
   readonly ports: Readonly<Record<string, number>>;
-  /** As far as they are known. */
+  /** The properties whose values are already known. */
   readonly properties: JsonObject;
   readonly attributes: JsonObject;
 }
 
-/** Copies by the name of their node template, each list in the order of `index`. */
+/** Replicas by node template name. Each list is sorted by `index`. */
 export type CopiesByNode = Readonly<Record<string, readonly Copy[]>>;
 
-/** One copy of a node, as others see it. */
+/** A replica of a node, as it appears in the views of other instances. */
 export interface Copy {
-  /** `web-0` */
+  /** For example `web-0`. */
   readonly instance: string;
-  /** Where it is one of another service. */
+  /** Set if the replica belongs to another service. */
   readonly service?: string;
   readonly index: number;
   readonly host: string;
   readonly address: string;
-  /** The port that the edge leads to: its first one, where the edge names none. Absent where it has none. */
+  /** The port that the relationship names, or else the replica's first port. Absent if the replica has no ports. */
   readonly port?: number;
-  /** All of its ports, by the name of their node. */
+  /** All ports of the replica, by node name. */
   readonly ports: Readonly<Record<string, number>>;
-  /** `lost` while its host is down. */
+  /** `lost` while the replica's host is down. */
   readonly phase: Phase | "lost";
   readonly attributes: JsonObject;
-  /** In `to`: it does not take new work either, but no other copy does. */
+  /** Set in `to` if the replica is not serving, and is listed only because no other replica is serving either. */
   readonly doubtful?: true;
 }
 
-/** All nodes of one service, for whoever answers questions without knowing who asks: names. */
+/** The view of all nodes of a service, used for DNS, which cannot identify the client. */
 export interface ServiceView extends Pick<View, "service" | "generation" | "asOf" | "to" | "all"> {
   readonly namespace: string;
 }

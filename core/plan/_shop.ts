@@ -1,4 +1,4 @@
-/** Small graphs, hosts and plugins for the tests of this room. */
+/** Test fixtures for the planner: small graphs, hosts and plugins. */
 import type { Json, JsonObject } from "../base/mod.ts";
 import { type Clout, jsonToClout, type Vertex } from "../clout/mod.ts";
 import type { Instance } from "./instance.ts";
@@ -12,7 +12,7 @@ import type { PlacementNeeds } from "./units.ts";
 const profile = "org.khutulun:1.0";
 export const ref = { namespace: "default", service: "shop" };
 
-/** Returns a type with its ancestors: `typed("Process")`. */
+/** Qualifies type names with the profile: `typed("Process")`. */
 export function typed(...names: string[]): string[] {
   return names.map((name) => `${profile}::${name}`);
 }
@@ -20,7 +20,7 @@ export function typed(...names: string[]): string[] {
 export interface NodeOptions {
   readonly type?: string;
   readonly properties?: JsonObject;
-  /** Requirement names with the vertexes that they lead to. */
+  /** The target vertexes, by requirement name. */
   readonly to?: Readonly<Record<string, string | readonly string[]>>;
   readonly metadata?: JsonObject;
   readonly count?: number;
@@ -30,7 +30,7 @@ export interface PolicyOptions {
   readonly type: string;
   readonly targets: readonly string[];
   readonly properties?: JsonObject;
-  /** Where it stands in `shop.yaml`. */
+  /** The policy's line in `shop.yaml`. */
   readonly line?: number;
 }
 
@@ -42,7 +42,7 @@ const relationships: Readonly<Record<string, string>> = {
   inside: "Inside",
 };
 
-/** Returns a graph of nodes by template name. A `count` gives vertexes `web[0]`, `web[1]`. */
+/** Builds a graph from nodes keyed by template name. A `count` creates the vertexes `web[0]`, `web[1]` and so on. */
 export function graph(
   nodes: Readonly<Record<string, NodeOptions>>,
   policies: Readonly<Record<string, PolicyOptions>> = {},
@@ -73,7 +73,7 @@ function vertexJson(name: string, index: number, node: NodeOptions): Json {
     metadata: node.metadata ??
       (follows[type] ? { "khutulun.follows": follows[type] } : {}) as JsonObject,
     properties: node.properties ?? {},
-    attributes: node.properties ?? {}, // mirrored, as the compiler does
+    attributes: node.properties ?? {}, // The compiler also mirrors properties as attributes.
     edges: Object.entries(node.to ?? {}).flatMap(([requirement, targets]) =>
       [targets].flat().map((target, at) => ({
         name: requirement,
@@ -87,12 +87,12 @@ function vertexJson(name: string, index: number, node: NodeOptions): Json {
   };
 }
 
-/** Returns a host that is alive and has nothing on it. */
+/** Creates an empty host that is alive. */
 export function host(id: string, parts: Partial<HostInventory> = {}): HostInventory {
   return { id, labels: {}, liveness: "alive", claims: [], listeners: [], ...parts };
 }
 
-/** Claims of ports, as plugin `tcp` wants them: the property `port`, or one of a range. */
+/** Returns port claims like those of the `tcp` plugin: the fixed property `port`, or a port from a range. */
 function portNeeds(clout: Clout): Map<string, PlacementNeeds> {
   const needs = new Map<string, PlacementNeeds>();
   for (const vertex of clout.vertexes.values()) {
@@ -119,7 +119,7 @@ export function realise(vertex: Vertex): { plugin: string; digest: string } | un
   return { plugin: type.toLowerCase(), digest: `sha256:${type}` };
 }
 
-/** Plans a graph on hosts, from what an earlier plan left. */
+/** Plans a graph on the given hosts. `parts.before` is the result of an earlier plan. */
 export function plan(
   clout: Clout | undefined,
   hosts: readonly HostInventory[],
@@ -135,7 +135,7 @@ export function plan(
   });
 }
 
-/** The hosts with the claims that instances hold, as if they had been taken. */
+/** Returns the hosts with the instances' claims added, as after a deploy. */
 export function withClaims(
   hosts: readonly HostInventory[],
   instances: readonly Instance[],
@@ -151,7 +151,7 @@ export function withClaims(
   }));
 }
 
-/** A plan in short: each change, its instance and host, and what it claims. */
+/** Summarises a plan as one line per change, with the instance, host and claims. */
 export function inShort(service: ServicePlan): string[] {
   return service.changes.map(({ change, id, host }) => {
     const instance = service.instances.find((each) =>

@@ -6,15 +6,17 @@ import type { HostPlan, Wait } from "./service_plan.ts";
 import { isLasting, type Step } from "./step.ts";
 
 /**
- * Makes a host plan of the steps that plugins appended: equal keys become one step, and all are brought into an order in
- * which they can run.
+ * Builds a host plan from the steps that plugins returned: merges steps with equal keys and sorts the steps
+ * topologically, staying as close as possible to the given order.
  *
- * A step comes after what it needs, and a gated one after the steps of every item that it waits for: for `start` all that
- * are that item's alone (a `daemon-reload` for many belongs to none), for `stop` those that stop it (clearing away what it
- * leaves is nobody's concern but its own). Of several orders it is the one nearest to that in which the
- * steps came. Steps that wait for each other in a circle are left out with a problem, and so are those that need them. What is
- * `released` goes when all that may have used it have been started without it, and what is `replaced` when all that takes long has
- * been brought.
+ * - A step runs after its `needs`.
+ * - A step with the gate `start` runs after the steps of the items that it waits for, except shared steps such as
+ *   `daemon-reload`.
+ * - A step with the gate `stop` runs after the stop steps of the items that it waits for, but not after their cleanup.
+ * - `released` resources are removed after their former users have restarted.
+ * - `replaced` programs are stopped after all long downloads have finished.
+ *
+ * Steps in a cycle, and their dependents, are omitted and reported as a problem.
  */
 export function arrangeHostPlan(
   parts: Omit<HostPlan, "steps"> & { readonly steps: readonly Step[] },
@@ -45,7 +47,7 @@ export function arrangeHostPlan(
   };
 }
 
-/** Returns steps that need what is said beside what they did, by key. */
+/** Adds dependencies to steps. `needs` is keyed by step key. */
 function withMore(
   steps: readonly Step[],
   needs: ReadonlyMap<string, readonly string[]>,
@@ -58,12 +60,15 @@ function withMore(
 
 interface Merged {
   readonly merged: readonly Step[];
-  /** Keys of steps that several items asked for. */
+  /** The keys of steps that several items requested. */
   readonly shared: ReadonlySet<string>;
   readonly problems: readonly Problem[];
 }
 
-/** Makes steps of equal keys one: at the place of the first, with the needs and owns of all. */
+/**
+ * Merges steps with equal keys. The merged step has the position of the first step, and the union of `needs` and
+ * `owns`.
+ */
 function mergeSteps(host: string, steps: readonly Step[]): Merged {
   const merged = new Map<string, Step>();
   const shared = new Set<string>();
@@ -94,7 +99,7 @@ function mergeSteps(host: string, steps: readonly Step[]): Merged {
   return { merged: [...merged.values()], shared, problems };
 }
 
-/** Returns, for each gated step, the keys of the steps of the items that it waits for. */
+/** Converts gates to dependencies: returns, for each gated step, the step keys of the items that the step waits for. */
 function gateNeeds(
   steps: readonly Step[],
   waits: readonly Wait[],
@@ -126,7 +131,7 @@ function keysByItem(steps: readonly Step[]): ReadonlyMap<string, readonly string
   return byItem;
 }
 
-/** Only waits of items with a gated step say something. */
+/** Drops the waits of items that have no matching gated step. */
 function presentWaits(waits: readonly Wait[], steps: readonly Step[]): Wait[] {
   const gated = new Set(steps.flatMap(({ gate, item }) => gate ? [`${gate} ${item}`] : []));
   return waits.filter(({ gate, item }) => gated.has(`${gate} ${item}`));

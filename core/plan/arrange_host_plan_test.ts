@@ -9,8 +9,8 @@ import type { Step } from "./step.ts";
 const ref = { namespace: "default", service: "shop" };
 
 /**
- * `web-0: start web < reload` is step "start web" of web-0, which needs step "reload"; `[start]` is its gate. Pulls and scripts may
- * take long.
+ * Parses a step. `web-0: start web [start] < reload` is the step "start web" of web-0, with the gate `start`, which
+ * needs the step "reload". Pulls and scripts are long-running.
  */
 function step(line: string): Step {
   const [, item, key, gate, needs] = line.match(/^(\S+): ([^<[]+?)(?: \[(\w+)\])?(?: < (.*))?$/)!;
@@ -46,7 +46,7 @@ function check(lines: string[], waits: Wait[], expected: string[]): void {
   assert.deepEqual(plan.steps.map(({ key }) => key), expected);
 }
 
-Deno.test("arrangeHostPlan() makes steps of one key one, with the needs of all", () => {
+Deno.test("arrangeHostPlan() merges steps with the same key and combines their dependencies", () => {
   const lines = [
     "web-0: write web",
     "web-0: reload < write web",
@@ -60,7 +60,7 @@ Deno.test("arrangeHostPlan() makes steps of one key one, with the needs of all",
   assert.deepEqual(reload.needs, ["write web", "write api"]);
 });
 
-Deno.test("arrangeHostPlan() starts what is depended on first", () => {
+Deno.test("arrangeHostPlan() starts dependencies before their dependents", () => {
   check(
     ["client-0: start client [start]", "web-0: write web", "web-0: start web [start] < write web"],
     [{ item: "client-0", gate: "start", for: ["web-0"] }],
@@ -68,7 +68,7 @@ Deno.test("arrangeHostPlan() starts what is depended on first", () => {
   );
 });
 
-Deno.test("arrangeHostPlan() stops in the reverse order though all share one reload", () => {
+Deno.test("arrangeHostPlan() stops items in reverse dependency order, although they share a reload step", () => {
   check(
     [
       "web-0: stop web [stop]",
@@ -83,7 +83,7 @@ Deno.test("arrangeHostPlan() stops in the reverse order though all share one rel
   );
 });
 
-Deno.test("arrangeHostPlan() lets nobody wait for what clears away after another has stopped", () => {
+Deno.test("arrangeHostPlan() does not delay a stop for the cleanup steps of another item", () => {
   const removal = (item: string) => [
     `${item}: stop ${item} [stop]`,
     `${item}: remove ${item} < stop ${item}`,
@@ -100,7 +100,7 @@ Deno.test("arrangeHostPlan() lets nobody wait for what clears away after another
   );
 });
 
-Deno.test("arrangeHostPlan() takes away what programs used once they are started without it", () => {
+Deno.test("arrangeHostPlan() removes a resource only after its former users have restarted", () => {
   const lines = [
     "data-0: set aside data [stop]",
     "old-0: stop old [stop]",
@@ -132,7 +132,7 @@ function checkReplacing(lines: string[], expected: string[][], waits: Wait[] = [
   assert.deepEqual(steps.map(({ key, needs }) => [key, ...needs]), expected);
 }
 
-Deno.test("arrangeHostPlan() brings all that takes long before it stops what goes, and starts what is new after that", () => {
+Deno.test("arrangeHostPlan() pulls images, then stops removed programs, then starts new programs", () => {
   checkReplacing([
     "port-0: close port",
     "old-0: stop old [stop]",
@@ -154,7 +154,7 @@ Deno.test("arrangeHostPlan() brings all that takes long before it stops what goe
   ]);
 });
 
-Deno.test("arrangeHostPlan() lets nothing wait for what takes long and needs it first", () => {
+Deno.test("arrangeHostPlan() does not delay a step that an image pull depends on", () => {
   checkReplacing([
     "old-0: stop old [stop]",
     "disk-0: mount disk [start]",
@@ -172,7 +172,7 @@ Deno.test("arrangeHostPlan() lets nothing wait for what takes long and needs it 
   ]);
 });
 
-Deno.test("arrangeHostPlan() starts nothing beside what goes for the sake of a script that may take long", () => {
+Deno.test("arrangeHostPlan() stops removed programs before starting new programs, even with a long-running script", () => {
   checkReplacing(
     [
       "tables-0: script tables [start]",
@@ -184,7 +184,7 @@ Deno.test("arrangeHostPlan() starts nothing beside what goes for the sake of a s
   );
 });
 
-Deno.test("arrangeHostPlan() leaves out steps that wait for each other, and says which", () => {
+Deno.test("arrangeHostPlan() omits the steps in a cycle and reports them", () => {
   const plan = arrange(
     ["a-0: start a [start]", "b-0: start b [start]", "c-0: start c"],
     [{ item: "a-0", gate: "start", for: ["b-0"] }, { item: "b-0", gate: "start", for: ["a-0"] }],
@@ -194,7 +194,7 @@ Deno.test("arrangeHostPlan() leaves out steps that wait for each other, and says
   assert.match(plan.problems[0].why!, /start a → start b → start a/);
 });
 
-Deno.test("arrangeHostPlan() finds fault with keys that do two things and needs that are not there", () => {
+Deno.test("arrangeHostPlan() reports different steps with the same key, and missing dependencies", () => {
   const other = { ...step("b-0: reload"), do: { remove: { path: "/x" } } };
   const parts = { host: "a", ref, waits: [], later: [], problems: [] };
   const { problems } = arrangeHostPlan({ ...parts, steps: [step("a-0: reload"), other] });
@@ -202,7 +202,7 @@ Deno.test("arrangeHostPlan() finds fault with keys that do two things and needs 
   assert.match(arrange(["a-0: start < nothing"]).problems[0].why!, /needs step "nothing"/);
 });
 
-Deno.test("planDigest() is another where a plan does something else, and not where it says something else", () => {
+Deno.test("planDigest() changes with a plan's effects, but not with its descriptions", () => {
   const saved = {
     service: { ref, baseGeneration: 1, instances: [], changes: [], problems: [] },
     hosts: [arrange(["a-0: start a", "b-0: start b"])],
@@ -217,7 +217,7 @@ Deno.test("planDigest() is another where a plan does something else, and not whe
   for (const other of others) assert.notEqual(planDigest(saved), planDigest(other));
 });
 
-Deno.test("arrangeHostPlan() knows all items that take away together what others may use", () => {
+Deno.test("arrangeHostPlan() records all items that request the removal of the same shared resource", () => {
   const [one, two] = ["web-0", "api-0"].map((item): Step => ({
     ...step(`${item}: remove image`),
     sole: "other:image:web",

@@ -3,12 +3,11 @@ import type { Instance } from "./instance.ts";
 import type { HostPlan, InstanceChange } from "./service_plan.ts";
 import { awayMax, type UpdateRule } from "./turns.ts";
 
-/** What it takes to tell who is away while a plan is carried out. */
 export interface AwayInput {
-  /** The graph as it is wanted. */
+  /** The desired graph. */
   readonly clout: Clout;
   readonly rules: ReadonlyMap<string, UpdateRule>;
-  /** The instances that serve now, where they are now. */
+  /** The instances that are currently serving, on their current hosts. */
   readonly serving: readonly Instance[];
   readonly changes: readonly InstanceChange[];
   readonly hosts: readonly Pick<HostPlan, "steps">[];
@@ -17,8 +16,9 @@ export interface AwayInput {
 }
 
 /**
- * Returns the changes with those marked that leave nobody to serve for a while: of the `only` copy of a node that serves, and of
- * copies that restart `together`. What moves serves until its successor is ready, unless it may not run twice.
+ * Marks the changes that cause downtime: the restart of a node's `only` serving replica, or of all its replicas
+ * `together`. A move causes no downtime unless the instance is exclusive, because the old instance serves until the new
+ * instance is ready.
  */
 export function markAway(
   { clout, rules, serving, changes, hosts, restarting }: AwayInput,

@@ -6,7 +6,10 @@ import type { HostPlan, InstanceChange } from "./service_plan.ts";
 import type { Step } from "./step.ts";
 import { readUpdateRules } from "./turns.ts";
 
-/** Returns who is away while `changes` (`web-0 update`) are made of what serves; all that changes restarts but for `kept`. */
+/**
+ * Returns the downtime that `changes` (`web-0 update`) cause. Every changed instance restarts unless it is listed in
+ * `kept`.
+ */
 function away(
   serving: string,
   changes: string,
@@ -29,14 +32,14 @@ function away(
   return Object.fromEntries(marked.flatMap((each) => each.away ? [[each.id, each.away]] : []));
 }
 
-Deno.test("markAway() names the only copy that serves, where it restarts", () => {
+Deno.test("markDowntime() marks the restart of the only serving replica", () => {
   assert.deepEqual(away("web-0", "web-0 update"), { "web-0": "only" });
   assert.deepEqual(away("web-0 web-1", "web-0 update, web-1 update"), {});
   assert.deepEqual(away("web-1", "web-0 update, web-1 update"), { "web-1": "only" });
   assert.deepEqual(away("web-0", "web-0 update", { kept: "web-0" }), {});
 });
 
-Deno.test("markAway() counts the copies of a node whose template says how many there are", () => {
+Deno.test("markDowntime() counts all replicas of a node that has a fixed count", () => {
   const clout = graph({ web: { count: 2 } });
   const serving = [...clout.vertexes.keys()].map((vertex, index) => ({
     id: `web-${index}`,
@@ -48,13 +51,13 @@ Deno.test("markAway() counts the copies of a node whose template says how many t
   assert.deepEqual(markAway(input as unknown as AwayInput), changes);
 });
 
-Deno.test("markAway() names copies that are to restart together", () => {
+Deno.test("markDowntime() marks replicas that restart together", () => {
   const both = { "web-0": "together", "web-1": "together" };
   assert.deepEqual(away("web-0 web-1", "web-0 update, web-1 update", { parallel: 2 }), both);
   assert.deepEqual(away("web-0 web-1", "web-0 update, web-1 unchanged", { parallel: 2 }), {});
 });
 
-Deno.test("markAway() knows that what moves serves meanwhile, unless it may not run twice", () => {
+Deno.test("markDowntime() marks a move only if the instance is exclusive", () => {
   assert.deepEqual(away("web-0", "web-0 move"), {});
   assert.deepEqual(away("lock-0", "lock-0 move"), { "lock-0": "only" });
 });

@@ -8,10 +8,10 @@ import { storageOf } from "./storage.ts";
 
 export type BackupTool = "restic" | "borg" | "tar";
 
-/** What a Backup policy says. */
+/** The settings of a Backup policy. */
 export interface BackupRule {
   readonly policy: string;
-  /** Node templates. */
+  /** The names of the targeted node templates. */
   readonly templates: readonly string[];
   readonly to: string;
   readonly schedule: string;
@@ -20,14 +20,14 @@ export interface BackupRule {
   readonly keepDaily: number;
   readonly keepWeekly: number;
   readonly keepMonthly: number;
-  /** Absent where what is at `to` decides. */
+  /** If absent, the tool is detected from the repository at `to`. */
   readonly tool?: BackupTool;
   /** The name of a secret. */
   readonly password?: string;
   readonly environment: Readonly<Record<string, string>>;
-  /** Names of secrets, by variable. */
+  /** Secret names, by environment variable. */
   readonly secretValues: Readonly<Record<string, string>>;
-  /** Commands; their words may be known only on the host. */
+  /** Hook commands. Their arguments may contain values that only the host can resolve. */
   readonly before?: Value;
   readonly after?: Value;
   readonly check?: Value;
@@ -37,7 +37,7 @@ export interface BackupRule {
 
 const backupType = "org.khutulun:1.0::Backup";
 
-/** Properties that have to be known before anything runs. */
+/** Properties that must be known at plan time. */
 const fixed = ["to", "schedule", "tool", "password", "node"] as const;
 
 export function hasBackups(clout: Clout): boolean {
@@ -51,7 +51,7 @@ export function readBackups(clout: Clout): readonly BackupRule[] {
   return policies.map((policy) => ruleOf(policy, index));
 }
 
-/** Returns what is wrong with the Backup policies of a graph. */
+/** Validates the Backup policies of a graph. */
 export function backupProblems(clout: Clout): readonly Problem[] {
   const policies = backupPolicies(clout);
   if (policies.length === 0) return [];
@@ -118,7 +118,9 @@ function whyNoTargets({ templates, node }: BackupRule, index: CloutIndex): Wrong
   };
 }
 
-/** Each would delete the backups of the other. */
+/**
+ * Rejects two policies with the same directory and destination, because each policy would prune the other's backups.
+ */
 function whyTwice({ to, templates }: BackupRule, earlier: readonly BackupRule[]): Wrong {
   const other = earlier.find((each) =>
     each.to === to && each.templates.some((name) => templates.includes(name))
@@ -154,13 +156,13 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
   };
 }
 
-/** A count that is not known deletes nothing. */
+/** Reads a retention count. An unresolved count means unlimited, so that no backup is deleted. */
 function periodsOf(value: Value | undefined): number {
   const count = Number(value ?? 0);
   return Number.isNaN(count) ? Infinity : count;
 }
 
-/** A machine stands for the directory with its disk or tree. */
+/** If a target is a machine, returns the directory that holds the machine's disk or file tree. */
 function directoryMeant(template: string, index: CloutIndex): string {
   const [vertex] = index.ofTemplate(template);
   return index.clout.vertexes.get((vertex && storageOf(vertex)) ?? "")?.name ?? template;

@@ -1,7 +1,10 @@
 import type { WantedInstance } from "./instantiate.ts";
 import type { GroupPolicy } from "./policies.ts";
 
-/** Instances that go to one host whatever happens: those that follow others, and what a strict Colocation holds together. */
+/**
+ * Groups instances into bundles that must share a host: an instance with its followers, and instances joined by a
+ * strict Colocation policy.
+ */
 export class Bundles {
   readonly #of = new Map<string, WantedInstance[]>();
   readonly #strict: readonly GroupPolicy[];
@@ -18,7 +21,7 @@ export class Bundles {
     }
   }
 
-  /** Every bundle once, in the order of their first members. */
+  /** All distinct bundles, in the order of their first members. */
   get all(): ReadonlySet<readonly WantedInstance[]> {
     return new Set(this.#of.values());
   }
@@ -27,7 +30,10 @@ export class Bundles {
     return this.#of.get(id)!;
   }
 
-  /** Returns the fewest policies that hold two members of a bundle together; none where one follows the other. */
+  /**
+   * Returns the shortest chain of policies that ties two members of a bundle together. The chain is empty if one member
+   * follows the other.
+   */
   ties(from: WantedInstance, to: WantedInstance): readonly GroupPolicy[] {
     const left = new Set(this.of(from.id));
     left.delete(from);
@@ -65,8 +71,8 @@ export class Bundles {
 }
 
 /**
- * Returns which instances a Colocation is about together: those of its templates that have the same index; all for a node. Where
- * nodes have one on each host, those for the same host are together.
+ * Returns the groups of instances that a Colocation policy keeps together. Instances are grouped by index, or by host
+ * for `each_host` nodes. If the policy stands for a single-host node, all its instances form one group.
  */
 export function byIndex(
   policy: GroupPolicy,

@@ -1,6 +1,6 @@
-/** Times at which something is due, as systemd has them (systemd.time(7), "Calendar events"). */
+/** A parsed systemd calendar expression (systemd.time(7), "Calendar events"). */
 export interface Calendar {
-  /** Days of the week, Sunday being 0; all where absent. */
+  /** Days of the week, with Sunday as 0. If absent, every day matches. */
   readonly weekdays?: ReadonlySet<number>;
   readonly years: Field;
   readonly months: Field;
@@ -10,17 +10,17 @@ export interface Calendar {
   readonly hours: Field;
   readonly minutes: Field;
   readonly seconds: Field;
-  /** That of the host where absent. */
+  /** If absent, the host's time zone applies. */
   readonly zone?: string;
 }
 
-/** What one part of a date or time may be; anything where absent. */
+/** The allowed values of one component of a date or time. `undefined` matches any value. */
 export type Field = readonly Span[] | undefined;
 
 export interface Span {
   readonly from: number;
   readonly to?: number;
-  /** Every so many from `from` on. */
+  /** The repetition interval, starting at `from`. */
   readonly step?: number;
 }
 
@@ -42,7 +42,10 @@ const shorthands: Readonly<Record<string, string>> = {
 
 const zero: Field = [{ from: 0 }];
 
-/** Reads an expression such as `Mon..Fri *-*-* 09:00 Europe/Berlin`; nothing where systemd would refuse it. */
+/**
+ * Parses an expression such as `Mon..Fri *-*-* 09:00 Europe/Berlin`. Returns `undefined` if systemd would reject the
+ * expression.
+ */
 export function parseCalendar(text: string): Calendar | undefined {
   const words = text.split(/ +/);
   const last = words.at(-1)!;
@@ -59,18 +62,18 @@ export function parseCalendar(text: string): Calendar | undefined {
   return { ...(weekdays !== "all" && { weekdays }), ...day, ...hour, ...(zone && { zone }) };
 }
 
-/** Whether a word is the name of a time zone, letter by letter: the host's files have it so. */
+/** Whether a word is a time zone name. The check is case-sensitive, like the host's zone files. */
 export function isZone(word: string): boolean {
   const found = zoneNamed(word);
   return found === word || /^utc$/i.test(word);
 }
 
-/** Returns the time zone that a word names in whatever case; nothing where there is none. */
+/** Looks up a time zone case-insensitively. Returns `undefined` if the zone does not exist. */
 export function zoneNamed(word: string): string | undefined {
   if (!/^[A-Za-z][A-Za-z0-9_+/-]*$/.test(word)) return undefined;
   try {
     const { timeZone } = new Intl.DateTimeFormat("en", { timeZone: word }).resolvedOptions();
-    // An older name may be told as the newer one.
+    // `Intl` may resolve an old zone name to its successor, so keep the given name in that case.
     return timeZone.toLowerCase() === word.toLowerCase() ? timeZone : word;
   } catch {
     return undefined;
@@ -125,7 +128,7 @@ function readTime(text = "00:00:00"): Time | undefined {
   return { hours, minutes, seconds };
 }
 
-/** Reads `*`, `5`, `1,15`, `9..17` and `0/15`; null where it is none of them. */
+/** Parses `*`, `5`, `1,15`, `9..17` or `0/15`. Returns `null` if the text is invalid. */
 function readField(text: string, min: number, max: number): Field | null {
   if (text === "*") return undefined;
   const number = max % 1 === 0 ? "\\d+" : "\\d+(?:\\.\\d{1,6})?";
@@ -139,7 +142,8 @@ function readField(text: string, min: number, max: number): Field | null {
     const step = every === undefined ? undefined : Number(every);
     if (from < min || from > max) return null;
     if (to !== undefined && (to > max || to < from)) return null;
-    // What would come but once is refused, as systemd does. Timers are exact to a second: nothing comes more often.
+    // Like systemd, reject a repetition that matches only once. Also reject intervals below one second, the accuracy of
+    // the timers.
     if (step !== undefined && (step < 1 || from + step > max)) return null;
     spans.push({ from, ...(to !== undefined && { to }), ...(step !== undefined && { step }) });
   }

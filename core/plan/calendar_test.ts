@@ -3,7 +3,9 @@ import { parseCalendar } from "./calendar.ts";
 import { missedTimes, nextTimeWithoutGaps } from "./calendar_shifts.ts";
 import { countTimes, nextTime } from "./calendar_times.ts";
 
-/** What `systemd-analyze calendar` (252 and 257) says of the two times that follow 12:00 on Saturday, 2 January 2027. */
+/**
+ * The next two times after 12:00 on Saturday, 2 January 2027, according to `systemd-analyze calendar` (252 and 257).
+ */
 const known: Readonly<Record<string, readonly string[]>> = {
   "*-*-* 2:30": ["2027-01-03 02:30", "2027-01-04 02:30"],
   "Mon..Fri 9:00": ["2027-01-04 09:00", "2027-01-05 09:00"],
@@ -46,7 +48,7 @@ const refused = ["30 2 * * *", "*/2:00", "5", "10:00 Europe/Nowhere", "tomorrow"
   " 10:00 ",
 ]);
 
-Deno.test("a calendar has the times that systemd says", () => {
+Deno.test("calendar expressions match the same times as in systemd", () => {
   for (const [text, expected] of Object.entries(known)) {
     deepEqual({ [text]: timesOf(text, "2027-01-02T12:00:00Z", expected.length || 1) }, {
       [text]: expected,
@@ -54,11 +56,11 @@ Deno.test("a calendar has the times that systemd says", () => {
   }
 });
 
-Deno.test("what systemd refuses is refused", () => {
+Deno.test("parseCalendar() rejects the expressions that systemd rejects", () => {
   deepEqual(refused.filter((text) => parseCalendar(text) !== undefined), []);
 });
 
-Deno.test("a time that summer time passes over is left out, and one that comes twice is due once", () => {
+Deno.test("a time that daylight saving skips does not match, and a repeated time matches once", () => {
   deepEqual(timesOf("*-*-* 02:30 Europe/Berlin", "2027-03-26T12:00:00Z", 2), [
     "2027-03-27 01:30",
     "2027-03-29 00:30",
@@ -74,7 +76,7 @@ Deno.test("a time that summer time passes over is left out, and one that comes t
   ]);
 });
 
-Deno.test("the day on which summer time leaves out a run is known before", () => {
+Deno.test("missedTimes() predicts the day on which a daylight saving change skips a run", () => {
   const year = { afterMs: Date.UTC(2026, 11, 24), untilMs: Date.UTC(2027, 11, 24) };
   const day = (text: string, kind = "skipped") =>
     missedTimes(parseCalendar(text)!, year, "UTC").find((each) => each.kind === kind)?.day;
@@ -108,7 +110,7 @@ Deno.test("nextTimeWithoutGaps() loses no run when the clocks change, and adds n
   }
 });
 
-Deno.test("times that were missed are counted, up to a limit", () => {
+Deno.test("countTimes() counts the scheduled times in an interval, up to a limit", () => {
   const minutely = parseCalendar("minutely")!;
   const from = Date.UTC(2027, 0, 1);
   const hour = { afterMs: from, untilMs: from + 3_600_000 };
@@ -117,7 +119,7 @@ Deno.test("times that were missed are counted, up to a limit", () => {
   ok(nextTime(minutely, from, "UTC")! > from);
 });
 
-Deno.test("the next time is found without a look at those that are over", () => {
+Deno.test("nextTime() does no time zone conversions for times that have already passed", () => {
   const zone = "Europe/Berlin";
   const { formatToParts } = Intl.DateTimeFormat.prototype;
   let asked = 0;

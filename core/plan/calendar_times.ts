@@ -3,16 +3,16 @@ import { fromLocal, toLocal } from "./time_zone.ts";
 
 const dayMs = 86_400_000;
 
-/** Leap days on a given day of the week come every 28 years at the latest, but for the turn of a century. */
+/** The search limit. February 29 falls on a given weekday every 28 years, or every 40 years across a century year. */
 const daysMax = 41 * 366;
 
 /**
- * Returns the first time after another one at which something is due; nothing where it never is again.
+ * Returns the first scheduled time after `afterMs`, or `undefined` if the calendar never matches again.
  *
- * It is as systemd does it: what clocks pass over in spring is left out, and what they show twice in autumn comes once.
+ * As in systemd, a time that is skipped in spring does not match, and a time that is repeated in autumn matches once.
  *
- * @param hostZone The time zone of the host, for calendars without one.
- * @param times Those of a day, where the caller has them.
+ * @param hostZone The time zone for calendars that specify no zone.
+ * @param times The matching times of day, if the caller has already computed them.
  */
 export function nextTime(
   calendar: Calendar,
@@ -27,7 +27,7 @@ export function nextTime(
     const day = firstDay + index * dayMs;
     if (!isDay(calendar, new Date(day))) continue;
     for (const time of times) {
-      // What clocks have shown is over, also where they are put back and show it again.
+      // Skip local times that have passed, even if the clocks go back and repeat them.
       if (day + time <= localMs) continue;
       const found = fromLocal(day + time, zone);
       if (found !== undefined && found > afterMs) return found;
@@ -36,7 +36,7 @@ export function nextTime(
   return undefined;
 }
 
-/** Returns how many times something is due after one time and until another, at most `max`. */
+/** Counts the scheduled times after `afterMs` and up to `untilMs`, stopping at `max`. */
 export function countTimes(
   calendar: Calendar,
   { afterMs, untilMs, max }: {
@@ -65,7 +65,7 @@ export function isEveryHour({ hours }: Calendar): boolean {
   return valuesOf(hours, 23).length === 24;
 }
 
-/** Whether something is due on a day, given as its first moment in UTC. */
+/** Whether the calendar matches a day, given as midnight UTC. */
 function isDay(calendar: Calendar, date: Date): boolean {
   const [year, month] = [date.getUTCFullYear(), date.getUTCMonth()];
   const day = date.getUTCDate();
@@ -94,7 +94,7 @@ function hasFromEnd(field: Field, day: number, last: number): boolean {
     );
 }
 
-/** Returns the times of a day at which something is due, in milliseconds after its begin. */
+/** Returns the matching times of day, in milliseconds since midnight. */
 function timesOfDay({ hours, minutes, seconds }: Calendar): readonly number[] {
   const times: number[] = [];
   const [minuteList, secondList] = [valuesOf(minutes, 59), valuesOf(seconds, 59)];

@@ -2,11 +2,11 @@ import { parseIp, type Problem, problem, type ProblemParts } from "../base/mod.t
 import { type Clout, hasType, type Value, type Vertex } from "../clout/mod.ts";
 import { durationMs } from "./duration_ms.ts";
 
-/** What a Certificate node asks for. */
+/** The settings of a Certificate node. */
 export interface CertificateWish {
-  /** In lower case, each once. */
+  /** Lowercased and deduplicated. */
   readonly names: readonly string[];
-  /** Absent where the cluster's own authority issues it. */
+  /** Absent if the cluster's certificate authority issues the certificate. */
   readonly acme?: {
     readonly directory: string;
     readonly agrees: boolean;
@@ -15,7 +15,7 @@ export interface CertificateWish {
     /** External account binding (RFC 8555, section 7.3.4): the key identifier, and the name of the secret with the MAC key. */
     readonly externalAccount?: { readonly id: string; readonly secret: string };
     readonly dnsCommand?: readonly string[];
-    /** Names of secrets, by variable. */
+    /** Secret names, by environment variable. */
     readonly secretValues: Readonly<Record<string, string>>;
   };
   readonly lifeMs?: number;
@@ -26,7 +26,10 @@ const externalAccountProperties = ["external_account_id", "external_account_key"
 const acmeProperties = ["email", "challenge_port", "dns_command", ...externalAccountProperties];
 const dnsName = /^(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
-/** Whether a node is a certificate. It has no instances: the hosts of its users have its files. */
+/**
+ * Whether a node is a Certificate. A Certificate has no instances; its files are written to the hosts of the nodes that
+ * use it.
+ */
 export function isCertificate(vertex: Pick<Vertex, "types">): boolean {
   return hasType(vertex, certificateType);
 }
@@ -58,13 +61,12 @@ export interface NamedCertificate {
   readonly wish: CertificateWish;
 }
 
-/** Returns the Certificate nodes of a graph. */
 export function certificatesIn(clout: Clout | undefined): NamedCertificate[] {
   return [...clout?.vertexes.values() ?? []].filter(isCertificate)
     .map((vertex) => ({ node: vertex.name, wish: certificateWishOf(vertex) }));
 }
 
-/** Returns what is wrong with the certificates of a graph. */
+/** Validates the Certificate nodes of a graph. */
 export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
   const all = [...vertexes.values()];
   return all.filter(isCertificate).flatMap((vertex) => {

@@ -2,32 +2,34 @@ import { type Problem, problem } from "../base/mod.ts";
 import { type Clout, type Edge, edgeKey } from "../clout/mod.ts";
 import { leadsToAll } from "./links.ts";
 
-/** To how many copies one relationship leads. */
+/** The maximum number of replicas that one relationship may target. */
 export const endpointsMax = 4_096;
-/** How many relationships an instance has, its ports and directories among them. */
+/** The maximum number of relationships per instance, including ports and directories. */
 export const relationshipsMax = 256;
-/** How many pairs of instances are related in one service: where many lead to many, their numbers are multiplied. */
+/**
+ * The maximum number of related instance pairs per service. A many-to-many relationship counts sources times targets.
+ */
 export const pairsMax = 262_144;
 
-/** A service with the vertexes of its instances. */
+/** A graph, with one vertex id per instance. */
 interface Counted {
   readonly clout: Clout;
   readonly vertexes: readonly string[];
 }
 
-/** Something that is counted, with what to call it. */
+/** A count, with the message to show if the count exceeds its limit. */
 interface Count {
   readonly count: number;
   readonly what: string;
-  /** The node that has them. */
+  /** The node that the count belongs to. */
   readonly subject?: string;
 }
 
 /**
- * Returns why a service has too many relationships; nothing where it has not, or had as many before: one that runs is placed anew where
- * its host has failed, whatever its size.
+ * Returns a problem if a service exceeds a relationship limit. A count that did not grow is accepted, so that a running
+ * service of any size can fail over.
  *
- * It is asked before anything is placed, and counts without making the pairs.
+ * The check runs before placement and does not enumerate the pairs.
  */
 export function tooManyConnections(wanted: Counted, before?: Counted): Problem | undefined {
   const [now, then] = [countsOf(wanted), before && countsOf(before)];

@@ -7,7 +7,7 @@ import {
   tooManyConnections,
 } from "./connection_limits.ts";
 
-/** A node `web` with relationships to all copies of `db`, and how many of both there are. */
+/** A service with the given numbers of `web` and `db` replicas, in which `web` connects to all replicas of `db`. */
 function service(web: number, db: number, relationships = 1) {
   const vertex = { index: 0, count: 1, types: ["org.khutulun:1.0::Process"] };
   const edges = Array.from({ length: relationships }, (_, index) => ({
@@ -25,7 +25,7 @@ function service(web: number, db: number, relationships = 1) {
   };
 }
 
-Deno.test("tooManyConnections() refuses each kind beyond its limit alone, and names that", () => {
+Deno.test("tooManyConnections() enforces each limit separately and names the exceeded limit", () => {
   const root = Math.sqrt(pairsMax);
   const cases = [
     [service(1, endpointsMax), service(1, endpointsMax + 1), endpointsMax],
@@ -40,7 +40,7 @@ Deno.test("tooManyConnections() refuses each kind beyond its limit alone, and na
   }
 });
 
-Deno.test("tooManyConnections() lets what is there already stay, and not grow", () => {
+Deno.test("tooManyConnections() allows an existing service above a limit to stay the same size, but not to grow", () => {
   const large = service(1, endpointsMax + 10);
   equal(tooManyConnections(large, large), undefined);
   equal(tooManyConnections(service(1, endpointsMax + 5), large), undefined);

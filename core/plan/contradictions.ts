@@ -14,27 +14,30 @@ import {
 export interface ContradictionsInput {
   readonly instances: readonly WantedInstance[];
   readonly policies: PlacementPolicies;
-  /** They tell which names and ids are of one host; what is on them does not matter. */
+  /** Used only to map host names to ids. */
   readonly hosts: readonly HostInventory[];
 }
 
-/** Beyond so many it is left to the placer to find that they do not fit on the hosts that policies name. */
+/** With more instances than this, the matching check is skipped and the placer detects any shortage of hosts. */
 const matchedMax = 500;
 
-/** A strict rule that keeps instances from each other: of different `side`s they are on different hosts. */
+/** A strict anti-affinity rule: instances with different `sideOf` values must be on different hosts. */
 interface ApartRule {
   readonly policy: GroupPolicy;
   readonly templates: readonly string[];
   readonly sideOf: (instance: WantedInstance) => string;
 }
 
-/** What a policy asks of the host of an instance: that it is one of these, by id or by the value of a label. */
+/** A policy's constraint on a host: the allowed host ids, or the allowed values of a label. */
 interface Wish {
   readonly policy: NamedPolicy;
   readonly values: ReadonlySet<string>;
 }
 
-/** Something that needs a host for itself, and the hosts that policies leave it; any where there are none. */
+/**
+ * An instance or node that needs a host of its own. `hosts` lists the hosts that policies allow, and is absent if all
+ * hosts are allowed.
+ */
 interface Apart {
   readonly name: string;
   readonly selectors: readonly SelectorPolicy[];
@@ -42,10 +45,11 @@ interface Apart {
 }
 
 /**
- * Returns what no cluster can do, whatever hosts it has: strict policies of one service that want the contrary of each
- * other. Each problem names the policies and says where they are.
+ * Finds strict policies of a service that contradict each other, so that no cluster could satisfy them. Each problem
+ * names the policies and their positions.
  *
- * What it finds is certain. What it does not find (ratios, many policies at once) the placer refuses, host by host.
+ * The check has no false positives. It misses some cases (ratios, combinations of many policies), which the placer then
+ * reports per host.
  */
 export function contradictions(input: ContradictionsInput): Problem[] {
   return new ContradictionFinder(input).find();
@@ -85,7 +89,7 @@ class ContradictionFinder {
     return [...this.#problems.values()];
   }
 
-  /** What has to be together is not to be together. */
+  /** Reports instances that must share a host but must also be on different hosts. */
   #metInside(bundle: readonly WantedInstance[], rule: ApartRule): void {
     if (bundle.length < 2) return;
     const { policy, templates, sideOf } = rule;
@@ -109,7 +113,7 @@ class ContradictionFinder {
     });
   }
 
-  /** Instances that go to one host, and policies that leave them none in common. */
+  /** Reports a bundle whose policies have no host in common. */
   #noHostOf(bundle: readonly WantedInstance[]): void {
     const templates = templatesOf(bundle);
     const [who, where] = templates.length > 1
@@ -138,7 +142,7 @@ class ContradictionFinder {
     }
   }
 
-  /** More that is to be apart than the hosts that a policy allows by number. */
+  /** Reports more separated instances than the host `count` of a Placement policy allows. */
   #tooManyForCount({ policy }: ApartRule, parts: readonly Apart[]): void {
     for (const selector of this.#policies.placement) {
       const of = parts.filter(({ selectors }) => selectors.includes(selector));
@@ -155,10 +159,10 @@ class ContradictionFinder {
     }
   }
 
-  /** More that is to be apart than the hosts that policies allow by name. */
+  /** Reports more separated instances than the number of hosts that Placement policies name. */
   #tooManyForHosts({ policy }: ApartRule, parts: readonly Apart[]): void {
     const bound = parts.filter(({ hosts }) => hosts !== undefined);
-    // What has no host at all is told by itself.
+    // An instance with no allowed host is reported by a separate check.
     if (bound.length > matchedMax || bound.some(({ hosts }) => hosts!.size === 0)) return;
     const crowd = crowdOf(bound);
     if (crowd.length === 0) return;
@@ -178,8 +182,8 @@ class ContradictionFinder {
   }
 
   /**
-   * Returns what a rule keeps apart for certain: each instance where it is about those of one template, else one instance of
-   * each template, the one with the fewest hosts.
+   * Returns the members that a rule certainly separates. For a single template, these are all its instances. For
+   * several templates, these are the instance with the fewest allowed hosts from each template.
    */
   #partsOf({ templates, sideOf }: ApartRule): Apart[] {
     const parts = new Map<string, Apart>();
@@ -207,7 +211,7 @@ class ContradictionFinder {
     );
   }
 
-  /** A host may be named by its name or its id: both are one. */
+  /** Returns the hosts that a policy allows, with host names resolved to ids. */
   #hostWish(policy: SelectorPolicy): Wish | undefined {
     if (policy.hosts.length === 0) return undefined;
     return {
@@ -220,7 +224,7 @@ class ContradictionFinder {
     return [...this.#idsOf].find(([, ids]) => ids.includes(id))?.[0] ?? id;
   }
 
-  /** One problem for the same policies is enough, however many instances it is about. */
+  /** Adds a problem, at most once per set of policies. */
   #add(policies: readonly NamedPolicy[], { why, fix }: { why: string; fix: string }): void {
     const names = policies.map(({ name }) => name);
     const key = names.toSorted().join("\n");
@@ -260,7 +264,10 @@ function apartRules({ separation, scattering }: PlacementPolicies): ApartRule[] 
   ];
 }
 
-/** What policies want of labels: Placement by its values, a strict Distribution by those that have a share. */
+/**
+ * Returns the label constraints: the values that a Placement policy lists, and the values that have a share in a strict
+ * Distribution policy.
+ */
 function labelWishes(
   selectors: readonly SelectorPolicy[],
   { distribution }: PlacementPolicies,
@@ -284,7 +291,10 @@ function labelsOf(byLabel: ReadonlyMap<string, readonly Wish[]>): [string, reado
   return [...byLabel].map(([label, wishes]) => [label, contraries(wishes)]);
 }
 
-/** Returns wishes that nothing fulfils together: two where two do, else all of them; none where something does. */
+/**
+ * Returns constraints that cannot be satisfied together: a conflicting pair if possible, otherwise all constraints.
+ * Returns an empty list if the constraints are satisfiable.
+ */
 function contraries(wishes: readonly Wish[]): readonly Wish[] {
   for (const [at, one] of wishes.entries()) {
     const other = wishes.slice(at + 1).find(({ values }) => values.isDisjointFrom(one.values));
@@ -296,8 +306,8 @@ function contraries(wishes: readonly Wish[]): readonly Wish[] {
 }
 
 /**
- * Returns parts that have fewer hosts among them than they are many, or none where each can have a host for itself (by
- * Hall's theorem one or the other is so; the hosts are given out along augmenting paths, after Kuhn).
+ * Bipartite matching (Kuhn's algorithm): returns a subset of members that has fewer allowed hosts than members, or an
+ * empty list if every member can get its own host. By Hall's theorem, exactly one of the two cases applies.
  */
 function crowdOf(parts: readonly Apart[]): readonly Apart[] {
   const holder = new Map<string, Apart>();
@@ -312,7 +322,7 @@ function crowdOf(parts: readonly Apart[]): readonly Apart[] {
   return [];
 }
 
-/** Gives a part a host, moving others where that helps. `tried` gets every host that was thought of. */
+/** Searches for an augmenting path that gives the member a host. Every visited host is added to `tried`. */
 function findHost(part: Apart, holder: Map<string, Apart>, tried: Set<string>): boolean {
   for (const host of part.hosts!) {
     if (tried.has(host)) continue;

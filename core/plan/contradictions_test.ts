@@ -25,7 +25,7 @@ function copies(count: number, ...targets: string[]): PolicyOptions {
   return { type: "Redundancy", targets, properties: { min: count } };
 }
 
-/** Returns what is wrong with the policies, which is all that is wrong. */
+/** Returns the policy problems of a plan, and asserts that there are no other problems. */
 function found(policies: Policies, nodes: Record<string, NodeOptions> = shop) {
   const { problems } = plan(graph(nodes, policies), hosts);
   assert.deepEqual([...new Set(problems.map(({ code }) => code))], ["PLAN_POLICY"]);
@@ -42,12 +42,12 @@ function whys(policies: Policies, nodes?: Record<string, NodeOptions>): string {
   return found(policies, nodes).map(({ why }) => why).join("\n");
 }
 
-/** Whether policies are possible: each instance has its host. */
+/** Whether every instance can be placed under the policies. */
 function isPossible(policies: Policies, nodes: Record<string, NodeOptions> = shop): boolean {
   return plan(graph(nodes, policies), hosts).problems.length === 0;
 }
 
-Deno.test("contradictions() names a strict Colocation and a strict Separation of the same nodes", () => {
+Deno.test("contradictions() reports a strict Colocation and a strict Separation of the same nodes", () => {
   const together = strict("Colocation", 12, ...both);
   assert.deepEqual(found({ together, apart: strict("Separation", 20, ...both) }), [{
     what: 'Cannot apply policy "apart" together with "together": they contradict each other',
@@ -65,7 +65,7 @@ Deno.test("contradictions() names a strict Colocation and a strict Separation of
   assert.ok(isPossible({ together, apart: strict("Separation", 20, "web") }), "of one node");
 });
 
-Deno.test("contradictions() names all policies of a chain that holds two nodes together", () => {
+Deno.test("contradictions() names every policy in the chain that keeps two nodes together", () => {
   const why = whys({
     one: strict("Colocation", 1, "web", "queue"),
     other: strict("Colocation", 2, "queue", "cache"),
@@ -74,7 +74,7 @@ Deno.test("contradictions() names all policies of a chain that holds two nodes t
   assert.match(why, /^"one" \(shop.yaml:1:5\) and "other" \(shop.yaml:2:5\) keep .* "apart"/);
 });
 
-Deno.test("contradictions() knows that what follows a node is where that is", () => {
+Deno.test("contradictions() reports a Separation of a node and its own port", () => {
   const nodes = { web: { to: { port: "port" } }, port: { type: "Port" } };
   const [{ what, why, fix }] = found({ apart: strict("Separation", 3, "web", "port") }, nodes);
   assert.equal(what, 'Cannot apply policy "apart": it separates nodes that belong together');
@@ -82,7 +82,7 @@ Deno.test("contradictions() knows that what follows a node is where that is", ()
   assert.match(fix!, /^Take "web" or "port" out of the targets of "apart"/);
 });
 
-Deno.test("contradictions() finds policies that leave one node, or nodes on one host, no host", () => {
+Deno.test("contradictions() reports Placement policies that leave a node, or colocated nodes, without a host", () => {
   const onA = placement(1, { hosts: ["a"] }, "web");
   assert.match(
     whys({ onA, onB: placement(2, { hosts: ["b", "c"] }, "web") }),
@@ -106,7 +106,7 @@ Deno.test("contradictions() finds policies that leave one node, or nodes on one 
   );
 });
 
-Deno.test("contradictions() finds that no host has two values of a label", () => {
+Deno.test("contradictions() reports policies that require different values of the same label", () => {
   const east = placement(1, { labels: { zone: ["east"] } }, "web");
   const west = placement(2, { labels: { zone: ["west"] } }, "web");
   assert.match(whys({ east, west }), /wants label "zone" "east", and "west" .* "zone" "west"/);
@@ -120,7 +120,7 @@ Deno.test("contradictions() finds that no host has two values of a label", () =>
   assert.ok(isPossible({ east, any }));
 });
 
-Deno.test("contradictions() finds what is kept apart and pinned to fewer hosts", () => {
+Deno.test("contradictions() reports separated nodes that are pinned to too few hosts", () => {
   const apart = strict("Separation", 9, ...both);
   const web = placement(1, { hosts: ["a"] }, "web");
   const cache = placement(2, { hosts: ["a"] }, "cache");
@@ -147,7 +147,7 @@ Deno.test("contradictions() finds what is kept apart and pinned to fewer hosts",
   ]);
 });
 
-Deno.test("contradictions() finds a crowd among parts that have enough hosts by themselves", () => {
+Deno.test("contradictions() reports separated nodes that each have enough hosts, but have too few hosts in total", () => {
   const nodes = { web: {}, cache: {}, queue: {} };
   const apart = strict("Separation", 9, "web", "cache", "queue");
   const policies = {
@@ -164,7 +164,7 @@ Deno.test("contradictions() finds a crowd among parts that have enough hosts by 
   );
 });
 
-Deno.test("contradictions() finds more that is kept apart than a policy allows hosts", () => {
+Deno.test("contradictions() reports more separated instances than a Placement count allows", () => {
   const policies = (count: number) => ({
     many: copies(3, "web"),
     wide: strict("Scattering", 3, "web"),
@@ -176,7 +176,7 @@ Deno.test("contradictions() finds more that is kept apart than a policy allows h
   assert.ok(isPossible(policies(3)));
 });
 
-Deno.test("contradictions() is a warning where what is there is moved as well as can be", () => {
+Deno.test("contradictions are only warnings when an existing service is replanned unchanged", () => {
   const clout = graph(shop, {
     together: strict("Colocation", 1, ...both),
     apart: strict("Separation", 2, ...both),
@@ -191,7 +191,7 @@ Deno.test("contradictions() is a warning where what is there is moved as well as
   assert.equal(severity, "error", "there is nothing yet");
 });
 
-Deno.test("readPolicies() refuses two numbers, or two plugins, for one node", () => {
+Deno.test("readPolicies() rejects two different replica counts or plugins for one node", () => {
   const two = { ...copies(2, "web"), line: 1 };
   const three = { ...copies(3, "web", "cache"), line: 2 };
   const [{ what, at, why }] = found({ two, three });
@@ -219,7 +219,7 @@ const somePolicy: fc.Arbitrary<PolicyOptions> = fc.oneof(
     .map(([count, targets]) => placement(1, { count }, ...targets)),
 );
 
-Deno.test("contradictions() finds only what no hosts whatever can fulfil", () => {
+Deno.test("contradictions() never reports policies that some cluster could satisfy", () => {
   let [told, possible] = [0, 0];
   fc.assert(
     fc.property(fc.array(somePolicy, { maxLength: 5 }), fc.boolean(), (list, isTwice) => {
@@ -238,7 +238,7 @@ Deno.test("contradictions() finds only what no hosts whatever can fulfil", () =>
   assert.ok(told > 100 && possible > 100, `${told} told, ${possible} possible`);
 });
 
-/** Every way to put so many instances on hosts: three that have a name in policies, and enough of others. */
+/** Enumerates all assignments of instances to hosts: three hosts that policies name, and enough other hosts. */
 function ways(count: number): readonly (readonly string[])[] {
   const places = ["a", "b", "c", "d", "e", "f", "g"];
   return Array.from({ length: count }).reduce<string[][]>(
@@ -247,7 +247,10 @@ function ways(count: number): readonly (readonly string[])[] {
   );
 }
 
-/** Whether a way keeps to all policies, with hosts whose labels are as they have to be. The last of four is the second "web". */
+/**
+ * Whether an assignment satisfies all policies, assuming suitable host labels. A fourth instance is the second replica
+ * of "web".
+ */
 function fulfils(
   policies: readonly PolicyOptions[],
   instances: readonly string[],

@@ -3,26 +3,25 @@ import { type Clout, CloutIndex, type Policy } from "../clout/mod.ts";
 import { durationMs } from "./duration_ms.ts";
 import { whereOf } from "./policies.ts";
 
-/** What a Control policy lets the instances of some nodes change, and have. */
+/** The permissions that a Control policy grants to the instances of its targets. */
 export interface ControlRule {
   /** The policy's name. */
   readonly policy: string;
-  /** Node templates. */
+  /** The names of the targeted node templates. */
   readonly templates: readonly string[];
-  /** Inputs of the service. */
+  /** The service inputs that the instances may change. */
   readonly inputs: readonly string[];
-  /** Templates of which they may deploy child services. */
+  /** The templates from which the instances may deploy child services. */
   readonly services: readonly string[];
-  /** The least time between two changes of the same thing. */
+  /** The minimum interval between two changes of the same input or child service. */
   readonly everyMs: number;
 }
 
 const controlType = "org.khutulun:1.0::Control";
 
-/** Where a policy does not say. */
 const everyDefaultMs = 10_000;
 
-/** Reads the policies that say which inputs of a service its own instances may change. */
+/** Reads the Control policies, which allow a service's instances to change the service's inputs. */
 export function readControls(clout: Clout): readonly ControlRule[] {
   const index = new CloutIndex(clout);
   return controlsOf(clout).map((policy) => ({
@@ -34,7 +33,9 @@ export function readControls(clout: Clout): readonly ControlRule[] {
   }));
 }
 
-/** Warns of what such a policy names in vain: inputs without a value, and programs that cannot ask for a change. */
+/**
+ * Warns about parts of Control policies that have no effect: inputs without a value, and targets without a mesh socket.
+ */
 export function controlProblems(clout: Clout): readonly Problem[] {
   const known = [...clout.service.inputs.keys()];
   const index = new CloutIndex(clout);

@@ -10,7 +10,7 @@ function controlled(properties: JsonObject, { mesh = true } = {}) {
   return { ...clout, service: { ...clout.service, inputs: new Map([["copies", 2n]]) } };
 }
 
-Deno.test("readControls() tells which inputs the instances of a node may change, and how often", () => {
+Deno.test("readControls() returns the inputs that a node's instances may change, and the minimum interval", () => {
   const rule = { policy: "scaling", templates: ["scaler"], inputs: ["copies"], services: [] };
   assert.deepEqual(readControls(controlled({ inputs: ["copies"], every: "30 s" })), [
     { ...rule, everyMs: 30_000 },
@@ -26,7 +26,7 @@ Deno.test("readControls() tells which inputs the instances of a node may change,
   assert.deepEqual(readControls(controlled({})), [{ ...rule, inputs: [], everyMs: 10_000 }]);
 });
 
-Deno.test("planService() warns of what a Control policy names in vain", () => {
+Deno.test("planService() warns about parts of a Control policy that have no effect", () => {
   const told = (clout: ReturnType<typeof controlled>) =>
     plan(clout, [host("a")]).problems.filter(({ code }) => code === "PLAN_POLICY")
       .map(({ severity, what, fix }) => [severity, what, fix]);

@@ -12,13 +12,16 @@ const macros: Readonly<Record<string, string>> = {
   "@annually": "yearly",
 };
 
-/** Returns a line of a crontab (`30 2 * * *`) as systemd has it; nothing where it is none, or cannot be said in one expression. */
+/**
+ * Converts a crontab schedule (`30 2 * * *`) to a systemd calendar expression. Returns `undefined` if the schedule is
+ * invalid or needs more than one expression.
+ */
 export function fromCrontab(text: string): string | undefined {
   const words = text.trim().split(/\s+/);
   if (words.length === 1) return macros[words[0].toLowerCase()];
   if (words.length !== 5) return undefined;
   const [minute, hour, day, month, weekday] = words;
-  // A crontab means either of the two, where both are given; systemd means both.
+  // If both day and weekday are given, cron matches either field, but systemd requires both.
   if (day !== "*" && weekday !== "*") return undefined;
   const days = weekday === "*" ? "" : `${weekdaysOf(weekday)} `;
   const date = `*-${fieldOf(month, 1)}-${fieldOf(day, 1)}`;
@@ -26,7 +29,7 @@ export function fromCrontab(text: string): string | undefined {
   return parseCalendar(found) && found;
 }
 
-/** `*` with a step begins at the smallest value; ranges have two dots. */
+/** Converts one crontab field: `*` with a step starts at the smallest value, and ranges use two dots. */
 function fieldOf(text: string, min: number): string {
   return text.split(",").map((part) => {
     const [range, step] = part.split("/");

@@ -3,15 +3,15 @@ import type { Instance } from "./instance.ts";
 import { type HostInventory, hostName } from "./inventory.ts";
 import type { ServicePlanInput } from "./service_plan_input.ts";
 
-/** A service as it is when a plan is made: its instances, their data and their hosts. */
+/** The state of a service at planning time: its instances, their data and their hosts. */
 export class CurrentService {
-  /** By id, without tombstones. */
+  /** By instance id, excluding tombstones. */
   readonly instances: ReadonlyMap<string, Instance>;
   /** Instances that their hosts have not removed yet. */
   readonly tombstones: readonly Instance[];
-  /** By user: the newest of its data. */
+  /** The newest data directories of each instance, by instance id. */
   readonly held: ReadonlyMap<string, readonly HeldData[]>;
-  /** By id; hosts that have left the cluster and have data are among them. */
+  /** By host id. Includes hosts that have left the cluster but still hold data. */
   readonly hosts: ReadonlyMap<string, HostInventory>;
   readonly #input: ServicePlanInput;
   readonly #highestEpoch = new Map<string, number>();
@@ -31,19 +31,19 @@ export class CurrentService {
     );
     this.held = newestByUser(held, this.instances);
     this.tombstones = before.filter((each) => each.want === "absent" && !this.isRemoved(each));
-    // Also of removed instances: their host may still be freeing the claims of that epoch.
+    // Include removed instances, because their host may still be releasing the claims of that epoch.
     const directories = held.map(({ directory }) => directory);
     for (const { id, epoch } of [...before, ...removed, ...directories]) {
       this.#highestEpoch.set(id, Math.max(epoch, this.#highestEpoch.get(id) ?? 0));
     }
   }
 
-  /** Returns an epoch that no instance or directory of this id has had. */
+  /** Returns an epoch that no instance or directory with this id has used. */
   nextEpochOf(id: string): number {
     return (this.#highestEpoch.get(id) ?? 0) + 1;
   }
 
-  /** Whether the host of an instance has removed it, or is no longer expected to. */
+  /** Whether the instance's host has removed the instance, or is no longer expected to remove it. */
   isRemoved({ id, epoch, host }: Instance): boolean {
     return this.isForgotten(host) ||
       (this.#input.removed?.some((each) =>
@@ -51,13 +51,13 @@ export class CurrentService {
       ) ?? false);
   }
 
-  /** Whether an administrator has given up a host: the plan waits for nothing that it would do. */
+  /** Whether an administrator has declared the host lost, so that the plan does not wait for the host. */
   isForgotten(host: string): boolean {
     return (this.#input.forget?.includes(host) ?? false) ||
       (this.hosts.get(host)?.isLost ?? false);
   }
 
-  /** Whether the host of a directory has data in it. */
+  /** Whether a directory instance holds data on its host. */
   hasData({ id, host }: Instance): boolean {
     return this.#input.held?.some((each) => each.host === host && each.directory.id === id) ??
       false;

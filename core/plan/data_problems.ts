@@ -2,7 +2,7 @@ import { formatServiceRef, type Problem, problem, type ServiceRef } from "../bas
 import type { HeldData } from "./held_data.ts";
 import { type HostInventory, hostName, isAway } from "./inventory.ts";
 
-/** Tells that instances wait for the host that has their data, or stay on it, and lists the ways out. */
+/** Returns the warning that an instance is bound to the host that has its data, with the ways to resolve this. */
 export function boundToHost(
   ref: ServiceRef,
   instance: string,
@@ -39,7 +39,7 @@ export function boundToHost(
   });
 }
 
-/** Tells that an instance begins without what it had written elsewhere. */
+/** Returns the warning that a moved instance starts without its data. */
 export function startsEmpty(ref: ServiceRef, id: string, from: string, to: string): Problem {
   return problem("PLAN_DATA_LEFT", {
     severity: "warning",
@@ -50,7 +50,7 @@ export function startsEmpty(ref: ServiceRef, id: string, from: string, to: strin
   });
 }
 
-/** Tells that a host loses its copy of a node that is on each host, which has written something there. */
+/** Returns the warning that an `each_host` instance is removed from a host and leaves its data there. */
 export function staysBehind(instance: string, host: HostInventory): Problem {
   const name = hostName(host);
   return problem("PLAN_DATA_LEFT", {

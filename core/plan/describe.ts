@@ -6,8 +6,8 @@ import { isBaseTypeGained } from "./workload.ts";
 const valueCharactersMax = 60;
 
 /**
- * Returns a function that says in sentences how an instance differs from before: what its template says otherwise, its
- * plugin, its claims, its revision.
+ * Returns a function that lists the differences between two versions of an instance: template values, desired state,
+ * plugin and claims.
  */
 export function describeChanges(
   before: Clout | undefined,
@@ -25,18 +25,18 @@ export function describeChanges(
 function describeVertex(vertex: VertexDifference | undefined): string[] {
   if (!vertex) return [];
   const said = new Set(vertex.changes.map(({ path }) => path.join("/")));
-  // An attribute that mirrors a property changes with it: once is enough.
+  // An attribute that mirrors a property changes with the property, so report only the property.
   const changes = vertex.changes.filter((change) => {
     const [part, ...rest] = change.path;
     const isMirrored = part === "attributes" && said.has(["properties", ...rest].join("/"));
-    // Which names are the template's own follows from its types.
+    // The list of template-defined names is derived from the types, so its changes are not reported.
     const isOwnMark = part === "own" || (part === "edges" && rest[1] === "own");
     return !isMirrored && !isOwnMark && !isBaseTypeGained(change);
   }).map(describeChange);
   return vertex.edgeOrder ? [...changes, "its requirements are in another order"] : changes;
 }
 
-/** Returns one change as half a sentence: `property "port" changes from 8080 to 8081`. */
+/** Describes one change as a phrase: `property "port" changes from 8080 to 8081`. */
 function describeChange({ path, from, to }: Change): string {
   const [part, ...rest] = path;
   const subject = rest.length === 0

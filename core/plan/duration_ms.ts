@@ -1,7 +1,7 @@
 import { Float, parseDurationMs } from "../base/mod.ts";
 import { Scalar, type Value } from "../clout/mod.ts";
 
-/** Returns a duration of a graph in milliseconds; nothing where it is none, or not known yet. */
+/** Converts a graph value to milliseconds. Returns `undefined` if the value is not a duration or is unresolved. */
 export function durationMs(value: Value | undefined): number | undefined {
   if (typeof value === "string") return parseDurationMs(value);
   if (!(value instanceof Scalar) || value.unit !== "s") return undefined;

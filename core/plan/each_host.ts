@@ -1,3 +1,4 @@
+/** `each_host` nodes, which run one replica on every matching host, like a Kubernetes DaemonSet. */
 import { type Clout, CloutIndex, type Vertex } from "../clout/mod.ts";
 import { whyNotSelected } from "./eligibility.ts";
 import type { HeldData } from "./held_data.ts";
@@ -8,36 +9,36 @@ import { partsOfInstanceId } from "./names.ts";
 import { type PlacementPolicies, readPolicies, type SelectorPolicy } from "./policies.ts";
 import { isProgram } from "./stopped.ts";
 
-/** What of a host tells whether it has a copy of a node that is on each host. */
+/** The host fields that determine whether a host gets a replica of an `each_host` node. */
 export type CopyHost = Pick<
   HostInventory,
   "id" | "name" | "labels" | "liveness" | "isLost" | "isDraining" | "isCordoned"
 >;
 
-/** The copy of a node that one host has. */
+/** The replica of an `each_host` node on one host. */
 export interface HostCopy {
   readonly index: number;
   readonly host: string;
-  /** The others go on where it does not fit: it is new there, or its host does not answer. */
+  /** The plan succeeds even if this replica cannot be placed, because the replica is new or its host is unreachable. */
   readonly isOptional: boolean;
 }
 
-/** What tells which copy of a node is for which host. */
+/** The existing state from which each host's replica index is derived. */
 export interface KnownCopies {
   readonly hosts: ReadonlyMap<string, CopyHost>;
-  /** Those that are wanted, by id. */
+  /** The desired instances, by id. */
   readonly instances: ReadonlyMap<string, Instance>;
-  /** Those that their hosts have not removed yet. */
+  /** The instances that their hosts have not removed yet. */
   readonly tombstones: readonly Instance[];
-  /** By instance: where it has written something. */
+  /** The hosts on which each instance has data, by instance id. */
   readonly held: ReadonlyMap<string, readonly Pick<HeldData, "host">[]>;
 }
 
 /**
- * Returns the copies of a node that has one on each host that its policies allow.
+ * Returns one replica of an `each_host` node for every host that its policies allow.
  *
- * A host that is down keeps its copy, or gets one that starts with it: no other host takes it. A host that had one before gets
- * that again, with its data.
+ * A host that is down keeps its replica, or gets a replica that starts when the host returns. Replicas never fail over.
+ * A host that had a replica before gets the same index, and thus the same data.
  */
 export function copiesOnHosts(
   { id: vertex, name }: Pick<Vertex, "id" | "name">,
@@ -56,7 +57,7 @@ export function copiesOnHosts(
     ...written.filter(({ node }) => node === name),
     ...known.tombstones.filter((each) => each.vertex === vertex),
   ]);
-  // Where none is there yet, one at least has to find its place.
+  // If the node has no replica yet, at least one replica must be placed.
   const first = hosts.some(({ id }) => isThere.has(id))
     ? undefined
     : hosts.find(({ liveness }) => liveness === "alive");
@@ -67,7 +68,7 @@ export function copiesOnHosts(
   }));
 }
 
-/** Returns the index of each host's copy: the one that it has or had, else an index that no host has had. */
+/** Returns the replica index for each host: the host's current or previous index, or else an unused index. */
 function indexesOf(
   hosts: readonly string[],
   earlier: readonly { readonly index: number; readonly host: string }[],
@@ -101,9 +102,9 @@ function selectorsOf(template: string, all: readonly SelectorPolicy[]): Selector
   return all.filter(({ templates }) => templates.includes(template));
 }
 
-/** Returns the node templates that have one instance on each host, by name. */
+/** Returns the names of the `each_host` node templates. */
 export function nodesOnEachHost(clout: Clout): readonly string[] {
-  // Most graphs have none, and need not be read for that.
+  // Fast path: most graphs have no `each_host` policy.
   const isOne = clout.service.policies.some(({ properties }) =>
     properties.get("each_host") === true
   );
@@ -111,8 +112,8 @@ export function nodesOnEachHost(clout: Clout): readonly string[] {
 }
 
 /**
- * Whether a host has a copy that it is not to have, or lacks one, of any node that has one on each host: the service is then to be
- * placed again.
+ * Whether the service must be replanned because a host lacks a replica of an `each_host` node, or has a replica that it
+ * should not have.
  */
 export function isCopyDue(clout: Clout, instances: readonly Instance[], host: CopyHost): boolean {
   const nodes = nodesOnEachHost(clout);
@@ -129,8 +130,8 @@ export function isCopyDue(clout: Clout, instances: readonly Instance[], host: Co
 }
 
 /**
- * Returns the instances that other hosts may have to take over. Where all that a host has of a service waits for it, as it is on each
- * host, nothing is left to do when the host is down.
+ * Returns the instances that may need a failover. A host is skipped if all its instances are already stranded and all
+ * its programs belong to `each_host` nodes.
  */
 export function mayBeTakenOver(clout: Clout, instances: readonly Instance[]): readonly Instance[] {
   const nodes = nodesOnEachHost(clout);

@@ -8,13 +8,13 @@ import { called, type NamedPolicy, type PlacementPolicies, whereOf } from "./pol
 interface EachHostInput {
   readonly instances: readonly WantedInstance[];
   readonly policies: PlacementPolicies;
-  /** Hosts that a user has chosen for instances. */
+  /** The hosts that a user has chosen, by instance id. */
   readonly sentTo?: ReadonlyMap<string, string>;
-  /** Instances for which another host is looked for. */
+  /** The instances for which another host is being sought. */
   readonly unbound?: ReadonlySet<string>;
 }
 
-/** Returns what cannot be asked of nodes that have one instance on each host. */
+/** Validates the policies and move requests for `each_host` nodes. */
 export function eachHostProblems(
   { instances, policies, sentTo, unbound }: EachHostInput,
 ): Problem[] {
@@ -94,7 +94,7 @@ function whyNotOnEach(
   };
 }
 
-/** Warns of data that stays on hosts which are to have no copy of its node any more, as they are drained. */
+/** Warns about data left on hosts that lose their replica of an `each_host` node, for example in a drain. */
 export function dataLeftBehind(
   { instances, policies }: EachHostInput,
   { hosts, held, instances: before }: Pick<CurrentService, "hosts" | "held" | "instances">,

@@ -9,7 +9,7 @@ import type { ServicePlanInput } from "./service_plan_input.ts";
 
 const three = [host("a"), host("b"), host("c")];
 
-/** An `agent` on each host, with a port and a directory. */
+/** A service with an `agent` on each host, which has a port and a directory. */
 function shop(
   where: PolicyOptions["properties"] = {},
   policies: Readonly<Record<string, PolicyOptions>> = {},
@@ -26,7 +26,7 @@ function shop(
   });
 }
 
-/** Where the copies of a node are; with `!` what waits for a host that is down. */
+/** Lists the hosts of a node's replicas. `!` marks a replica that waits for a host that is down. */
 function placesOf({ instances }: ServicePlan, vertex = "agent"): string[] {
   return instances.filter((each) => each.vertex === vertex && each.want !== "absent")
     .map(({ id, host, stranded }) => `${id}@${host}${stranded ? "!" : ""}`);
@@ -48,7 +48,7 @@ function alike(hosts: readonly HostInventory[], id: string, parts: Partial<HostI
 
 const first = plan(shop(), three);
 
-Deno.test("a node is on each host, with what belongs to it", () => {
+Deno.test("an each_host node gets one replica on every host, with its port and directory", () => {
   deepEqual(first.problems, []);
   for (const vertex of ["agent", "http", "data"]) {
     deepEqual(placesOf(first, vertex), [`${vertex}-0@a`, `${vertex}-1@b`, `${vertex}-2@c`]);
@@ -63,7 +63,7 @@ Deno.test("a node is on each host, with what belongs to it", () => {
   deepEqual(after(first, three).changes.filter(({ change }) => change !== "unchanged"), []);
 });
 
-Deno.test("a host that joins gets a copy, and the others stay as they are", () => {
+Deno.test("a new host gets an each_host replica, and the existing replicas are unchanged", () => {
   const joined = after(first, [host("0"), ...three]);
   deepEqual(placesOf(joined), ["agent-0@a", "agent-1@b", "agent-2@c", "agent-3@0"]);
   const changed = joined.changes.filter(({ change }) => change !== "unchanged");
@@ -74,13 +74,13 @@ Deno.test("a host that joins gets a copy, and the others stay as they are", () =
   ]);
 });
 
-Deno.test("labels and names of hosts choose where a node is", () => {
+Deno.test("host labels and names restrict the hosts of an each_host node", () => {
   const hosts = alike(three, "b", { labels: { disk: "ssd" } });
   deepEqual(placesOf(plan(shop({ labels: { disk: ["ssd"] } }), hosts)), ["agent-0@b"]);
   deepEqual(placesOf(plan(shop({ hosts: ["a", "c"] }), three)), ["agent-0@a", "agent-1@c"]);
 });
 
-Deno.test("a host that is down keeps its copy, which nobody replaces or warns of", () => {
+Deno.test("a host that is down keeps its each_host replica, without a failover or a warning", () => {
   for (const isAsBefore of [true, false]) {
     const dead = after(first, alike(three, "b", { liveness: "dead" }), { isAsBefore });
     deepEqual(placesOf(dead), ["agent-0@a", "agent-1@b!", "agent-2@c"]);
@@ -90,14 +90,14 @@ Deno.test("a host that is down keeps its copy, which nobody replaces or warns of
   }
 });
 
-Deno.test("a host that is down during the first deploy gets a copy that starts with it", () => {
+Deno.test("a host that is down during the first deploy gets a replica that starts when the host returns", () => {
   const early = plan(shop(), alike(three, "b", { liveness: "dead" }));
   deepEqual(placesOf(early), ["agent-0@a", "agent-1@b!", "agent-2@c"]);
   const { reasons } = early.changes.find(({ id }) => id === "agent-1")!;
   match(reasons[0], /host "b" is down: it starts there later/);
 });
 
-Deno.test("a host that is drained, lost or gone has no copy, and gets the same again", () => {
+Deno.test("a drained, lost or departed host loses its each_host replica, and gets the same replica when it returns", () => {
   for (
     const away of [
       { isDraining: true, isCordoned: true },
@@ -121,13 +121,13 @@ Deno.test("a host that is drained, lost or gone has no copy, and gets the same a
   }
 });
 
-Deno.test("a cordoned host keeps its copy, and gets none", () => {
+Deno.test("a cordoned host keeps its each_host replica, but gets no new replica", () => {
   const cordoned = alike(three, "b", { isCordoned: true });
   deepEqual(placesOf(after(first, cordoned)), ["agent-0@a", "agent-1@b", "agent-2@c"]);
   deepEqual(placesOf(plan(shop(), cordoned)), ["agent-0@a", "agent-1@c"]);
 });
 
-Deno.test("a host that has no room goes without, and the others do not wait for it", () => {
+Deno.test("a host on which an each_host replica does not fit is skipped with a warning", () => {
   const fixed = shop({}, {}, { http: { type: "Port", properties: { port: 80 } } });
   const listeners = [{ key: "tcp/80", holder: "nginx" }];
   const busy = plan(fixed, alike(three, "a", { listeners }));
@@ -138,12 +138,12 @@ Deno.test("a host that has no room goes without, and the others do not wait for 
   ]);
   const none = plan(fixed, three.map((each) => ({ ...each, listeners })));
   deepEqual(none.problems.map(({ severity }) => severity), ["error", "warning", "warning"]);
-  // What runs is not stopped because something new does not fit.
+  // If a running replica no longer fits, the plan is rejected instead of stopping the replica.
   const edited = after(first, alike(three, "c", { listeners }), { isAsBefore: false }, fixed);
   deepEqual(edited.problems.map(({ severity }) => severity), ["error"]);
 });
 
-Deno.test("what cannot be on each host is refused in one sentence", () => {
+Deno.test("settings that conflict with each_host are rejected with a specific message", () => {
   const cases: [Clout, RegExp][] = [
     [shop({ count: 2 }), /"here" \(.*\) allows only some|"here" allows only some/],
     [
@@ -175,7 +175,7 @@ Deno.test("what cannot be on each host is refused in one sentence", () => {
   match(moved.problems[0].what, /Cannot move "agent-0" to another host/);
 });
 
-Deno.test("nodes that are on each host share what is of one host", () => {
+Deno.test("each_host nodes on the same host share that host's network", () => {
   const metadata = { "khutulun.follows": "host", "khutulun.hosts": "one" };
   const clout = graph({
     web: { to: { network: "net" } },
@@ -190,7 +190,7 @@ Deno.test("nodes that are on each host share what is of one host", () => {
   );
 });
 
-Deno.test("a node that had a number of instances keeps one on each host", () => {
+Deno.test("changing a node from a replica count to each_host keeps one existing instance on each host", () => {
   const numbered = graph({ agent: {} }, {
     many: { type: "Redundancy", targets: ["agent"], properties: { min: 5 } },
   });
@@ -207,7 +207,7 @@ Deno.test("a node that had a number of instances keeps one on each host", () => 
   equal(next.changes.filter(({ change }) => change === "move").length, 0);
 });
 
-Deno.test("isCopyDue() says of a host whether the service is to be placed again", () => {
+Deno.test("needsEachHostReplan() detects a host with a missing or surplus each_host replica", () => {
   const { instances } = first;
   const isDue = (parts: Partial<HostInventory>, id = "b", clout = shop()) =>
     isCopyDue(clout, instances, { ...host(id), ...parts });
@@ -230,7 +230,7 @@ const hosts = fc.array(
   { minLength: 5, maxLength: 5 },
 );
 
-Deno.test("whatever becomes of hosts, each has one copy where it may, and keeps it in place", () => {
+Deno.test("after any sequence of host changes, every eligible host has exactly one each_host replica, which never moves", () => {
   const clout = shop({ labels: { disk: ["ssd"] } });
   fc.assert(
     fc.property(fc.array(hosts, { minLength: 1, maxLength: 6 }), (times) => {
@@ -245,7 +245,7 @@ Deno.test("whatever becomes of hosts, each has one copy where it may, and keeps 
         );
         const next = plan(clout, withClaims(now, before?.instances ?? []), {
           ...(before && { before: { clout, instances: before.instances } }),
-          // Hosts that live have done what was to do.
+          // Live hosts have completed their removals.
           removed: before?.instances.filter((each) =>
             each.want === "absent" &&
             now.some(({ id, liveness }) => id === each.host && liveness === "alive")

@@ -5,18 +5,18 @@ import { type MachineWish, whyNotMachine } from "./machines.ts";
 import type { Reason } from "./reason.ts";
 import type { SelectorPolicy } from "./policies.ts";
 
-/** What an instance asks of any host, whatever else is there. */
+/** An instance's requirements on a host that are independent of other instances. */
 export interface HostDemand {
   readonly selectors: readonly SelectorPolicy[];
   readonly commands: readonly string[];
   readonly machines?: readonly MachineWish[];
-  /** The hosts with data that it uses: of one alone, as a rule. */
+  /** The hosts that hold the instance's data. Normally there is at most one. */
   readonly dataOn?: readonly string[];
 }
 
 /**
- * The hosts that may take instances of one demand, in an order of their own (by hash), so that each instance starts
- * to look at another place.
+ * The hosts that satisfy one `HostDemand`, arranged in a hash ring so that each instance starts its search at a
+ * different host.
  */
 export class Eligible {
   readonly rooms: readonly HostRoom[];
@@ -24,10 +24,10 @@ export class Eligible {
   readonly #open: ReadonlySet<HostRoom>;
   readonly #narrowed: ReadonlySet<HostRoom>;
 
-  /** `current` are hosts that instances of this demand are on: they are kept where only some hosts may be used. */
+  /** `current` lists the hosts in use. They are preferred if a policy limits the number of hosts. */
   constructor(
     readonly demand: HostDemand,
-    /** Every host of the inventory, those that are out of the question too. */
+    /** All hosts, including ineligible hosts. */
     readonly all: readonly HostRoom[],
     current: ReadonlySet<string>,
   ) {
@@ -47,17 +47,17 @@ export class Eligible {
     this.#positions = Uint32Array.from(ring, ({ at }) => at);
   }
 
-  /** Whether an instance that is on the host already may stay there. */
+  /** Whether an instance that is already on the host may stay there. */
   mayStay(room: HostRoom): boolean {
     return this.#narrowed.has(room);
   }
 
-  /** Whether a host would do if it lived and took instances. */
+  /** Whether a host would be eligible if it were up and not cordoned. */
   wouldDo({ host }: HostRoom): boolean {
     return whyNotFitting(host, this.demand) === undefined;
   }
 
-  /** Returns where in the ring an instance starts to look. */
+  /** Returns the position in the ring at which the search for an instance starts. */
   startOf(key: string): number {
     const wanted = hashText(key);
     let [low, high] = [0, this.#positions.length];
@@ -69,7 +69,7 @@ export class Eligible {
     return low;
   }
 
-  /** Returns why a host is out of the question, or nothing. */
+  /** Returns the reason why a host is ineligible, or `undefined` if the host is eligible. */
   whyNot(room: HostRoom): Reason | undefined {
     const reason = whyNotHost(room.host, this.demand);
     if (reason !== undefined) return reason;
@@ -82,7 +82,10 @@ export class Eligible {
   }
 }
 
-/** A cordon keeps nothing away that is there; neither does being suspected, or an agent that is too old for now. */
+/**
+ * Whether existing instances may stay on a host. A cordon, a suspected failure or an outdated agent blocks only new
+ * instances.
+ */
 function isKept(
   host: HostInventory,
   demand: HostDemand,
@@ -94,7 +97,7 @@ function isKept(
   return whyNotHost(open, demand) === undefined;
 }
 
-/** Chooses some of the hosts where the policy wants no more: those in use first, then by hash. */
+/** Applies a policy's `count` or `ratio` limit. Prefers the hosts in use, then chooses by hash. */
 function narrow(
   rooms: readonly HostRoom[],
   selector: SelectorPolicy,
@@ -128,7 +131,7 @@ function whyNotHost(host: HostInventory, demand: HostDemand): Reason | undefined
   };
 }
 
-/** Returns why a host would not do though it takes instances. */
+/** Returns the reason why a host does not meet a demand, ignoring liveness and cordons. */
 function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefined {
   const { unknownPlugin: plugin } = host;
   if (plugin !== undefined) {
@@ -166,7 +169,7 @@ const livenessReasons = {
   left: "it has left the cluster",
 } as const;
 
-/** Returns why a policy leaves a host out, or nothing. */
+/** Returns the reason why a Placement policy excludes a host, or `undefined` if the host matches. */
 export function whyNotSelected(
   host: Pick<HostInventory, "id" | "name" | "labels">,
   selector: SelectorPolicy,

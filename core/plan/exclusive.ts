@@ -3,34 +3,34 @@ import type { Clout } from "../clout/mod.ts";
 import type { Instance } from "./instance.ts";
 
 /**
- * Within so long after the last acknowledged write of its heartbeat, a host has begun to stop its exclusive instances: itself,
- * or, where its agent is dead, the guard that the agent left behind.
+ * The fencing deadline: within this time after its last successful heartbeat write, a host starts to stop its exclusive
+ * instances. If the agent is dead, the guard process stops them.
  */
 export const fenceMs = 60_000;
 
-/** What clocks of two hosts may run apart in that time, and a write may take. */
+/** A safety margin for clock drift between hosts and for write latency. */
 const marginMs = 20_000;
 
-/** How long an instance may take to stop where its template does not say. */
+/** The default stop timeout of an instance. */
 const stopDefaultMs = 10_000;
 
-/** Returns for how long a host has to be silent before another one starts its exclusive instances. */
+/** Returns how long a host must be silent before another host may start its exclusive instances. */
 export function exclusiveWaitMs(stopMs = stopDefaultMs): number {
   return fenceMs + stopMs + marginMs;
 }
 
-/** Whether an instance must never run twice (property `exclusive` of its node). */
+/** Whether an instance must never run on two hosts at once (the node property `exclusive`). */
 export function isExclusive(clout: Clout, { vertex }: Pick<Instance, "vertex">): boolean {
   return clout.vertexes.get(vertex)?.properties.get("exclusive") === true;
 }
 
 /**
- * Returns why an exclusive instance may not be started yet, as a copy of it may run elsewhere, and for how long at most if that
- * host stays silent. Nothing where it may.
+ * Returns the reason and the remaining time if an exclusive instance must wait because it may still run on another
+ * host. Returns `undefined` if the instance may start.
  *
- * It may once every host that had it before has removed it, or has not changed its heartbeat for as long as that host may take
- * to stop it by itself, on the clock of the host that asks (`stillMs`). An administrator who says that a host is lost
- * takes that host's copies out of `instances`.
+ * Every previous host must either have removed the instance, or have left its heartbeat unchanged for the fencing
+ * period, as measured by the local clock (`stillMs`). Instances on a host that was declared lost are not in
+ * `instances`.
  */
 export function whyNotExclusive(
   instance: Instance,

@@ -13,7 +13,7 @@ const here = copy("b", 2, "running");
 const before = copy("a", 1, "absent");
 const nobody = { isRemoved: () => false, stillMs: () => 0 };
 
-Deno.test("whyNotExclusive() waits for the host that had it before", () => {
+Deno.test("whyNotExclusive() waits until the previous host has removed the instance", () => {
   assert.equal(whyNotExclusive(here, [here], nobody), undefined);
   assert.match(whyNotExclusive(here, [before, here], nobody)!.why, /host "a" may still run it/);
   assert.equal(
@@ -22,7 +22,7 @@ Deno.test("whyNotExclusive() waits for the host that had it before", () => {
   );
 });
 
-Deno.test("whyNotExclusive() waits for longer than that host takes to stop it by itself", () => {
+Deno.test("whyNotExclusive() waits longer than the previous host needs to fence the instance", () => {
   const after = (stillMs: number, stopMs?: number) =>
     whyNotExclusive(here, [before, here], { ...nobody, stillMs: () => stillMs, stopMs });
   assert.ok(after(fenceMs) !== undefined);
@@ -32,7 +32,7 @@ Deno.test("whyNotExclusive() waits for longer than that host takes to stop it by
   assert.equal(after(fenceMs + 80_000, 60_000), undefined);
 });
 
-Deno.test("whyNotExclusive() waits for every host that had it", () => {
+Deno.test("whyNotExclusive() waits for every host that previously ran the instance", () => {
   const older = copy("c", 1, "absent");
   const newer = copy("a", 2, "absent");
   const now = copy("b", 3, "running");

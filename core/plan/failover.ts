@@ -3,34 +3,33 @@ import { hashText } from "./hash.ts";
 import type { Instance } from "./instance.ts";
 import type { HostInventory } from "./inventory.ts";
 
-/** How long each host leaves it to those that rank before it. */
+/** The extra delay per rank before a host takes over a failover. */
 export const takeoverStepMs = 4_000;
 
 export interface FailoverInput {
   readonly ref: ServiceRef;
   readonly instances: readonly Instance[];
-  /** Every host as this one sees it. */
+  /** All hosts, with their liveness as seen by the local host. */
   readonly hosts: readonly Pick<HostInventory, "id" | "liveness">[];
-  /** This host. */
+  /** The id of the local host. */
   readonly self: string;
-  /** For how long each host has been dead, or gone, to this one. */
+  /** For how long the local host has considered each host dead or departed. */
   readonly goneMs: ReadonlyMap<string, number>;
 }
 
-/** What a host has to do about instances that are on hosts which are dead or have left. */
+/** A pending failover of instances whose hosts are dead or have left. */
 export interface FailoverDuty {
-  /** The instances, in id order. */
+  /** The affected instances, sorted by id. */
   readonly lost: readonly Instance[];
-  /** After how long this host is to place them anew, unless another has by then. */
+  /** The delay before the local host replaces the instances, unless another host has already replaced them. */
   readonly waitMs: number;
 }
 
 /**
- * Returns what this host has to do about what dead hosts ran of a service; nothing where all is where somebody lives.
+ * Returns the local host's failover duty for a service, or `undefined` if no instance is on a dead or departed host.
  *
- * All live hosts come to the same order without a word (rendezvous hashing): the first acts at once, each next one only
- * when those before it had their time and did not. Two that act at once, because they see different hosts, cost work and
- * nothing else: one generation wins.
+ * All live hosts compute the same order by rendezvous hashing. The first host acts immediately, and each later host
+ * after an extra delay. If two hosts act at once, only one generation is written, so the race is harmless.
  */
 export function failoverDuty(input: FailoverInput): FailoverDuty | undefined {
   const { ref, instances, hosts, self, goneMs } = input;
@@ -46,15 +45,15 @@ export function failoverDuty(input: FailoverInput): FailoverDuty | undefined {
   return { lost, waitMs };
 }
 
-/** Returns hosts in the order in which they take over a service: another one for each service. */
+/** Sorts hosts into their takeover order for a service (rendezvous hashing). The order differs per service. */
 export function takeoverOrder(ref: ServiceRef, hosts: readonly string[]): string[] {
   const weights = new Map(hosts.map((host) => [host, weightOf(ref, host)]));
   return [...hosts].sort((a, b) => weights.get(b)! - weights.get(a)! || compareStrings(a, b));
 }
 
 /**
- * Returns how many of these hosts are before one in that order; all, where it is none of them. Whoever asks for each of hundreds of hosts
- * that are down at once does not sort for it.
+ * Returns a host's position in `takeoverOrder`, or the number of hosts if the host is not listed. Avoids sorting,
+ * because it may be called for hundreds of failed hosts at once.
  */
 export function takeoverRank(ref: ServiceRef, hosts: readonly string[], self: string): number {
   if (!hosts.includes(self)) return hosts.length;

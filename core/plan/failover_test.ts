@@ -23,7 +23,7 @@ function input(parts: Partial<FailoverInput>): FailoverInput {
   return { ref, instances: [], hosts, self: "a", goneMs: new Map(), ...parts };
 }
 
-Deno.test("failoverDuty() finds nothing to do while every host that runs something lives", () => {
+Deno.test("failoverDuty() returns undefined if no instance is on a dead host", () => {
   const instances = [instance("web-0", "a"), instance("web-1", "b")];
   assert.equal(failoverDuty(input({ instances })), undefined);
   const hosts = [
@@ -35,7 +35,7 @@ Deno.test("failoverDuty() finds nothing to do while every host that runs somethi
   assert.equal(failoverDuty(input({ instances: gone, hosts })), undefined);
 });
 
-Deno.test("failoverDuty() lets one live host act at once, and each next one later", () => {
+Deno.test("failoverDuty() lets one live host act immediately, and each further host after a longer delay", () => {
   fc.assert(fc.property(
     fc.uniqueArray(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 2, maxLength: 12 }),
     fc.stringMatching(/^[a-z]{1,8}$/),
@@ -58,7 +58,7 @@ Deno.test("failoverDuty() lets one live host act at once, and each next one late
   ));
 });
 
-Deno.test("failoverDuty() shortens the wait by the time for which the host has been gone", () => {
+Deno.test("failoverDuty() subtracts the time for which the failed host has already been down", () => {
   const hosts = [
     { id: "a", liveness: "alive" as const },
     { id: "b", liveness: "alive" as const },
@@ -73,7 +73,7 @@ Deno.test("failoverDuty() shortens the wait by the time for which the host has b
   assert.equal(after(takeoverStepMs * 2), 0);
 });
 
-Deno.test("takeoverOrder() moves nobody but the host that is gone", () => {
+Deno.test("takeoverOrder() keeps the order of the remaining hosts if one host is removed", () => {
   fc.assert(fc.property(
     fc.uniqueArray(fc.stringMatching(/^[a-z]{1,8}$/), { minLength: 1, maxLength: 12 }),
     (ids) => {

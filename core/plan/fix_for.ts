@@ -1,7 +1,10 @@
 import type { HostInventory } from "./inventory.ts";
 import type { Lack } from "./reason.ts";
 
-/** A way to mend it: lower ranks are less to do. `close` tells how near a host is to it among those of one rank. */
+/**
+ * A suggested fix. A lower `rank` means less effort. Within a rank, a lower `close` means that the host is closer to
+ * fitting.
+ */
 interface Way {
   readonly rank: number;
   readonly close?: number;
@@ -11,7 +14,7 @@ interface Way {
 const waysMax = 2;
 const join = "khutulun cluster token create, then khutulun join TOKEN there";
 
-/** Returns what to do so that instances find a host: what is least to do first, for the host that is nearest to it. */
+/** Suggests how to make instances placeable. The easiest fix comes first, for the host that is closest to fitting. */
 export function fixFor(
   reasons: readonly { readonly host: { readonly host: HostInventory }; readonly lack: Lack }[],
 ): string {
@@ -19,7 +22,7 @@ export function fixFor(
   const alive = reasons.filter(({ lack }) => lack.kind !== "away").map(({ host: { host } }) =>
     host.id
   );
-  // A host that a policy does not name is none to mend, unless the one that it names is not there.
+  // Suggest fixes for hosts that are excluded by name or by data only if there are no other hosts.
   const meant = reasons.filter(({ lack }) => lack.kind !== "name" && lack.kind !== "data");
   const ways = (meant.length > 0 ? meant : reasons).map(({ host: { host }, lack }) =>
     lack.kind === "data" && alive.includes(lack.on)
@@ -107,7 +110,7 @@ function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
   }
 }
 
-/** Where hosts that are there have data of instances that are to be together. */
+/** The fix for instances that must share a host but have data on different live hosts. */
 const unite: Way = {
   rank: 8,
   text:

@@ -11,7 +11,7 @@ interface Given {
   readonly needs?: ServicePlanInput["needs"];
 }
 
-/** Returns how the one instance that finds no host can be helped. */
+/** Returns the suggested fix for the one instance that cannot be placed. */
 function fix(hosts: readonly HostInventory[], given: Given = {}): string {
   const { nodes = { web: {} }, policies = {}, needs } = given;
   const { problems } = plan(graph(nodes, policies), hosts, needs && { needs });
@@ -30,7 +30,7 @@ function placement(properties: PolicyOptions["properties"], targets = ["web"]): 
 const addHost = "dd a host (khutulun cluster token create, then khutulun join TOKEN there)";
 const full = { capacity: { cpus: 4, memoryBytes: 4 * 2 ** 30 } };
 
-Deno.test("fixFor() lets a cordoned host take instances again where that helps", () => {
+Deno.test("suggestFix() suggests uncordoning a host only if the instance would then fit", () => {
   const [cordoned, drained] = [host("a", { isCordoned: true }), host("b", { isDraining: true })];
   const again = 'Uncordon host "a" (khutulun host uncordon a)';
   assert.equal(fix([cordoned]), again);
@@ -40,7 +40,7 @@ Deno.test("fixFor() lets a cordoned host take instances again where that helps",
   assert.equal(fix([host("a", { isCordoned: true, ...full })], { nodes }), `A${addHost}`);
 });
 
-Deno.test("fixFor() tells which host is nearest to having room, and how much it lacks", () => {
+Deno.test("suggestFix() names the host that is closest to fitting, and the missing amount", () => {
   const nodes = { web: { properties: { cpus: 4, memory: 2 * 2 ** 30 } } };
   const busy = (id: string, cpus: number, gib: number) =>
     host(id, { ...full, used: { cpus, memoryBytes: gib * 2 ** 30 } });
@@ -58,7 +58,7 @@ Deno.test("fixFor() tells which host is nearest to having room, and how much it 
   );
 });
 
-Deno.test("fixFor() adds a host, or loosens the policy, where copies are to be apart", () => {
+Deno.test("suggestFix() suggests adding a host or relaxing the policy if replicas must be separated", () => {
   const many = { type: "Redundancy", targets: ["web"], properties: { min: 2 } };
   for (const type of ["Scattering", "Separation"]) {
     const wide = { type, targets: ["web"], properties: { mode: "strict" } };
@@ -69,7 +69,7 @@ Deno.test("fixFor() adds a host, or loosens the policy, where copies are to be a
   }
 });
 
-Deno.test("fixFor() labels a host as a policy wants it, or names one that is there", () => {
+Deno.test("suggestFix() suggests adding the required label, or naming an existing host in the policy", () => {
   const east = { there: placement({ labels: { zone: ["east"] } }) };
   assert.equal(
     fix([host("a"), host("b")], { policies: east }),
@@ -89,7 +89,7 @@ Deno.test("fixFor() labels a host as a policy wants it, or names one that is the
   );
 });
 
-Deno.test("fixFor() brings back what is away before it adds hosts", () => {
+Deno.test("suggestFix() suggests recovering a failed host before adding a host", () => {
   assert.match(fix([host("a", { liveness: "suspect" })]), /^Wait until host "a" answers again/);
   assert.equal(fix([host("a", { liveness: "dead" })]), 'Start host "a" again');
   assert.equal(
@@ -99,7 +99,7 @@ Deno.test("fixFor() brings back what is away before it adds hosts", () => {
   assert.equal(fix([]), `A${addHost}`);
 });
 
-Deno.test("fixFor() names what is missing on a host, or held by others", () => {
+Deno.test("suggestFix() names a missing command or a claim that is in use", () => {
   const needs = new Map([["web", { claims: [], commands: ["podman"] }]]);
   assert.equal(
     fix([host("a", { missingCommands: ["podman"] })], { needs }),
@@ -137,7 +137,7 @@ Deno.test("fixFor() names what is missing on a host, or held by others", () => {
   );
 });
 
-Deno.test("fixFor() changes a policy that has chosen or shared out all that there is", () => {
+Deno.test("suggestFix() suggests changing a policy whose host count or quota is used up", () => {
   const nodes = { web: { properties: { cpus: 4 } }, cache: { properties: { cpus: 4 } } };
   assert.match(
     fix([host("a", full), host("b", full)], {

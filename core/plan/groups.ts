@@ -3,9 +3,9 @@ import type { Reason } from "./reason.ts";
 import type { DistributionPolicy, Strictness } from "./policies.ts";
 
 /**
- * Instances that should not meet: members of different sides keep apart.
+ * An anti-affinity group: members of different sides should be on different hosts.
  *
- * Where one node template is to be scattered, each instance is a side of its own.
+ * To scatter a single node template, each instance is its own side.
  */
 export class ApartGroup {
   readonly #byHost = new Map<HostRoom, Map<string, number>>();
@@ -13,21 +13,21 @@ export class ApartGroup {
 
   constructor(
     readonly strictness: Strictness,
-    /** How much a meeting counts against a host where it is not forbidden. */
+    /** The cost of sharing a host, if the rule is not strict. */
     readonly weight: number,
-    /** Half a sentence for people: `policy "apart" keeps it from`. */
+    /** The start of a message: `policy "apart" keeps it apart from`. */
     readonly why: string,
-    /** The policy that wants it; none where it is merely better so. */
+    /** The policy's name. Empty for the default preference to spread replicas. */
     readonly policy: string = "",
   ) {}
 
-  /** How many of other sides are on the host. */
+  /** Counts the members of other sides on a host. */
   meetings(room: HostRoom, side: string): number {
     const total = this.#totals.get(room) ?? 0;
     return total === 0 ? 0 : total - (this.#byHost.get(room)!.get(side) ?? 0);
   }
 
-  /** Which other sides are on the host. */
+  /** Returns the other sides that are present on a host. */
   othersOn(room: HostRoom, side: string): string[] {
     return [...this.#byHost.get(room) ?? []]
       .filter(([each, count]) => each !== side && count > 0).map(([each]) => each);
@@ -41,7 +41,7 @@ export class ApartGroup {
   }
 }
 
-/** Instances that are shared among the values of a host label. */
+/** Tracks the quotas of a Distribution policy, which divides instances among the values of a host label. */
 export class ShareGroup {
   readonly #quota: ReadonlyMap<string, number>;
   readonly #placed = new Map<string, number>();
@@ -54,7 +54,7 @@ export class ShareGroup {
     return this.policy.strictness;
   }
 
-  /** Whether the host's value has its share already. */
+  /** Whether the quota for the host's label value is used up. */
   isFull(room: HostRoom): boolean {
     const value = room.host.labels[this.policy.label];
     return value === undefined || (this.#placed.get(value) ?? 0) >= (this.#quota.get(value) ?? 0);
@@ -83,7 +83,7 @@ export class ShareGroup {
   }
 }
 
-/** Divides a total by ratio: whole parts first, what is left by the largest remainder, then by name. */
+/** Divides a total according to a ratio, by the largest remainder method. Ties are broken by name. */
 function quotas(
   { label, ratio }: DistributionPolicy,
   total: number,

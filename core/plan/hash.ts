@@ -1,6 +1,6 @@
 /**
- * Returns a number in [0, 2^32) for a text: FNV-1a with murmur3's finish, so that texts that differ in their last character
- * land far apart. Not for keys.
+ * Hashes a text to 32 bits: FNV-1a with the murmur3 finaliser, so that similar texts get very different hashes. Not
+ * cryptographic.
  */
 export function hashText(text: string): number {
   let hash = 0x811c9dc5;

@@ -6,12 +6,12 @@ import type { WantedInstance } from "./instantiate.ts";
 
 const directoryType = "org.khutulun:1.0::Directory";
 
-/** A directory that instances may have written to, as its host said before it started them. */
+/** A directory that may contain data. Its host reports the directory before starting the instances that use it. */
 export interface HeldData {
-  /** As it was in the graph. Of two hosts that have its data, the one with the higher epoch has what is right. */
+  /** The directory's instance. If two hosts have data for the same directory, the higher epoch is current. */
   readonly directory: HeldDirectory;
   readonly host: string;
-  /** The instances that use it. */
+  /** The ids of the instances that use the directory. */
   readonly users: readonly string[];
 }
 
@@ -21,21 +21,21 @@ export type HeldDirectory = Pick<
 >;
 
 /**
- * Returns what a directory has in it, by its property `content`. Types of templates may have a property of that name with
- * another meaning, from before the profile had it: then it is data.
+ * Interprets a directory's `content` property. Unknown values count as data, because older templates may define a
+ * `content` property with another meaning.
  */
 export function contentKind(content: unknown): "data" | "scratch" | "shared" {
   return content === "scratch" || content === "shared" ? content : "data";
 }
 
-/** Whether a node is a directory: it follows hosts, and its type does not say that it is something else (`khutulun.content`). */
+/** Whether a node is a directory: it follows hosts, and its type does not opt out with `khutulun.content: none`. */
 export function isDirectoryNode(vertex: Vertex): boolean {
   return followsOf(vertex) === "host" && vertex.metadata.get("khutulun.content") !== "none";
 }
 
 /**
- * Whether a node is a directory whose content stays with who uses it. That one is on a share, only its host can tell, unless its
- * node says what is mounted there.
+ * Whether a node is a directory whose data binds its users to a host. Only mounts declared in the node are considered,
+ * because only the host can detect other shared file systems.
  */
 export function mayHoldData(vertex: Vertex): boolean {
   const type = mountedType(vertex);
@@ -44,8 +44,8 @@ export function mayHoldData(vertex: Vertex): boolean {
 }
 
 /**
- * Returns the type of the file system that a directory's node has mounted on it; nothing where it has none. Types of templates may
- * have a property `source` with another meaning, such as `HOST:/PATH` for a copy: only with a `filesystem` is it a mount there.
+ * Returns the type of the file system that a directory node mounts, or `undefined` if the node mounts no file system.
+ * Derived types may use `source` with another meaning, so they count as mounts only if they set `filesystem`.
  */
 export function mountedType({ properties, types }: Vertex): string | undefined {
   const [source, type] = [properties.get("source"), properties.get("filesystem")];
@@ -64,7 +64,10 @@ export function isMountedByService({ vertexes }: Clout, vertex: string, path: st
   });
 }
 
-/** Returns the newest of what is held of each node's directories, by user: what counts where several hosts have some. */
+/**
+ * Returns the newest data of each directory node, grouped by using instance. This decides which copy counts if several
+ * hosts have data.
+ */
 export function newestByUser(
   held: readonly HeldData[],
   current: ReadonlyMap<string, Instance>,
@@ -84,7 +87,7 @@ export function newestByUser(
   return new Map([...byUser].map(([user, known]) => [user, [...known.values()]]));
 }
 
-/** Returns the hosts that instances are bound to, as what they have written is there. */
+/** Returns the hosts to which instances are bound by their data, by instance id. */
 export function hostsWithData(
   clout: Clout,
   instances: readonly WantedInstance[],

@@ -17,7 +17,7 @@ function shop(count = 3, data: NodeOptions = {}, others: Record<string, NodeOpti
   }, { many: { type: "Redundancy", targets: ["db"], properties: { min: 1, max: count } } });
 }
 
-/** What hosts say once instances have been started: each has written to the directory that it is led to. */
+/** Returns the data that hosts report after the instances have started and written to their directories. */
 function heldAfter({ instances }: Pick<ServicePlan, "instances">, of = "db"): HeldData[] {
   return instances.filter(({ vertex, want }) => vertex === "data" && want !== "absent").map((
     each,
@@ -54,7 +54,7 @@ const hostOf = (id: string) => first.instances.find((each) => each.id === id)!.h
 const without = (id: string, parts: Partial<HostInventory>) =>
   three.map((each) => each.id === id ? { ...each, ...parts } : each);
 
-Deno.test("planService() has an instance wait for the host with its data, while others go on", () => {
+Deno.test("planService() makes an instance wait for the host with its data, and leaves other instances running", () => {
   const down = hostOf("db-1");
   const after = next(first, without(down, { liveness: "dead" }));
   deepEqual(places(after), {
@@ -73,7 +73,7 @@ Deno.test("planService() has an instance wait for the host with its data, while 
   match(found.fix!, /"content" of node "data" to "scratch"/);
 });
 
-Deno.test("planService() waits for a host that was given up or has left, as its data is still there", () => {
+Deno.test("planService() keeps waiting for a lost or departed host that has the instance's data", () => {
   const down = hostOf("db-1");
   const lost = next(first, without(down, { liveness: "dead", isLost: true }));
   equal(places(lost)["db-1"], `${down}!`);
@@ -82,7 +82,7 @@ Deno.test("planService() waits for a host that was given up or has left, as its 
   match(removed.problems[0].why!, /has left the cluster/);
 });
 
-Deno.test("planService() moves what has never been started, and what may begin anew", () => {
+Deno.test("planService() moves an instance that has never started, or whose directory is scratch or shared", () => {
   const down = hostOf("db-1");
   const hosts = without(down, { liveness: "dead" });
   const fresh = next(first, hosts, { held: heldAfter(first).filter((each) => each.host !== down) });
@@ -95,7 +95,7 @@ Deno.test("planService() moves what has never been started, and what may begin a
   }
 });
 
-Deno.test("planService() takes for data what a type of the template's own has under the name content", () => {
+Deno.test("planService() treats a directory with a template-defined content value as data", () => {
   const down = hostOf("db-1");
   for (const content of [["index.html"], "<h1>Shop</h1>", 3, { scratch: true }]) {
     const clout = shop(3, { properties: { content } });
@@ -104,7 +104,7 @@ Deno.test("planService() takes for data what a type of the template's own has un
   }
 });
 
-Deno.test("planService() keeps data on a host that is being drained, and says how it moves", () => {
+Deno.test("planService() keeps an instance with data on a draining host, and explains how to move it", () => {
   const drained = hostOf("db-0");
   const after = next(first, without(drained, { isDraining: true }));
   equal(places(after)["db-0"], drained);
@@ -115,11 +115,11 @@ Deno.test("planService() keeps data on a host that is being drained, and says ho
   );
 });
 
-Deno.test("planService() leaves data at rest when its user is scaled away, and brings that back to it", () => {
+Deno.test("planService() retains data after a scale-down, and returns the instance to its data after a scale-up", () => {
   const two = next(first, three, { now: clout, scale: { db: 2 } });
   const rests = two.instances.filter(({ want }) => want === "absent");
   deepEqual(rests.map(({ id, rests = false }) => [id, rests]), [["data-2", true], ["db-2", false]]);
-  // Its host has seen to it, and goes on telling what it has.
+  // The host has completed the removal and still reports the data.
   const before = { clout, instances: two.instances.filter(({ want }) => want !== "absent") };
   const held = heldAfter(first);
   const again = next(before, three, { held, scale: { db: 3 } });
@@ -130,7 +130,7 @@ Deno.test("planService() leaves data at rest when its user is scaled away, and b
   ok(waiting.instances.find(({ id }) => id === "data-2")!.epoch > 1);
 });
 
-Deno.test("planService() has a host take over what was brought there, though its user was scaled away meanwhile", () => {
+Deno.test("planService() keeps a pending restore if the instance is scaled down in the meantime", () => {
   const restores = "moved 0123456789ab";
   const brought = first.instances.map((each) =>
     each.id === "data-2" ? { ...each, restores } : each
@@ -151,7 +151,7 @@ Deno.test("planService() has a host take over what was brought there, though its
   equal(data(deleted).restores, undefined);
 });
 
-Deno.test("planService() takes data at rest away where nothing could use it any more", () => {
+Deno.test("planService() removes retained data if no node can use it any more", () => {
   const before = { clout, instances: first.instances.filter(({ index }) => index < 2) };
   const held = heldAfter(first);
   const at = hostOf("db-2");
@@ -167,14 +167,14 @@ Deno.test("planService() takes data at rest away where nothing could use it any 
     2,
     undefined,
   ]);
-  // Its host was away, and has heard of neither.
+  // The host was down and has seen neither the scale-down nor the deletion.
   const unheard = next(first, three, { scale: { db: 2 } });
   const both = plan(undefined, three, { before: { clout, instances: unheard.instances }, held });
   const [last] = both.instances.filter(({ id }) => id === "data-2");
   deepEqual([last.want, last.epoch, last.rests], ["absent", 2, undefined]);
 });
 
-Deno.test("planService() has a deletion wait for hosts that are down with data, also at rest", () => {
+Deno.test("planService() makes a deletion wait for dead hosts that have data, including retained data", () => {
   const before = { clout, instances: first.instances.filter(({ index }) => index < 2) };
   const held = heldAfter(first);
   const at = hostOf("db-2");
@@ -191,7 +191,7 @@ Deno.test("planService() has a deletion wait for hosts that are down with data, 
   equal(epochIn(graph({ db: {} }), { liveness: "dead" }), undefined, "it sees to it itself");
 });
 
-Deno.test("planService() gives each copy a directory of its own, wherever they are", () => {
+Deno.test("planService() gives each replica its own directory, even on the same host", () => {
   const { instances } = plan(clout, [host("a")]);
   deepEqual(
     instances.map(({ id, links }) => [id, links]),
@@ -201,7 +201,7 @@ Deno.test("planService() gives each copy a directory of its own, wherever they a
   deepEqual(fixed.instances.map(({ id }) => id), ["data-0", "db-0", "db-1", "db-2"]);
 });
 
-Deno.test("planService() leaves instances that share a directory, or have that of another index, as they are", () => {
+Deno.test("planService() keeps existing directories that are shared or have a different index than their user", () => {
   const instance = (id: string, vertex: string, index: number, on = "a") => ({
     ...first.instances.find((each) => each.id === `${vertex}-0`)!,
     id,
@@ -231,7 +231,7 @@ Deno.test("planService() leaves instances that share a directory, or have that o
   equal(three.instances.find(({ id }) => id === "db-1")!.links?.["directory.0"], "data-0");
 });
 
-Deno.test("planService() takes the newest of what several hosts hold", () => {
+Deno.test("planService() uses the newest data if several hosts have data for an instance", () => {
   const [old] = heldAfter(first).filter(({ users }) => users.includes("db-0"));
   const other = three.find(({ id }) => id !== old.host)!.id;
   const newer = { ...old, host: other, directory: { ...old.directory, epoch: 4 } };
@@ -239,7 +239,7 @@ Deno.test("planService() takes the newest of what several hosts hold", () => {
   equal(places(after)["db-0"], other);
 });
 
-Deno.test("planService() refuses to bring together what has data on different hosts", () => {
+Deno.test("planService() refuses to put instances on one host if their data is on different hosts", () => {
   const now = graph({
     db: { to: { directory: "data" } },
     data: { type: "Directory" },
@@ -252,7 +252,7 @@ Deno.test("planService() refuses to bring together what has data on different ho
   match(problems[0].why!, /its data is on host/);
 });
 
-Deno.test("planService() leaves an instance free that uses a package: nothing is written there", () => {
+Deno.test("planService() does not bind an instance to a host because it uses a package", () => {
   const metadata = { "khutulun.follows": "host", "khutulun.content": "none" };
   const clout = shop(1, { metadata });
   const before = { clout, instances: plan(clout, three).instances };
@@ -267,7 +267,7 @@ Deno.test("planService() leaves an instance free that uses a package: nothing is
   equal(others![0].host, db![0].host);
 });
 
-Deno.test("planService() binds instances to a disk that is mounted for them, and to no network file system", () => {
+Deno.test("planService() binds an instance to a mounted local disk, but not to a network file system", () => {
   const moves = (properties: NodeOptions["properties"], type = "Directory") => {
     const metadata = { "khutulun.follows": "host" };
     const clout = shop(1, { type, metadata, properties });
@@ -281,16 +281,16 @@ Deno.test("planService() binds instances to a disk that is mounted for them, and
   equal(moves({ path: "/srv/db", source: "/dev/sdb1", filesystem: "ext4" }), false);
   equal(moves({ path: "/srv/db", source: "nas:/db" }), true);
   equal(moves({ path: "/srv/db", source: "//nas/db", filesystem: "cifs" }), true);
-  // mount(8) has it as glusterfs, /proc/self/mountinfo as fuse.glusterfs.
+  // mount(8) calls this type glusterfs, and /proc/self/mountinfo calls it fuse.glusterfs.
   equal(moves({ path: "/srv/db", source: "nas:/db", filesystem: "glusterfs" }), true);
   equal(moves({ path: "/srv/db", source: "tmpfs", filesystem: "tmpfs" }), true);
-  // A type of the template's own may have such a property, with another meaning.
+  // A template-defined type may use `source` with another meaning.
   equal(moves({ path: "/srv/db", source: "https://example.org/db" }), false);
   equal(moves({ path: "/srv/db", source: "backup:/srv/db" }, "Checkout"), false);
   equal(moves({ path: "/srv/db", source: "nas:/db", filesystem: "nfs" }, "Checkout"), true);
 });
 
-Deno.test("planService() has a cordoned host opened again that has the data of a new copy", () => {
+Deno.test("planService() suggests uncordoning the host that has the data of a new replica", () => {
   const at = hostOf("db-1");
   const fewer = next(first, three, { scale: { db: 1 } });
   const hosts = without(at, { isCordoned: true });

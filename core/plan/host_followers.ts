@@ -1,3 +1,7 @@
+/**
+ * Host followers: nodes such as directories and networks, whose instances are created on the hosts of the instances
+ * that use them.
+ */
 import { compareStrings } from "../base/mod.ts";
 import type { Clout, Vertex } from "../clout/mod.ts";
 import { type HeldData, mayHoldData } from "./held_data.ts";
@@ -7,21 +11,21 @@ import { keyOf, targetOf } from "./links.ts";
 import { compareInstanceIds, instanceId } from "./names.ts";
 import { spansHosts } from "./one_host.ts";
 
-/** Where a copy of a node goes that follows others to their hosts, and who uses it. */
+/** The host, index and users of one instance of a host follower. */
 export interface FollowerPlace {
   readonly index: number;
   readonly host: string;
   readonly users: readonly Instance[];
 }
 
-/** What is there already. */
+/** The existing instances and data, from which follower indexes are reused. */
 export interface KnownFollowers {
   readonly before?: { readonly clout: Clout; readonly instances: readonly Instance[] };
-  /** By user: the newest of what hosts hold for it, or what takes its place. */
+  /** The newest or restored data of each using instance, by instance id. */
   readonly held: ReadonlyMap<string, readonly HeldData[]>;
 }
 
-/** Those that others of them use come after those others. */
+/** Sorts followers so that each follower comes after the followers that use it. */
 export function inFollowingOrder(followers: readonly HostFollower[]): HostFollower[] {
   const left = [...followers];
   const done: HostFollower[] = [];
@@ -33,10 +37,10 @@ export function inFollowingOrder(followers: readonly HostFollower[]): HostFollow
 }
 
 /**
- * Returns where the copies of a node go whose users are placed.
+ * Places the instances of a host follower on the hosts of its users.
  *
- * A directory whose content stays with its user has a copy for each: `db-1` has `data-1`, wherever it is. Where its path is
- * given there is only one on a host, and so it is with all that may begin anew. What is there is kept as it is.
+ * A data directory has one instance per user: `db-1` has `data-1` on any host. A directory with a fixed path, and any
+ * follower without data, has one instance per host. Existing instances keep their indexes.
  */
 export function placeFollowers(
   vertex: Vertex,
@@ -54,7 +58,7 @@ export function placeFollowers(
     if (place) place.users.push(user);
     else places.set(index, { host: user.host, users: [user] });
   };
-  // Who has one already is asked first: nobody else takes its index.
+  // Process users with an existing follower first, so that no other user takes the index.
   const others = sorted.filter((user) => {
     const index = copies.known(user);
     const isFree = index !== undefined && (places.get(index)?.host ?? user.host) === user.host;
@@ -67,7 +71,10 @@ export function placeFollowers(
   );
 }
 
-/** Returns what leads instances to the copies that are theirs, where `targetOf` would lead them to another one. */
+/**
+ * Returns explicit links from instances to their own followers, for the cases in which `targetOf` would choose a
+ * different follower.
+ */
 export function linksToFollowers(
   clout: Clout,
   instances: readonly Instance[],
@@ -92,17 +99,17 @@ export function linksToFollowers(
 
 type Places = ReadonlyMap<number, { readonly host: string; readonly users: readonly Instance[] }>;
 
-/** Chooses the indexes of a node's copies. */
+/** Assigns indexes to the instances of a follower. */
 interface Indexes {
-  /** Returns the index of the copy that a user has already. */
+  /** Returns the index of the follower instance that a user already has. */
   known(user: Instance): number | undefined;
-  /** Returns one for a user that has none, beside those that are in use. */
+  /** Returns the index for a user that has no follower instance yet. */
   choose(user: Instance, places: Places): number;
 }
 
 /**
- * One on each host; a host keeps the index that it has. Where the copies are parts of one thing, an index is free only when its host
- * has removed the copy: what is there goes by it, such as addresses.
+ * One follower instance per host, with a stable index. If the node spans hosts, an index is reused only after its host
+ * has removed the instance, because addresses are derived from the index.
  */
 class OfHosts implements Indexes {
   readonly #byHost: ReadonlyMap<string, number>;
@@ -127,12 +134,14 @@ class OfHosts implements Indexes {
   }
 }
 
-/** One for each user; those of several nodes that have the same index share it, where they are on the same host. */
+/**
+ * One follower instance per user. Users from different nodes share an instance if they have the same index and host.
+ */
 class OfUsers implements Indexes {
   readonly #vertex: Vertex;
   readonly #known: KnownFollowers;
   readonly #there: readonly Instance[];
-  /** Indexes of what somebody has, wherever that one is: at rest too. */
+  /** The indexes of all directories that hold data on any host, including directories that are currently unused. */
   readonly #taken: ReadonlySet<number>;
 
   constructor(vertex: Vertex, known: KnownFollowers) {

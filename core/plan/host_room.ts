@@ -3,21 +3,23 @@ import { hashText } from "./hash.ts";
 import type { Claim, ClaimWanted } from "./instance.ts";
 import type { HostInventory } from "./inventory.ts";
 
-/** Who asks for a claim: its own earlier claims are given back to it. */
+/** An instance that requests a claim. The instance keeps its existing claims if possible. */
 export interface Claimant {
   readonly id: string;
-  /** What it holds on this host, where it is there already. */
+  /** The claims that the instance already holds on this host. */
   readonly held: readonly Claim[];
-  /** Whether it takes the place of something foreign, whose ports it may have. */
+  /** Whether the instance replaces an unmanaged program, and may therefore take that program's ports. */
   readonly replaces?: boolean;
 }
 
 /**
- * One host while places are chosen: what is left of it, and who holds what.
+ * Tracks the free resources and the claims of one host during placement.
  *
- * Claims are of four kinds. `others`: other services, never given. `foreign`: sockets of programs that are no service's. `own`: what this service holds
- * now; a fixed claim may pass from one of its instances to another (the old one goes), a picked one is not taken from
- * it. `planned`: given in this plan.
+ * - `others`: claims of other services, which are never available.
+ * - `foreign`: listening sockets of unmanaged programs.
+ * - `own`: the service's current claims. A fixed claim can pass to another instance, but a claim picked from a range
+ *   cannot.
+ * - `planned`: claims assigned by the current plan.
  */
 export class HostRoom {
   readonly #others = new Map<string, string>();
@@ -26,7 +28,7 @@ export class HostRoom {
   readonly #planned = new Map<string, string>();
   #cpus: number;
   #memoryBytes: number;
-  /** How many instances are here, other services' included. */
+  /** The number of instances on the host, across all services. */
   count: number;
 
   constructor(readonly host: HostInventory, readonly index: number, ref: ServiceRef) {
@@ -45,7 +47,7 @@ export class HostRoom {
     }
   }
 
-  /** How full the host is: the larger part of what is asked for, then the number of instances. */
+  /** The host's load: the larger of its CPU and memory utilisation, with the instance count as a tie-breaker. */
   get load(): number {
     const { cpus = 0, memoryBytes = 0 } = this.host.capacity ?? {};
     const part = (used: number, all: number) => all > 0 ? used / all : 0;
@@ -68,8 +70,8 @@ export class HostRoom {
   }
 
   /**
-   * Returns who keeps an instance from a fixed claim, or nothing where it can have it. Whether a foreign program is the one that it
-   * replaces is known on its host alone, and told there.
+   * Returns the holder that blocks a fixed claim, or `undefined` if the claim is available. For a replacing instance,
+   * the host checks later that the unmanaged holder is the program being replaced.
    */
   holderOf(key: string, { id, replaces = false }: Claimant): string | undefined {
     const planned = this.#planned.get(key);
@@ -77,12 +79,14 @@ export class HostRoom {
     return this.#others.get(key) ?? (replaces ? undefined : this.#foreign.get(key)?.holder);
   }
 
-  /** Returns the unit of something foreign that holds a claim, where that is known. */
+  /** Returns the systemd unit of the unmanaged program that holds a claim, if known. */
   unitOf(key: string): string | undefined {
     return this.#foreign.get(key)?.unit;
   }
 
-  /** Returns the claim that answers what is wanted, or nothing where there is none. Takes nothing. */
+  /**
+   * Finds a free claim that satisfies a request, without reserving the claim. Returns `undefined` if no claim is free.
+   */
   pick(
     { name, kind, want }: ClaimWanted,
     claimant: Claimant,
@@ -119,7 +123,7 @@ export class HostRoom {
     this.#planned.delete(`${claim.kind}/${claim.key}`);
   }
 
-  /** Returns which other instance of this service holds a claim now. */
+  /** Returns the other instance of this service that currently holds a claim, if any. */
   ownHolder(claim: Claim, instance: string): string | undefined {
     const own = this.#own.get(`${claim.kind}/${claim.key}`);
     return own === instance ? undefined : own;

@@ -3,9 +3,8 @@ import { type Clout, type Edge, hasType, type Vertex } from "../clout/mod.ts";
 import { dependencyType } from "./order.ts";
 
 /**
- * Whether a relationship says that its source runs inside its target: as often as that one, on the same hosts, with the same
- * indexes. Its type says `khutulun.follows: target` in its metadata, and derives from Dependency: nothing runs inside what does
- * not.
+ * Whether a relationship's source runs inside its target, and so has the target's replica count, hosts and indexes. The
+ * relationship type must derive from Dependency and have the metadata `khutulun.follows: target`.
  */
 export function isInside(edge: Pick<Edge, "metadata" | "types">): boolean {
   return edge.metadata.get("khutulun.follows") === "target" && hasType(edge, dependencyType);
@@ -15,7 +14,7 @@ export function insideEdges({ edges }: Vertex): readonly Edge[] {
   return edges.filter(isInside);
 }
 
-/** Returns the node that is around a node and all that it is inside of: the one whose instances are counted. */
+/** Returns the outermost node that contains a node. The outermost node determines the number of instances. */
 export function outermost({ vertexes }: Clout, vertex: Vertex): Vertex {
   const passed = new Set([vertex]);
   for (const each of passed) {
@@ -27,7 +26,7 @@ export function outermost({ vertexes }: Clout, vertex: Vertex): Vertex {
   return vertex;
 }
 
-/** Returns why a node cannot be inside what it names. */
+/** Returns the problem that a node cannot run inside its target. */
 export function insideProblem(vertex: Vertex, why: string): Problem {
   return problem("PLAN_FOLLOWS", {
     what: `Cannot run node "${vertex.id}" inside another`,

@@ -10,7 +10,7 @@ import { readUpdateRules } from "./turns.ts";
 
 const three = [host("a"), host("b"), host("c")];
 
-/** Pods of two containers, in one of which a program runs; the other has a port. */
+/** Pods with two containers each. One container runs a program, and the other container has a port. */
 function shop(min = 2, nodes: Record<string, NodeOptions> = {}): Clout {
   return graph({
     shell: { to: { inside: "web" } },
@@ -25,7 +25,7 @@ function shop(min = 2, nodes: Record<string, NodeOptions> = {}): Clout {
   });
 }
 
-/** Each host with what is on it; with `!` what waits for it. */
+/** Lists the instances on each host. `!` marks an instance that waits for its host. */
 function places({ instances }: ServicePlan): Record<string, string[]> {
   const found: Record<string, string[]> = {};
   for (const { id, host, want, stranded } of instances) {
@@ -37,7 +37,7 @@ function places({ instances }: ServicePlan): Record<string, string[]> {
 const of = (index: number) =>
   ["http", "metrics", "pod", "shell", "web"].map((name) => `${name}-${index}`);
 
-/** Checks that what runs inside an instance is where that is, and led to it. */
+/** Asserts that each nested instance is on the host of its enclosing instance and is linked to that instance. */
 function checkTogether(clout: Clout, { instances }: ServicePlan): void {
   const wanted = instances.filter(({ want }) => want !== "absent");
   for (const each of wanted) {
@@ -64,13 +64,13 @@ function next(before: { clout: Clout; service: ServicePlan }, hosts: readonly Ho
 const clout = shop();
 const first = { clout, service: plan(clout, three) };
 
-Deno.test("planService() has as many of what runs inside a node as of that, each on its host", () => {
+Deno.test("planService() creates one nested instance per enclosing instance, on the same host", () => {
   deepEqual(first.service.problems, []);
   deepEqual(Object.values(places(first.service)).sort(), [of(0), of(1), of(2)]);
   checkTogether(clout, first.service);
 });
 
-Deno.test("planService() scales what runs inside a node with it, and not by itself", () => {
+Deno.test("planService() scales nested nodes with their enclosing node, and refuses to scale them separately", () => {
   const fewer = next(first, three, { scale: { pod: 2 } });
   deepEqual(Object.values(places(fewer)).flat().sort(), [...of(0), ...of(1)].sort());
   const [refused] = next(first, three, { scale: { web: 5 } }).problems;
@@ -81,7 +81,7 @@ Deno.test("planService() scales what runs inside a node with it, and not by itse
   match(plan(counted, three).problems[0].what, /Cannot give node "web" its own number/);
 });
 
-Deno.test("targetOf() leads what goes with a node to that very copy: it stops before", () => {
+Deno.test("targetOf() links a removed nested instance to its own enclosing instance, so that it stops first", () => {
   const { instances } = next(first, three, { scale: { pod: 2 } });
   const going = instances.filter(({ id, want }) => id === "web-2" && want === "absent");
   const [edge] = clout.vertexes.get("web")!.edges;
@@ -89,7 +89,7 @@ Deno.test("targetOf() leads what goes with a node to that very copy: it stops be
   deepEqual(going.map((each) => targetOf(each, edge, pods)?.id), ["pod-2"]);
 });
 
-Deno.test("planService() moves a node with all that runs inside it, whichever of them is asked for", () => {
+Deno.test("planService() moves a node together with its nested nodes, whichever instance the move names", () => {
   const [[from, together]] = Object.entries(places(first.service));
   const to = from === "a" ? "b" : "a";
   for (const id of together.filter((each) => !each.startsWith("http"))) {
@@ -98,7 +98,7 @@ Deno.test("planService() moves a node with all that runs inside it, whichever of
   }
 });
 
-Deno.test("planService() brings a node with all inside it away from a host that is drained, or down", () => {
+Deno.test("planService() moves a node and its nested nodes off a draining or dead host", () => {
   for (const gone of [{ isDraining: true }, { liveness: "dead" }] as const) {
     const hosts = three.map((each) => each.id === "b" ? { ...each, ...gone } : each);
     const after = next(first, hosts, { isAsBefore: true });
@@ -109,7 +109,7 @@ Deno.test("planService() brings a node with all inside it away from a host that 
   }
 });
 
-Deno.test("planService() leads each of several copies inside a node to the one that it is in", () => {
+Deno.test("planService() links each of several nested replicas to its own enclosing instance", () => {
   const many = graph({ job: { count: 2, to: { inside: "pod" } }, pod: {} }, {
     many: { type: "Redundancy", targets: ["pod"], properties: { min: 2 } },
   });
@@ -127,7 +127,7 @@ Deno.test("planService() leads each of several copies inside a node to the one t
   ]);
 });
 
-Deno.test("planService() refuses what would run inside two nodes, inside itself, or inside what does not run", () => {
+Deno.test("planService() rejects a node that is inside two nodes, inside itself, or inside a node without instances", () => {
   const problemOf = (nodes: Record<string, NodeOptions>) => {
     const [{ code, why }] = plan(graph(nodes), three).problems;
     return `${code}: ${why}`;
@@ -142,12 +142,12 @@ Deno.test("planService() refuses what would run inside two nodes, inside itself,
   );
 });
 
-Deno.test("readUpdateRules() keeps as many ready inside a node as of that", () => {
+Deno.test("readUpdateRules() applies the enclosing node's minimum to nested nodes", () => {
   const rules = readUpdateRules(clout);
   deepEqual(["pod", "web", "shell", "http"].map((name) => rules.get(name)!.min), [2, 2, 2, 0]);
 });
 
-Deno.test("planService() keeps what runs inside a node with it, whatever becomes of hosts and counts", () => {
+Deno.test("planService() keeps nested instances with their enclosing instance under any host and scale changes", () => {
   const state = fc.constantFrom<Partial<HostInventory>>({}, { isDraining: true }, {
     isCordoned: true,
   }, { liveness: "dead" });

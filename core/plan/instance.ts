@@ -1,79 +1,84 @@
-/** What an instance should be doing. `absent` instances are tombstones, kept until their host has removed them. */
+/**
+ * The desired state of an instance. An `absent` instance is a tombstone, which is kept until its host has removed the
+ * instance.
+ */
 export type Want = "running" | "stopped" | "absent";
 
-/** One copy of a node on a host. */
+/** A replica of a node on a host. Instances are stored in the graph document, so the field names are fixed. */
 export interface Instance {
-  /** `<name>-<index>`: stable, unique in its service. */
+  /** `<name>-<index>`. The id is stable and unique within the service. */
   readonly id: string;
-  /** The vertex it is a copy of. */
+  /** The id of the instance's vertex. */
   readonly vertex: string;
   readonly index: number;
   readonly host: string;
-  /** Raised each time the instance is placed on another host. */
+  /** Incremented each time the instance is placed on another host. */
   readonly epoch: number;
   readonly want: Want;
-  /** Raised to restart it. */
+  /** Incremented to restart the instance. */
   readonly revision: number;
-  /** The plugin that realises it, by name, and the digest that this service is pinned to. */
+  /** The name of the plugin that implements the instance, and the plugin digest that the service is pinned to. */
   readonly plugin: string;
   readonly pluginDigest: string;
   readonly claims: readonly Claim[];
   /**
-   * Which copy a requirement leads to (`connection.0`: `db-1`), where that is another one than would be chosen now: it led there
-   * before, and who is served is not restarted for a nearer one.
+   * The target instance of each requirement (`connection.0`: `db-1`), if it differs from the default target. This keeps
+   * an existing connection, so that a client is not restarted when a closer replica appears.
    */
   readonly links?: Readonly<Record<string, string>>;
-  /** Of one that is to go because it moves: it runs on until the copy that takes its place is ready. */
+  /** On the tombstone of a moved instance: the old instance keeps running until its replacement is ready. */
   readonly handsOver?: true;
-  /** Of one that is to go: what it has written goes with it, and is not set aside. */
+  /** On a tombstone: the instance's data is deleted instead of set aside. */
   readonly purges?: true;
-  /** Of one that is to go: its host forgets it, and leaves all of it as it runs. */
+  /** On a tombstone: the host stops managing the instance and leaves it running. */
   readonly ejected?: true;
-  /** Of a directory that is to go: what is in it stays where it is, as its user may come back. */
+  /** On the tombstone of a directory: the data stays in place, because the instance that used it may return. */
   readonly rests?: true;
-  /** Data that was set aside and takes its place: the copy's name, and when it was set aside. Also of a directory that `rests`. */
+  /** The name and time of the set-aside copy to restore into this directory. Also kept on a tombstone with `rests`. */
   readonly restores?: string;
-  /** Another host copies its data, and takes it over then. */
+  /** A pending move: another host copies the instance's data and then takes over the instance. */
   readonly moves?: Move;
-  /** Of one that is wanted stopped: who has asked for that. */
+  /** For a stopped instance, the author and time of the stop request. */
   readonly stopped?: Stopped;
-  /** Its host does not live, and no other takes it: nothing comes of it before that one is back, or there is another. */
+  /**
+   * The instance's host is down and no other host can take the instance. The instance waits until its host returns or
+   * another host becomes available.
+   */
   readonly stranded?: true;
 }
 
-/** Who has stopped an instance, and when (RFC 3339). */
+/** The author and time (RFC 3339) of a stop request. */
 export interface Stopped {
   readonly at: string;
   readonly by: string;
-  /** It is stopped only while its data is exported, by the export of this id. */
+  /** The id of the data export for which the instance is temporarily stopped. */
   readonly hold?: string;
 }
 
-/** Where an instance goes with its data. */
+/** A move of an instance with its data to another host. */
 export interface Move {
-  /** Tells this move from others. */
   readonly id: string;
   readonly to: string;
-  /** How much is copied in a second at most. */
+  /** The bandwidth limit of the copy. */
   readonly bytesPerSecond?: number;
-  /** Whether all content is compared in the end, however large it is. */
+  /** Whether the final verification compares all file contents, regardless of size. */
   readonly isThorough?: true;
 }
 
-/** A thing on a host that only one instance may hold: a port, a path, a disk. */
+/** A host resource that only one instance may hold, such as a port, path or disk. */
 export interface Claim {
-  /** `tcp`, `udp`, `path`, … */
+  /** For example `tcp`, `udp` or `path`. */
   readonly kind: string;
-  /** `9001`, `/srv/data`, … */
+  /** For example `9001` or `/srv/data`. */
   readonly key: string;
-  /** Which of the claims that the plugin asked for this is: `port`. Its key is given back under this name. */
+  /** The name under which the plugin requested the claim and receives its key, for example `port`. */
   readonly name: string;
 }
 
-/** What a plugin asks of the placer for one instance (verb `place`). */
+/** A claim that a plugin requests for an instance, in its reply to the verb `place`. */
 export interface ClaimWanted {
   readonly name: string;
   readonly kind: string;
-  /** Exactly this key, or one number out of `range` (both ends included) that nobody holds. */
+  /** Either exactly this key, or any free number in the inclusive `range`. */
   readonly want: { readonly key: string } | { readonly range: readonly [number, number] };
 }

@@ -10,40 +10,41 @@ import { topologicalOrder } from "./order.ts";
 import { type PlacementPolicies, readPolicies } from "./policies.ts";
 import { copiesWanted, isCountedElsewhere, type Scale, scaleProblems } from "./scale.ts";
 
-/** A copy of a node that should be somewhere. */
+/** A desired instance that has no host yet. */
 export interface WantedInstance {
   readonly id: string;
   readonly vertex: Vertex;
   readonly index: number;
-  /** Fewer than all of these still make a service: what is beyond the minimum of its Redundancy. */
+  /** Whether the instance is above its Redundancy minimum, so that the service can run without it. */
   readonly isOptional: boolean;
-  /** The instance whose host and index it has. */
+  /** The id of the instance whose host and index this instance shares. */
   readonly follows?: string;
-  /** The host that it is for, where its node has one on each. */
+  /** For an `each_host` node, the host that the instance belongs to. */
   readonly home?: string;
 }
 
-/** A node that has one instance on each host on which one of its users is. */
+/** A node that has instances on the hosts of the instances that use it. */
 export interface HostFollower {
   readonly vertex: Vertex;
-  /** Ids of the vertexes whose instances use it. */
+  /** The ids of the vertexes that use the node. */
   readonly users: readonly string[];
 }
 
-/** What a graph and its policies want, before any host is chosen. */
+/** The instances that a graph and its policies require, before placement. */
 export interface Wanted {
-  /** In the order of the graph, then by index; those that run inside an instance, or follow it, come after it. */
+  /** In graph order, then by index. Nested instances and followers come after the instance that they belong to. */
   readonly instances: readonly WantedInstance[];
   readonly hostFollowers: readonly HostFollower[];
   readonly problems: readonly Problem[];
 }
 
 /**
- * Returns the instances that a graph wants.
+ * Expands a graph into its desired instances.
  *
- * A vertex gives one instance with its own index, as many as its Redundancy says, or one for each host. A node that follows instances (a
- * reserved port) has one for each instance of the nodes that lead to it, with the same index; a node that runs inside another
- * has one for each instance of that; a node that follows hosts (a directory) is counted once its users are placed.
+ * - An ordinary vertex has one instance, the number set by its Redundancy policy, or one instance per host.
+ * - A node that follows instances (a port) has one instance per using instance, with the same index.
+ * - A node that runs inside another node has one instance per instance of the outer node.
+ * - A node that follows hosts (a directory) is expanded after its users are placed.
  */
 export function instantiate(
   index: CloutIndex,
@@ -57,8 +58,8 @@ export function instantiate(
   const inner: Vertex[] = [];
   const hostFollowers: HostFollower[] = [];
   for (const vertex of index.clout.vertexes.values()) {
-    if (vertex.substitution) continue; // Realised by the nodes that stand in for it.
-    if (standsFor(vertex)) continue; // Another service has its instances.
+    if (vertex.substitution) continue; // The substituting nodes implement this vertex.
+    if (standsFor(vertex)) continue; // The instances belong to another service.
     if (isCertificate(vertex)) continue;
     const follows = followsOf(vertex);
     if (follows === "instance") followers.push(vertex);
@@ -94,7 +95,7 @@ function ownInstances(
   }));
 }
 
-/** Returns how many copies of each node a service cannot do without, by template, where that was said. */
+/** Returns the minimum replica count of each node template that has a Redundancy policy or was scaled. */
 export function fewestCopies(clout: Clout, scale: Scale = {}): ReadonlyMap<string, number> {
   const { redundancy } = readPolicies(new CloutIndex(clout));
   const names = new Set([...redundancy.keys(), ...Object.keys(scale)]);
@@ -122,7 +123,7 @@ const nothingKnown: KnownCopies = {
   held: new Map(),
 };
 
-/** Adds the instances of nodes that run inside others, which have theirs already or run inside others themselves. */
+/** Adds the instances of nested nodes, from the outside in. */
 function followTargets(
   inner: readonly Vertex[],
   byVertex: Map<string, readonly WantedInstance[]>,
@@ -133,7 +134,7 @@ function followTargets(
   const targetsOf = (vertex: Vertex) => [
     ...new Set(insideEdges(vertex).map(({ target }) => target)),
   ];
-  // What is in a circle has no instances: the plan is refused for that.
+  // Nodes in a cycle get no instances. The dependency check rejects such a plan.
   const { order } = topologicalOrder(
     [...byTemplate.keys()],
     (template) =>
@@ -160,7 +161,7 @@ function followTargets(
   }
 }
 
-/** Ids of the vertexes with an edge to this one. */
+/** Returns the ids of the vertexes that have an edge to `vertex`. */
 function usersOf(index: CloutIndex, vertex: Vertex): string[] {
   return [...new Set(index.incoming(vertex.id).map(({ source }) => source.id))];
 }
@@ -188,7 +189,7 @@ function followInstances(
   return [...byTemplate.values()].flatMap(withDistinctIds);
 }
 
-/** Where several vertexes of one template follow the same instance, their own indexes have to tell them apart. */
+/** If several vertexes of one template follow the same instance, includes the vertex index to make the ids unique. */
 function withDistinctIds(instances: readonly WantedInstance[]): readonly WantedInstance[] {
   if (new Set(instances.map(({ id }) => id)).size === instances.length) return instances;
   return instances.map((each) => {

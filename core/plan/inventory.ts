@@ -2,55 +2,55 @@ import type { Vertex } from "../clout/mod.ts";
 import { setAside } from "./limits.ts";
 import { type Machine, machineSize } from "./machines.ts";
 
-/** What is known of one host when a service is planned. */
+/** The planner's snapshot of one host. */
 export interface HostInventory {
   readonly id: string;
-  /** The cluster's id. Ports are picked from another place in each, as two may share a machine. */
+  /** The cluster id. It seeds the choice of ports, because two clusters may share a machine. */
   readonly cluster?: string;
-  /** For people; the id where absent. */
+  /** The display name. Defaults to the id. */
   readonly name?: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly liveness: "alive" | "suspect" | "dead" | "left";
-  /** It does not answer because its agent restarts. */
+  /** The host is unreachable because its agent is restarting. */
   readonly isRestarting?: boolean;
-  /** It was given up, and does not live: nothing of it is waited for. */
+  /** The host is down and was declared lost, so plans do not wait for it. */
   readonly isLost?: boolean;
-  /** Takes nothing new; what is there stays. */
+  /** The host accepts no new instances, but keeps its existing instances. */
   readonly isCordoned?: boolean;
-  /** Takes nothing new, and what is there moves away. */
+  /** The host accepts no new instances, and its existing instances are moved away. */
   readonly isDraining?: boolean;
   readonly machine?: Machine;
-  /** What instances may ask for; what is absent is not counted. */
+  /** The resources available to instances. An absent resource is unlimited. */
   readonly capacity?: Resources;
-  /** What instances of other services ask for. */
+  /** The resources reserved by other services. */
   readonly used?: Resources;
-  /** How many instances of other services it has. */
+  /** The number of instances of other services on the host. */
   readonly instances?: number;
-  /** Every claim held on it, this service's own included. */
+  /** All claims on the host, including the claims of the service being planned. */
   readonly claims: readonly HeldClaim[];
-  /** Sockets that something foreign listens on: `tcp/22`, who it is, and its unit. */
+  /** The listening sockets of unmanaged programs: the key (`tcp/22`), the program and its systemd unit. */
   readonly listeners: readonly {
     readonly key: string;
     readonly holder: string;
     readonly unit?: string;
   }[];
-  /** A plugin of the service that its agent is too old for. */
+  /** A plugin of the service that the host's agent is too old to use. */
   readonly unknownPlugin?: string;
   /** Commands that are known to be missing. */
   readonly missingCommands?: readonly string[];
-  /** Commands that its service manager does not find though they are there, by name: their paths. */
+  /** The paths of commands that are installed but are not in the service manager's search path, by command name. */
   readonly strayCommands?: ReadonlyMap<string, string>;
 }
 
-/** A part of a host's processors and memory. */
+/** An amount of CPU and memory. */
 export interface Resources {
   readonly cpus?: number;
   readonly memoryBytes?: number;
 }
 
 /**
- * Returns what is set aside for an instance of a node: its properties `cpus` and `memory`, as far as its limits allow, or what a node
- * that stands for a machine has.
+ * Returns the resources to reserve for one instance of a node: its `cpus` and `memory` properties, capped by its
+ * limits. For a Compute node, returns the size of the machine.
  */
 export function requestsOf(
   vertex: Pick<Vertex, "capabilities" | "properties" | "types">,
@@ -62,7 +62,7 @@ export function requestsOf(
   return { cpus: cpus ?? 0, memoryBytes: memoryBytes ?? 0 };
 }
 
-/** A claim and who holds it. */
+/** A claim together with the instance that holds it. */
 export interface HeldClaim {
   readonly kind: string;
   readonly key: string;
@@ -71,12 +71,12 @@ export interface HeldClaim {
   readonly instance: string;
 }
 
-/** Whether a host does not live: what is placed on it runs nowhere. */
+/** Whether a host is dead or has left the cluster, so that its instances are not running. */
 export function isAway({ liveness }: Pick<HostInventory, "liveness">): boolean {
   return liveness === "dead" || liveness === "left";
 }
 
-/** Returns what a host is called for people. */
+/** Returns a host's display name. */
 export function hostName(host: Pick<HostInventory, "id" | "name">): string {
   return host.name ?? host.id;
 }

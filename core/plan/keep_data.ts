@@ -1,21 +1,21 @@
 import type { StayingDirectory } from "./service_plan.ts";
 import type { Step } from "./step.ts";
 
-/** What becomes of a directory that a step would remove with all in it. */
+/** The action to take on a directory that a step would delete recursively. */
 export type DirectoryEnd =
-  /** Whatever a service has written there is renamed to `aside`; see `RemoveEffect`. */
+  /** Rename the directory to `aside` to keep its data; see `RemoveEffect`. */
   | { readonly aside: string; readonly brought: readonly string[] }
-  /** It is not touched. */
+  /** Leave the directory in place, for the given reason. */
   | { readonly stays: string }
-  /** It goes, as the step says. */
+  /** Delete the directory. */
   | "removed";
 
-/** The directories that a step removes with all in them: by itself, or by rm(1). */
+/** Returns the directories that a step deletes recursively, by a `remove` effect or by rm(1). */
 export function removedDirectories({ do: effect }: Step): readonly string[] {
   if ("remove" in effect) return effect.remove.recursive ? [effect.remove.path] : [];
   if (!("exec" in effect)) return [];
   const { argv: whole } = effect.exec;
-  // What a user's containers have written is removed as the users that podman made for them.
+  // Files of rootless containers are deleted through `podman unshare`.
   const argv = whole[0] === "podman" && whole[1] === "unshare" ? whole.slice(2) : whole;
   if (argv.length === 0) return [];
   if (argv[0].slice(argv[0].lastIndexOf("/") + 1) !== "rm") return [];
@@ -31,8 +31,8 @@ export function removedDirectories({ do: effect }: Step): readonly string[] {
 }
 
 /**
- * Returns steps that keep what services have written: those that would remove a directory set it aside, or leave it where it
- * is. `ends` says what becomes of each directory; one that is not in it goes.
+ * Protects data by rewriting the steps that would delete a directory, so that the directory is set aside or left in
+ * place. Directories that are not in `ends` are deleted.
  */
 export function keepData(
   steps: readonly Step[],
@@ -65,7 +65,7 @@ export function keepData(
   };
 }
 
-/** Returns the step for one of the directories that a step would remove: the first keeps its key. */
+/** Returns the replacement step for one directory of a delete step. The first replacement keeps the original key. */
 function removal(
   step: Step,
   path: string,
@@ -78,7 +78,7 @@ function removal(
   return {
     ...step,
     key,
-    // Files that were brought are most of what is there, as a rule: the step is still what its plugin says of it.
+    // A directory with deployed files usually contains little else, so keep the plugin's description.
     why: brought.length > 0 ? step.why : `set aside the directory "${path}"`,
     do: {
       remove: { path, recursive: true, aside, ...(brought.length > 0 && { brought }) },

@@ -8,7 +8,7 @@ function step(key: string, effect: Effect, needs: readonly string[] = []): Step 
 
 const rm = (...words: string[]): Effect => ({ exec: { argv: ["rm", ...words] } });
 
-Deno.test("removedDirectories() knows rm(1) in every form in which it removes directories", () => {
+Deno.test("removedDirectories() recognises every recursive form of rm(1)", () => {
   const removed = (effect: Effect) => removedDirectories(step("x", effect));
   for (
     const words of [
@@ -34,7 +34,7 @@ function check(steps: readonly Step[], ends: Record<string, DirectoryEnd>) {
   return keepData(steps, new Map(Object.entries(ends)));
 }
 
-Deno.test("keepData() sets aside what holds data and leaves other steps as they are", () => {
+Deno.test("keepData() sets aside a directory with data, and leaves other steps unchanged", () => {
   const stop = step("stop", { exec: { argv: ["systemctl", "stop", "x"] } });
   const gone = { ...step("rm", rm("-rf", "--", "/d"), ["stop"]), gate: "stop" as const };
   const { steps, stays } = check([stop, gone], { "/d": { aside: "/d.aside-1", brought: [] } });
@@ -46,7 +46,7 @@ Deno.test("keepData() sets aside what holds data and leaves other steps as they 
   }]);
 });
 
-Deno.test("keepData() leaves a directory that stays, and what came after its removal goes on", () => {
+Deno.test("keepData() drops the removal of a directory that stays, and unblocks the dependent steps", () => {
   const gone = step("rm", rm("-r", "/d"));
   const after = step("after", { remove: { path: "/x" } }, ["rm"]);
   deepEqual(check([gone, after], { "/d": { stays: "it is on a share" } }), {
@@ -55,7 +55,7 @@ Deno.test("keepData() leaves a directory that stays, and what came after its rem
   });
 });
 
-Deno.test("keepData() makes a step of each directory that one command would remove", () => {
+Deno.test("keepData() splits a command that removes several directories into one step per directory", () => {
   const gone = step("rm", rm("-r", "/a", "/b", "/c"));
   const after = step("after", { remove: { path: "/x" } }, ["rm"]);
   const { steps } = check([gone, after], {

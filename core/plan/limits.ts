@@ -3,22 +3,22 @@ import type { Clout, Vertex } from "../clout/mod.ts";
 import { number } from "./policies.ts";
 import { isWorkload } from "./workload.ts";
 
-/** What is set aside for an instance, and what it gets at most. */
+/** Maps each resource request property to its limit property. */
 const limits = { memory: "memory_limit", cpus: "cpu_limit" } as const;
 
 type Resource = keyof typeof limits;
 
-/** Returns how much of a resource is set aside for an instance: what it never gets is not. */
+/** Returns the amount of a resource to reserve for an instance: the request, capped by the limit. */
 export function setAside(vertex: Pick<Vertex, "properties" | "types">, resource: Resource): number {
   return Math.min(number(vertex.properties.get(resource)) ?? 0, limitOf(vertex, resource));
 }
 
-/** Types of templates that are no workloads may have properties of these names with another meaning. */
+/** Only workloads have limits. Other types may use the same property names with another meaning. */
 function limitOf(vertex: Pick<Vertex, "properties" | "types">, resource: Resource): number {
   return (isWorkload(vertex) && number(vertex.properties.get(limits[resource]))) || Infinity;
 }
 
-/** Warns of nodes that want more set aside than they can get: one of the two values is a mistake. */
+/** Warns about nodes whose resource request exceeds their limit, because one of the two values is a mistake. */
 export function beyondLimits({ vertexes }: Clout): readonly Problem[] {
   return [...vertexes.values()].flatMap((vertex) =>
     (["memory", "cpus"] as const).flatMap((name) => {

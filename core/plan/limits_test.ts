@@ -6,7 +6,7 @@ const bytes = (amount: number) => ({ "$.scalar": [amount, "B"] });
 const node = (properties: JsonObject) => graph({ web: { properties } });
 const small = host("a", { capacity: { cpus: 2, memoryBytes: 1_000 } });
 
-Deno.test("planService() sets no more aside than an instance can get, and says so", () => {
+Deno.test("planService() caps a resource request at its limit, with a warning", () => {
   const { instances, problems } = plan(
     node({ memory: bytes(4_000), memory_limit: bytes(900), cpus: 8, cpu_limit: 1 }),
     [small],
@@ -18,11 +18,11 @@ Deno.test("planService() sets no more aside than an instance can get, and says s
   ]);
 });
 
-Deno.test("planService() sets nothing aside for a limit alone", () => {
+Deno.test("planService() reserves no resources for a limit without a request", () => {
   assert.deepEqual(plan(node({ memory_limit: bytes(4_000), cpu_limit: 8 }), [small]).problems, []);
 });
 
-Deno.test("planService() takes a limit that a type has of its own for none", () => {
+Deno.test("planService() ignores limit properties on nodes that are not workloads", () => {
   const properties = { memory: bytes(4_000), memory_limit: bytes(900) };
   const own = graph({ web: { type: "Machine", properties } });
   assert.equal(plan(own, [small]).problems[0].code, "PLAN_REFUSED");

@@ -3,23 +3,23 @@ import { isInside } from "./inside.ts";
 import type { Instance } from "./instance.ts";
 import { followsOf } from "./follows.ts";
 
-/** A graph with the instances of it. */
+/** A graph with its placed instances. */
 export interface PlacedGraph {
   readonly clout: Clout;
   readonly instances: readonly Instance[];
 }
 
-/** Whether a relationship leads to every copy of its target: its type says `khutulun.leads_to: all` in its metadata. */
+/** Whether a relationship targets all replicas of a node. Its type then has the metadata `khutulun.leads_to: all`. */
 export function leadsToAll({ metadata }: Pick<Edge, "metadata">): boolean {
   return metadata.get("khutulun.leads_to") === "all";
 }
 
 /**
- * Returns the instance that a requirement of an instance leads to, among those of its target.
+ * Chooses the target instance of a requirement.
  *
- * It is the one that `links` names. Where that says nothing: the one on the same host where there is one (of the same index,
- * where there is that), else the instances in turn. Instances that are to go are chosen only when there are no others, and for what
- * runs inside them: it goes with them.
+ * An entry in `links` wins. Otherwise instances on the same host are preferred, then the same index, then round robin.
+ * A tombstone is chosen only if there is no other instance, or if the source runs inside the tombstone and is being
+ * removed too.
  */
 export function targetOf(
   source: Pick<Instance, "host" | "index" | "links"> & Partial<Pick<Instance, "want">>,
@@ -43,24 +43,24 @@ export function targetOf(
   return from.find((each) => each.index === source.index) ?? from[source.index % from.length];
 }
 
-/** An instance that another one is led to than before. */
+/** An instance whose requirement gets a different target. */
 export interface Relinked {
   readonly source: string;
-  /** Half a sentence: `its requirement "connection" leads to db-1, no longer to db-0`. */
+  /** A phrase for the plan: `its requirement "connection" changes from db-0 to db-1`. */
   readonly reason: string;
 }
 
 /**
- * Keeps instances with the copies that their requirements have led to, for as long as these are wanted: that there is a nearer
- * one now is no reason to restart who is served. One that moves itself is led anew, and so is one whose copy is stopped or on
- * a host that is down, while others serve. Who uses a copy with data of its own stays with that: in another one its data is missing.
+ * Keeps each requirement on its previous target, so that a client is not restarted when a closer replica appears. The
+ * target is chosen again if the client moves, or if the target is stopped or stranded while other replicas serve. A
+ * target with its own data is always kept, because other replicas lack that data.
  *
- * Returns the instances with `links` where these say something else than `targetOf` would, and who is led elsewhere.
+ * Returns the instances, with `links` set for non-default targets, and the list of retargeted instances.
  */
 export function keepLinks(
   after: PlacedGraph,
   before: PlacedGraph | undefined,
-  /** The copies that have data of their own. */
+  /** The ids of the replicas that have their own data. */
   withData: ReadonlySet<string> = new Set(),
 ): { readonly instances: readonly Instance[]; readonly relinked: readonly Relinked[] } {
   if (before === undefined) return { instances: after.instances, relinked: [] };
@@ -73,9 +73,9 @@ export function keepLinks(
     const old = known.get(instance.id);
     const links: Record<string, string> = {};
     for (const edge of after.clout.vertexes.get(instance.vertex)?.edges ?? []) {
-      if (leadsToAll(edge)) continue; // There is nothing to choose.
+      if (leadsToAll(edge)) continue; // The relationship targets all replicas.
       const vertex = after.clout.vertexes.get(edge.target);
-      // What belongs to an instance or to its host is always its own, as is what it runs inside of.
+      // Followers and enclosing instances are fixed targets.
       if (vertex === undefined || followsOf(vertex) !== undefined || isInside(edge)) {
         continue;
       }
@@ -97,7 +97,7 @@ export function keepLinks(
   return { instances, relinked };
 }
 
-/** Leads a requirement of an instance to the copy that it has led to, or else to another one. */
+/** Returns the previous target of a requirement if it is still suitable, or else a new target. */
 function lead(
   source: Instance,
   edge: Edge,
@@ -117,7 +117,7 @@ function lead(
   return kept ?? targetOf(source, edge, open);
 }
 
-/** Whether an instance is to run, on a host that is there. For an export it is stopped for a moment only. */
+/** Whether an instance should be running and is not stranded. A temporary stop for a data export counts as running. */
 function serves({ want, stopped, stranded }: Instance): boolean {
   return !stranded && (want === "running" || stopped?.hold !== undefined);
 }
@@ -134,7 +134,7 @@ function lastTarget(
   return edge && targetOf(old, edge, instances.get(edge.target) ?? [])?.id;
 }
 
-/** Names a requirement in `Instance.links`. */
+/** Returns the key of a requirement in `Instance.links`. */
 export function keyOf({ name, index }: Pick<Edge, "name" | "index">): string {
   return `${name}.${index}`;
 }

@@ -15,7 +15,7 @@ const shop = graph({
 });
 const hosts = ["a", "b", "c"].map((id) => host(id));
 
-/** Returns which copy of db each copy of web is led to. */
+/** Returns the `db` replica that each `web` replica connects to. */
 function targets({ instances }: ServicePlan): Record<string, string | undefined> {
   const all = instances.filter(({ vertex }) => vertex === "db");
   const webs = instances.filter(({ vertex, want }) => vertex === "web" && want !== "absent");
@@ -28,7 +28,7 @@ function scaled(db: number, before?: ServicePlan): ServicePlan {
   return plan(shop, hosts, { scale: { db }, ...known });
 }
 
-Deno.test("a requirement goes on leading to its copy when a nearer one comes, also later", () => {
+Deno.test("a requirement keeps its target when a closer replica appears, also in later plans", () => {
   const one = scaled(1);
   assert.deepEqual(targets(one), { "web-0": "db-0" });
   assert.notEqual(one.instances.find(({ id }) => id === "db-0")?.host, "c");
@@ -40,7 +40,7 @@ Deno.test("a requirement goes on leading to its copy when a nearer one comes, al
   assert.deepEqual(targets(scaled(3, three)), { "web-0": "db-0" });
 });
 
-Deno.test("a plan that takes a copy away names who is led elsewhere", () => {
+Deno.test("a plan that removes a replica reports the clients that get a new target", () => {
   const three = scaled(3);
   const [[, near]] = Object.entries(targets(three));
   assert.notEqual(near, "db-0", "the nearest was chosen");
@@ -53,12 +53,12 @@ Deno.test("a plan that takes a copy away names who is led elsewhere", () => {
   ]);
 });
 
-Deno.test("a graph says nothing of links where what is usual holds", () => {
+Deno.test("an instance has no explicit links if it uses the default targets", () => {
   const instances = scaled(3, scaled(3)).instances;
   assert.deepEqual(instances.filter(({ links }) => links !== undefined), []);
 });
 
-/** What follows when the host of the copy that web is led to is down, and no other host takes that copy. */
+/** Plans the failure of the host with `web`'s target replica, when no other host can take that replica. */
 function afterLoss(parts: Partial<ServicePlanInput> = {}) {
   const two = graph({ db: {}, web: { to: { connection: "db" } } }, {
     copies: { type: "Redundancy", targets: ["db"], properties: { min: 1, max: 2 } },
@@ -81,7 +81,7 @@ function afterLoss(parts: Partial<ServicePlanInput> = {}) {
   return { lost: lost.id, after, back: next(after, hosts) };
 }
 
-Deno.test("a requirement leads to another copy where the host of its own is down, and stays there", () => {
+Deno.test("a requirement switches to another replica if its target's host is down, and does not switch back", () => {
   const { lost, after, back } = afterLoss();
   assert.notEqual(targets(after)["web-0"], lost);
   const web = after.changes.find(({ id }) => id === "web-0");
@@ -93,7 +93,7 @@ Deno.test("a requirement leads to another copy where the host of its own is down
   assert.equal(back.changes.find(({ id }) => id === "web-0")?.change, "unchanged");
 });
 
-Deno.test("a requirement leads to another copy while its own is stopped, but for a moment's stop", () => {
+Deno.test("a requirement switches to another replica if its target is stopped, except for a temporary stop", () => {
   const three = scaled(3);
   const before = { clout: shop, instances: three.instances };
   const own = targets(three)["web-0"]!;
@@ -108,7 +108,7 @@ Deno.test("a requirement leads to another copy while its own is stopped, but for
   assert.equal(stop(own, "web-0")(), own);
 });
 
-Deno.test("a requirement goes on leading to a copy with data of its own, whose host is down", () => {
+Deno.test("a requirement keeps a target that has its own data, even if the target's host is down", () => {
   const directory = { vertex: "data", index: 0, epoch: 1, plugin: "directory", pluginDigest: "" };
   const held = ["db-0", "db-1"].map((id) => ({
     directory: { ...directory, id: `data-${id}` },

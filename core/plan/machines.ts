@@ -4,25 +4,25 @@ import type { Resources } from "./inventory.ts";
 import { number } from "./policies.ts";
 import type { Reason } from "./reason.ts";
 
-/** The community's Simple Profile, whose templates say which machine software runs on. */
+/** The TOSCA Simple Profile, whose templates describe the machines that software runs on. */
 const profile = "org.oasis-open.simple:2.0::";
 
-/** What is known of a host as a machine. What is absent is not known. */
+/** A host's architecture and operating system. Absent fields are unknown. */
 export interface Machine {
   readonly architecture?: string;
-  /** Its own, then those that it is like. */
+  /** The host's distribution, followed by the distributions that it derives from. */
   readonly distributions?: readonly string[];
   readonly version?: string;
 }
 
-/** What a node `Compute` wants of the host that it is. */
+/** The requirements of a `Compute` node on its host. */
 export interface MachineWish {
   readonly node: string;
-  /** By property of its capability `os`. */
+  /** The properties of the node's `os` capability. */
   readonly os: ReadonlyMap<string, string>;
 }
 
-/** Other names of what the kernel calls `x86_64` and `aarch64`. */
+/** Aliases of the kernel's architecture names `x86_64` and `aarch64`. */
 const architectures: Readonly<Record<string, string>> = {
   amd64: "x86_64",
   arm64: "aarch64",
@@ -35,7 +35,7 @@ function isMachine({ types }: Pick<Vertex, "types">): boolean {
   return hasType({ types }, `${profile}Abstract.Compute`);
 }
 
-/** Returns what is set aside for a node that stands for a machine; nothing for any other. */
+/** Returns the resources to reserve for a Compute node, or `undefined` for other nodes. */
 export function machineSize(vertex: WithCapabilities): Resources | undefined {
   if (!isMachine(vertex)) return undefined;
   const properties = vertex.capabilities.get("host")?.properties;
@@ -45,7 +45,7 @@ export function machineSize(vertex: WithCapabilities): Resources | undefined {
   };
 }
 
-/** Returns which hosts a node that stands for a machine can be; nothing where any will do. */
+/** Returns the host requirements of a Compute node, or `undefined` if any host is acceptable. */
 export function machineWish(vertex: WithCapabilities & { name: string }): MachineWish | undefined {
   const given = isMachine(vertex) && vertex.capabilities.get("os")?.properties;
   if (!given) return undefined;
@@ -55,13 +55,16 @@ export function machineWish(vertex: WithCapabilities & { name: string }): Machin
   return os.length > 0 ? { node: vertex.name, os: new Map(os) } : undefined;
 }
 
-/** Returns where the template has the machine among some nodes, for who says that there is none. */
+/** Returns the source position of the first Compute node, for placement errors. */
 export function sourceOfMachine(vertexes: readonly Vertex[]): Pick<Vertex, "source"> {
   const source = vertexes.find(isMachine)?.source;
   return { ...(source && { source }) };
 }
 
-/** Returns why a host cannot be the machine that is wanted, or nothing. What is not known of it speaks for it. */
+/**
+ * Returns the reason why a host does not match a Compute node, or `undefined` if the host matches. Unknown host facts
+ * count as a match.
+ */
 export function whyNotMachine(
   { architecture, distributions, version }: Machine = {},
   { node, os }: MachineWish,
@@ -97,15 +100,15 @@ function isSame(property: string, has: string, wanted: string): boolean {
   return bare(has) === bare(wanted);
 }
 
-/** Properties that choose no host, by capability. */
+/** The Compute properties that have no effect on placement, by capability. */
 const ignored: Readonly<Record<string, readonly string[]>> = {
   host: ["cpu_frequency", "disk_size"],
   scalable: ["min_instances", "max_instances", "default_instances"],
 };
 
 /**
- * Warns, at its line, of each node of that profile that nothing is done for: its templates name machines, disks and networks that
- * others make, and software that has no script.
+ * Warns about Simple Profile nodes and properties that have no effect: machines, disks and networks that Khutulun does
+ * not create, and software without scripts.
  */
 export function notMade({ vertexes }: Clout): readonly Problem[] {
   return [...vertexes.values()].flatMap((vertex) => {
@@ -146,7 +149,7 @@ function ignoredOf(vertex: Vertex): readonly Problem[] {
   })];
 }
 
-/** One instance is what there is in any case. */
+/** Whether a property is set to a value other than 1, which is the instance count in any case. */
 function says(value: Value | undefined): boolean {
   return value !== undefined && value !== 1n;
 }

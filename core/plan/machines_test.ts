@@ -6,7 +6,7 @@ const profile = "org.oasis-open.simple:2.0::";
 const follows = { "khutulun.follows": "target" };
 const hostedOn = [`${profile}HostedOn`, "org.khutulun:1.0::Dependency"];
 
-/** Returns a service of software on one machine that says this of itself. */
+/** Returns a service with software on one Compute node that has the given capabilities. */
 function service(capabilities: Record<string, Record<string, string | number>>) {
   const lineage = [`${profile}Root`, "org.khutulun:1.0::Software"];
   const node = { index: 0, count: 1 };
@@ -44,14 +44,14 @@ const hosts = [
   }),
 ];
 
-/** Returns where the software goes, or why it goes nowhere. */
+/** Returns the software's host, or the reason why the software cannot be placed. */
 function placeOf(capabilities: Parameters<typeof service>[0]): string | undefined {
   const { instances, problems } = plan(service(capabilities), hosts);
   const refused = problems.find(({ code }) => code === "PLAN_REFUSED");
   return refused?.why ?? instances.find(({ vertex }) => vertex === "shop")?.host;
 }
 
-Deno.test("software goes to a host that is like the machine in its template", () => {
+Deno.test("software is placed on a host that matches its Compute node", () => {
   assert.equal(placeOf({ host: { num_cpus: 2 } }), "large");
   assert.equal(placeOf({ os: { architecture: "arm64" } }), "large");
   assert.equal(placeOf({ os: { architecture: "amd64", distribution: "Debian" } }), "small");
@@ -63,7 +63,7 @@ Deno.test("software goes to a host that is like the machine in its template", ()
   );
 });
 
-Deno.test("a plan names software without scripts, and what of a machine has no effect", () => {
+Deno.test("a plan warns about software without scripts, and about Compute properties that have no effect", () => {
   const { problems } = plan(
     service({ host: { disk_size: 9 }, scalable: { max_instances: 2 } }),
     hosts,

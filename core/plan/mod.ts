@@ -1,8 +1,14 @@
 /**
- * Planning, all of it pure: from a graph and an inventory to instances with places, claims and an order.
+ * The planner. All functions are pure: a plan is a value that can be printed, compared and saved, and `agent/` executes
+ * the plan.
  *
- * `planService` says what should be where and why; `arrangeHostPlan` brings the steps of one host into an order. What is
- * planned is a value that can be printed, compared, saved and refused; carrying it out is the business of `agent/`.
+ * - `service/`: `planService` turns a graph and a host inventory into a `ServicePlan`.
+ * - `instances/`: expands nodes into instances, and resolves their relationships.
+ * - `placement/`: chooses a host and claims for each instance.
+ * - `steps/`: `Step`, and `arrangeHostPlan`, which orders the steps of one host.
+ * - `graph/`, `policies/`: read and validate node types and policies.
+ * - `schedules/`: systemd calendar expressions for jobs and backups.
+ * - `runtime/`: decisions for running services, such as failover, rolling updates and workflow progress.
  */
 export { markAway } from "./away.ts";
 export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./backups.ts";

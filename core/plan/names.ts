@@ -1,35 +1,37 @@
 import { createHash } from "node:crypto";
 import { compareStrings, defaultNamespace, type ServiceRef } from "../base/mod.ts";
 
-/** Longest stem of a resource's name: with an ending as `.service.d` it still is a file name (255 bytes). */
+/**
+ * The maximum length of a resource name, so that it fits a file name (255 bytes) with a suffix such as `.service.d`.
+ */
 const stemBytesMax = 200;
 
-/** Returns an instance's id: `web-0`. The last dash divides it, so no two of a service are the same. */
+/** Returns an instance id such as `web-0`. The index follows the last dash, so ids are unique within a service. */
 export function instanceId(node: string, index: number): string {
   return `${node}-${index}`;
 }
 
-/** Returns the node and the index that an instance id was made of. */
+/** Splits an instance id into its node name and index. */
 export function partsOfInstanceId(id: string): { readonly node: string; readonly index: number } {
   const at = id.lastIndexOf("-");
   return { node: id.slice(0, at), index: Number(id.slice(at + 1)) };
 }
 
-/** Orders instance ids as people do: `web-2` before `web-10`. */
+/** Compares instance ids in natural order: `web-2` before `web-10`. */
 export function compareInstanceIds(a: string, b: string): number {
   const [one, other] = [partsOfInstanceId(a), partsOfInstanceId(b)];
   return compareStrings(one.node, other.node) || one.index - other.index;
 }
 
 /**
- * Returns the name of whatever is made of an item (an instance, or `client-0.server.0` for an edge): safe in a file
- * name and as a unit name's stem, and never that of another.
+ * Returns a unique name for the host resources of an item (an instance, or an edge such as `client-0.server.0`). The
+ * name is safe in file names and unit names.
  *
  *     khutulun.shop.web-0           service "shop" in the default namespace
  *     khutulun.team-a.shop.web-0    in namespace "team-a"
  *
- * Namespaces and services are DNS labels and have no dots; dots and whatever else is not plain in an item are
- * escaped as systemd does (`\x2e`), so that the dots of a name always divide the same parts.
+ * Namespaces and services contain no dots. Dots and other special characters in the item are escaped as in systemd
+ * (`\x2e`), so the separators are unambiguous.
  */
 export function resourceName({ namespace, service }: ServiceRef, item: string): string {
   const parts = ["khutulun", ...(namespace === defaultNamespace ? [] : [namespace]), service];
@@ -46,7 +48,10 @@ export function escapeName(text: string): string {
     ).join(""));
 }
 
-/** A digest in place of the end; the dot before it cannot be in an item, so no name in full is the same. */
+/**
+ * Truncates a name and appends a digest. Items contain no unescaped dots, so the result cannot collide with a full
+ * name.
+ */
 function shortened(stem: string): string {
   const digest = createHash("sha256").update(stem).digest("hex").slice(0, 32);
   const start = stem.slice(0, stemBytesMax - digest.length - 1).replace(/\\x?.?$/, "");

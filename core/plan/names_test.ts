@@ -4,7 +4,7 @@ import { compareInstanceIds, instanceId, partsOfInstanceId, resourceName } from 
 
 const shop = { namespace: "default", service: "shop" };
 
-Deno.test("resourceName() leaves the default namespace out and escapes as systemd does", () => {
+Deno.test("resourceName() omits the default namespace and escapes like systemd", () => {
   assert.equal(resourceName(shop, "web-0"), "khutulun.shop.web-0");
   assert.equal(
     resourceName({ ...shop, namespace: "team-a" }, "web-0"),
@@ -14,7 +14,7 @@ Deno.test("resourceName() leaves the default namespace out and escapes as system
   assert.equal(resourceName(shop, "bär/1"), "khutulun.shop.b\\xc3\\xa4r\\x2f1");
 });
 
-Deno.test("resourceName() stays a file name, whatever the item is called", () => {
+Deno.test("resourceName() returns a valid file name for any item name", () => {
   const name = resourceName(shop, "ä".repeat(300));
   assert.ok(name.length <= 200);
   assert.notEqual(name, resourceName(shop, `${"ä".repeat(299)}ö`));
@@ -24,7 +24,7 @@ Deno.test("resourceName() stays a file name, whatever the item is called", () =>
 const label = fc.constantFrom("a", "a-b", "b", "shop", "default");
 const item = fc.oneof(fc.string({ maxLength: 8 }), fc.constantFrom("a.b-0", "a-0", "b.a-0", "A-0"));
 
-Deno.test("resourceName() gives no two items one name", () => {
+Deno.test("resourceName() returns different names for different items", () => {
   const place = fc.record({ namespace: label, service: label, item });
   fc.assert(fc.property(place, place, (one, other) => {
     const isSame = one.namespace === other.namespace && one.service === other.service &&
@@ -37,13 +37,13 @@ function wellFormed(text: string): string {
   return new TextDecoder().decode(new TextEncoder().encode(text));
 }
 
-Deno.test("partsOfInstanceId() gives back what the id was made of", () => {
+Deno.test("partsOfInstanceId() is the inverse of instanceId()", () => {
   fc.assert(fc.property(fc.string(), fc.nat(), (node, index) => {
     assert.deepEqual(partsOfInstanceId(instanceId(node, index)), { node, index });
   }));
 });
 
-Deno.test("compareInstanceIds() orders as people do", () => {
+Deno.test("compareInstanceIds() sorts indexes numerically", () => {
   const ids = ["web-10", "api-1", "web-2", "web-1-0"];
   assert.deepEqual(ids.sort(compareInstanceIds), ["api-1", "web-2", "web-10", "web-1-0"]);
 });

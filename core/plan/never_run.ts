@@ -3,12 +3,12 @@ import type { Activity, Clout, Interface, Vertex, Workflow } from "../clout/mod.
 import { endOf, isAutomatic, isRun } from "./operations.ts";
 import { triggerEvents } from "./run.ts";
 
-/** How many places are named. */
+/** The maximum number of names listed in a warning. */
 const namedMax = 5;
 
 /**
- * Warns of what a template says is to be run and nothing here runs, or not as its author may think: a service without that may look
- * whole and lack its tables.
+ * Warns about operations, workflows and triggers that Khutulun does not run. Without the warning, a service could
+ * appear complete although, for example, its database tables were never created.
  */
 export function neverRun(clout: Clout): readonly Problem[] {
   const { workflows = [], policies } = clout.service;
@@ -49,7 +49,7 @@ export function neverRun(clout: Clout): readonly Problem[] {
   ];
 }
 
-/** Returns the scripts that are called as those are that run at a deploy, and do not. */
+/** Returns the scripts that have the name of a lifecycle operation but do not run during a deploy. */
 function operationsOf(
   owner: string,
   interfaces: ReadonlyMap<string, Interface>,
@@ -113,7 +113,10 @@ function workflowWarnings(
   ];
 }
 
-/** Warns of activities that leave work to a workflow which only other orchestrators have, such as "deploy". */
+/**
+ * Warns about activities that delegate to a workflow that the template does not define, such as the built-in "deploy"
+ * of other orchestrators.
+ */
 function delegateWarnings(
   activities: readonly Activity[],
   { label, prefix, targets, source }: {
@@ -136,7 +139,7 @@ function delegateWarnings(
   );
 }
 
-/** Warns of outputs of scripts that a template maps to attributes: no other attribute than `outputs` has them. */
+/** Warns about script outputs that are mapped to attributes of other nodes, which is not supported. */
 function mappingWarning(nodes: readonly Vertex[]): readonly Problem[] {
   const mapped = nodes.flatMap((node) => [
     ...mappedIn(node.id, node.interfaces),
@@ -172,7 +175,7 @@ function warning(
   return problem("PLAN_NEVER_RUN", { severity: "warning", what, ...where, why, fix });
 }
 
-/** A service that stands in for a node has that one's name before all of its own. */
+/** Returns the prefix that a substituting service adds to its names, which is the name of the substituted node. */
 function prefixOf(name: string): string {
   return name.slice(0, name.lastIndexOf(".") + 1);
 }

@@ -12,7 +12,7 @@ function node(name: string, interfaces: Record<string, typeof runs | typeof decl
   return { id: name, name, index: 0, count: 1, types: [`${profile}Process`], interfaces };
 }
 
-Deno.test("a plan warns of parts of workflows and triggers that cannot run, and of scripts that do not by themselves", () => {
+Deno.test("a plan warns about unsupported workflows and triggers, and about scripts that do not run automatically", () => {
   const clout = jsonToClout({
     format: 1,
     vertexes: [
@@ -55,7 +55,7 @@ Deno.test("a plan warns of parts of workflows and triggers that cannot run, and 
   assert.equal(problems[3].where?.position?.line, 7);
 });
 
-Deno.test("a plan warns of outputs of scripts that a template maps to attributes", () => {
+Deno.test("a plan warns about script outputs whose attribute mapping is unsupported", () => {
   const create = {
     implementation: { primary: "create.sh" },
     mapped: ["id", "size"],

@@ -3,9 +3,8 @@ import type { HostFollower } from "./instantiate.ts";
 import type { GroupPolicy, PlacementPolicies } from "./policies.ts";
 
 /**
- * Adds what holds instances together besides the policies: nodes that are on one host alone, as a network of containers is, with
- * all that use them. Their types say `khutulun.hosts: one` in their metadata. One whose property `across_hosts` is true spans hosts
- * instead.
+ * Adds an implicit strict Colocation policy for the users of each single-host node, such as a container network. The
+ * types of such nodes have the metadata `khutulun.hosts: one`. Nodes with `across_hosts: true` are exempt.
  */
 export function withOneHost(
   policies: PlacementPolicies,
@@ -28,7 +27,9 @@ export function withOneHost(
   };
 }
 
-/** Whether the copies of a node on several hosts are parts of one thing, which their indexes tell apart. */
+/**
+ * Whether the instances of a node form one resource across hosts, in which each instance is identified by its index.
+ */
 export function spansHosts({ properties }: Vertex): boolean {
   return properties.get("across_hosts") === true;
 }

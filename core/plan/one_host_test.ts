@@ -10,7 +10,7 @@ const metadata = {
   "khutulun.hosts": "one",
 };
 
-/** Two of `web` and a `db` on one network. */
+/** Two `web` replicas and one `db` on the same network. */
 function shop(policies: Record<string, PolicyOptions> = {}, cpus = 1) {
   return graph({
     web: { to: { network: "back" }, properties: { cpus } },
@@ -22,14 +22,14 @@ function shop(policies: Record<string, PolicyOptions> = {}, cpus = 1) {
   });
 }
 
-Deno.test("what uses a node of one host is on one host, and so is that node", () => {
+Deno.test("a single-host network and all its users are placed on one host", () => {
   const { instances, problems } = plan(shop(), three);
   deepEqual(problems, []);
   deepEqual(instances.map(({ id }) => id), ["back-0", "db-0", "web-0", "web-1"]);
   deepEqual(new Set(instances.map(({ host }) => host)).size, 1);
 });
 
-Deno.test("a node that spans hosts has a part on each, whose index nobody gets before that host has removed it", () => {
+Deno.test("a network that spans hosts has one instance per host, whose index is reused only after its removal", () => {
   const clout = graph({
     web: { to: { network: "back" } },
     back: { type: "Network", metadata, properties: { across_hosts: true } },
@@ -50,7 +50,7 @@ Deno.test("a node that spans hosts has a part on each, whose index nobody gets b
   const second = plan(clout, [lost, b, c], { before: { clout, instances: first.instances } });
   deepEqual(partsOf(second), { b: 1, c: 2 });
 
-  // It returns, and the others go: what it has not removed yet is its own again.
+  // The first host returns and the third host fails. The first host gets back the index that it had not yet removed.
   const gone = [b, { ...c, liveness: "dead" as const }];
   const third = plan(clout, [a, ...gone], { before: { clout, instances: second.instances } });
   deepEqual(partsOf(third), { a: 0, b: 1 });
@@ -67,13 +67,13 @@ Deno.test("a node that spans hosts has a part on each, whose index nobody gets b
   deepEqual(partsOf(fifth), { b: 1, d: 0 });
 });
 
-Deno.test("what uses a node of one host is refused together where no host has room for all", () => {
+Deno.test("the users of a single-host network are rejected together if no host has capacity for all of them", () => {
   const hosts = three.map((each): HostInventory => ({ ...each, capacity: { cpus: 2 } }));
   const [problem] = plan(shop(), hosts).problems;
   match(problem.what, /"web-0", "web-1", "db-0" together/);
 });
 
-Deno.test("a policy that parts what uses a node of one host is refused by the name of that node", () => {
+Deno.test("a policy that separates the users of a single-host network is rejected, and the problem names the network", () => {
   for (const type of ["Separation", "Scattering"]) {
     const apart = { type, targets: ["web", "db"], properties: { mode: "strict" } };
     const [{ why, fix }] = plan(shop({ apart }), three).problems;
@@ -82,7 +82,7 @@ Deno.test("a policy that parts what uses a node of one host is refused by the na
   }
 });
 
-Deno.test("what gets a node of one host in common stays with its data, and is refused where that is on two hosts", () => {
+Deno.test("instances that join a single-host network stay with their data, and are rejected if the data is on two hosts", () => {
   const shopOf = (to: Record<string, string>, directories: readonly string[]) =>
     graph({
       web: { to: { ...to, ...(directories.includes("pages") && { directory: "pages" }) } },

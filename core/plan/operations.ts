@@ -2,13 +2,13 @@ import { type Clout, hasType, type Interface, type Vertex } from "../clout/mod.t
 
 const profile = "org.khutulun:1.0::";
 
-/** Nodes whose operations are run, and the interface that names them. */
+/** The node types whose lifecycle operations run during a deploy. */
 const nodeTypes = [`${profile}Software`, `${profile}Process`];
 const lifecycleType = `${profile}Lifecycle.Standard`;
 
 const lifecycle = new Set(["create", "configure", "start", "modify", "stop", "delete"]);
 
-/** The interface of relationships, and at which of their ends each of its operations is run. */
+/** The relationship interface. `ends` gives the side on which each of its operations runs. */
 const configureType = `${profile}Relationship.Configure`;
 const ends: ReadonlyMap<string, "source" | "target"> = new Map([
   ["pre_configure_source", "source"],
@@ -22,7 +22,7 @@ const ends: ReadonlyMap<string, "source" | "target"> = new Map([
   ["remove_source", "target"],
 ]);
 
-/** Whether the script that a node has for an operation of an interface is run. */
+/** Whether a node's script for an operation runs during a deploy. */
 export function isRun(
   vertex: Pick<Vertex, "types">,
   { types }: Pick<Interface, "types">,
@@ -32,12 +32,15 @@ export function isRun(
     lifecycle.has(operation);
 }
 
-/** Whether scripts of this name run at a deploy, where their interface is the one for that. */
+/** Whether an operation name belongs to one of the interfaces that run during a deploy. */
 export function isAutomatic(operation: string): boolean {
   return lifecycle.has(operation) || ends.has(operation);
 }
 
-/** Returns at which end of a relationship the script for an operation is run; nothing where it is not. */
+/**
+ * Returns the side of a relationship on which an operation runs, or `undefined` if the operation does not run
+ * automatically.
+ */
 export function endOf(
   { types }: Pick<Interface, "types">,
   operation: string,
@@ -45,7 +48,7 @@ export function endOf(
   return types.includes(configureType) ? ends.get(operation) : undefined;
 }
 
-/** Whether a service has anything that may be run because somebody asks, or because something happens. */
+/** Whether a service has workflows, triggers or scripted operations. */
 export function hasOperations({ service, vertexes }: Clout): boolean {
   const isScripted = ({ interfaces }: Pick<Vertex, "interfaces">) =>
     [...interfaces.values()].some(({ operations }) =>

@@ -1,20 +1,21 @@
 import { compareStrings, type Problem, problem } from "../base/mod.ts";
 import { type Clout, hasType } from "../clout/mod.ts";
 
-/** Edges of this type, or of one derived from it, order start and stop. */
+/** Edges of this type, or of a derived type, determine the start and stop order. */
 export const dependencyType = "org.khutulun:1.0::Dependency";
 
 export interface Ordered {
-  /** Every key that is in no circle and needs none that is; what a key needs comes before it. */
+  /** The keys with dependencies first. Keys in a cycle, and their dependents, are omitted. */
   readonly order: readonly string[];
-  /** One circle, each needing the next and the last the first, where there is any. */
+  /** One cycle, if any exists. Each key depends on the next key, and the last key on the first. */
   readonly cycle?: readonly string[];
 }
 
 /**
- * Orders keys so that each comes after what it needs; of several ways the one nearest to the order given.
+ * Stable topological sort: each key comes after its dependencies, and otherwise stays as close as possible to the given
+ * order.
  *
- * Needs that are no keys are left out of account.
+ * Dependencies that are not in `keys` are ignored.
  */
 export function topologicalOrder(
   keys: readonly string[],
@@ -42,7 +43,7 @@ export function topologicalOrder(
   return { order, cycle: findCycle(keys, needsOf, new Set(order)) };
 }
 
-/** Returns the problem of nodes that wait for each other in a circle; nothing where there is none. */
+/** Returns a problem if the nodes of a graph have a dependency cycle. */
 export function dependencyProblem(clout: Clout): Problem | undefined {
   const needsOf = (id: string) =>
     (clout.vertexes.get(id)?.edges ?? []).filter((edge) => hasType(edge, dependencyType))
@@ -59,12 +60,12 @@ export function dependencyProblem(clout: Clout): Problem | undefined {
   });
 }
 
-/** Returns a circle as text: `a → b → a`. */
+/** Formats a cycle: `a → b → a`. */
 export function circle(cycle: readonly string[]): string {
   return [...cycle, cycle[0]].join(" → ");
 }
 
-/** Follows needs among the keys that are left until one comes again. */
+/** Follows dependencies among the unsorted keys until a key repeats. */
 function findCycle(
   keys: readonly string[],
   needsOf: (key: string) => Iterable<string>,
@@ -80,7 +81,7 @@ function findCycle(
   return path.slice(path.indexOf(key!));
 }
 
-/** The smallest index first. */
+/** A binary min-heap of indexes. */
 class IndexHeap {
   readonly #items: number[] = [];
 

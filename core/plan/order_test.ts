@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { topologicalOrder } from "./order.ts";
 
-Deno.test("topologicalOrder() puts what is needed first, and else keeps the order given", () => {
+Deno.test("topologicalOrder() puts dependencies first and otherwise keeps the given order", () => {
   const needs: Record<string, string[]> = { a: ["c"], b: [], c: ["nowhere"], d: ["a"] };
   assert.deepEqual(topologicalOrder(["a", "b", "c", "d"], (key) => needs[key]), {
     order: ["b", "c", "a", "d"],
   });
 });
 
-Deno.test("topologicalOrder() names a circle and orders the rest", () => {
+Deno.test("topologicalOrder() reports a cycle and sorts the remaining keys", () => {
   const needs: Record<string, string[]> = { a: ["b"], b: ["c"], c: ["b"], d: [] };
   assert.deepEqual(topologicalOrder(["a", "b", "c", "d"], (key) => needs[key]), {
     order: ["d"],
@@ -17,7 +17,7 @@ Deno.test("topologicalOrder() names a circle and orders the rest", () => {
   });
 });
 
-Deno.test("topologicalOrder() is an order wherever there is one, and a circle elsewhere", () => {
+Deno.test("topologicalOrder() returns a valid order for any acyclic graph, and a cycle otherwise", () => {
   const needs = fc.array(fc.array(fc.nat({ max: 7 }), { maxLength: 3 }), { maxLength: 8 });
   fc.assert(fc.property(needs, (all) => {
     const keys = all.map((_, index) => String(index));

@@ -6,20 +6,21 @@ import type { Reason } from "./reason.ts";
 import type { HostReason, Place, Placement, RefusedUnit, Unit } from "./unit.ts";
 
 /**
- * With so many hosts or fewer every one is weighed; with more, so many that fit, from a place by hash, and some more while
- * something still speaks against the best.
+ * Up to `exhaustiveHostsMax` hosts, all hosts are scored. In larger clusters, `choicesMin` fitting hosts are sampled
+ * from a hash position, or up to `choicesMax` while the best host still violates a preference.
  */
 const exhaustiveHostsMax = 64;
 const choicesMin = 16;
 const choicesMax = 64;
-/** Up to so many units a dead end is searched for a way out, in so many tries. */
+/** Limits of the backtracking search: the number of units, and the number of assignments tried. */
 const searchUnitsMax = 200;
 const searchTriesMax = 20_000;
 
 export interface PlaceOptions {
   /**
-   * Nothing is asked of what is there that was not asked when it was placed: where no host takes it, it may stay whatever has
-   * become of its own. Otherwise that one has to do, were it not away or to be free.
+   * Set if the requirements are unchanged since the last placement. A unit that cannot be placed may then stay on its
+   * host, even if the host no longer fits. Otherwise the unit may stay only if its host is down or draining but would
+   * otherwise fit.
    */
   readonly isAsBefore?: boolean;
 }
@@ -27,18 +28,18 @@ export interface PlaceOptions {
 /**
  * Chooses a host for each unit, deterministically.
  *
- * Who can stay stays; the others follow, the most constrained first, each to the host with the least against it, then
- * the least loaded. Where that ends with somebody left out and the problem is small, other ways are searched, so that
- * a refusal means that there is none (within the search's bound).
- *
- * What is there already and finds no host stays where it is, and the others are placed around it: it holds up nothing else.
+ * 1. Units stay on their current host if possible.
+ * 2. The other units, most constrained first, go to the host with the fewest violated preferences, then the lowest
+ *    load.
+ * 3. If a unit is left over and the service is small, a bounded backtracking search tries other assignments.
+ * 4. An existing unit that cannot be placed stays on its host, and the other units are placed around it.
  */
 export function place(
   units: readonly Unit[],
   { isAsBefore = false }: PlaceOptions = {},
 ): Placement {
   const placer = new Placer(units);
-  // Of what is for one host, nothing is asked while that host does not answer.
+  // An `each_host` unit is not checked while its host is unreachable.
   const silent = units.filter(({ isOfHost, current }) =>
     isOfHost && current!.host.liveness !== "alive"
   );
@@ -52,7 +53,7 @@ export function place(
 }
 
 class Placer {
-  /** Those that are still to be placed: not those that stay. */
+  /** The units to place, excluding units that were left on their current host. */
   #units: readonly Unit[];
   readonly #avoid: ReadonlySet<string>;
   readonly places = new Map<string, Place>();
@@ -63,7 +64,7 @@ class Placer {
     this.#avoid = fixedKeys(units);
   }
 
-  /** Places all, or else what fits. Returns those that are left out. */
+  /** Places as many units as possible, and returns the units that cannot be placed. */
   placeAll(): RefusedUnit[] {
     if (this.#placeInTurn().length === 0) return [];
     if (this.#units.length <= searchUnitsMax && this.#search()) return [];
@@ -71,7 +72,7 @@ class Placer {
     return this.#sparing(refused).map((unit) => ({ unit, reasons: this.#reasons(unit) }));
   }
 
-  /** Places one unit after the other, those first that can stay. Returns those that are left out. */
+  /** Greedy placement, starting with the units that can stay on their host. Returns the units that cannot be placed. */
   #placeInTurn(): Unit[] {
     this.#clear();
     const refused: Unit[] = [];
@@ -84,7 +85,10 @@ class Placer {
     return refused;
   }
 
-  /** One copy is as good as another: the service can do without one that is left out where one is placed that it could do without. */
+  /**
+   * Replicas are interchangeable: an unplaced required replica becomes optional if an optional replica of the same kind
+   * was placed.
+   */
   #sparing(refused: readonly Unit[]): Unit[] {
     const spare = this.#units.filter(({ key, isOptional }) => isOptional && this.places.has(key));
     return refused.map((unit) => {
@@ -95,7 +99,7 @@ class Placer {
     });
   }
 
-  /** Tries every way, those that move least first. Returns whether there is one, and was found in time. */
+  /** Backtracking search, preferring current hosts. Returns whether a complete placement was found within the limit. */
   #search(): boolean {
     this.#clear();
     this.#tries = 0;
@@ -103,8 +107,8 @@ class Placer {
   }
 
   /**
-   * Lets those that were refused stay where they are, as far as they may, before the others are placed anew. Returns which do;
-   * with none, the others are placed as they were.
+   * Leaves unplaceable units on their current host if allowed, and returns these units. The other units must then be
+   * placed again. If no unit stays, the previous placement is restored.
    */
   letStay(refused: readonly RefusedUnit[], isAsBefore: boolean): RefusedUnit[] {
     const able = refused.filter(({ unit }) => mayWait(unit, isAsBefore));
@@ -174,13 +178,16 @@ class Placer {
     return best;
   }
 
-  /** Returns what the unit would have on a host, or nothing where it does not fit. Takes nothing. */
+  /**
+   * Returns the unit's claims on a host without reserving them, or `undefined` if the unit does not fit or may not stay
+   * there.
+   */
   #placeAt(unit: Unit, room: HostRoom): Place | undefined {
     const isOpen = room !== unit.current || unit.eligible.mayStay(room);
     return isOpen ? this.#fitAt(unit, room) : undefined;
   }
 
-  /** Returns the same, whether the host takes instances or not. */
+  /** Like `#placeAt`, but ignores whether the host is eligible. */
   #fitAt(unit: Unit, room: HostRoom): Place | undefined {
     if (unit.cpus > room.cpusFree || unit.memoryBytes > room.memoryBytesFree) return undefined;
     for (const { group, side } of unit.apart) {
@@ -256,8 +263,8 @@ class Placer {
   #whyNot(unit: Unit, room: HostRoom): Reason {
     const reason = unit.eligible.whyNot(room);
     if (reason?.lack.kind !== "closed") return reason ?? this.#whyNoRoom(unit, room);
-    // Whoever frees a host of something does not want to be told to give up. A host that is only cordoned keeps what runs there:
-    // what is refused is a new copy, with data that an earlier one has left there.
+    // Do not suggest undoing the drain of the unit's own host. On a host that is only cordoned, the rejected unit is a
+    // new replica whose data is already there, so uncordoning is a valid fix.
     const isFreed = room === unit.current && room.host.isDraining === true;
     const fits = reason.lack.fits && !isFreed && this.#fitAt(unit, room) !== undefined;
     return { ...reason, lack: { kind: "closed", fits } };
@@ -320,7 +327,7 @@ class Placer {
   }
 }
 
-/** Whether a unit that no host takes may stay where it is, as far as its host has room. */
+/** Whether a unit that cannot be placed may stay on its current host, provided that the host has capacity. */
 function mayWait(unit: Unit, isAsBefore: boolean): boolean {
   const { current, eligible, isWhole, isOptional, isBound, isOfHost } = unit;
   if (current === undefined) return false;
@@ -330,7 +337,7 @@ function mayWait(unit: Unit, isAsBefore: boolean): boolean {
     return isAsBefore || ((isAway(current.host) || isDraining) && eligible.wouldDo(current));
   }
   if (!isWhole) return false;
-  // What the service can do without keeps no host from being free, and waits for none that will not return.
+  // An optional unit must not block a drain, and does not wait for a lost host.
   if (isAsBefore) return !isOptional || !(isDraining || isLost);
   return !isOptional && (isAway(current.host) || isDraining) && eligible.wouldDo(current);
 }
@@ -339,14 +346,14 @@ function heldBy({ members }: Unit): ReadonlyMap<string, readonly Claim[]> {
   return new Map(members.map(({ id, held }) => [id, held]));
 }
 
-/** What speaks against a host, then its load. */
+/** The cost of a host: the penalty for violated preferences, then the load. */
 type Cost = readonly [against: number, load: number];
 
 function compareCosts(a: Cost, b: Cost): number {
   return a[0] - b[0] || a[1] - b[1];
 }
 
-/** Required before optional, fewest hosts first, those with fixed claims first, larger first, then by id. */
+/** Sorts units by priority: required units, fewest eligible hosts, most fixed claims, largest size, then id. */
 function inOrder(units: readonly Unit[]): readonly Unit[] {
   const fixed = new Map(units.map((unit) => [unit, fixedKeys([unit]).size]));
   return [...units].sort((a, b) =>
@@ -357,7 +364,7 @@ function inOrder(units: readonly Unit[]): readonly Unit[] {
   );
 }
 
-/** The claims that can be nothing else: no other instance picks them out of a range. */
+/** Returns the fixed claims of the units, which must not be picked from a range for other instances. */
 function fixedKeys(units: readonly Unit[]): Set<string> {
   const keys = new Set<string>();
   for (const unit of units) {

@@ -14,7 +14,7 @@ function replicas(count: number, targets = ["web"]) {
   return { many: { type: "Redundancy", targets, properties: { min: count } } };
 }
 
-/** Host by instance id. */
+/** Returns the host of each instance, and asserts that the plan has no problems. */
 function hostsOf(service: ServicePlan): Record<string, string> {
   assert.deepEqual(service.problems.map(({ what, why }) => `${what}: ${why}`), []);
   return Object.fromEntries(service.instances.map(({ id, host }) => [id, host]));
@@ -24,12 +24,12 @@ function why(service: ServicePlan): string {
   return service.problems.map((each) => each.why).join("\n");
 }
 
-Deno.test("placement spreads copies over hosts without being told", () => {
+Deno.test("placement spreads replicas across hosts by default", () => {
   const hosts = hostsOf(plan(graph({ web: {} }, replicas(3)), three));
   assert.deepEqual(Object.values(hosts).sort(), ["a", "b", "c"]);
 });
 
-Deno.test("Placement chooses hosts by name, label and number", () => {
+Deno.test("a Placement policy selects hosts by name, label and count", () => {
   const where = (properties: Record<string, never> | object) =>
     graph({ web: {} }, {
       ...replicas(3),
@@ -58,7 +58,7 @@ Deno.test("Placement chooses hosts by name, label and number", () => {
   );
 });
 
-Deno.test("Colocation keeps copies of one index together, Separation keeps nodes apart", () => {
+Deno.test("Colocation keeps replicas with the same index together, and Separation keeps nodes apart", () => {
   const nodes = { web: {}, cache: {} };
   const together = hostsOf(plan(
     graph(nodes, {
@@ -79,7 +79,7 @@ Deno.test("Colocation keeps copies of one index together, Separation keeps nodes
   assert.ok(on("web").every((each) => !on("cache").includes(each)));
 });
 
-Deno.test("a strict policy refuses with the reason for each host, a preferred one gives way", () => {
+Deno.test("an unsatisfiable strict policy fails with a reason per host, and a preferred policy is relaxed", () => {
   const scattered = (mode: string) =>
     graph({ web: {} }, {
       ...replicas(4),
@@ -91,7 +91,7 @@ Deno.test("a strict policy refuses with the reason for each host, a preferred on
   assert.match(why(refused), /policy "apart" keeps it apart from "web-\d"/);
 });
 
-Deno.test("Distribution shares copies by ratio of a label", () => {
+Deno.test("Distribution divides replicas among label values by ratio", () => {
   const shared = graph({ web: {} }, {
     ...replicas(6),
     shares: {
@@ -104,7 +104,7 @@ Deno.test("Distribution shares copies by ratio of a label", () => {
   assert.equal(hosts.filter((each) => each === "c").length, 4);
 });
 
-Deno.test("requests for processors and memory are honoured", () => {
+Deno.test("placement respects CPU and memory requests", () => {
   const small = host("a", { capacity: { cpus: 2, memoryBytes: 2 ** 30 } });
   const large = host("b", { capacity: { cpus: 4, memoryBytes: 2 ** 32 } });
   const asking = (cpus: number) =>
@@ -117,7 +117,7 @@ Deno.test("requests for processors and memory are honoured", () => {
   assert.deepEqual(hostsOf(plan(hungry, [small, large])), { "web-0": "b" });
 });
 
-Deno.test("a cordon keeps newcomers away and lets stay, a drain moves", () => {
+Deno.test("a cordon blocks only new instances, and a drain moves existing instances", () => {
   const clout = graph({ web: {} }, replicas(3));
   const first = plan(clout, three);
   const before = { clout, instances: first.instances };
@@ -133,7 +133,7 @@ Deno.test("a cordon keeps newcomers away and lets stay, a drain moves", () => {
   assert.deepEqual(others, []);
 });
 
-Deno.test("Redundancy takes what it can get above its minimum", () => {
+Deno.test("Redundancy places as many replicas above its minimum as fit", () => {
   const clout = graph({ web: {} }, {
     many: { type: "Redundancy", targets: ["web"], properties: { min: 2, max: 5 } },
     apart: { type: "Scattering", targets: ["web"], properties: { mode: "strict" } },
@@ -143,7 +143,7 @@ Deno.test("Redundancy takes what it can get above its minimum", () => {
   assert.deepEqual(service.problems.map(({ severity }) => severity), ["warning", "warning"]);
 });
 
-Deno.test("a dead end is searched for a way out", () => {
+Deno.test("placement backtracks if the greedy pass fails", () => {
   const clout = graph({ picky: {}, easy: {}, third: {} }, {
     one: { type: "Separation", targets: ["picky", "easy"] },
     two: { type: "Separation", targets: ["easy", "third"] },
@@ -166,7 +166,7 @@ Deno.test("a dead end is searched for a way out", () => {
   assert.equal(new Set(Object.values(hosts)).size, 3);
 });
 
-/** A small problem: who must not meet whom, what each wants, and what each host has. */
+/** A small random placement problem: separations, resource requests and host capacities. */
 const puzzle = fc.record({
   hosts: fc.array(
     fc.record({ cpus: fc.integer({ min: 0, max: 4 }), zone: fc.constantFrom("x", "y") }),
@@ -184,7 +184,7 @@ const puzzle = fc.record({
 });
 type Puzzle = typeof puzzle extends fc.Arbitrary<infer T> ? T : never;
 
-Deno.test("placement finds a way wherever trying everything finds one", () => {
+Deno.test("placement succeeds exactly if a brute-force search finds a solution", () => {
   fc.assert(
     fc.property(puzzle, (it) => {
       const service = planOf(it);

@@ -11,23 +11,23 @@ import type { ServicePlanInput } from "./service_plan_input.ts";
 import type { Placement } from "./unit.ts";
 import { makeUnits } from "./units.ts";
 
-/** What a graph asks for, before any host is chosen. */
+/** A graph with its policies and desired instances, before placement. */
 export interface WantedService extends Wanted {
   readonly clout: Clout;
   readonly policies: PlacementPolicies;
 }
 
-/** An instance with the host that was chosen for it. */
+/** An instance with its chosen host. */
 export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "index"> {
   readonly host: string;
   readonly claims: readonly Claim[];
-  /** Claims that it takes over, in sentences for people. */
+  /** Messages about the claims that the instance takes over from other instances. */
   readonly handed: readonly string[];
-  /** It waits for its host, which is down. */
+  /** The instance waits for its host, which is down. */
   readonly isStranded: boolean;
 }
 
-/** Chooses a host for each instance, except those that follow others to their hosts. */
+/** Chooses a host for each instance, except for host followers. */
 export function placeWanted(
   wanted: WantedService,
   input: ServicePlanInput,
@@ -46,7 +46,7 @@ export function placeWanted(
   return { placement, placed: placedInstances(wanted.instances, placement), problems };
 }
 
-/** Returns the hosts that instances have to go to: the user has chosen them, or the data is there. */
+/** Returns the hosts to which instances are bound by their data or by a user's choice. */
 function boundHosts(
   { clout, instances }: WantedService,
   { restores = [], sentTo, unbound }: ServicePlanInput,

@@ -4,15 +4,15 @@ import type { Instance } from "./instance.ts";
 import type { HostPlan, ServicePlan } from "./service_plan.ts";
 import type { Step } from "./step.ts";
 
-/** A plan as a whole: what should be where, and the steps of every host that could be asked. */
+/** A complete plan: the placement of the service, and the steps of every reachable host. */
 export interface WholePlan {
   readonly service: ServicePlan;
   readonly hosts: readonly HostPlan[];
 }
 
 /**
- * Returns the digest of what a plan does: service, base, instances with claims, steps in their order. Reasons and other
- * words for people are no part of it.
+ * Returns a digest of a plan's effects: the service, base generation, instances, claims and ordered steps. Reasons and
+ * descriptions are excluded.
  */
 export function planDigest({ service, hosts }: WholePlan): string {
   const { ref, baseGeneration } = service;
@@ -22,12 +22,12 @@ export function planDigest({ service, hosts }: WholePlan): string {
   return `sha256:${hash.digest("hex")}`;
 }
 
-/** Who has stopped an instance, and when, makes no other plan: a stop that is looked at first is asked for twice. */
+/** Omits the author and time of a stop, so that previewing a stop and then applying it gives the same digest. */
 function withoutAsker({ stopped: _, ...instance }: Instance): Omit<Instance, "stopped"> {
   return instance;
 }
 
-/** What a step does, without the words for people. */
+/** Omits a step's description. */
 function deedOf({ why: _why, ...deed }: Step): Omit<Step, "why"> {
   return deed;
 }

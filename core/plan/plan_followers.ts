@@ -7,9 +7,9 @@ import type { InstancePlanner } from "./plan_instances.ts";
 import type { ServicePlanInput } from "./service_plan_input.ts";
 
 /**
- * Gives nodes that follow others to their hosts (directories) their instances there, once those others are planned.
+ * Creates the instances of host followers, such as directories, after their users are placed.
  *
- * Returns the places of each node's copies, by vertex id.
+ * Returns the places of each follower's instances, by vertex id.
  */
 export function planFollowers(
   followers: readonly HostFollower[],
@@ -31,7 +31,7 @@ export function planFollowers(
         host,
         claims: [],
         handed: [],
-        // It waits as its users do.
+        // A follower is stranded if any of its users is stranded.
         isStranded: users.some(({ stranded }) => stranded),
       });
     }
@@ -39,7 +39,7 @@ export function planFollowers(
   return places;
 }
 
-/** Returns the data that each user has once its data is restored, restored data first. */
+/** Returns the data of each using instance after the requested restores, with restored data first. */
 function heldAfterRestore(
   { restores = [] }: ServicePlanInput,
   now: CurrentService,

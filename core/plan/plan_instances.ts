@@ -10,7 +10,7 @@ import type { InstanceChange } from "./service_plan.ts";
 import type { Realisation, RestoredData, ServicePlanInput } from "./service_plan_input.ts";
 import { isProgram, stopsOf } from "./stopped.ts";
 
-/** Makes instances of what was placed, and says how each differs from now. */
+/** Converts placed instances into `Instance` records, and describes how each instance changes. */
 export class InstancePlanner {
   readonly instances: Instance[] = [];
   readonly changes: InstanceChange[] = [];
@@ -64,7 +64,7 @@ export class InstancePlanner {
     { plugin, digest }: Realisation,
     { before, movedFrom, isRestarted, restored, usesRestored }: Causes,
   ): Instance {
-    // A directory that is used again keeps the data that is there.
+    // A directory that is used again keeps its existing data.
     const known = before ??
       this.#now.tombstones.find((each) => each.id === id && each.host === host);
     const restores = restored?.copy ?? (movedFrom || isRestarted ? undefined : known?.restores);
@@ -144,14 +144,14 @@ export class InstancePlanner {
   }
 }
 
-/** What changes an instance beside its graph. */
+/** The causes of an instance's change, other than changes to the graph. */
 interface Causes {
-  /** The instance as it is; absent where it is new. */
+  /** The current instance. Absent for a new instance. */
   readonly before?: Instance;
-  /** The same, where it is on another host. */
+  /** The current instance, if it is on a different host. */
   readonly movedFrom?: Instance;
   readonly isRestarted: boolean;
-  /** The data that replaces its own: it is a directory. */
+  /** For a directory, the data to restore into the directory. */
   readonly restored?: RestoredData;
   readonly usesRestored: boolean;
 }

@@ -13,8 +13,8 @@ interface Planned {
 }
 
 /**
- * Leads the requirements of instances to the right copies: to the followers that are theirs, to those that they run inside of, and
- * else to the copies that they have led to before.
+ * Resolves the target of each requirement: the instance's own follower, its enclosing instance, or else the previous
+ * target.
  */
 export function planLinks(
   clout: Clout,
@@ -45,14 +45,17 @@ export function planLinks(
   };
 }
 
-/** Returns the instances that have data, or what has data inside. One on each host is for that host's users alone. */
+/**
+ * Returns the ids of the instances that have data or enclose an instance with data. `each_host` instances are excluded,
+ * because they serve only their own host.
+ */
 function copiesWithData(
   wanted: readonly WantedInstance[],
   held: CurrentService["held"],
 ): ReadonlySet<string> {
   const known = new Map(wanted.map((each) => [each.id, each]));
   const found = new Set(held.keys());
-  // A set is gone over with what is added to it meanwhile.
+  // Iterating a Set also visits the elements added during the loop.
   for (const id of found) {
     const { follows, home } = known.get(id) ?? {};
     if (follows !== undefined) found.add(follows);
@@ -61,7 +64,10 @@ function copiesWithData(
   return found;
 }
 
-/** Returns what leads instances to those that they are inside of, where `targetOf` would lead them to another one. */
+/**
+ * Returns explicit links from nested instances to their enclosing instances, for the cases in which `targetOf` would
+ * choose a different instance.
+ */
 function linksInside(
   clout: Clout,
   instances: readonly Instance[],

@@ -21,7 +21,7 @@ import { staysStopped } from "./stopped.ts";
 import type { Placement, RefusedUnit } from "./unit.ts";
 import { refusal, staying } from "./units.ts";
 
-/** Returns the errors and warnings of a graph, before any host is chosen. */
+/** Validates a graph before placement, and returns all errors and warnings. */
 export function graphProblems(
   wanted: WantedService,
   input: ServicePlanInput,
@@ -58,7 +58,9 @@ export function graphProblems(
   ];
 }
 
-/** Contradictions are warnings where every instance is there already: the plan then does what it can. */
+/**
+ * Contradictions are only warnings if all required instances already exist, so that the service can still be replanned.
+ */
 function contradictionsOf(
   { instances, policies }: WantedService,
   { hosts, isAsBefore }: ServicePlanInput,
@@ -70,13 +72,15 @@ function contradictionsOf(
   return found.map((each) => ({ ...each, severity: "warning" }));
 }
 
-/** Says which instances found no host, and which stay where they are for that. */
+/**
+ * Returns problems for the instances that cannot be placed, including instances that stay on their host as a result.
+ */
 export function placementProblems(
   { refused, staying }: Placement,
   input: ServicePlanInput,
   now: CurrentService,
 ): Problem[] {
-  // What is for one host is to stay there.
+  // An `each_host` instance is expected to stay on its host.
   const stuck = staying.filter(({ unit }) => !unit.isOfHost);
   return [...refused.map(refusal), ...stuck.map((each) => whyItStays(each, input, now))];
 }
@@ -95,12 +99,12 @@ function whyItStays(refused: RefusedUnit, input: ServicePlanInput, now: CurrentS
     : staying(refused);
 }
 
-/** Returns the host that a user has chosen for an instance: it goes there or nothing is changed. */
+/** Returns the host that a user has chosen for an instance. If the instance cannot go there, the plan is rejected. */
 function chosenHost(id: string, { sentTo, restores }: ServicePlanInput): string | undefined {
   return sentTo?.get(id) ?? restores?.find(({ users }) => users.includes(id))?.host;
 }
 
-/** Names the programs that stay stopped though the request did not ask for that. */
+/** Warns about programs that remain stopped from an earlier request. */
 export function stoppedProblems(
   instances: readonly Instance[],
   { ref, stops }: ServicePlanInput,

@@ -5,8 +5,8 @@ import type { InstanceChange } from "./service_plan.ts";
 import type { ServicePlanInput } from "./service_plan_input.ts";
 
 /**
- * Plans the removal of instances that are no longer wanted, or have moved away: each stays in the plan as a tombstone until its
- * host has removed it. Directories whose user may come back stay in place.
+ * Plans the removal of instances that are no longer desired or have moved. Each instance remains as a tombstone until
+ * its host has removed it. A directory stays in place if the instance that used it may return.
  */
 export function planRemovals(
   wanted: readonly Instance[],
@@ -35,7 +35,7 @@ class RemovalPlanner {
     this.#wantedPlaces = new Set(wanted.map(placeOf));
   }
 
-  /** Makes tombstones of instances that are no longer wanted where they are. */
+  /** Creates tombstones for the instances that are no longer desired on their current host. */
   buryUnwanted(): void {
     for (const before of this.#now.instances.values()) {
       const now = this.#wanted.get(before.id);
@@ -46,7 +46,7 @@ class RemovalPlanner {
       if (this.#now.isRemoved(before)) continue;
       const handsOver = now !== undefined && this.#mayServe(before) && { handsOver: true as const };
       const { stranded: _, restores, moves: _moves, stopped: _stopped, ...there } = before;
-      // Its host may still have to restore the data that then stays there.
+      // Keep `restores`, because the host may not have completed the restore yet.
       const rests = now === undefined && this.#mayRest(before.vertex) &&
         { rests: true as const, ...(restores !== undefined && { restores }) };
       this.instances.push({ ...there, want: "absent", ...handsOver, ...rests });
@@ -71,14 +71,14 @@ class RemovalPlanner {
     }
   }
 
-  /** Removes data that hosts have kept for instances that may come back, if nothing in the graph can use it any more. */
+  /** Removes the data that was retained for returning instances, if no node in the graph can use the data any more. */
   buryUnusedData(): void {
     const known = new Set([...this.#wantedPlaces, ...this.instances.map(placeOf)]);
     for (const { directory, host } of this.#input.held ?? []) {
       const { id, vertex, index, plugin, pluginDigest } = directory;
       const isKept = known.has(placeOf({ id, host })) || this.#mayRest(vertex);
       if (isKept || !this.#tellsOfData(host)) continue;
-      // Its host may have acknowledged earlier removals, which left it in place.
+      // Use a new epoch, because the host may have acknowledged an earlier removal that left the data in place.
       const epoch = this.#now.nextEpochOf(id);
       const there = { id, vertex, index, host, plugin, pluginDigest, revision: 1, claims: [] };
       this.instances.push({ ...there, epoch, want: "absent" });
@@ -86,23 +86,23 @@ class RemovalPlanner {
     }
   }
 
-  /** Lets a directory that waited for its user be removed, if nothing in the graph can use it any more. */
+  /** Turns a retained directory into an ordinary tombstone if no node in the graph can use the directory any more. */
   #withoutRest(tombstone: Instance): Instance {
     const { rests, restores: _, ...rest } = tombstone;
     if (!rests || this.#mayRest(tombstone.vertex)) return tombstone;
-    // Its host may be about to acknowledge the removal that left it in place.
+    // Use a new epoch, because the host may be about to acknowledge the earlier removal that left the data in place.
     return { ...rest, epoch: rest.epoch + 1 };
   }
 
-  /** Whether a directory may stay in place though nothing uses it now: its user may come back. */
+  /** Whether an unused directory stays in place because the instance that used it may return. */
   #mayRest(vertex: string): boolean {
     const node = this.#input.clout?.vertexes.get(vertex);
     return node !== undefined && mayHoldData(node);
   }
 
   /**
-   * Whether the plan waits for a host to report what becomes of its data. Of a host that is down it does so only when the service
-   * is deleted: after that nothing else knows of the data.
+   * Whether the plan waits for a host to acknowledge the removal of its data. A dead host is waited for only if the
+   * service is being deleted, because afterwards no record of the data would remain.
    */
   #tellsOfData(host: string): boolean {
     const { liveness } = this.#now.hosts.get(host)!;
@@ -110,10 +110,13 @@ class RemovalPlanner {
     return liveness !== "dead" || this.#input.clout === undefined;
   }
 
-  /** Whether an instance that moves may serve until its successor is ready: its host is up, and two may run. */
+  /**
+   * Whether a moving instance may keep serving until its replacement is ready. Its host must be up, and the instance
+   * must not be exclusive.
+   */
   #mayServe({ id, vertex, host, want }: Instance): boolean {
     if (want === "stopped") return false;
-    // What it still wrote would be missing in the data that replaces its own.
+    // Any further writes by the old instance would be missing from the restored data.
     const { restores = [] } = this.#input;
     if (restores.some(({ item, users }) => item === id || users.includes(id))) return false;
     const liveness = this.#now.hosts.get(host)?.liveness;

@@ -15,15 +15,16 @@ import { readPolicies } from "./policies.ts";
 import type { ServicePlan } from "./service_plan.ts";
 import type { ServicePlanInput } from "./service_plan_input.ts";
 
-/** What one step of planning adds to the plan. */
+/** The result of one planning phase. */
 type Planned = Pick<ServicePlan, "instances" | "changes" | "problems">;
 
 /**
- * Plans a service: which instances there should be, on which host, with which claims, and how that differs from now.
+ * Plans a service: its instances, their hosts and claims, and the changes from the current state. The function is pure
+ * and deterministic.
  *
- * Pure and deterministic. What can stay where it is stays, with the claims that it has. An instance that cannot be placed is
- * a problem with the reason for each host; an error among the problems refuses the plan as a whole. An instance that waits for
- * its host is a warning only: the rest of the service changes without it.
+ * Instances keep their host and claims if possible. An instance that cannot be placed causes a problem with a reason
+ * for each host, and any error rejects the whole plan. An instance that waits for its host causes only a warning, and
+ * the rest of the service still changes.
  */
 export function planService(input: ServicePlanInput): ServicePlan {
   const now = new CurrentService(input);
@@ -44,7 +45,9 @@ export function planService(input: ServicePlanInput): ServicePlan {
   };
 }
 
-/** From a graph to its instances: instantiate, place, let directories follow their users, link. */
+/**
+ * Plans the desired instances: expand the graph, place the instances, add host followers, then resolve relationships.
+ */
 function planWanted(clout: Clout, input: ServicePlanInput, now: CurrentService): Planned {
   const index = new CloutIndex(clout);
   const given = readPolicies(index);
@@ -77,7 +80,7 @@ function planWanted(clout: Clout, input: ServicePlanInput, now: CurrentService):
   };
 }
 
-/** A refused plan changes nothing: the present instances stay in it, so that it can be read. */
+/** Returns the existing instances for a rejected plan, which changes no instance but can still be displayed. */
 function keepAsIs(wanted: readonly Instance[], now: CurrentService): Instance[] {
   const ids = new Set(wanted.map(({ id }) => id));
   return [...[...now.instances.values()].filter(({ id }) => !ids.has(id)), ...now.tombstones];

@@ -26,7 +26,7 @@ function problemsOf(service: ServicePlan): string[] {
   return service.problems.map(({ code, what, why }) => `${code}: ${what}; ${why}`);
 }
 
-Deno.test("planService() puts a whole service on the one host, ports and directories beside it", () => {
+Deno.test("planService() places a whole service, with its ports and directories, on a single host", () => {
   const service = plan(shop, [host("a")]);
   check(inShort(service), [
     "create client-0 @a",
@@ -43,7 +43,7 @@ Deno.test("planService() puts a whole service on the one host, ports and directo
   ]);
 });
 
-Deno.test("planService() has nothing to do a second time, and says what one property changed", () => {
+Deno.test("planService() changes no instance on a second run, and describes a changed property", () => {
   const first = plan(shop, [host("a")]);
   const hosts = withClaims([host("a")], first.instances);
   const again = plan(shop, hosts, after(first));
@@ -66,7 +66,7 @@ Deno.test("planService() has nothing to do a second time, and says what one prop
   }]);
 });
 
-Deno.test("planService() keeps tombstones until their host has acknowledged", () => {
+Deno.test("planService() keeps tombstones until their host acknowledges the removal", () => {
   const first = plan(shop, [host("a")]);
   const gone = plan(undefined, [host("a")], after(first));
   assert.deepEqual(new Set(gone.changes.map(({ change }) => change)), new Set(["remove"]));
@@ -78,7 +78,7 @@ Deno.test("planService() keeps tombstones until their host has acknowledged", ()
   assert.deepEqual(plan(undefined, [], { ...after(waiting), forget: ["a"] }).instances, []);
 });
 
-Deno.test("planService() takes back what was to go, with a higher epoch", () => {
+Deno.test("planService() recreates a tombstoned instance with a higher epoch", () => {
   const first = plan(shop, [host("a")]);
   const gone = plan(undefined, [host("a")], after(first));
   const back = plan(shop, withClaims([host("a")], gone.instances), after(gone));
@@ -86,7 +86,7 @@ Deno.test("planService() takes back what was to go, with a higher epoch", () => 
   assert.equal(back.instances.length, 4);
 });
 
-Deno.test("planService() goes on counting epochs after what a host has just removed", () => {
+Deno.test("planService() does not reuse the epoch of an instance that a host has just removed", () => {
   const first = plan(shop, [host("a")]);
   const gone = plan(undefined, [host("a")], after(first));
   const removed = gone.instances;
@@ -96,7 +96,7 @@ Deno.test("planService() goes on counting epochs after what a host has just remo
   assert.ok(back.instances.every(({ epoch }) => epoch === 2), JSON.stringify(back.instances));
 });
 
-Deno.test("planService() moves what was on a dead host, and leaves a tombstone there", () => {
+Deno.test("planService() moves an instance off a dead host and leaves a tombstone there", () => {
   const hosts = [host("a"), host("b")];
   const first = plan(graph({ web: {} }), hosts);
   const [{ host: was }] = first.instances;
@@ -121,7 +121,7 @@ Deno.test("planService() moves what was on a dead host, and leaves a tombstone t
   );
 });
 
-Deno.test("planService() restarts what it is asked to by raising the revision", () => {
+Deno.test("planService() restarts a requested instance by incrementing its revision", () => {
   const first = plan(shop, [host("a")]);
   const again = plan(shop, withClaims([host("a")], first.instances), {
     ...after(first),
@@ -133,7 +133,7 @@ Deno.test("planService() restarts what it is asked to by raising the revision", 
   ]);
 });
 
-Deno.test("planService() makes as many instances as Redundancy or a count says", () => {
+Deno.test("planService() creates the number of instances that Redundancy or count specifies", () => {
   const nodes = { web: { to: { port: "http" } }, http: { type: "Port" } };
   const redundant = graph(nodes, {
     many: { type: "Redundancy", targets: ["web"], properties: { min: 2, max: 3 } },
@@ -160,7 +160,7 @@ Deno.test("planService() makes as many instances as Redundancy or a count says",
   assert.match(problemsOf(plan(both, [host("a")]))[0], /^PLAN_COUNT_TWICE/);
 });
 
-Deno.test("planService() tells two ports of one node apart", () => {
+Deno.test("planService() gives distinct ids to two ports of one node", () => {
   const two = graph({
     web: { to: { port: ["http[0]", "http[1]"] } },
     http: { type: "Port", count: 2 },
@@ -169,7 +169,7 @@ Deno.test("planService() tells two ports of one node apart", () => {
   assert.deepEqual(ids, ["http-0 http[0]", "http-1 http[1]", "web-0 web"]);
 });
 
-Deno.test("planService() names who holds the port that is wanted", () => {
+Deno.test("planService() names the holder of a required port that is in use", () => {
   const fixed = graph({
     web: { to: { port: "http" } },
     http: { type: "Port", properties: { port: 8080 } },
@@ -189,7 +189,7 @@ Deno.test("planService() names who holds the port that is wanted", () => {
   );
 });
 
-Deno.test("planService() gives a port that a foreign program holds to what replaces one, and no other service's", () => {
+Deno.test("planService() lets a replacing instance take an unmanaged program's port, but not another service's port", () => {
   const adopting = graph({
     web: { properties: { replaces: "nginx" }, to: { port: "http" } },
     http: { type: "Port", properties: { port: 80 } },
@@ -205,7 +205,7 @@ Deno.test("planService() gives a port that a foreign program holds to what repla
   );
 });
 
-Deno.test("planService() lets a fixed port pass from an instance that goes to one that comes", () => {
+Deno.test("planService() transfers a fixed port from a removed instance to a new instance", () => {
   const named = (name: string) =>
     graph({
       [name]: { to: { port: `${name}-port` } },
@@ -222,7 +222,7 @@ Deno.test("planService() lets a fixed port pass from an instance that goes to on
   ]);
 });
 
-Deno.test("planService() refuses what nothing realises, and circles of dependencies", () => {
+Deno.test("planService() rejects nodes without a plugin, and dependency cycles", () => {
   const unknown = graph({ web: { type: "Unknown" } });
   assert.match(problemsOf(plan(unknown, [host("a")]))[0], /^PLAN_NO_PLUGIN: .*"web" of type/);
   const circle = graph({
@@ -236,7 +236,7 @@ Deno.test("planService() refuses what nothing realises, and circles of dependenc
   );
 });
 
-Deno.test("planService() warns of a policy that nothing carries out", () => {
+Deno.test("planService() warns about an unsupported policy type", () => {
   const other = graph({ web: {} }, { odd: { type: "acme:1.0::Redundency", targets: ["web"] } });
   const [found] = plan(other, [host("a")]).problems;
   assert.equal(found.severity, "warning");
@@ -245,7 +245,7 @@ Deno.test("planService() warns of a policy that nothing carries out", () => {
   assert.deepEqual(plan(known, [host("a")]).problems, []);
 });
 
-Deno.test("planService() gives scratch space to each host of its users, and keeps its index there", () => {
+Deno.test("planService() creates one scratch directory per host, with a stable index", () => {
   const nodes = {
     web: { to: { directory: "data" } },
     data: { type: "Directory", properties: { content: "scratch" } },
@@ -273,7 +273,7 @@ Deno.test("planService() gives scratch space to each host of its users, and keep
   }
 });
 
-Deno.test("planService() after itself changes nothing, whatever was planned", () => {
+Deno.test("planService() is idempotent: replanning any result changes no instance", () => {
   fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
     const first = plan(clout, hosts);
     fc.pre(!first.problems.some(({ severity }) => severity === "error"));
@@ -285,7 +285,7 @@ Deno.test("planService() after itself changes nothing, whatever was planned", ()
   }));
 });
 
-Deno.test("planService() never gives one claim on one host to two", () => {
+Deno.test("planService() never assigns one claim on a host to two instances", () => {
   fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
     const { instances } = plan(clout, hosts);
     const keys = instances.flatMap(({ host, claims }) =>
@@ -298,7 +298,7 @@ Deno.test("planService() never gives one claim on one host to two", () => {
   }));
 });
 
-Deno.test("planService() moves nothing because of an unrelated node", () => {
+Deno.test("planService() moves no instance when an unrelated node is added", () => {
   fc.assert(fc.property(arbitraryService(), arbitraryHosts(), (clout, hosts) => {
     const first = plan(clout, hosts);
     fc.pre(!first.problems.some(({ severity }) => severity === "error"));
@@ -362,7 +362,7 @@ function arbitraryService() {
   });
 }
 
-Deno.test("planService() makes as many instances as it is scaled to, and says where that cannot be", () => {
+Deno.test("planService() creates the scaled number of instances, and rejects invalid scale requests", () => {
   const many = graph({ web: { to: { port: "http" } }, http: { type: "Port" } }, {
     many: { type: "Redundancy", targets: ["web"], properties: { min: 2, max: 3 } },
   });
@@ -379,7 +379,7 @@ Deno.test("planService() makes as many instances as it is scaled to, and says wh
   );
 });
 
-Deno.test("planService() lets what moves from a living host serve until its successor is ready", () => {
+Deno.test("planService() keeps a moving instance serving on a live host until its replacement is ready", () => {
   const moved = (parts: Partial<HostInventory>, exclusive = false) => {
     const clout = graph({ web: { properties: { exclusive } } });
     const first = plan(clout, [host("a")]);

@@ -9,13 +9,13 @@ import {
 } from "../base/mod.ts";
 import { type CloutIndex, type Policy, Scalar, type Value } from "../clout/mod.ts";
 
-/** The profile that the policies below are of. */
+/** The profile that defines the supported policy types. */
 const profile = "org.khutulun:1.0";
 
-/** Whether a rule must hold, or is kept as far as it can be. */
+/** Whether a rule is a hard constraint or only a preference. */
 export type Strictness = "strict" | "preferred";
 
-/** The policies of a service in the planner's terms: node templates by name. */
+/** The placement policies of a service, with targets resolved to node template names. */
 export interface PlacementPolicies {
   readonly redundancy: ReadonlyMap<string, { readonly min: number; readonly max: number }>;
   readonly colocation: readonly GroupPolicy[];
@@ -23,14 +23,14 @@ export interface PlacementPolicies {
   readonly scattering: readonly GroupPolicy[];
   readonly distribution: readonly DistributionPolicy[];
   readonly placement: readonly SelectorPolicy[];
-  /** The policies that want one instance of a template on each host, by template. */
+  /** The `each_host` policies, by node template. */
   readonly eachHost: ReadonlyMap<string, NamedPolicy>;
-  /** Plugin by template. */
+  /** The plugin that a Delegation policy names, by node template. */
   readonly delegation: ReadonlyMap<string, string>;
   readonly problems: readonly Problem[];
 }
 
-/** A policy by its name, where it stands, and the node templates that it is for. */
+/** A policy's name, source position and targeted node templates. */
 export interface NamedPolicy {
   readonly name: string;
   readonly source?: SourcePosition;
@@ -39,26 +39,32 @@ export interface NamedPolicy {
 
 export interface GroupPolicy extends NamedPolicy {
   readonly strictness: Strictness;
-  /** It is a node that all instances of its templates use on one host, whatever their indexes. */
+  /**
+   * Set for the implicit policy of a single-host node: all instances of the templates share one host, regardless of
+   * index.
+   */
   readonly isNode?: boolean;
 }
 
-/** Shares the instances of its templates among the values of a host label, evenly where no ratio is given. */
+/** Divides instances among the values of a host label, according to `ratio` or else evenly. */
 export interface DistributionPolicy extends GroupPolicy {
   readonly label: string;
   readonly ratio: ReadonlyMap<string, number>;
 }
 
-/** Which hosts may take the instances of its templates. What is absent or empty does not restrict. */
+/** Restricts the hosts for the instances of the templates. Absent or empty fields do not restrict. */
 export interface SelectorPolicy extends NamedPolicy {
   readonly hosts: readonly string[];
   readonly labels: ReadonlyMap<string, readonly string[]>;
-  /** At most so many of them, or such a part of them (0 to 1, at least one). */
+  /**
+   * Limits the number of matching hosts to use. `ratio` gives the limit as a fraction from 0 to 1, with a minimum of
+   * one host.
+   */
   readonly count?: number;
   readonly ratio?: number;
 }
 
-/** Policies of the profile that others carry out: `agent/`, and the plugins through it. */
+/** The policy types that the agent and plugins implement, rather than the placer. */
 const carriedOutElsewhere = [
   "Backup",
   "Control",
@@ -80,7 +86,7 @@ const carriedOutHere = [
 
 const carriedOut = [...carriedOutHere, ...carriedOutElsewhere];
 
-/** Reads the policies of a graph. A policy that nothing carries out is a warning, never silence. */
+/** Reads the placement policies of a graph. An unsupported policy type causes a warning. */
 export function readPolicies(index: CloutIndex): PlacementPolicies {
   const reader = new PolicyReader(index);
   for (const policy of index.clout.service.policies) reader.read(policy);
@@ -98,7 +104,7 @@ class PolicyReader implements PlacementPolicies {
   readonly delegation = new Map<string, string>();
   readonly problems: Problem[] = [];
   readonly #index: CloutIndex;
-  /** Of kinds of which a template has one: who gave it what. */
+  /** For settings that a template can have only once, the policy that set the value. */
   readonly #given = new Map<string, { readonly policy: Policy; readonly what: string }>();
 
   constructor(index: CloutIndex) {
@@ -211,7 +217,10 @@ class PolicyReader implements PlacementPolicies {
     }
   }
 
-  /** Notes what a policy gives a template; another one may not give it something else. */
+  /**
+   * Records the value that a policy sets for a template, and reports a conflict if another policy set a different
+   * value.
+   */
   #give(policy: Policy, kind: string, template: string, what: string): void {
     const key = `${kind}/${template}`;
     const other = this.#given.get(key);
@@ -234,12 +243,12 @@ class PolicyReader implements PlacementPolicies {
   }
 }
 
-/** Returns where a policy is, for a problem with it. */
+/** Returns a policy's location for a problem. */
 export function whereOf({ name, source }: Pick<Policy, "name" | "source">): Where {
   return { subject: name, ...(source && { position: source }) };
 }
 
-/** Returns a policy for a sentence: `"apart" (shop.yaml:12:5)`. */
+/** Formats a policy's name and position: `"apart" (shop.yaml:12:5)`. */
 export function called({ name, source }: Pick<Policy, "name" | "source">): string {
   return source ? `"${name}" (${formatPosition(source)})` : `"${name}"`;
 }
@@ -249,7 +258,7 @@ function mode(policy: Policy, otherwise: Strictness): { strictness: Strictness }
   return { strictness: given === "strict" || given === "preferred" ? given : otherwise };
 }
 
-/** Returns a number that a property holds, or nothing. */
+/** Returns a property value as a number, or `undefined` if the value is not numeric. */
 export function number(value: Value | undefined): number | undefined {
   if (typeof value === "bigint") return Number(value);
   if (value instanceof Float) return value.value;

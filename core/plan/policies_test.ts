@@ -1,4 +1,4 @@
-/** A test for each property of each policy that the planner carries out: it fails where the property is ignored. */
+/** Each property of each placement policy has a test that fails if the property is ignored. */
 import assert from "node:assert/strict";
 import type { JsonObject } from "../base/mod.ts";
 import { graph, host, plan, realise } from "./_shop.ts";
@@ -13,7 +13,7 @@ const three = [
   host("c", { labels: { zone: "west" } }),
 ];
 
-/** Room for one processor on each host. */
+/** Hosts with a capacity of one CPU each. */
 const narrow = three.map((each): HostInventory => ({ ...each, capacity: { cpus: 1 } }));
 
 function many(count: number, ...targets: string[]): Policies {
@@ -32,7 +32,7 @@ function refusals(service: ServicePlan): string {
   return errors.map(({ why }) => why).join("\n");
 }
 
-Deno.test("Colocation: a strict one refuses what does not fit together, a preferred one parts it", () => {
+Deno.test("Colocation: strict mode rejects nodes that do not fit together, and preferred mode separates them", () => {
   const nodes = { web: { properties: { cpus: 1 } }, cache: { properties: { cpus: 1 } } };
   const together = (mode?: string) =>
     plan(
@@ -62,7 +62,7 @@ Deno.test("Colocation: a strict one refuses what does not fit together, a prefer
   assert.equal(placed(roomy)["web-0"], placed(roomy)["cache-0"]);
 });
 
-Deno.test("Separation: of one target its copies, of several their nodes; strict refuses, preferred gives way", () => {
+Deno.test("Separation: separates one target's replicas or several targets; strict mode rejects, preferred mode relaxes", () => {
   const apart = (targets: string[], count: number, mode?: string, hosts = three) =>
     plan(
       graph({ web: {}, cache: {} }, {
@@ -83,7 +83,7 @@ Deno.test("Separation: of one target its copies, of several their nodes; strict 
   assert.equal(Object.keys(placed(apart(["web", "cache"], 1, "preferred", one))).length, 2);
 });
 
-Deno.test("Scattering: copies of each target by itself are apart, as far as can be unless it is strict", () => {
+Deno.test("Scattering: spreads the replicas of each target, as a preference unless the mode is strict", () => {
   const scattered = (count: number, mode?: string) =>
     plan(
       graph({ web: {}, cache: {} }, {
@@ -107,7 +107,7 @@ Deno.test("Scattering: copies of each target by itself are apart, as far as can 
   assert.equal(Object.keys(placed(scattered(4))).length, 8);
 });
 
-Deno.test("Distribution: by its label, evenly or by ratio; strict refuses who has no share", () => {
+Deno.test("Distribution: divides replicas by label, evenly or by ratio; strict mode rejects hosts without a quota", () => {
   const shared = (properties: JsonObject, hosts = three, count = 4) =>
     plan(
       graph({ web: {} }, {
@@ -137,7 +137,7 @@ Deno.test("Distribution: by its label, evenly or by ratio; strict refuses who ha
   assert.match(refused, /Host "c": it is cordoned/);
 });
 
-Deno.test("Placement: each of its properties narrows, several policies narrow together, and each host is told why", () => {
+Deno.test("Placement: every property and every policy restricts the hosts, and each excluded host has a reason", () => {
   const where = (...all: JsonObject[]) =>
     plan(
       graph(
@@ -164,7 +164,7 @@ Deno.test("Placement: each of its properties narrows, several policies narrow to
   assert.match(refusals(where({ hosts: ["nowhere"] })), /wants host "nowhere"/);
 });
 
-Deno.test("Delegation: the plugin that it names realises its targets alone, and has to be there", () => {
+Deno.test("Delegation: the named plugin implements only the policy's targets, and must be registered", () => {
   const clout = graph({ web: {}, cache: {} }, {
     by: { type: "Delegation", targets: ["web"], properties: { plugin: "special" } },
   });
@@ -187,7 +187,7 @@ Deno.test("Delegation: the plugin that it names realises its targets alone, and 
   ]);
 });
 
-Deno.test("a policy with a value that cannot be carried out refuses the plan, and says which", () => {
+Deno.test("a policy with an invalid value rejects the plan and names the value", () => {
   const cases: readonly [type: string, properties: JsonObject, why: RegExp][] = [
     ["Redundancy", { min: 3, max: 2 }, /"min" is 3 and "max" is 2/],
     ["Distribution", {}, /it has no "label"/],

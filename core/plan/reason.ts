@@ -1,42 +1,45 @@
-/** What a host lacks to take some instances. */
+/** The machine-readable reason why a host cannot take an instance. */
 export type Lack =
-  /** It is not there, as far as anybody knows. */
+  /** The host is unreachable, down or has left. */
   | { readonly kind: "away"; readonly liveness: "suspect" | "dead" | "left" }
-  /** It is cordoned or being drained; whether nothing else is in the way. */
+  /** The host is cordoned or draining. `fits` is true if there is no other obstacle. */
   | { readonly kind: "closed"; readonly fits: boolean }
-  /** Its name: a policy wants one of these. */
+  /** A policy requires one of the `wanted` hosts. */
   | { readonly kind: "name"; readonly policy: string; readonly wanted: readonly string[] }
-  /** To be the host with its data. */
+  /** The instance's data is on another host. */
   | { readonly kind: "data"; readonly on: string }
-  /** A label, with this value or any. */
+  /** The host lacks a label, or the required value of the label. */
   | {
     readonly kind: "label";
     readonly policy: string;
     readonly label: string;
     readonly value?: string;
   }
-  /** To be among the hosts that a policy has chosen. */
+  /** A policy limits the number of hosts, and chose other hosts. */
   | { readonly kind: "choice"; readonly policy: string }
   | { readonly kind: "command"; readonly command: string }
-  /** An agent that can call this plugin. */
+  /** The host's agent is too old for this plugin. */
   | { readonly kind: "version"; readonly plugin: string }
-  /** A command in a folder that its service manager searches. */
+  /** The command is installed, but is not in the service manager's search path. */
   | { readonly kind: "path"; readonly command: string; readonly path: string }
-  /** To be the machine that a property of a node says. */
+  /** The host does not match a property of a Compute node. */
   | { readonly kind: "machine"; readonly node: string; readonly property: string }
-  /** So many of its processors, or bytes of its memory. */
+  /** The host is `short` of this many CPUs or bytes of memory. */
   | { readonly kind: "cpus" | "memory"; readonly short: number }
-  /** To be free of others, which a policy keeps away. */
+  /** A policy separates the instance from an instance on the host. */
   | { readonly kind: "apart"; readonly policy: string }
-  /** A share that a policy has not given away. */
+  /** The Distribution quota for the host's label value is used up. */
   | { readonly kind: "share"; readonly policy: string; readonly label: string }
-  /** A claim that another instance has (`tcp port 80`), or something foreign; or any of a range. */
+  /**
+   * Another instance holds a claim (`tcp port 80`), or a whole range is in use. With `foreign`, an unmanaged program
+   * holds the claim.
+   */
   | { readonly kind: "claim" | "range"; readonly what: string }
   | { readonly kind: "foreign"; readonly what: string; readonly unit?: string }
-  /** Nothing: what is to be there is in its own way. */
+  /** The host is not at fault: the instances of the unit conflict with each other. */
   | { readonly kind: "nothing" };
 
-/** Why a host does not take instances, in half a sentence, and what it lacks. */
+/** The reason why a host cannot take a unit, as a phrase for users and in machine-readable form. */
 export interface Reason {
   readonly why: string;
   readonly lack: Lack;

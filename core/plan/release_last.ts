@@ -1,19 +1,20 @@
 import { withNeeds } from "./replace_last.ts";
 import type { Step } from "./step.ts";
 
-/** What is taken away on a host, and what may have used it until now. */
+/** The resources being removed from a host, and the programs that may have used them. */
 export interface Released {
-  /** Items that go, and that run nothing: directories, mounts, networks. */
+  /** The removed items that run no program: directories, mounts and networks. */
   readonly items: ReadonlySet<string>;
-  /** Programs that were started before and stay. */
+  /** The programs that were started earlier and remain on the host. */
   readonly users: ReadonlySet<string>;
 }
 
 /**
- * Returns what else steps need, by key, so that nothing is taken away from a program before it has been started again without it.
+ * Returns extra dependencies, by step key, so that a resource is removed only after its former users have restarted
+ * without it.
  *
- * Files of its own go after its own start. Of items that go nothing says any more who used them: all programs that are started again come
- * first, but for starts that wait for the very step.
+ * A program's own files are removed after that program's start. The users of a removed item are unknown, so the item is
+ * removed after all restarts, unless a restart depends on the removal.
  */
 export function releaseLast(
   steps: readonly Step[],

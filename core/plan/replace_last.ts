@@ -1,20 +1,20 @@
 import { isBringing, type Step } from "./step.ts";
 
-/** Instances on a host whose nodes are gone from the template, and those that take their places. */
+/** The instances on a host whose nodes were removed from the template, and the new instances that may replace them. */
 export interface Replaced {
-  /** Items that go. */
+  /** The items being removed. */
   readonly going: ReadonlySet<string>;
-  /** Those of them that run programs. */
+  /** The removed items that run a program. */
   readonly programs: ReadonlySet<string>;
-  /** Items that have never run. */
+  /** The new items, which have never run. */
   readonly coming: ReadonlySet<string>;
 }
 
 /**
- * Returns what else steps need, by key, so that programs that go run on until all that takes long has been brought, as the images
- * of containers, and have stopped before what is new starts.
+ * Returns extra dependencies, by step key, so that removed programs keep running until all long downloads (such as
+ * container images) have finished, and stop before new programs start.
  *
- * Nothing says which of them takes whose place: it may want the same port, or write to the same directory.
+ * It is unknown which new program replaces which old program, and they may use the same port or directory.
  */
 export function replaceLast(
   steps: readonly Step[],
@@ -36,7 +36,7 @@ export function replaceLast(
   }));
 }
 
-/** Returns steps with all that comes before them. */
+/** Returns the given steps together with their transitive dependencies. */
 export function withNeeds(
   steps: readonly Step[],
   byKey: ReadonlyMap<string, Step>,

@@ -2,58 +2,58 @@ import type { Json, JsonObject } from "../base/mod.ts";
 import type { Trigger } from "../clout/mod.ts";
 
 /**
- * What is carried out once when somebody asks, or when something happens: an operation of some instances, or the steps of a workflow.
- * It says all that hosts need to do their part, so that no host leads.
+ * A step of a run. A run executes an operation or a workflow once, on request or from a trigger. Its steps contain all
+ * the data that the hosts need, so no coordinator is required.
  */
 export interface RunStep {
   readonly name: string;
-  /** One after the other. */
+  /** Executed in sequence. */
   readonly activities: readonly RunActivity[];
-  /** Steps that follow, by name. */
+  /** The names of the steps that run next if this step succeeds. */
   readonly onSuccess: readonly string[];
   readonly onFailure: readonly string[];
 }
 
-/** Tasks side by side, or the steps of another workflow. */
+/** A set of parallel tasks, or the steps of a nested workflow. */
 export type RunActivity =
   | { readonly tasks: readonly RunTask[] }
   | { readonly steps: readonly RunStep[] };
 
-/** What one host does for one instance. */
+/** The work of one host for one instance. */
 export interface RunTask {
-  /** Unique in its run: `migrate.0/db-0`. */
+  /** Unique within the run: `migrate.0/db-0`. */
   readonly id: string;
-  /** `call` runs an operation, `set` notes a state, and `check` looks whether a condition is true. */
+  /** `call` runs an operation, `set` records a state, and `check` evaluates a condition. */
   readonly does: "call" | "set" | "check";
-  /** The operation (`standard.modify`), the state, or what the condition is called. */
+  /** The name of the operation (`standard.modify`), state or condition. */
   readonly name: string;
   readonly instance: string;
-  /** The relationship of the instance whose operation it is. */
+  /** The instance's relationship, if the operation belongs to a relationship. */
   readonly link?: string;
-  /** The host that did the instance's work when the run was made. */
+  /** The host that was responsible for the instance when the run was created. */
   readonly host: string;
-  /** Values in place of the operation's own, in the form of a graph. */
+  /** Overrides of the operation's inputs, in the graph's JSON encoding. */
   readonly inputs?: JsonObject;
   readonly condition?: Json;
-  /** Where the condition is not true, the step leaves its instance out; else it fails. */
+  /** If the condition is false, the step skips the instance instead of failing. */
   readonly isFilter?: true;
 }
 
-/** How far a task is; it has not begun where there is nothing. */
+/** The state of a task. A task without a state has not started. */
 export type TaskState = "waiting" | "running" | "done" | "failed" | "skipped";
 
 export type StepState = "waiting" | "running" | "done" | "failed" | "left out";
 
-/** How far a run is, by what came of its tasks. */
+/** The progress of a run, derived from the states of its tasks. */
 export interface RunProgress {
   readonly state: "running" | "done" | "failed";
-  /** What may be done now, in order. */
+  /** The tasks that can run now, in order. */
   readonly due: readonly RunTask[];
-  /** Tasks that will not be done: their steps are left out, or have failed before. */
+  /** The ids of the tasks that will never run, because their step was skipped or failed earlier. */
   readonly leftOut: ReadonlySet<string>;
 }
 
-/** Returns every task of some steps, in order. */
+/** Returns all tasks of the given steps, in order. */
 export function tasksOf(steps: readonly RunStep[]): RunTask[] {
   return steps.flatMap(({ activities }) =>
     activities.flatMap((each) => "tasks" in each ? each.tasks : tasksOf(each.steps))
@@ -61,8 +61,9 @@ export function tasksOf(steps: readonly RunStep[]): RunTask[] {
 }
 
 /**
- * Returns how far steps are. One without any before it begins at once. Another begins when all that lead to it have ended, one of them
- * leads there as it ended, and none was to succeed for it and has not.
+ * Computes the progress of a workflow. A step without predecessors starts immediately. Any other step starts once all
+ * its predecessors have finished, at least one outcome leads to the step, and no predecessor that had to succeed has
+ * failed.
  */
 export function progressOf(
   steps: readonly RunStep[],
@@ -91,7 +92,7 @@ export function progressOf(
 
 interface StepEnd {
   readonly state: StepState;
-  /** It was not done because a step has failed that nothing follows on failure. */
+  /** The step was skipped because an earlier step failed and had no failure handler. */
   readonly isBlocked?: boolean;
 }
 
@@ -124,7 +125,7 @@ function stepProgress(
   due: RunTask[],
   leftOut: Set<string>,
 ): StepEnd {
-  /** Instances that the step's filter leaves out. */
+  /** The instances that the step's filter excludes. */
   const without = new Set<string>();
   for (const [index, activity] of activities.entries()) {
     let state: RunProgress["state"];
@@ -159,7 +160,7 @@ function stepProgress(
 
 const nothing: RunStep = { name: "", activities: [], onSuccess: [], onFailure: [] };
 
-/** Whether a task will not change any more. */
+/** Whether a task is in a final state. */
 export function isEnded(state: TaskState | undefined): boolean {
   return state === "done" || state === "failed" || state === "skipped";
 }
@@ -170,12 +171,12 @@ const events = {
   "standard.changed": "changed",
 } as const;
 
-/** What triggers can wait for. */
+/** The events that triggers support. */
 export const triggerEvents: readonly string[] = Object.keys(events);
 
 /**
- * Returns what a trigger waits for; nothing where that is not known here. Triggers in graphs of versions that ran none have no place:
- * they wait for the next deploy.
+ * Returns the event that a trigger waits for, or `undefined` if the event is unsupported. Triggers compiled by versions
+ * without trigger support have no `source`, and stay inactive until the next deploy.
  */
 export function triggerEventOf({ event, source }: Pick<Trigger, "event" | "source">) {
   return source && event in events ? events[event as keyof typeof events] : undefined;

@@ -9,7 +9,9 @@ function step(name: string, onSuccess: string[] = [], onFailure: string[] = []):
   return { name, activities: [{ tasks: [task(name)] }], onSuccess, onFailure };
 }
 
-/** Does what is due, each task as told, until nothing is left; returns the tasks in their order, and the end. */
+/**
+ * Runs all due tasks with the given results until the run finishes. Returns the order of the tasks and the final state.
+ */
 function play(steps: readonly RunStep[], told: Readonly<Record<string, TaskState>> = {}) {
   const states = new Map<string, TaskState>();
   const rounds: string[] = [];
@@ -22,14 +24,14 @@ function play(steps: readonly RunStep[], told: Readonly<Record<string, TaskState
   throw new Error("it does not end");
 }
 
-Deno.test("steps follow each other, and one with several before it waits for all", () => {
+Deno.test("workflow steps run in order, and a step with several predecessors waits for all of them", () => {
   const steps = [step("a", ["c"]), step("b", ["c"]), step("c", ["d"]), step("d")];
   assert.deepEqual(play(steps), { rounds: ["a b", "c", "d"], state: "done", leftOut: [] });
   const failed = play(steps, { a: "failed" });
   assert.deepEqual(failed, { rounds: ["a b"], state: "failed", leftOut: ["c", "d"] });
 });
 
-Deno.test("a failure leads to the steps that are there for it, and the ways meet again", () => {
+Deno.test("a failed step continues with its failure steps, and both branches can join again", () => {
   const steps = [
     step("try", ["good"], ["mend"]),
     step("good", ["end"]),
@@ -42,13 +44,13 @@ Deno.test("a failure leads to the steps that are there for it, and the ways meet
   assert.equal(play(steps, { try: "failed", mend: "failed" }).state, "failed");
 });
 
-Deno.test("one clean-up is there for the failure of any step", () => {
+Deno.test("one cleanup step can handle the failure of any of several steps", () => {
   const steps = [step("a", [], ["clean"]), step("b", [], ["clean"]), step("clean")];
   assert.deepEqual(play(steps).rounds, ["a b"]);
   assert.deepEqual(play(steps, { b: "failed" }).rounds, ["a b", "clean"]);
 });
 
-Deno.test("activities of a step follow each other, and inner steps fail as a whole", () => {
+Deno.test("the activities of a step run in sequence, and a failure in a nested workflow fails the step", () => {
   const inner = { steps: [step("one", ["two"]), step("two")] };
   const outer: RunStep = {
     ...step("outer"),
@@ -63,7 +65,7 @@ Deno.test("activities of a step follow each other, and inner steps fail as a who
   });
 });
 
-Deno.test("a filter leaves an instance out of its step, and fails nothing", () => {
+Deno.test("a filter excludes an instance from its step without failing the step", () => {
   const of = (instance: string, more: Partial<RunTask> = {}) => ({ instance, ...more });
   const filtered: RunStep = {
     ...step("filtered", ["next"]),
@@ -84,7 +86,7 @@ Deno.test("a filter leaves an instance out of its step, and fails nothing", () =
   });
 });
 
-Deno.test("what waits or runs holds back what follows", () => {
+Deno.test("a waiting or running task blocks the following steps", () => {
   const steps = [step("a", ["b"]), step("b")];
   for (const state of ["waiting", "running"] as const) {
     const { due, state: end } = progressOf(steps, () => state);
@@ -92,7 +94,7 @@ Deno.test("what waits or runs holds back what follows", () => {
   }
 });
 
-Deno.test("a step without any instance is done", () => {
+Deno.test("a step without instances succeeds immediately", () => {
   const empty = { ...step("a", ["b"]), activities: [{ tasks: [] }] };
   assert.deepEqual(play([empty, step("b")]).rounds, ["b"]);
 });

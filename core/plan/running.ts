@@ -5,24 +5,27 @@ import type { Instance } from "./instance.ts";
 import { whereOf } from "./policies.ts";
 import { isWorkload } from "./workload.ts";
 
-/** What a Restart policy says; of what it leaves out, the node's own properties say it. */
+/** The settings of a Restart policy. Omitted settings come from the node's own properties. */
 export interface RestartRule {
   /** The policy's name. */
   readonly policy: string;
   readonly when?: string;
   readonly delayMs?: number;
-  /** So many starts within `withinMs` and no more, those that a person asks for not counted; as many as it takes where absent. */
+  /**
+   * The maximum number of starts within `withinMs`, not counting starts that a user requested. If absent, there is no
+   * limit.
+   */
   readonly limit?: number;
   readonly withinMs: number;
 }
 
-/** What an Isolation policy says of instances whose host cannot reach the shared state. */
+/** The setting of an Isolation policy: whether instances keep running if their host cannot reach shared storage. */
 export interface IsolationRule {
   readonly policy: string;
   readonly onIsolation: "keep" | "stop";
 }
 
-/** How instances run once they are placed, by node template. */
+/** The Restart and Isolation rules, by node template. */
 export interface RunningRules {
   readonly restart: ReadonlyMap<string, RestartRule>;
   readonly isolation: ReadonlyMap<string, IsolationRule>;
@@ -32,10 +35,10 @@ export interface RunningRules {
 const restartType = "org.khutulun:1.0::Restart";
 const isolationType = "org.khutulun:1.0::Isolation";
 
-/** Within which time starts are counted where a policy does not say. */
+/** The default window for the restart limit. */
 const withinDefaultMs = 5 * 60_000;
 
-/** Reads the policies that say how instances run. A graph does not change: what was read of one is kept with it. */
+/** Reads the Restart and Isolation policies. The result is cached per graph, because graphs are immutable. */
 export function readRunningRules(clout: Clout): RunningRules {
   let rules = known.get(clout);
   if (rules === undefined) known.set(clout, rules = new RuleReader(clout));
@@ -106,7 +109,7 @@ class RuleReader implements RunningRules {
   }
 }
 
-/** Returns the rule, or why there is none. */
+/** Returns the rule, or an error message if the policy is invalid. */
 function restartRule({ name, properties }: Policy): RestartRule | string {
   const when = properties.get("when");
   const limit = properties.get("limit");
@@ -132,7 +135,7 @@ function isolationRule({ name, properties }: Policy): IsolationRule | string {
   return `"on_isolation" is neither "keep" nor "stop"`;
 }
 
-/** Returns the properties of an instance that policies give it, in place of or beside its own: what its plugin carries out. */
+/** Returns the properties that policies add to an instance or override, for its plugin to apply. */
 export function ruledProperties(clout: Clout, template: string): JsonObject {
   const { restart, isolation } = readRunningRules(clout);
   const rule = restart.get(template);
@@ -147,7 +150,9 @@ export function ruledProperties(clout: Clout, template: string): JsonObject {
   };
 }
 
-/** Returns the name of the policy that has an instance stopped where its host is isolated, where there is one. */
+/**
+ * Returns the name of the policy that stops an instance on an isolated host, or `undefined` if there is no such policy.
+ */
 export function stoppedByPolicy(
   clout: Clout,
   { vertex }: Pick<Instance, "vertex">,
@@ -156,7 +161,7 @@ export function stoppedByPolicy(
   return rule?.onIsolation === "stop" ? rule.policy : undefined;
 }
 
-/** Says in sentences what policies say otherwise than before of how a node's instances run. */
+/** Describes how the Restart and Isolation settings of a node differ between two graphs. */
 export function describeRules(before: Clout | undefined, after: Clout, template: string): string[] {
   if (before === undefined || before === after) return [];
   const said = (clout: Clout) => ruledProperties(clout, template);

@@ -14,7 +14,7 @@ function refusal(clout: ReturnType<typeof graph>): string {
   return plan(clout, [host("a")]).problems.map(({ what }) => what).join("\n");
 }
 
-Deno.test("ruledProperties() gives what a Restart policy says, property by property", () => {
+Deno.test("ruledProperties() converts each setting of a Restart policy to an instance property", () => {
   const given = (properties: JsonObject) => ruledProperties(ruled("Restart", properties), "web");
   assert.deepEqual(given({}), {});
   assert.deepEqual(given({ when: "always" }), { restart: "always" });
@@ -27,7 +27,7 @@ Deno.test("ruledProperties() gives what a Restart policy says, property by prope
   assert.deepEqual(ruledProperties(ruled("Restart", { when: "no" }), "data"), {});
 });
 
-Deno.test("stoppedByPolicy() names the Isolation policy that says stop", () => {
+Deno.test("stoppedByPolicy() returns the name of an Isolation policy that is set to stop", () => {
   const web = { vertex: "web" };
   assert.equal(stoppedByPolicy(ruled("Isolation", { on_isolation: "stop" }), web), "calm");
   assert.equal(stoppedByPolicy(ruled("Isolation", { on_isolation: "keep" }), web), undefined);
@@ -37,7 +37,7 @@ Deno.test("stoppedByPolicy() names the Isolation policy that says stop", () => {
   });
 });
 
-Deno.test("a policy about running that cannot be carried out refuses the plan, and says why", () => {
+Deno.test("an invalid Restart or Isolation policy rejects the plan with a reason", () => {
   assert.match(refusal(ruled("Restart", { when: "sometimes" })), /"when" is "sometimes"/);
   assert.match(refusal(ruled("Restart", { limit: 0 })), /"limit" is 0, not at least 1/);
   assert.match(refusal(ruled("Restart", { limit: 1, within: "10 ms" })), /"within" is shorter/);
@@ -54,7 +54,7 @@ Deno.test("a policy about running that cannot be carried out refuses the plan, a
   assert.match(refusal(kept), /"web" is exclusive/);
 });
 
-Deno.test("planService() says which rule changes how an instance runs", () => {
+Deno.test("planService() describes a changed Restart setting", () => {
   const before = ruled("Restart", { limit: 3 });
   const first = plan(before, [host("a")]);
   assert.deepEqual(first.problems.filter(({ severity }) => severity === "error"), []);

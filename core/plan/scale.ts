@@ -6,26 +6,26 @@ import { followsOf } from "./follows.ts";
 import { insideEdges } from "./inside.ts";
 import { called, type PlacementPolicies, readPolicies } from "./policies.ts";
 
-/** How many instances there are to be, in place of what the template says, by node template. */
+/** Replica counts that override the template, by node template. */
 export type Scale = Readonly<Record<string, number>>;
 
-/** A node whose number of instances a person may want to change. */
+/** A node as listed for scaling. */
 export interface ScalableNode {
   readonly node: string;
-  /** How many instances it is to have. */
+  /** The desired number of instances. */
   readonly count: number;
-  /** Fewer are refused. */
+  /** The smallest count that is accepted. */
   readonly min?: number;
-  /** Why its number cannot be changed, where that is so. */
+  /** The reason why the node cannot be scaled, if any. */
   readonly why?: string;
 }
 
-/** Returns the nodes of a service that run by themselves, by name, and whether their number can be changed. */
+/** Returns the nodes of a service that are not followers, sorted by name, and whether each node can be scaled. */
 export function scalableNodes(
   clout: Clout,
   { scale = {}, countOf }: {
     readonly scale?: Scale;
-    /** How many instances a node has, where no number was asked for. */
+    /** Returns the instance count of a node that has no Redundancy policy and was not scaled. */
     readonly countOf: (node: string) => number;
   },
 ): readonly ScalableNode[] {
@@ -47,7 +47,10 @@ export function scalableNodes(
   });
 }
 
-/** Returns how many copies there are to be of a node, at least and at most; nothing where nobody has said. */
+/**
+ * Returns a node's minimum and maximum replica counts, or `undefined` if the node has no Redundancy policy and was not
+ * scaled.
+ */
 export function copiesWanted(
   policy: { readonly min: number; readonly max: number } | undefined,
   scaled: number | undefined,
@@ -61,7 +64,7 @@ export function isCountedElsewhere(vertex: Vertex): boolean {
   return followsOf(vertex) !== undefined || insideEdges(vertex).length > 0;
 }
 
-/** Says which counts cannot be given: of what is no node, or has its count from elsewhere. */
+/** Validates scale overrides. The node must exist, and its count must not be determined by another setting. */
 export function scaleProblems(
   index: CloutIndex,
   policies: PlacementPolicies,
@@ -119,7 +122,7 @@ function whyNotScaled(
   return { why: `Its Redundancy policy wants at least ${min}`, fix: `Use ${min} or more` };
 }
 
-/** Returns what to write in place of a fixed count, so that it can be changed. */
+/** Returns instructions for replacing a fixed `count` with a Redundancy policy, which allows scaling. */
 function redundancyFor(template: string, count: number): string {
   return [
     `Use a Redundancy policy instead. In the template, remove "count" from "${template}", and add this to service_template:`,

@@ -2,7 +2,7 @@ import { deepEqual } from "node:assert/strict";
 import { graph } from "./_shop.ts";
 import { scalableNodes } from "./scale.ts";
 
-Deno.test("scalableNodes() tells which nodes can have another number of instances, and why others cannot", () => {
+Deno.test("scalableNodes() lists the nodes that can be scaled, and a reason for each node that cannot", () => {
   const clout = graph({
     web: { to: { port: "http" } },
     http: { type: "Port" },

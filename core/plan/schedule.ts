@@ -5,10 +5,10 @@ import { isEverDue } from "./calendar_times.ts";
 import { fromCrontab } from "./crontab.ts";
 import { isWorkload } from "./workload.ts";
 
-/** What only a job has. */
+/** The properties that are valid only for jobs. */
 const jobProperties = ["retries", "retry_delay", "time_limit"] as const;
 
-/** Returns when a node is to run, as its template says; nothing where it is to run on, and is no job. */
+/** Returns a job's schedule, or `undefined` if the node is not a job. */
 export function scheduleOf(
   vertex: Pick<Vertex, "properties" | "types"> | undefined,
 ): string | undefined {
@@ -17,12 +17,12 @@ export function scheduleOf(
   return typeof schedule === "string" ? schedule : undefined;
 }
 
-/** Whether a schedule has times of its own. */
+/** Whether a schedule is a calendar expression, rather than `once` or `by-hand`. */
 export function hasTimes(schedule: string): boolean {
   return schedule !== "once" && schedule !== "by-hand";
 }
 
-/** Returns what is wrong with the jobs of a graph. */
+/** Validates the jobs of a graph. */
 export function scheduleProblems({ vertexes }: Clout): readonly Problem[] {
   return [...vertexes.values()].flatMap((vertex) => {
     if (!isWorkload(vertex)) return [];
@@ -64,7 +64,7 @@ function wrongJob(vertex: Vertex, schedule: string): Problem | undefined {
   });
 }
 
-/** Says what to write in place of a schedule that is none. */
+/** Suggests a correction for an invalid schedule. */
 export function scheduleFix(schedule: string): { readonly why: string; readonly fix: string } {
   const known = fromCrontab(schedule);
   if (known !== undefined) {

@@ -10,7 +10,7 @@ function problemsOf(properties: Record<string, string | number>) {
   return problems.map(({ code, fix }) => ({ code, fix }));
 }
 
-Deno.test("a schedule of a crontab is refused, with how systemd has it", () => {
+Deno.test("a crontab schedule is rejected, and the fix shows the systemd equivalent", () => {
   assert.deepEqual(problemsOf({ schedule: "30 2 * * *" }), [
     { code: "PLAN_SCHEDULE", fix: "Write *-*-* 02:30" },
   ]);
@@ -23,7 +23,7 @@ Deno.test("a schedule of a crontab is refused, with how systemd has it", () => {
   assert.equal(fromCrontab("61 4 * * *"), undefined);
 });
 
-Deno.test("a schedule with a slip is refused, with what is near", () => {
+Deno.test("a schedule with a typo is rejected, and the fix shows the corrected schedule", () => {
   const fixes = {
     "02:30 europe/berlin": "Write 02:30 Europe/Berlin",
     "*/2:00": "Write 0/2:00",
@@ -37,7 +37,7 @@ Deno.test("a schedule with a slip is refused, with what is near", () => {
   }
 });
 
-Deno.test("what only a job has is refused elsewhere, as is a job that is always restarted", () => {
+Deno.test("job properties on a non-job are rejected, and so is a job with restart: always", () => {
   assert.equal(problemsOf({ retries: 2 })[0]?.code, "PLAN_SCHEDULE");
   assert.equal(problemsOf({ schedule: "once", restart: "always" })[0]?.code, "PLAN_SCHEDULE");
   for (const schedule of ["once", "by-hand", "*-*-* 03:15 Europe/Berlin"]) {
@@ -45,7 +45,7 @@ Deno.test("what only a job has is refused elsewhere, as is a job that is always 
   }
 });
 
-Deno.test("a day without a run is told: clocks pass over its time when summer time begins", () => {
+Deno.test("the plan warns about a job that the start of daylight saving time skips", () => {
   const clout = graph({ backup: { properties: { schedule: "*-*-* 02:30" } } });
   const tell = (zone: string) => clockChangeProblems(clout, Date.UTC(2026, 11, 24), zone);
   assert.equal(tell("Europe/Berlin")[0]?.what, 'Job "backup" will not run on 2027-03-28');

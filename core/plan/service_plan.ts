@@ -2,16 +2,16 @@ import type { Problem, ServiceRef, WaitReason } from "../base/mod.ts";
 import type { Instance } from "./instance.ts";
 import type { Step } from "./step.ts";
 
-/** What one deploy changes in the desired graph: pure, printable, comparable, refusable. */
+/** The changes that one deploy makes to the desired graph, as plain data. */
 export interface ServicePlan {
   readonly ref: ServiceRef;
-  /** The generation of the graph that the plan was made from; 0 where there was none. */
+  /** The graph generation on which the plan is based, or 0 for a new service. */
   readonly baseGeneration: number;
-  /** Every instance as it will be, tombstones included, in id order. */
+  /** All instances after the change, including tombstones, sorted by id. */
   readonly instances: readonly Instance[];
-  /** How each differs from now, in id order; unchanged ones included. */
+  /** The change to each instance, including unchanged instances, sorted by id. */
   readonly changes: readonly InstanceChange[];
-  /** Instances that found no host, with the reason for each host. An error refuses the whole plan. */
+  /** Errors and warnings, such as instances that cannot be placed. Any error rejects the whole plan. */
   readonly problems: readonly Problem[];
 }
 
@@ -19,28 +19,33 @@ export interface InstanceChange {
   readonly id: string;
   readonly change: "create" | "update" | "move" | "remove" | "unchanged";
   readonly host: string;
-  /** Why it is there, or what changes: sentences for people. */
+  /** Messages that explain why the instance is created, changed or removed. */
   readonly reasons: readonly string[];
-  /** Nobody serves in its place while it changes: it is the `only` copy that does, or all change `together`. */
+  /**
+   * Set if the change causes downtime: the instance is the `only` serving replica, or all replicas restart `together`.
+   */
   readonly away?: "only" | "together";
 }
 
-/** The steps of one host, in an order in which they can run: what is executed is this value. */
+/** The steps for one host, in execution order. The same value is printed and executed. */
 export interface HostPlan {
   readonly host: string;
   readonly ref: ServiceRef;
   /** In a deterministic topological order of needs and gates. */
   readonly steps: readonly Step[];
-  /** For each item with a gated step, the items whose readiness (`start`) or stop (`stop`) it waits for. */
+  /** For each item with a gated step, the items that must first be ready (`start`) or stopped (`stop`). */
   readonly waits: readonly Wait[];
-  /** Items whose steps are known only later, and what they wait for: printed as "after that". */
+  /** The items whose steps cannot be planned yet, with the reason for the wait. */
   readonly later:
     readonly ({ readonly item: string } & Partial<WaitReason> & Pick<WaitReason, "why">)[];
-  /** Directories that are left in place though their items go, and why. */
+  /** The directories that are left in place although their items are removed, with the reason. */
   readonly stays?: readonly StayingDirectory[];
-  /** What could not be planned; an error on one item leaves the others' steps. */
+  /** Planning problems. An error for one item does not remove the steps of other items. */
   readonly problems: readonly Problem[];
-  /** What is in files now that steps write, by path, as far as it may be seen: it is shown, and decides nothing. */
+  /**
+   * The current content of the files that the steps overwrite, by path, if the content may be shown. Used only for
+   * display.
+   */
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -50,7 +55,7 @@ export interface StayingDirectory {
   readonly why: string;
 }
 
-/** An item that waits for others. */
+/** An item that waits for other items. */
 export interface Wait {
   readonly item: string;
   readonly gate: "start" | "stop";

@@ -7,61 +7,69 @@ import type { HostInventory } from "./inventory.ts";
 import type { StopRequests } from "./stopped.ts";
 import type { PlacementNeeds } from "./units.ts";
 
-/** Which plugin realises a vertex, as the service is pinned to it. */
+/** The plugin that implements a vertex, with the digest that the service is pinned to. */
 export interface Realisation {
   readonly plugin: string;
   readonly digest: string;
 }
 
-/** Data that was set aside on a host, and is to replace the present data of its users. */
+/** Set-aside data on a host that will replace the current data of its users. */
 export interface RestoredData {
-  /** The instance whose directory it is: `data-0`. */
+  /** The id of the directory instance: `data-0`. */
   readonly item: string;
   readonly host: string;
-  /** What `Instance.restores` says. */
+  /** The value for `Instance.restores`. */
   readonly copy: string;
-  /** The instances that use it: they go to its host. */
+  /** The instances that use the data. They are placed on `host`. */
   readonly users: readonly string[];
 }
 
-/** All that a service plan is made from: equal inputs give equal plans. */
+/** The input of `planService`. Equal inputs produce equal plans. */
 export interface ServicePlanInput {
   readonly ref: ServiceRef;
-  /** The generation of the graph that `before` is; 0 where there is none. */
+  /** The generation of the graph in `before`, or 0 for a new service. */
   readonly baseGeneration: number;
-  /** The graph as it is wanted; absent where the service is to be deleted. */
+  /** The desired graph. Absent if the service is being deleted. */
   readonly clout?: Clout;
-  /** The graph to compare with the present one, to say what changes; `clout` itself where absent. */
+  /** The graph that is compared with the current graph to describe the changes. Defaults to `clout`. */
   readonly comparable?: Clout;
-  /** The graph and the instances as they are, tombstones included. */
+  /** The current graph and instances, including tombstones. */
   readonly before?: { readonly clout: Clout; readonly instances: readonly Instance[] };
   readonly hosts: readonly HostInventory[];
-  /** Returns the plugin of a vertex (`delegate` where a policy names one); nothing where there is none. */
+  /**
+   * Returns the plugin for a vertex, or `undefined` if no plugin supports it. `delegate` is the plugin that a
+   * Delegation policy names.
+   */
   readonly realise: (vertex: Vertex, delegate?: string) => Realisation | undefined;
-  /** What plugins answered to `place`, by vertex id. */
+  /** The plugins' replies to the verb `place`, by vertex id. */
   readonly needs?: ReadonlyMap<string, PlacementNeeds>;
-  /** Instances to restart. */
+  /** The ids of the instances to restart. */
   readonly restart?: ReadonlySet<string>;
-  /** The revisions of instances that keep an earlier one: their restart was planned, and is cancelled. */
+  /** Earlier revisions to restore, by instance id, in order to cancel planned restarts. */
   readonly revisions?: ReadonlyMap<string, number>;
-  /** How many instances there are to be, in place of what the template says, by node template. */
+  /** Replica counts that override the template, by node template. */
   readonly scale?: Scale;
-  /** Removals that hosts have acknowledged: their tombstones are deleted. */
+  /** The removals that hosts have acknowledged. Their tombstones are dropped. */
   readonly removed?: readonly Pick<Instance, "id" | "epoch" | "host">[];
-  /** Where instances may have written to directories: they go there, or wait for it. */
+  /** The directories that may hold data. Their users are placed on the same host, or wait for that host. */
   readonly held?: readonly HeldData[];
-  /** Data that was set aside and is to be used again. */
+  /** The set-aside data to restore. */
   readonly restores?: readonly RestoredData[];
-  /** Hosts that instances are to go to; they have no data, or `restores` brings it. */
+  /**
+   * The target hosts of moves, by instance id. The instances either have no data, or get their data through `restores`.
+   */
   readonly sentTo?: ReadonlyMap<string, string>;
-  /** Instances that are placed as if they had no data: to find out where it could go. */
+  /** Instances to place as if they had no data, in order to find a destination for the data. */
   readonly unbound?: ReadonlySet<string>;
-  /** Instances whose data another host is to copy; nothing as the value cancels that. */
+  /** Data moves to start, by instance id. The value `undefined` cancels a move. */
   readonly moves?: ReadonlyMap<string, Move | undefined>;
-  /** Programs to stop, or to start again. */
+  /** Programs to stop or start. */
   readonly stops?: StopRequests;
-  /** Hosts that will not return: what was on them counts as removed. */
+  /** Hosts that will not return. Their instances count as removed. */
   readonly forget?: readonly string[];
-  /** The graph asks for nothing new: instances that find no host stay where they are, whatever has become of their host. */
+  /**
+   * Set if the graph has no new requirements. Instances that cannot be placed then stay on their host, whatever its
+   * state.
+   */
   readonly isAsBefore?: boolean;
 }

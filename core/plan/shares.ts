@@ -2,16 +2,16 @@ import type { Clout } from "../clout/mod.ts";
 import type { Instance } from "./instance.ts";
 import { requestsOf, type Resources } from "./inventory.ts";
 
-/** What a host has of a service. */
+/** A service's usage of one host. */
 export interface HostShare {
   readonly host: string;
-  /** How many instances are wanted there. */
+  /** The number of desired instances on the host. */
   readonly wanted: number;
-  /** What its instances ask for: those that are to go too, while they are there. */
+  /** The resources that the instances reserve, including instances that are not yet removed. */
   readonly requests: Required<Resources>;
 }
 
-/** Returns what each host has of a service; what its host has removed asks for nothing. */
+/** Returns a service's usage of each host. Instances that their host has removed reserve no resources. */
 export function sharesOf(
   clout: Clout | undefined,
   instances: readonly Instance[],
@@ -29,7 +29,7 @@ export function sharesOf(
   });
 }
 
-/** Adds up by host what services ask for. */
+/** Sums the reserved resources of several services, by host. */
 export function sumOfShares(
   services: Iterable<readonly HostShare[]>,
 ): Map<string, Required<Resources>> {

@@ -6,7 +6,7 @@ import type { HostInventory } from "./inventory.ts";
 import type { ServicePlanInput } from "./service_plan_input.ts";
 import type { ServicePlan } from "./service_plan.ts";
 
-/** `picky` may be on host `a` alone, `web` anywhere. */
+/** `picky` may run only on host `a`, and `web` may run on any host. */
 const clout = shop({ hosts: ["a"] });
 const three = [host("a"), host("b"), host("c")];
 
@@ -17,7 +17,7 @@ function shop(where: object, web: object = {}, count = 3): Clout {
   });
 }
 
-/** Plans from what was placed while all was well. */
+/** Replans a service that was first placed while all hosts were healthy. */
 function later(
   hosts: readonly HostInventory[],
   { now = clout, ...parts }: Partial<ServicePlanInput> & { readonly now?: Clout } = {},
@@ -30,7 +30,7 @@ function problemsOf({ problems }: ServicePlan): string[] {
   return problems.map(({ code, severity, what, why }) => `${code} ${severity}: ${what}; ${why}`);
 }
 
-/** Where what is wanted is; with `!` what waits for a host that does not live. */
+/** Returns the host of each desired instance. `!` marks an instance that waits for a host that is down. */
 function placesOf({ instances }: ServicePlan): Record<string, string> {
   return Object.fromEntries(
     instances.filter(({ want }) => want !== "absent")
@@ -42,7 +42,7 @@ const stays = (why: string) =>
   `PLAN_STAYS warning: Cannot move instances "picky-0", "http-0" together away from host "a"; ` +
   `Host "a": ${why}; Hosts "b", "c": policy "where" wants host "a"`;
 
-Deno.test("planService() moves what it can from a drained host, and says of the rest why it stays", () => {
+Deno.test("planService() moves the movable instances off a draining host, and explains why the others stay", () => {
   const service = later(
     three.map((each) => ({ ...each, isDraining: each.id === "a" })),
     { isAsBefore: true },
@@ -62,7 +62,7 @@ Deno.test("planService() moves what it can from a drained host, and says of the 
   );
 });
 
-Deno.test("planService() moves what stays as soon as a host takes it", () => {
+Deno.test("planService() moves a stuck instance as soon as another host can take it", () => {
   const hosts = three.map((each) => ({ ...each, isDraining: each.id === "a" }));
   const stuck = later(hosts, { isAsBefore: true });
   const again = plan(clout, withClaims(hosts, stuck.instances), {
@@ -85,7 +85,7 @@ Deno.test("planService() moves what stays as soon as a host takes it", () => {
   );
 });
 
-Deno.test("planService() changes a service though one of its instances waits for a host that is dead", () => {
+Deno.test("planService() updates a service while one of its instances waits for a dead host", () => {
   const dead = three.map((each) => each.id === "a" ? { ...each, liveness: "dead" as const } : each);
   const edited = shop({ hosts: ["a"] }, { properties: { command: ["serve", "-v"] } });
   const service = later(dead, { now: edited, scale: { web: 4 } });
@@ -96,7 +96,7 @@ Deno.test("planService() changes a service though one of its instances waits for
   assert.ok(Object.values(webs).every((each) => each !== "a"));
 });
 
-Deno.test("planService() refuses as a whole what asks for something new that no host has", () => {
+Deno.test("planService() rejects the whole plan if no host meets a new requirement", () => {
   const drained = three.map((each) => ({ ...each, isDraining: each.id === "a" }));
   const before = plan(clout, three).instances;
   for (
@@ -127,7 +127,7 @@ Deno.test("planService() refuses as a whole what asks for something new that no 
   ]);
 });
 
-Deno.test("planService() refuses what is new and fits nowhere, whatever else stays", () => {
+Deno.test("planService() rejects a new instance that fits on no host, even if existing instances may stay", () => {
   const hosts = three.map((each) => ({ ...each, isDraining: true }));
   const service = later(hosts, { now: shop({ hosts: ["a"] }, {}, 4) });
   assert.deepEqual(
@@ -136,7 +136,7 @@ Deno.test("planService() refuses what is new and fits nowhere, whatever else sta
   );
 });
 
-Deno.test("planService() keeps what does not fit where it is any more as long as nothing new is asked", () => {
+Deno.test("planService() leaves an instance on a host that no longer matches, if its requirements are unchanged", () => {
   const labelled = shop({ labels: { disk: ["ssd"] } });
   const ssd = three.map((each) => ({
     ...each,
@@ -158,7 +158,7 @@ Deno.test("planService() keeps what does not fit where it is any more as long as
   assert.deepEqual(asked.problems.map(({ code }) => code), ["PLAN_REFUSED"]);
 });
 
-Deno.test("planService() gives nobody else what is held by one that stays", () => {
+Deno.test("planService() does not give the claims of a stuck instance to another instance", () => {
   const nodes = {
     old: { to: { port: "one" } },
     one: { type: "Port", properties: { port: 8080 } },
@@ -170,7 +170,7 @@ Deno.test("planService() gives nobody else what is held by one that stays", () =
   });
   const ssd = [host("a", { labels: { disk: "ssd" } }), host("b")];
   const { instances } = plan(both, ssd);
-  // The label is gone, and the other's host with it.
+  // Host `a` has lost its label, and the other instance's host is dead.
   const hosts = [host("a"), host("b", { liveness: "dead" })];
   const service = plan(both, withClaims(hosts, instances), {
     before: { clout: both, instances },
@@ -188,7 +188,7 @@ Deno.test("planService() gives nobody else what is held by one that stays", () =
   );
 });
 
-Deno.test("planService() lets what a service can do without go from a drained host, and wait for a dead one", () => {
+Deno.test("planService() removes an optional replica from a draining host, but keeps it waiting on a dead host", () => {
   const many = graph({ web: {} }, {
     many: { type: "Redundancy", targets: ["web"], properties: { min: 2, max: 3 } },
     apart: { type: "Scattering", targets: ["web"], properties: { mode: "strict" } },
@@ -202,7 +202,7 @@ Deno.test("planService() lets what a service can do without go from a drained ho
       three.map((it) => ({ ...it, isDraining: it.id === there })),
       parts,
     );
-    // Whichever it is: two are left, and they stay where they are.
+    // Whichever replica is removed, the other two stay on their hosts.
     const left = instances.filter((it) => it.id !== id);
     assert.deepEqual(placesOf(drained), Object.fromEntries(left.map((it) => [it.id, it.host])));
     assert.deepEqual(drained.problems.map(({ code, severity }) => `${code} ${severity}`), [
@@ -219,7 +219,7 @@ Deno.test("planService() lets what a service can do without go from a drained ho
   assert.deepEqual(dead.problems.map(({ code }) => code), ["PLAN_STAYS"]);
 });
 
-/** What becomes of three hosts, and which of them the picky one may be on. */
+/** A random scenario: the states of three hosts, and the hosts allowed for the restricted node. */
 const story = fc.record({
   fates: fc.array(fc.constantFrom("alive", "dead", "left", "drained", "suspect", "small"), {
     minLength: 3,
@@ -230,7 +230,7 @@ const story = fc.record({
   isScattered: fc.boolean(),
 });
 
-Deno.test("planService() of what was placed once refuses nothing, whatever becomes of its hosts", () => {
+Deno.test("planService() never rejects an unchanged service, whatever happens to its hosts", () => {
   fc.assert(
     fc.property(story, ({ fates, allowed, ports, isScattered }) => {
       const nodes = Object.fromEntries(ports.flatMap((port, index) => [

@@ -1,4 +1,4 @@
-/** Something on a host that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`, `claim:tcp/9001`. */
+/** A host resource that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`, `claim:tcp/9001`. */
 export type ResourceId = `${
   | "unit"
   | "file"
@@ -15,40 +15,40 @@ export type ResourceId = `${
   | "other"}:${string}`;
 
 /**
- * One effect on a host: what is printed by `plan` and executed by `deploy`, the very same value.
+ * One change to a host. `plan` prints this value, and `deploy` executes the same value.
  *
- * Executing a step twice has the effect of executing it once.
+ * Steps are idempotent.
  */
 export interface Step {
-  /** Unique among the steps of a host plan; equal keys are one step, and their needs and owns are joined. */
+  /** Unique within a host plan. Steps with equal keys are merged. */
   readonly key: string;
-  /** The item it is for: an instance (`web-0`) or an edge (`client-0.server.0`). */
+  /** The item that the step belongs to: an instance (`web-0`) or an edge (`client-0.server.0`). */
   readonly item: string;
-  /** Half a sentence for people: `write the unit of web-0`. */
+  /** A description for users: `write the systemd unit for web-0`. */
   readonly why: string;
-  /** Keys of steps that come first. */
+  /** The keys of the steps that must run first. */
   readonly needs: readonly string[];
-  /** What the step brings into being; written to the owned ledger before the step runs. */
+  /** The resources that the step creates. They are recorded in the ledger before the step runs. */
   readonly owns: readonly ResourceId[];
   /**
-   * `start`: held until every item that this one depends on is ready. `stop`: held until every item that depends on
-   * this one is stopped. Absent: runs as soon as its needs have.
+   * `start` delays the step until the item's dependencies are ready. `stop` delays the step until the item's dependents
+   * have stopped. Without a gate, the step runs as soon as its `needs` have run.
    */
   readonly gate?: "start" | "stop";
   /**
-   * Takes away what several items may use: it is carried out only where no other item of any service on the host has this
-   * resource. In any case its item has the resource no more, so that the last of several takes it away.
+   * A shared resource that the step removes. The step runs only if no other item on the host owns the resource. The
+   * item gives up its ownership in either case, so the last owner removes the resource.
    */
   readonly sole?: ResourceId;
-  /** What to do where its command fails, if its plugin can say more than to run it by hand. */
+  /** The plugin's advice to the user if the command fails. */
   readonly fix?: string;
-  /** Other items that asked for the same step, where that matters: it is `sole`, or may take long. */
+  /** The other items that requested the same step. Recorded only for `sole` and long-running steps. */
   readonly besides?: readonly string[];
   readonly timeoutMs: number;
   readonly do: Effect;
 }
 
-/** Says what a step does, and on what condition. */
+/** Returns a step's description, including the condition of a `sole` step. */
 export function stepText({ why, sole }: Pick<Step, "why" | "sole">): string {
   return sole === undefined ? why : `${why}, if nothing else uses it`;
 }
@@ -59,14 +59,14 @@ export function isLasting({ do: effect }: Pick<Step, "do">): boolean {
 }
 
 /**
- * Whether a step brings what takes long, such as the image of a container, and disturbs nothing that runs. A script may take long
- * too, and it acts on what it finds: like a start, it has a gate.
+ * Whether a step is a long download that does not affect running programs, such as an image pull. Long-running scripts
+ * are excluded by their gate.
  */
 export function isBringing(step: Pick<Step, "do" | "gate">): boolean {
   return isLasting(step) && step.gate === undefined;
 }
 
-/** The kinds of effect. There are no others. */
+/** The complete list of step effects. */
 export type Effect =
   | { readonly exec: ExecEffect }
   | { readonly write: WriteEffect }
@@ -82,62 +82,64 @@ export interface ExecEffect {
   readonly stdin?: string;
   readonly okExit?: readonly number[];
   /**
-   * Commands that differ in their last word alone may be given together, as one with the last words of all: what
-   * `systemctl start a b c` does is what three commands do. Where that fails each is given by itself.
+   * Commands that differ only in their last argument may be batched, as in `systemctl start a b c`. If the batch fails,
+   * each command is retried separately.
    */
   readonly joinable?: boolean;
   /**
-   * May take minutes or hours: other instances and services do not wait for it. It goes on when what asked for it is replaced
-   * by something newer; the same command under the same key joins the one under way.
+   * The command may take minutes or hours, and runs in the background without blocking other instances. It continues if
+   * a newer plan replaces the current plan, and an identical step then waits for the running command.
    */
   readonly lasting?: boolean;
   /**
-   * Makes all that its step owns, or nothing. Where it fails the item has none of that: what is made later under the same name is
-   * somebody else's.
+   * The command is atomic: it creates all of the step's `owns` or none. If it fails, the item does not own the
+   * resources, so a resource created later under the same name is not mistaken for the item's.
    */
   readonly whole?: boolean;
 }
 
-/** Replaces a file atomically, with content given, copied from an artifact of the service's package, or a secret. */
+/** Replaces a file atomically. The content is a literal text, an artifact from the service's package, or a secret. */
 export interface WriteEffect {
   readonly path: string;
-  /** As chmod(1) takes it: `0644`. */
+  /** In the octal form of chmod(1): `0644`. */
   readonly mode: string;
-  /** `user[:group]`; the agent's own where absent. */
+  /** `user[:group]`. Defaults to the agent's user. */
   readonly owner?: string;
   readonly text?: string;
   readonly artifact?: ArtifactSource;
   readonly secret?: SecretSource;
-  /** A command that has to accept the new file first, else the old one stays; `%s` in it is the path of the new one. */
+  /**
+   * A command that must accept the new file before it replaces the old file. `%s` stands for the path of the new file.
+   */
   readonly check?: readonly string[];
 }
 
-/** A file of a package in the state directory; refused where its digest is another. */
+/** A package file in the state directory. The step fails if the file's digest differs. */
 export interface ArtifactSource {
   /** Absolute path in the state directory. */
   readonly path: string;
-  /** `sha256:…` */
+  /** In the form `sha256:…`. */
   readonly digest: string;
 }
 
-/** A secret of the cluster. Its value is in no step: whoever carries the step out opens it. */
+/** A reference to a cluster secret. Steps never contain the value; the executor decrypts the secret. */
 export interface SecretSource {
   readonly namespace: string;
   readonly name: string;
-  /** The command that encrypts it, from its standard input to its output; it is written as it is where absent. */
+  /** A command that encrypts the value from stdin to stdout. If absent, the value is written as plain text. */
   readonly through?: readonly string[];
 }
 
-/** Removes a file, or a directory with all in it where `recursive`; no error where it is gone already. */
+/** Removes a file, or a whole directory if `recursive` is set. A missing path is not an error. */
 export interface RemoveEffect {
   readonly path: string;
   readonly recursive?: boolean;
   /**
-   * Keeps what a service has written: the directory is renamed to this path beside it, unless nothing is in it but files
-   * that were `brought`.
+   * Preserves data: the directory is renamed to this sibling path instead, unless it contains only the files in
+   * `brought`.
    */
   readonly aside?: string;
-  /** Files in it that steps of ours have written. */
+  /** The files in the directory that earlier steps wrote. */
   readonly brought?: readonly string[];
 }
 
@@ -147,13 +149,13 @@ export interface SpawnEffect {
   readonly env: Readonly<Record<string, string>>;
   readonly cwd?: string;
   readonly logPath: string;
-  /** Holds `PID STARTTICKS REVISION\n`; written after the start and before anything else. */
+  /** Contains `PID STARTTICKS REVISION` and a newline. Written immediately after the process starts. */
   readonly pidPath: string;
-  /** Names what was started (a digest of its definition), to see later whether the running one is stale. */
+  /** A digest of the process definition, used to detect that the running process is outdated. */
   readonly revision: string;
 }
 
-/** Ends the process that `pidPath` names, then removes that file. */
+/** Stops the process recorded in `pidPath`, then removes that file. */
 export interface EndEffect {
   readonly pidPath: string;
   readonly graceMs: number;

@@ -3,20 +3,21 @@ import type { Instance, Stopped } from "./instance.ts";
 import { followsOf } from "./follows.ts";
 import type { Clout, Vertex } from "../clout/mod.ts";
 
-/** How many instances are named. */
+/** The maximum number of instances listed in a warning. */
 const namedMax = 5;
 
-/** Which programs are to be stopped, or started again where there is nothing. */
+/** Stop requests by instance id. The value `undefined` requests a start. */
 export type StopRequests = ReadonlyMap<string, Stopped | undefined>;
 
-/** Whether an instance runs something of its own, so that it can be stopped: a directory or a port cannot. */
+/** Whether a node runs a program and can therefore be stopped, unlike a directory or a port. */
 export function isProgram(vertex: Vertex | undefined): boolean {
   return vertex !== undefined && followsOf(vertex) === undefined;
 }
 
 /**
- * Returns a function that says of a program who has stopped it; nothing where it is to run. What was stopped stays so until
- * somebody starts it. Where all programs of a service are stopped, new ones are too: nothing of it runs before it is started.
+ * Returns a function that gives the stop request of a program, or `undefined` if the program should run. A stopped
+ * program stays stopped until it is explicitly started. If all programs of a service are stopped, new programs are
+ * created stopped too.
  */
 export function stopsOf(
   before: { readonly clout: Clout; readonly instances: readonly Instance[] } | undefined,
@@ -32,18 +33,18 @@ export function stopsOf(
   return (id) => requests.has(id) ? requests.get(id) : known.has(id) ? known.get(id) : ofNew;
 }
 
-/** Returns who has stopped an instance; nothing where it is to run, or to go. */
+/** Returns the stop request of an instance, or `undefined` if the instance is not stopped. */
 export function stoppedBy({ want, stopped }: Instance): Stopped | undefined {
   return want === "stopped" ? stopped ?? { at: "", by: "" } : undefined;
 }
 
-/** Returns who has asked for something, as a part of a sentence: a user by name, or whoever was on a host. */
+/** Formats the author of a request as a phrase, which names either the user or the host on which the command ran. */
 export function askedBy({ by }: Pick<Stopped, "by">): string {
   if (by === "") return "";
   return by.includes(":") ? ` by ${by}` : ` by a command on host "${by}"`;
 }
 
-/** Tells of programs that stay stopped though something was asked of their service. */
+/** Returns the warning that programs stay stopped although their service is being changed. */
 export function staysStopped(ref: ServiceRef, instances: readonly Instance[]): Problem {
   const service = formatServiceRef(ref);
   const names = instances.slice(0, namedMax).map(({ id }) => id).join(", ");

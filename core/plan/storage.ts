@@ -4,7 +4,7 @@ import type { Clout, Edge, Value, Vertex } from "../clout/mod.ts";
 const profile = "org.khutulun:1.0::";
 const requirement = "storage";
 
-/** Returns the id of the directory that has the disk or tree of a machine; nothing for other nodes. */
+/** Returns the id of the directory that holds a machine's disk or file tree, or `undefined` for other nodes. */
 export function storageOf(vertex: Vertex): string | undefined {
   return hasStorage(vertex)
     ? vertex.edges.find(({ name }) => name === requirement)?.target
@@ -16,8 +16,8 @@ function hasStorage({ metadata, substitution }: Vertex): boolean {
 }
 
 /**
- * Returns a graph in which each machine has a Directory for its disk or tree. So these are data like any other: bound to their host,
- * moved, backed up, and set aside by a delete.
+ * Adds a Directory node for the disk or file tree of each machine. The machine's storage is then handled like any other
+ * data: it is bound to its host, moved, backed up, and set aside on delete.
  */
 export function withStorage(clout: Clout): Outcome<Clout> {
   const lacking = [...clout.vertexes.values()].filter((each) =>

@@ -13,7 +13,7 @@ function graph(...all: Vertex[]): Clout {
   return { vertexes: new Map(all.map((each) => [each.id, each])) } as unknown as Clout;
 }
 
-Deno.test("a machine gets a directory, which holds data unless the machine is scratch", () => {
+Deno.test("a machine gets a storage directory, which holds data unless the machine is scratch", () => {
   const scratch = node("ci", { properties: new Map([["content", "scratch"]]) });
   const { vertexes } = withStorage(graph(node("vm"), scratch)).value;
   const found = ["vm", "ci"].map((id) => vertexes.get(storageOf(vertexes.get(id)!)!)!);
@@ -23,12 +23,12 @@ Deno.test("a machine gets a directory, which holds data unless the machine is sc
   ]]);
 });
 
-Deno.test("a machine that has a directory gets no other", () => {
+Deno.test("a machine that already has a storage directory gets no second directory", () => {
   const once = withStorage(graph(node("vm"))).value;
   equal(withStorage(once).value, once);
 });
 
-Deno.test("a node that has the name of that directory is not taken for it", () => {
+Deno.test("an unrelated node with the name of a machine's storage directory causes an error", () => {
   const { problems } = withStorage(graph(node("vm"), node("vm-storage", { metadata: new Map() })));
   match(problems[0].fix!, /storage: vm-storage/);
 });

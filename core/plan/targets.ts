@@ -3,7 +3,7 @@ import type { Instance } from "./instance.ts";
 import { leadsToAll, targetOf } from "./links.ts";
 import { partsOfInstanceId } from "./names.ts";
 
-/** Finds which instances requirements lead to, in one service as it is placed. */
+/** Resolves requirements to their target instances within a placed service. */
 export class Targets {
   readonly #clout: Clout;
   readonly #byVertex: ReadonlyMap<string, readonly Instance[]>;
@@ -14,7 +14,10 @@ export class Targets {
     this.#byVertex = Map.groupBy(instances, ({ vertex }) => vertex);
   }
 
-  /** Returns the instance that `targetOf` finds; all copies, by index, where the relationship leads to all. */
+  /**
+   * Returns the instance that `targetOf` chooses, or all replicas in index order if the relationship targets all
+   * replicas.
+   */
   of(source: Instance, edge: Edge): readonly Instance[] {
     if (!leadsToAll(edge)) {
       const target = targetOf(source, edge, this.#byVertex.get(edge.target) ?? []);
@@ -26,8 +29,8 @@ export class Targets {
   }
 
   /**
-   * Returns all copies of the node that a relationship leads to, by index, with those that are to go. Where the template names one of
-   * several nodes they are those of that one.
+   * Returns all replicas of a relationship's target node in index order, including tombstones. If the template names
+   * one specific vertex, returns only the replicas of that vertex.
    */
   copies({ target, isExact }: Edge): readonly Instance[] {
     if (isExact) return this.#byVertex.get(target) ?? [];
@@ -35,7 +38,7 @@ export class Targets {
     const node = nodeOf(target);
     let copies = this.#byNode.get(node);
     if (copies === undefined) {
-      // A node with a `count` has a vertex for each copy.
+      // A node with a `count` has one vertex per replica.
       copies = [...this.#byVertex].flatMap(([vertex, each]) => nodeOf(vertex) === node ? each : [])
         .sort((a, b) => partsOfInstanceId(a.id).index - partsOfInstanceId(b.id).index);
       this.#byNode.set(node, copies);

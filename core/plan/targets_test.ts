@@ -18,14 +18,14 @@ function targets(edge: Edge, all: readonly Instance[] = instances): string[] {
   return new Targets(shop, all).of(web, edge).map(({ id }) => id);
 }
 
-Deno.test("a relationship leads to one copy, unless its type says that it leads to all", () => {
+Deno.test("a relationship targets one replica, unless its type targets all replicas", () => {
   assert.deepEqual([targets(toDb), targets(toCache)], [["db-1"], ["cache-0"]]);
   assert.deepEqual(targets({ ...toDb, metadata }), ["db-0", "db-1"]);
   assert.deepEqual(targets({ ...toDb, metadata, isExact: true }), ["db-1"]);
   assert.deepEqual(targets({ ...toCache, metadata }), ["cache-0", "cache-1", "cache-2"]);
 });
 
-Deno.test("copies that are to go are meant only where there are no others", () => {
+Deno.test("replicas that are being removed are targets only if there are no other replicas", () => {
   const without = (...gone: string[]) =>
     instances.map((each) => gone.includes(each.id) ? { ...each, want: "absent" as const } : each);
   assert.deepEqual(targets({ ...toDb, metadata }, without("db-0")), ["db-1"]);

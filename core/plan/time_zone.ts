@@ -1,12 +1,12 @@
-/** Formats by time zone: each takes a moment to make. */
+/** Cached formatters by time zone, because creating a formatter is slow. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
-/** So many zones are kept: more than a cluster has schedules for. */
+/** The cache limit, far above the number of zones that a cluster uses. */
 const formatsMax = 100;
 
 const aroundMs = 36 * 3_600_000;
 
-/** Returns what clocks of a time zone show at a time, as if they showed UTC. */
+/** Converts a timestamp to the local time of a zone, encoded as if the local time were UTC. */
 export function toLocal(timeMs: number, zone: string): number {
   if (isUtc(zone)) return timeMs;
   const parts: Record<string, number> = {};
@@ -17,8 +17,8 @@ export function toLocal(timeMs: number, zone: string): number {
 }
 
 /**
- * Returns the first time at which clocks of a time zone show this; nothing where they pass over it, as an hour before summer time
- * begins.
+ * Converts a local time to the earliest matching timestamp. Returns `undefined` if the local time is skipped when
+ * daylight saving time begins.
  */
 export function fromLocal(localMs: number, zone: string): number | undefined {
   if (isUtc(zone)) return localMs;
@@ -49,7 +49,7 @@ export function databaseZone(name: string): string | undefined {
 
 let ownZone: string | undefined;
 
-/** Returns the time zone of this host: a process keeps the one that it began with. */
+/** Returns the host's time zone, which is cached for the lifetime of the process. */
 export function hostZone(): string {
   return ownZone ??= new Intl.DateTimeFormat().resolvedOptions().timeZone;
 }

@@ -1,16 +1,13 @@
 import { assert, stableJson } from "../base/mod.ts";
 import type { ExecEffect, Step } from "./step.ts";
 
-/** How many steps become one command at most: a command line stays far below what a host takes. */
+/** The maximum number of steps per batch, which keeps the command line far below the system's limit. */
 const togetherMax = 256;
 
-/** How much longer than the slowest of them a command of several may take, for each step. */
+/** The extra timeout for each additional step in a batch. */
 const moreTimeMs = 1_000;
 
-/**
- * Returns what steps have in common that one command can carry out (see `ExecEffect.joinable`); nothing for a step that
- * is carried out by itself.
- */
+/** Returns the batching key of a step (see `ExecEffect.joinable`), or `undefined` if the step must run alone. */
 export function commonCommand({ do: effect, sole }: Step): string | undefined {
   if (!("exec" in effect) || !effect.exec.joinable || effect.exec.argv.length < 2) return undefined;
   if (effect.exec.lasting || sole !== undefined) return undefined;
@@ -18,7 +15,7 @@ export function commonCommand({ do: effect, sole }: Step): string | undefined {
   return stableJson([argv.slice(0, -1), rest]);
 }
 
-/** Splits steps of one common command into as few commands as may be, in their order. */
+/** Splits steps with the same batching key into batches of limited size, preserving their order. */
 export function splitTogether<T>(steps: readonly T[]): T[][] {
   const parts: T[][] = [];
   for (let at = 0; at < steps.length; at += togetherMax) {
@@ -27,7 +24,7 @@ export function splitTogether<T>(steps: readonly T[]): T[][] {
   return parts;
 }
 
-/** Returns the one step that does what steps of one common command do: `systemctl start a b c`. */
+/** Combines steps with the same batching key into one step: `systemctl start a b c`. */
 export function joinSteps(steps: readonly Step[]): Step {
   assert(steps.length > 0, "at least one step is joined");
   assert(new Set(steps.map(commonCommand)).size === 1, "joined steps have their command in common");

@@ -15,7 +15,7 @@ function start(name: string, parts: Partial<Step> = {}): Step {
   };
 }
 
-Deno.test("joinSteps() makes one command of those that differ in their last word", () => {
+Deno.test("joinSteps() batches commands that differ only in their last argument", () => {
   const joined = joinSteps([start("a"), start("b"), start("c", { timeoutMs: 60_000 })]);
   assert.deepEqual(joined.do, {
     exec: { argv: ["systemctl", "start", "a", "b", "c"], joinable: true },
@@ -26,12 +26,12 @@ Deno.test("joinSteps() makes one command of those that differ in their last word
   assert.equal(joined.timeoutMs, 62_000);
 });
 
-Deno.test("joinSteps() leaves a step that is alone as it is", () => {
+Deno.test("joinSteps() returns a single step unchanged", () => {
   const alone = start("a");
   assert.equal(joinSteps([alone]), alone);
 });
 
-Deno.test("commonCommand() keeps apart what differs in more than the last word", () => {
+Deno.test("batchKey() differs for commands that differ in more than their last argument", () => {
   const command = (argv: string[], okExit?: number[]) =>
     commonCommand(start("a", { do: { exec: { argv, joinable: true, okExit } } }));
   assert.equal(command(["systemctl", "start", "a"]), command(["systemctl", "start", "b"]));
@@ -41,7 +41,7 @@ Deno.test("commonCommand() keeps apart what differs in more than the last word",
   assert.equal(commonCommand(start("a", { do: { remove: { path: "/a" } } })), undefined);
 });
 
-Deno.test("splitTogether() keeps a command line within its bound, and the order", () => {
+Deno.test("splitIntoBatches() limits the batch size and preserves the order", () => {
   const steps = Array.from({ length: 600 }, (_, index) => start(`s${index}`));
   const parts = splitTogether(steps);
   assert.deepEqual(parts.map((part) => part.length), [256, 256, 88]);

@@ -4,7 +4,7 @@ import { leadsToAll } from "./links.ts";
 import type { HostPlan, InstanceChange, ServicePlan } from "./service_plan.ts";
 import { Targets } from "./targets.ts";
 
-/** How many of what an instance uses are named. */
+/** The maximum number of changed dependencies listed per instance. */
 const namedMax = 3;
 
 const changedHow: Readonly<Record<InstanceChange["change"], string>> = {
@@ -16,8 +16,8 @@ const changedHow: Readonly<Record<InstanceChange["change"], string>> = {
 };
 
 /**
- * Returns the changes of a service plan with what only the steps of its hosts tell: an instance of which nothing else is asked
- * than before may still be written and begun anew, since what it uses is elsewhere now, or a file of its template is another.
+ * Adds the changes that only the host plans reveal. An instance with an unchanged definition may still restart, because
+ * a dependency moved or a template file changed.
  */
 export function changesToldBySteps(
   { changes, instances }: Pick<ServicePlan, "changes" | "instances">,

@@ -20,7 +20,7 @@ function step(item: string, gate: "start" | undefined, effect: Effect): Step {
 const write: Effect = { write: { path: "/unit", mode: "0644", text: "" } };
 const start: Effect = { exec: { argv: ["start"] } };
 
-Deno.test("changesToldBySteps() tells of what is begun anew though nothing was asked of it, and why", () => {
+Deno.test("withImpliedChanges() reports the restart of an instance whose definition is unchanged, with the cause", () => {
   const hosts = before.instances.map((each) =>
     each.id === "db-0" ? { ...each, host: "gone" } : each
   );
@@ -42,7 +42,7 @@ Deno.test("changesToldBySteps() tells of what is begun anew though nothing was a
   );
 });
 
-Deno.test("changesToldBySteps() calls nothing changed that is only written, or not touched", () => {
+Deno.test("withImpliedChanges() reports no change for an instance that is not restarted", () => {
   const again = plan(shop, [host("a"), host("b")], {
     before: { clout: shop, instances: before.instances },
   });

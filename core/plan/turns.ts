@@ -5,31 +5,32 @@ import { outermost } from "./inside.ts";
 import { spansHosts } from "./one_host.ts";
 import { readPolicies } from "./policies.ts";
 
-/** How the instances of one node change while the others go on. */
+/** The rolling update settings of a node. */
 export interface UpdateRule {
-  /** How many at a time; a quarter of them, and at least one, where absent. */
+  /** The number of instances to update at once. Defaults to a quarter of the instances, and at least one. */
   readonly parallel?: number;
-  /** How long to wait between one that is ready and the next. */
+  /** The pause between one instance becoming ready and the update of the next instance. */
   readonly pauseMs: number;
-  /** How long one has to run without an end before it counts as changed. */
+  /** How long an instance must run without exiting before its update counts as successful. */
   readonly minUptimeMs: number;
-  /** Whether the request says so by itself: then it holds for what is new too. */
+  /** Whether the request set the minimum uptime explicitly. The minimum then also applies to new instances. */
   readonly isUptimeAsked: boolean;
-  /** Whether the service becomes again what it was where one of them fails. */
+  /** Whether the service is rolled back if an instance fails. */
   readonly rollback: boolean;
-  /** So many are to be ready at any moment. */
+  /** The minimum number of instances that must stay ready. */
   readonly min: number;
 }
 
 const updateType = "org.khutulun:1.0::Update";
 
-/** What holds where nothing is said. */
 const usual = { pauseMs: 0, minUptimeMs: 3_000, rollback: true };
 
 /**
- * Returns how the instances of each node template change: as its Update policy says, and what is in `given` wins over that.
- * What does not run yet follows no rule: it starts at once. Parts of what spans hosts do not wait for each other: none can serve in
- * another's place, and each has to know of those that are new.
+ * Returns the rolling update rule of each node template. Values in `given` override the Update policy. New instances
+ * start immediately, regardless of the rule.
+ *
+ * The instances of a node that spans hosts are updated all at once, because they cannot substitute for each other and
+ * must all learn about new instances.
  */
 export function readUpdateRules(
   clout: Clout,
@@ -64,21 +65,22 @@ function readPolicy({ properties }: Policy): Partial<UpdateRule> {
   };
 }
 
-/** An instance of the same node, as far as it matters for whose turn it is. */
+/** The update status of one replica of the node being updated. */
 export interface TurnPeer {
   readonly id: string;
   readonly index: number;
-  /** It serves, in whichever generation. */
+  /** The replica is serving, in any generation. */
   readonly isReady: boolean;
-  /** It is as the newest generation wants it and has stayed up, and the pause after it is over. */
+  /** The replica is up to date and has stayed up, and the pause after its update has elapsed. */
   readonly isDone: boolean;
 }
 
 /**
- * Returns why an instance that serves may not change yet; nothing where it is its turn.
+ * Returns the reason why a serving instance must wait in a rolling update, or `undefined` if the instance may be
+ * updated now.
  *
- * Every host comes to the same answer by itself: instances change in the order of their indexes, as many at a time as the
- * rule says and the minimum allows. Those before it that are not done count as away, and so do others that are not ready.
+ * Each host computes the same answer independently. Instances are updated in index order, limited by `parallel` and
+ * `min`. Unfinished instances with a lower index, and unfinished instances that are not ready, count as unavailable.
  */
 export function whyNotYet(
   id: string,
@@ -98,7 +100,7 @@ export function whyNotYet(
   return { code: "WAIT_TURN", why };
 }
 
-/** Returns how many instances of a node may be away at the same time because they change. */
+/** Returns the maximum number of a node's instances that may be unavailable during a rolling update. */
 export function awayMax(count: number, rule: Pick<UpdateRule, "parallel" | "min">): number {
   const { parallel = Math.floor(count / 4), min } = rule;
   return Math.max(1, Math.min(parallel, count - min));

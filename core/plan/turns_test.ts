@@ -3,7 +3,10 @@ import fc from "fast-check";
 import { graph } from "./_shop.ts";
 import { readUpdateRules, type TurnPeer, whyNotYet } from "./turns.ts";
 
-/** `web-0 web-1! web-2-`: `!` is done, `-` is not ready, neither is ready as before. */
+/**
+ * Parses replica states such as `web-0 web-1! web-2-`: `!` is updated, `-` is not ready, and no suffix is ready but
+ * outdated.
+ */
 function peers(text: string): TurnPeer[] {
   return text.split(" ").map((each) => {
     const id = each.replace(/[!-]$/, "");
@@ -20,19 +23,19 @@ function check(text: string, rule: { parallel?: number; min?: number }, expected
   assert.deepEqual(may.map(({ id }) => id), expected, text);
 }
 
-Deno.test("whyNotYet() lets instances change in order, as many at a time as rule and minimum allow", () => {
+Deno.test("rollingUpdateWait() updates instances in index order, limited by parallel and min", () => {
   check("web-0 web-1 web-2", {}, ["web-0"]);
   check("web-0- web-1 web-2", {}, []);
   check("web-0! web-1 web-2", {}, ["web-1"]);
   check("web-0! web-1! web-2", {}, ["web-2"]);
   check("web-0 web-1 web-2", { parallel: 2 }, ["web-0", "web-1"]);
   check("web-0 web-1 web-2", { parallel: 3, min: 1 }, ["web-0", "web-1"]);
-  check("web-0 web-1", { min: 2 }, ["web-0"]); // no room: one at a time all the same
-  check("web-0 web-1 web-2-", {}, []); // one is away already
+  check("web-0 web-1", { min: 2 }, ["web-0"]); // Even at the minimum, one instance at a time is updated.
+  check("web-0 web-1 web-2-", {}, []); // One instance is already unavailable.
   check("web-0 web-1 web-2-", { parallel: 2, min: 1 }, ["web-0"]);
 });
 
-Deno.test("whyNotYet() names what is waited for", () => {
+Deno.test("rollingUpdateWait() names the instances that it waits for", () => {
   const why = whyNotYet("web-1", peers("web-0 web-1"), { parallel: 1, min: 0 });
   assert.deepEqual(why, {
     code: "WAIT_TURN",
@@ -40,7 +43,7 @@ Deno.test("whyNotYet() names what is waited for", () => {
   });
 });
 
-Deno.test("whyNotYet() never leaves fewer than the minimum, and comes to an end", () => {
+Deno.test("rollingUpdateWait() never goes below the minimum, and the update always completes", () => {
   const rules = fc.record({ parallel: fc.integer({ min: 1, max: 6 }), min: fc.nat(4) });
   fc.assert(fc.property(fc.integer({ min: 1, max: 6 }), rules, fc.nat(), (count, rule, seed) => {
     const states = Array.from({ length: count }, () => "old");
@@ -58,7 +61,7 @@ Deno.test("whyNotYet() never leaves fewer than the minimum, and comes to an end"
         state === "old" && !whyNotYet(`web-${index}`, view(), rule) ? [index] : []
       );
       const away = states.flatMap((state, index) => state === "away" ? [index] : []);
-      // Whatever comes first, a change or the end of one: the order in which hosts act is not ours.
+      // Hosts act in any order, so randomly either start or finish an update.
       const isChange = may.length > 0 && (away.length === 0 || (seed >> step % 16) % 2 === 0);
       if (isChange) states[may[seed % may.length]] = "away";
       else states[away[seed % away.length]] = "new";
@@ -68,14 +71,14 @@ Deno.test("whyNotYet() never leaves fewer than the minimum, and comes to an end"
   }));
 });
 
-Deno.test("whyNotYet() lets a quarter change at a time where nothing is said", () => {
+Deno.test("rollingUpdateWait() updates a quarter of the instances at a time by default", () => {
   check("web-0 web-1 web-2", { parallel: undefined }, ["web-0"]);
   const eight = Array.from({ length: 8 }, (_, index) => `web-${index}`).join(" ");
   check(eight, { parallel: undefined }, ["web-0", "web-1"]);
   check(eight, { parallel: undefined, min: 7 }, ["web-0"]);
 });
 
-Deno.test("readUpdateRules() has a rule for each node: what is asked, then the Update policy, then what is usual", () => {
+Deno.test("readUpdateRules() prefers the request's settings, then the Update policy, then the defaults", () => {
   const shop = graph({ web: {}, db: {} }, {
     many: { type: "Redundancy", targets: ["web"], properties: { min: 2, max: 3 } },
     calm: { type: "Update", targets: ["web"], properties: { parallel: 2, rollback: false } },
@@ -92,7 +95,7 @@ Deno.test("readUpdateRules() has a rule for each node: what is asked, then the U
   assert.deepEqual(readUpdateRules(shop, { minUptimeMs: 5_000 }).get("db"), { ...db, ...asked });
 });
 
-Deno.test("readUpdateRules() lets parts of what spans hosts change at once, though one of them is not ready", () => {
+Deno.test("readUpdateRules() updates all instances of a host-spanning node at once, even if one is not ready", () => {
   const shop = graph({ back: { type: "Network", properties: { across_hosts: true } } });
   const rule = readUpdateRules(shop, { parallel: 1 }).get("back")!;
   const parts = peers("back-0 back-1- back-2");

@@ -5,21 +5,21 @@ import type { HostRoom } from "./host_room.ts";
 import type { Claim, ClaimWanted } from "./instance.ts";
 import type { Reason } from "./reason.ts";
 
-/** An instance as the placer sees it. */
+/** An instance within a placement unit. */
 export interface Member {
   readonly id: string;
   readonly claims: readonly ClaimWanted[];
-  /** What it holds where it is now. */
+  /** The claims that the instance holds on its current host. */
   readonly held: readonly Claim[];
-  /** Whether what it belongs to takes the place of something foreign (see `Claimant`). */
+  /** Whether the instance's unit replaces an unmanaged program (see `Claimant`). */
   readonly replaces: boolean;
 }
 
-/** Instances that go to one host together: mostly one, with what follows it. */
+/** A group of instances that are placed on one host together, usually one instance and its followers. */
 export interface Unit {
-  /** The id of its first member. */
+  /** The id of the first member. */
   readonly key: string;
-  /** What it is a copy of: the vertexes of its members. */
+  /** The vertex ids of the members. Units of the same kind are interchangeable replicas. */
   readonly kind: string;
   readonly members: readonly Member[];
   readonly cpus: number;
@@ -27,43 +27,43 @@ export interface Unit {
   readonly eligible: Eligible;
   readonly apart: readonly { readonly group: ApartGroup; readonly side: string }[];
   readonly shares: readonly ShareGroup[];
-  /** Units that it would like to be with. */
+  /** The keys of the units that should preferably share the host. */
   readonly friends: readonly string[];
-  /** Where it is now, or its data. */
+  /** The host that currently has the unit or its data. */
   readonly current?: HostRoom;
-  /** Whether all of its members are there: only then can it stay where no host takes it. */
+  /** Whether all members are on the current host. Only then can the unit stay there if it cannot be placed. */
   readonly isWhole: boolean;
   readonly isOptional: boolean;
-  /** Whether it is for the host `current` alone: its node has one on each. */
+  /** Whether the unit belongs to an `each_host` node, and can only be placed on `current`. */
   readonly isOfHost: boolean;
-  /** Where the template has the machine that it is to be on, if it says one. */
+  /** The source position of the unit's Compute node, if any. */
   readonly source?: SourcePosition;
-  /** Whether it has data, which is where `current` is: it waits for that host whatever the service could do without. */
+  /** Whether the unit has data on `current`. The unit then waits for that host even if the unit is optional. */
   readonly isBound: boolean;
 }
 
-/** Where a unit goes, with the claims of each of its members. */
+/** The host chosen for a unit, with the claims of each member. */
 export interface Place {
   readonly room: HostRoom;
   readonly claims: ReadonlyMap<string, readonly Claim[]>;
 }
 
 export interface Placement {
-  /** By unit key, those that stay among them. */
+  /** By unit key, including the units in `staying`. */
   readonly places: ReadonlyMap<string, Place>;
-  /** What no host takes, and is nowhere then. */
+  /** The units that cannot be placed and have no host. */
   readonly refused: readonly RefusedUnit[];
-  /** What no host takes, and stays where it is. */
+  /** The units that cannot be placed and stay on their current host. */
   readonly staying: readonly RefusedUnit[];
 }
 
-/** What no host takes, and why each of them does not. */
+/** A unit that cannot be placed, with the reason for each host. */
 export interface RefusedUnit {
   readonly unit: Unit;
   readonly reasons: readonly HostReason[];
 }
 
-/** Why a host does not take a unit. */
+/** The reason why one host cannot take a unit. */
 export interface HostReason extends Reason {
   readonly host: HostRoom;
 }

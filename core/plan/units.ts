@@ -12,10 +12,10 @@ import type { PlacementPolicies } from "./policies.ts";
 import type { HostReason, Member, RefusedUnit, Unit } from "./unit.ts";
 import { isFound, isWorkload } from "./workload.ts";
 
-/** What the plugin of a vertex says of each of its instances (verb `place`). */
+/** A plugin's requirements for each instance of a vertex, from its reply to the verb `place`. */
 export interface PlacementNeeds {
   readonly claims: readonly ClaimWanted[];
-  /** Commands that have to be on the host. */
+  /** The commands that must be installed on the host. */
   readonly commands: readonly string[];
 }
 
@@ -24,15 +24,14 @@ export interface UnitsInput {
   readonly hosts: readonly HostInventory[];
   readonly instances: readonly WantedInstance[];
   readonly policies: PlacementPolicies;
-  /** By vertex id. */
   readonly needs: ReadonlyMap<string, PlacementNeeds>;
-  /** The instances that are there now and stay wanted, by id. */
+  /** The existing instances, by id, excluding tombstones. */
   readonly current: ReadonlyMap<string, Instance>;
-  /** Instances that have to go where their data is, with its hosts. */
+  /** The hosts to which instances are bound by their data, by instance id. */
   readonly dataOn?: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Returns what is to be placed: instances that belong together as one, with all that the policies say of them. */
+/** Groups instances into placement units, and attaches the constraints from the policies. */
 export function makeUnits(input: UnitsInput): { units: Unit[]; problems: Problem[] } {
   return new UnitMaker(input).make();
 }
@@ -103,7 +102,7 @@ class UnitMaker {
     }
   }
 
-  /** Of one template, each instance is a side of its own; of several, each template is one. */
+  /** With a single template, each instance is its own side. With several templates, each template is one side. */
   #keepApart(templates: readonly string[], group: ApartGroup): void {
     for (const template of templates) {
       const side = templates.length === 1 ? (id: string) => id : () => template;
@@ -124,7 +123,7 @@ class UnitMaker {
     const isThere = bundle.some(({ id }) => this.#input.current.has(id));
     return {
       key: bundle[0].id,
-      // What is on one of each host is not replaced by what is new on another.
+      // An existing `each_host` replica is not interchangeable with a new replica on another host.
       kind: home !== undefined && isThere ? `${kindOf(bundle)}\n${home}` : kindOf(bundle),
       members,
       cpus: sum(bundle, "cpus"),
@@ -156,7 +155,7 @@ class UnitMaker {
     };
   }
 
-  /** Where most of the bundle is now; what is elsewhere has to come. */
+  /** Returns the host that currently has most members of the bundle. */
   #currentOf(bundle: readonly WantedInstance[]): HostRoom | undefined {
     const hosts = bundle.flatMap(({ id }) => this.#input.current.get(id)?.host ?? []);
     const counts = groupBy(hosts, (host) => host);
@@ -164,13 +163,13 @@ class UnitMaker {
     return most && this.#roomOf.get(most[0]);
   }
 
-  /** Where new instances are to be whose data is there already, as of one that was scaled down. */
+  /** Returns the host that already has data for new instances, for example after scaling down and up again. */
   #roomWithData(bundle: readonly WantedInstance[]): HostRoom | undefined {
     const [host] = bundle.flatMap(({ id }) => this.#input.dataOn?.get(id) ?? []);
     return host === undefined ? undefined : this.#roomOf.get(host);
   }
 
-  /** `home` is the only host that is asked, where there is one. */
+  /** If `home` is set, it is the only candidate host. */
   #eligibleFor(
     bundle: readonly WantedInstance[],
     templates: readonly string[],
@@ -201,7 +200,7 @@ class UnitMaker {
   }
 }
 
-/** Returns the problem of instances that found no host and are nowhere, with the reason for each host. */
+/** Returns the problem for a unit that cannot be placed, with the reason for each host. */
 export function refusal({ unit, reasons }: RefusedUnit): Problem {
   const only = reasons.length === 1 ? ` on host "${nameOf(reasons[0].host)}"` : "";
   return problem("PLAN_REFUSED", {
@@ -212,7 +211,7 @@ export function refusal({ unit, reasons }: RefusedUnit): Problem {
   });
 }
 
-/** Returns what is to be said of instances that stay where they are, as no host takes them. It keeps the plan from nothing. */
+/** Returns the warning for a unit that stays on its host because no other host can take the unit. */
 export function staying({ unit, reasons }: RefusedUnit): Problem {
   const { host } = unit.current!;
   return problem("PLAN_STAYS", {
@@ -241,14 +240,14 @@ function causeOf(reasons: readonly HostReason[]): Pick<Problem, "why" | "fix"> {
   return { why, fix: fixFor(reasons) };
 }
 
-/** Whether a problem tells of instances that found no host. */
+/** Whether a problem reports instances that cannot be placed. */
 export function isRefusal({ code }: Problem): boolean {
   return code === "PLAN_REFUSED" || code === "PLAN_STAYS" || code === "PLAN_DATA_STAYS";
 }
 
 const hostsNamedMax = 5;
 
-/** Each reason with the hosts that give it. */
+/** Formats each distinct reason together with the hosts that it applies to. */
 function byReason(reasons: readonly HostReason[]): string[] {
   return [...groupBy(reasons, ({ why }) => why)].map(([why, hosts]) => {
     const names = hosts.slice(0, hostsNamedMax).map(({ host }) => `"${nameOf(host)}"`);
@@ -294,7 +293,7 @@ function push<T>(map: Map<string, T[]>, key: string, item: T): void {
   else map.set(key, [item]);
 }
 
-/** Whether a refusal is about an instance. */
+/** Whether a problem concerns the given instance. */
 export function isAbout({ where }: Problem, instance: string): boolean {
   return where?.subject === instance || (where?.subjects?.includes(instance) ?? false);
 }

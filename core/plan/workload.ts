@@ -1,26 +1,26 @@
 import { sameJson } from "../base/mod.ts";
 import { type Change, hasType } from "../clout/mod.ts";
 
-/** What everything that runs derives from. */
+/** The base type of all nodes that run a program. */
 const workloadType = "org.khutulun:1.0::Workload";
 
 /**
- * The only type that ran before there was a base type. Graphs of that time name it alone, and their services run on for years
- * without another deploy; until every host is upgraded, new graphs name it alone as well.
+ * The only workload type before `Workload` was introduced. Older graphs list only this type and may run for years
+ * without a deploy. New graphs also omit `Workload` until all hosts are upgraded.
  */
 const firstWorkloadType = "org.khutulun:1.0::Process";
 
-/** Whether a node or an instance of these types runs: it may have secrets, and policies say how it runs. */
+/** Whether a node or instance runs a program, and so can have secrets and Restart or Isolation policies. */
 export function isWorkload(it: { readonly types: readonly string[] }): boolean {
   return hasType(it, workloadType) || hasType(it, firstWorkloadType);
 }
 
-/** Whether a node stands for what its host runs already, with the ports that it has. */
+/** Whether a node represents a systemd unit that already exists on its host, including the unit's ports. */
 export function isFound(it: { readonly types: readonly string[] }): boolean {
   return hasType(it, "org.khutulun:1.0::Unit");
 }
 
-/** Whether a change of a node is only that its types name the base type by now: nobody has asked for that. */
+/** Whether a change only adds the base type `Workload` to a node, which is not a change that the user made. */
 export function isBaseTypeGained({ path, from, to }: Change): boolean {
   if (path.join("/") !== "types" || !Array.isArray(from) || !Array.isArray(to)) return false;
   return from.includes(firstWorkloadType) &&

@@ -4,7 +4,7 @@ import { graph, host, plan, typed } from "./_shop.ts";
 import { ruledProperties, stoppedByPolicy } from "./running.ts";
 import { isWorkload } from "./workload.ts";
 
-/** A graph as it was compiled before there was a base type. */
+/** A graph as compiled before the base type `Workload` existed. */
 function shop(port: number): Clout {
   return graph({ web: { properties: { port } }, db: { properties: { exclusive: true } } }, {
     calm: { type: "Restart", targets: ["web"], properties: { limit: 3 } },
@@ -12,7 +12,7 @@ function shop(port: number): Clout {
   });
 }
 
-/** Returns the same graph as it is compiled now. */
+/** Returns the same graph with the base type `Workload` added. */
 function withBaseType(clout: Clout): Clout {
   const vertexes = [...clout.vertexes].map(([id, vertex]) =>
     [id, { ...vertex, types: [...vertex.types, ...typed("Workload")] }] as const
@@ -20,7 +20,7 @@ function withBaseType(clout: Clout): Clout {
   return { ...clout, vertexes: new Map(vertexes) };
 }
 
-Deno.test("isWorkload() knows what runs, also in graphs that are older than the base type", () => {
+Deno.test("isWorkload() recognises workloads, also in graphs that predate the Workload type", () => {
   assert(isWorkload({ types: typed("Process", "Workload") }));
   assert(isWorkload({ types: typed("Process") }));
   assert(isWorkload({ types: ["acme:1.0::Server", ...typed("Process")] }));
@@ -30,7 +30,7 @@ Deno.test("isWorkload() knows what runs, also in graphs that are older than the 
 });
 
 for (const [form, clout] of [["old", shop(1)], ["new", withBaseType(shop(1))]] as const) {
-  Deno.test(`policies on how instances run hold in a graph of the ${form} form`, () => {
+  Deno.test(`Restart and Isolation policies apply to a graph in the ${form} form`, () => {
     assert.deepEqual(plan(clout, [host("a")]).problems, []);
     assert.equal(stoppedByPolicy(clout, { vertex: "web" }), "near");
     assert.deepEqual(ruledProperties(clout, "web"), {
@@ -41,7 +41,7 @@ for (const [form, clout] of [["old", shop(1)], ["new", withBaseType(shop(1))]] a
   });
 }
 
-Deno.test("planService() tells what was asked for, and not that types have gained their base type", () => {
+Deno.test("planService() reports a changed property, but not the added Workload base type", () => {
   const before = { clout: shop(1), instances: plan(shop(1), [host("a")]).instances };
   const reasons = (clout: Clout) =>
     plan(clout, [host("a")], { before }).changes.map(({ id, reasons }) => [id, ...reasons]);

@@ -8,47 +8,46 @@ import {
 import type { Clout } from "../clout/mod.ts";
 import type { Outcome } from "./outcomes.ts";
 
-/** What it takes to tell for how long an instance is away. */
 export interface AbsenceInput {
   readonly outcome: Outcome;
   readonly clout: Clout;
-  /** Whether its host is lost, and not drained. */
+  /** Whether the instance's host fails, as opposed to being drained. */
   readonly isLost: boolean;
-  /** Whether its host goes down after the drain. */
+  /** Whether the instance's host is rebooted after the drain. */
   readonly isRebooted?: boolean;
-  /** Whether its data moves with it. */
+  /** Whether the instance's data is moved too. */
   readonly movesData: boolean;
-  /** How many others of its node serve now, and stay where they are. */
+  /** The number of other replicas that are serving and stay on their hosts. */
   readonly others: number;
-  /** How long its last start took, where that is known. */
+  /** The duration of the instance's last start, if known. */
   readonly startMs?: number;
-  /** After how long a loss is known. */
+  /** The time needed to detect a failed host. */
   readonly knownMs: number;
 }
 
-/** For how long nobody serves in an instance's place, in the parts of which that is made. */
+/** The estimated downtime of an instance, and its components. */
 export interface Absence {
-  /** Absent where that is until its host is back. */
+  /** The total downtime. Absent if the downtime lasts until the host returns. */
   readonly awayMs?: number;
   readonly reason:
     | "others"
-    /** It runs on until its replacement is ready, or where it is. */
+    /** The instance keeps running, either until its replacement is ready or on its current host. */
     | "runs-on"
     | "stopped"
     | "new"
-    /** Nobody is served by it: the next host has its later runs. */
+    /** The instance is a job, whose later runs take place on the new host. */
     | "job"
-    /** Its data moves with it: it is stopped for the last of it. */
+    /** The instance is stopped while the last part of its data is copied. */
     | "data"
-    /** It may not run twice: it stops first. */
+    /** The instance is exclusive, so it must stop before its replacement starts. */
     | "exclusive"
     | "lost"
     | "waits";
-  /** How many others serve. */
+  /** The number of other replicas that keep serving. */
   readonly others?: number;
-  /** Until another host may start it. */
+  /** The time until another host may start the instance. */
   readonly waitMs?: number;
-  /** Until it has started; absent where no event tells. */
+  /** The time that the instance needs to start. Absent if no event records a start. */
   readonly startMs?: number;
 }
 

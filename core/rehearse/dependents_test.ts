@@ -23,7 +23,7 @@ function node(name: string, type: string, targets: readonly string[], parts: obj
   };
 }
 
-Deno.test("DependencyGraph follows connections through ports and other services, and ends in a cycle", () => {
+Deno.test("DependencyGraph follows connections through ports and other services, and terminates on a cycle", () => {
   const elsewhere = (service: string, name: string) =>
     node("remote", "Elsewhere", [], { properties: { service, node: name } });
   const graphs = {

@@ -1,17 +1,17 @@
 import type { HostInventory } from "../plan/mod.ts";
 
-/** What happens to hosts, by their ids. */
+/** The hypothetical changes to hosts in a rehearsal, by host id. */
 export interface HostChanges {
-  /** They lose their power. */
+  /** The hosts that fail without warning. */
   readonly lose?: readonly string[];
   readonly drain?: readonly string[];
-  /** They join, with nothing on them. */
+  /** The empty hosts that join the cluster. */
   readonly add?: readonly HostInventory[];
-  /** Those that are lost will not return: nothing waits for them. */
+  /** Whether the failed hosts are declared lost, so that no instance waits for them. */
   readonly isGivenUp?: boolean;
 }
 
-/** Returns hosts as they are after changes. */
+/** Applies hypothetical changes to a host inventory. */
 export function hostsAfter(
   hosts: readonly HostInventory[],
   { lose = [], drain = [], add = [], isGivenUp = false }: HostChanges,

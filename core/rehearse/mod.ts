@@ -1,8 +1,10 @@
 /**
- * What would become of services if hosts were gone, drained or new. All of it is pure, and nothing is changed.
+ * What-if simulation for `khutulun rehearse`: predicts where instances would go if hosts failed, were drained or were
+ * added. All functions are pure.
  *
- * Each service is planned by `plan/`, as the agents would plan it, and sees what those before it have taken. A loss is taken over
- * by several hosts at once, in no fixed order: `play` tells one way in which that may end, and `outcomesOf` compares several.
+ * Each service is planned by `plan/` and sees the resources that earlier services have taken. After a failure, several
+ * hosts replan concurrently in no fixed order, so `play` simulates one order and `outcomesOf` combines the results of
+ * several orders.
  */
 export { type Absence, type AbsenceInput, absenceOf } from "./absence.ts";
 export { DependencyGraph } from "./dependents.ts";

@@ -14,23 +14,24 @@ import {
 import { type HostChanges, hostsAfter } from "./hosts_after.ts";
 import type { Played, PlayedService } from "./play.ts";
 
-/** What becomes of an instance. */
+/** The predicted result for one instance, across all simulated orders. */
 export interface Outcome {
   readonly ref: ServiceRef;
   readonly instance: Instance;
-  /** Where it is now; absent where it is new. */
+  /** The current host. Absent for a new instance. */
   readonly from?: string;
-  /** Where it goes, the most likely host first; none where no host takes it. */
+  /** The possible new hosts, most likely first. Empty if the instance cannot be placed. */
   readonly to: readonly string[];
   /**
-   * What becomes of it where no host takes it, in any order: it `waits` where it is, or is `spare`, as the service can do without it.
+   * Set if the instance cannot be placed in some order: the instance `waits` on its host, or is `spare` because the
+   * service can run without it.
    */
   readonly left?: "waits" | "spare";
-  /** Why no host takes it. */
+  /** The reason why the instance cannot be placed. */
   readonly problem?: Problem;
 }
 
-/** Returns what becomes of the programs that the changes concern, by service and instance. */
+/** Returns the outcomes of the programs that the host changes affect, sorted by service and instance. */
 export function outcomesOf(
   plays: readonly Played[],
   hosts: readonly HostInventory[],
@@ -56,7 +57,7 @@ export function outcomesOf(
   });
 }
 
-/** What became of an instance in one order. */
+/** The result for one instance in one simulated order. */
 interface End {
   readonly instance: Instance;
   readonly from?: string;
@@ -80,7 +81,7 @@ function joined(ref: ServiceRef, ends: readonly End[]): Outcome {
   };
 }
 
-/** Returns the end of each program that is wanted before or after. */
+/** Returns the result for each program that is desired before or after the changes. */
 function endsOf(played: PlayedService, left: ReadonlySet<string>): ReadonlyMap<string, End> {
   const { clout, problems } = played;
   const wanted = (instances: readonly Instance[]) =>
@@ -107,7 +108,10 @@ function endsOf(played: PlayedService, left: ReadonlySet<string>): ReadonlyMap<s
   return ends;
 }
 
-/** Returns whether a service can do without an instance that has no place: enough others have one, or it is of its host. */
+/**
+ * Returns a predicate for whether an unplaced instance is dispensable: enough other replicas are placed, or its node is
+ * `each_host`.
+ */
 function sparesOf(
   { clout, scale }: PlayedService,
   placed: readonly Instance[],

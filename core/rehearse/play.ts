@@ -14,52 +14,55 @@ import {
 import { type HostChanges, hostsAfter } from "./hosts_after.ts";
 import { type Placed, World } from "./world.ts";
 
-/** A service that is placed again, or for the first time. */
+/** A service to plan or replan in a rehearsal. */
 export interface RehearsedService {
   readonly placing: Omit<ServicePlanInput, "hosts">;
-  /** The hosts as they are, as far as it asks for them. */
+  /** The current hosts, with the details that this service needs. */
   readonly hosts: readonly HostInventory[];
-  /** Whether what others ask for is counted. */
+  /** Whether the resource requests of other services are counted. */
   readonly countsRequests: boolean;
-  /** Whether it is deployed first, while the hosts are still there. */
+  /** Whether the service is deployed before the hosts change. */
   readonly isDeployed?: boolean;
 }
 
 export interface RehearsalInput {
   readonly changes: HostChanges;
-  /** Those that the changes may concern, in the order of the state. */
+  /** The services that the changes may affect, in the order in which the store lists them. */
   readonly services: readonly RehearsedService[];
-  /** What hosts have of all services, by name. */
+  /** The host usage of every service, by service name. */
   readonly shares: ReadonlyMap<string, readonly HostShare[]>;
 }
 
-/** What became of a service. */
+/** The result for one service in one simulated order. */
 export interface PlayedService extends Placed {
-  /** Its instances as they are now, less those that a new template no longer wants. */
+  /** The current instances, except for instances that a new template removes. */
   readonly before: readonly Instance[];
   readonly problems: readonly Problem[];
   readonly scale?: ServicePlanInput["scale"];
 }
 
-/** One way in which changes may end. */
+/** The result of simulating one order. */
 export interface Played {
   /** In the order of the input. */
   readonly services: readonly PlayedService[];
-  /** What services have of hosts in the end. */
+  /** The final resource usage of the cluster. */
   readonly world: World;
 }
 
-/** What finds no place is tried again so often, as others that have moved leave room. */
+/**
+ * The maximum number of placement rounds. Unplaced instances are retried, because instances that moved free up
+ * capacity.
+ */
 const triesMax = 3;
 
-/** A host places one service after the other; it takes this long for each, in a unit of its own. */
+/** The range of simulated time, in arbitrary units, that a host needs to replan one service. */
 const [fastest, slowest] = [10, 30];
-/** Within so long all hosts have seen a loss. */
+/** All hosts detect a failure within this simulated time. */
 const seenWithin = 60;
 
 /**
- * Plays one of many orders in which hosts place services again. It stops after each service, so that who calls can do something
- * else meanwhile.
+ * Simulates one order in which hosts replan their services. Yields after each step, so that the caller can do other
+ * work.
  */
 export function* play(input: RehearsalInput, order: number): Generator<void, Played> {
   const world = new World(input.shares);
@@ -97,7 +100,9 @@ function deploy(
   return { ...service, instances, before: known.filter(({ id }) => wanted.has(id)) };
 }
 
-/** Once a service has started, its directories have data: that stays where it is. */
+/**
+ * Returns the data directories that a service will hold once it has started, which bind its instances to their hosts.
+ */
 function writtenBy({ clout, instances }: Placed): readonly HeldData[] {
   return instances.flatMap((directory) => {
     const node = clout.vertexes.get(directory.vertex);
@@ -113,8 +118,8 @@ function writtenBy({ clout, instances }: Placed): readonly HeldData[] {
 type Turn = (world: World, found: Map<RehearsedService, PlayedService>) => void;
 
 /**
- * Returns what happens, in its order: a host reads how things are, places a service, and writes that a little later. What
- * another host writes in between, it has not seen.
+ * Returns the simulated actions in time order. A host reads the state, plans a service, and writes the plan slightly
+ * later, without seeing the writes of other hosts in between.
  */
 function turnsOf(
   services: readonly RehearsedService[],
@@ -143,7 +148,10 @@ function turnsOf(
   return events.sort((a, b) => a.at - b.at).map(({ turn }) => turn);
 }
 
-/** Returns which host places a service again: of what is lost, the first in the service's order; a drain is done by one for all. */
+/**
+ * Returns the host that replans a service. After a failure, this is the first host in the takeover order. In a drain,
+ * one host replans all services.
+ */
 function placerOf({ placing, hosts }: RehearsedService, changes: HostChanges): string {
   const after = hostsAfter(hosts, changes);
   const gone = new Set(after.filter(isAway).map(({ id }) => id));
@@ -192,7 +200,10 @@ function isStuck(
   return instances.some(({ host, want }) => want !== "absent" && left.has(host));
 }
 
-/** Hosts that live remove what has moved away from them, which leaves room for others. Returns whether any does. */
+/**
+ * Drops the tombstones on live hosts, which frees capacity for other services. Returns whether any tombstone was
+ * dropped.
+ */
 function forgetRemoved(
   services: readonly RehearsedService[],
   changes: HostChanges,

@@ -15,7 +15,7 @@ import {
 
 type Hosts = readonly HostInventory[];
 
-/** Services by name, placed one after the other on hosts as they are. */
+/** Places the given services one after another on the current hosts. */
 function cluster(hosts: Hosts, clouts: Readonly<Record<string, Clout>>, changes: HostChanges) {
   const shares = new Map<string, ReturnType<typeof sharesOf>>();
   const services = Object.entries(clouts).map(([service, clout]) => {
@@ -61,7 +61,7 @@ const web = (cpus: number, min?: number, max = min) =>
 
 const room = (cpus: number) => ({ capacity: { cpus } });
 
-Deno.test("play() lets each service see what those before it have taken", () => {
+Deno.test("play() accounts for the resources that earlier services have taken", () => {
   const hosts = [host("a", room(8)), host("b", room(4)), host("c", room(4))];
   const all = cluster(hosts, { one: web(3), two: web(3) }, { lose: ["a", "b"], drain: [] });
   const there = all.input.services.flatMap(({ placing }) => placing.before.instances);
@@ -73,7 +73,7 @@ Deno.test("play() lets each service see what those before it have taken", () => 
   assert.equal(places.filter((each) => each === "c").length, 1, "there is room for one");
 });
 
-Deno.test("outcomesOf() names every host to which an instance may go", () => {
+Deno.test("outcomesOf() lists every host that an instance may move to", () => {
   const hosts = [host("a", room(16)), host("b", room(4)), host("c", room(4))];
   const services = Object.fromEntries(
     Array.from({ length: 4 }, (_, at) => [`s${at}`, web(2)]),
@@ -89,7 +89,7 @@ Deno.test("outcomesOf() names every host to which an instance may go", () => {
   assert.deepEqual(told({ input: all, hosts }), lines, "the same each time");
 });
 
-Deno.test("outcomesOf() tells which copies a service can do without", () => {
+Deno.test("outcomesOf() marks an unplaced replica as spare only if the service can run without it", () => {
   const hosts = [host("a", room(2)), host("b", room(2)), host("c", room(2))];
   const few = cluster(hosts, { shop: web(2, 2, 3) }, { lose: ["a"] });
   assert.match(told(few).join(), /^shop\/web-\d spare$/);
@@ -97,7 +97,7 @@ Deno.test("outcomesOf() tells which copies a service can do without", () => {
   assert.match(told(all).join(), /^shop\/web-\d waits$/);
 });
 
-Deno.test("shortageOf() names what would do, on the host that lacks least", () => {
+Deno.test("shortageOf() returns the host that needs the fewest extra resources, and the amount", () => {
   const hosts = [host("a", room(4)), host("b", room(1.5)), host("c", room(1))];
   const { input } = cluster(hosts, { build: web(2) }, { lose: ["a"] });
   const end = played(input);
@@ -105,7 +105,7 @@ Deno.test("shortageOf() names what would do, on the host that lacks least", () =
   assert.deepEqual(found, { host: "b", cpus: 0.5, memoryBytes: 0 });
 });
 
-Deno.test("play() deploys a new service before hosts go", () => {
+Deno.test("play() deploys a new service before applying the host changes", () => {
   const hosts = [host("a"), host("b")];
   const ref = { namespace: "default", service: "new" };
   const clout = graph({ web: { to: { directory: "data" } }, data: { type: "Directory" } });
@@ -118,7 +118,7 @@ Deno.test("play() deploys a new service before hosts go", () => {
   assert.deepEqual(told(found), ["new/web-0 waits"], "it has data there by then");
 });
 
-Deno.test("play() deploys another template of a service: what is new is told, and what goes is not", () => {
+Deno.test("play() deploys a changed template, and the outcomes list new instances but not removed instances", () => {
   const hosts = [host("a"), host("b")];
   const { input } = cluster([hosts[0]], { shop: web(1, 1) }, {});
   const [{ placing }] = input.services;
@@ -136,7 +136,7 @@ Deno.test("play() deploys another template of a service: what is new is told, an
   assert.deepEqual(rehearse(web(1, 1), { clout: more, instances }), []);
 });
 
-Deno.test("withMemory() counts what was used where a template is silent", () => {
+Deno.test("withMemory() uses the measured memory for programs without a memory request", () => {
   const clout = graph({ web: {}, db: { properties: { memory: 5 } }, data: { type: "Directory" } });
   const used = new Map([["web", 100], ["db", 100], ["data", 100]]);
   const instances = plan(clout, [host("a")]).instances;
@@ -144,7 +144,7 @@ Deno.test("withMemory() counts what was used where a template is silent", () => 
   assert.equal(requests.memoryBytes, 105);
 });
 
-Deno.test("absenceOf() adds up how long nobody serves", () => {
+Deno.test("estimateDowntime() adds up the wait and start times of an instance", () => {
   const clout = graph({
     web: {},
     only: { properties: { exclusive: true } },

@@ -10,17 +10,17 @@ import {
 import { type HostChanges, hostsAfter } from "./hosts_after.ts";
 import type { Played, PlayedService, RehearsedService } from "./play.ts";
 
-/** What a host would need besides, so that all instances of a service find a place. */
+/** The extra resources that one host would need so that all instances of a service can be placed. */
 export interface Shortage extends Required<Resources> {
   readonly host: string;
 }
 
-/** So many hosts are tried, those first that lack least. */
+/** The maximum number of hosts to try, starting with the smallest shortage. */
 const triedMax = 8;
 
 /**
- * Returns the host that lacks least to take what found no place, and what it lacks; nothing where processors and memory are not what
- * is missing. The planner has the last word: it places the service as if the host had that.
+ * Returns the host that needs the fewest extra resources to take the unplaced instances, or `undefined` if CPU and
+ * memory are not the obstacle. Each candidate is verified by replanning with the extra resources.
  */
 export function shortageOf(
   { placing, hosts, countsRequests }: RehearsedService,

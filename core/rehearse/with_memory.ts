@@ -1,7 +1,10 @@
 import { type Clout, Scalar } from "../clout/mod.ts";
 import { isProgram, requestsOf } from "../plan/mod.ts";
 
-/** Returns a graph in which programs ask for as much memory as they have used, by vertex, where the template is silent. */
+/**
+ * Returns a graph in which each program without a memory request requests its measured usage. `bytes` is keyed by
+ * vertex id.
+ */
 export function withMemory(clout: Clout, bytes: ReadonlyMap<string, number>): Clout {
   const vertexes = [...clout.vertexes].map(([id, vertex]) => {
     const used = bytes.get(id);

@@ -9,19 +9,19 @@ import {
   sumOfShares,
 } from "../plan/mod.ts";
 
-/** A service as it would be. */
+/** A service with its simulated placement. */
 export interface Placed {
   readonly ref: ServiceRef;
   readonly clout: Clout;
   readonly instances: readonly Instance[];
 }
 
-/** What services have of hosts while they are placed, one after the other. */
+/** Tracks the resources and claims that services hold during a rehearsal. */
 export class World {
   readonly #shares: Map<string, readonly HostShare[]>;
   readonly #placed = new Map<string, Placed>();
 
-  /** `shares` are those of all services, by name. */
+  /** `shares` contains the host usage of every service, by service name. */
   constructor(shares: ReadonlyMap<string, readonly HostShare[]>) {
     this.#shares = new Map(shares);
   }
@@ -36,12 +36,15 @@ export class World {
     this.#shares.set(name, sharesOf(placed.clout, placed.instances));
   }
 
-  /** Returns what all services ask for, by host. */
+  /** Returns the resources that all services reserve, by host. */
   used(): ReturnType<typeof sumOfShares> {
     return sumOfShares(this.#shares.values());
   }
 
-  /** Returns hosts as a service finds them. What others ask for is told to one that asks for something itself, as in a real plan. */
+  /**
+   * Returns the host inventory for planning one service. As in a real plan, the reservations of other services count
+   * only if the service requests resources itself.
+   */
   hostsFor(
     ref: ServiceRef,
     hosts: readonly HostInventory[],

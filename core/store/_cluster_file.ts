@@ -6,11 +6,11 @@ import { guarded } from "./_file_problems.ts";
 import type { ClusterSpec } from "./documents.ts";
 import { Layout } from "./layout.ts";
 
-/** Returns what `cluster.yaml` says. Why there is none, or not one for us, is a problem of its own code. */
+/** Reads `cluster.yaml`. Each reason for a missing or unreadable file has its own problem code. */
 export function readCluster(context: StoreContext): Promise<ClusterSpec> {
   const path = new Layout(context.root).cluster;
   return guarded(context, `read "${path}"`, async () => {
-    // Opening the directory makes an NFS client forget that the file was missing.
+    // Opening the directory clears the NFS client's negative cache entry for the file.
     await context.files.statMany([context.root]);
     const text = await readIfThere(context, path);
     if (text === undefined) return await explainAbsence(context);

@@ -2,19 +2,19 @@ import type { Clock, Files, Locks, Random } from "../ports/mod.ts";
 import type { FileTime } from "./_file_time.ts";
 import { KnownSince } from "./_known_since.ts";
 
-/** What every part of the store works with. */
+/** The dependencies and caches that all parts of a store share. */
 export interface StoreContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly files: Files;
   readonly locks: Locks;
-  /** The state directory, absolute, without a slash at its end. */
+  /** The absolute path of the state directory, without a trailing slash. */
   readonly root: string;
-  /** Who writes: the host, and which of its agent's lives it is. */
+  /** The writer's identity: the host id, and the id of the agent's current run. */
   readonly writer: { readonly host: string; readonly boot: string };
-  /** How long to wait for a lock before going on without it. */
+  /** How long to wait for a lock before continuing without the lock. */
   readonly lockWaitMs: number;
-  /** Directories that are known to outlast a power loss. */
+  /** The directories that are known to be synced to disk. */
   readonly lasting: Set<string>;
   readonly fileTime: FileTime;
   /** Whether the state was on NFS when its mount was last checked. */
@@ -22,31 +22,29 @@ export interface StoreContext {
   readonly knownSince: KnownSince;
 }
 
-/** What a store is opened with. */
 export interface StoreOptions {
   readonly clock: Clock;
   readonly random: Random;
-  /** Of the shared state: operations past their deadline fail with `ETIMEDOUT`. */
+  /** File access for shared storage. Operations that exceed their deadline fail with `ETIMEDOUT`. */
   readonly files: Files;
   readonly locks: Locks;
-  /** The state directory, absolute. */
+  /** The absolute path of the state directory. */
   readonly root: string;
   readonly writer: { readonly host: string; readonly boot: string };
-  /** How long to wait for a lock before going on without it; 5 s unless told. */
+  /** How long to wait for a lock before continuing without the lock. Defaults to 5 s. */
   readonly lockWaitMs?: number;
 }
 
-/** How long a lock's holder may take before it counts as dead or paused. */
+/** After this time, the holder of a lock is assumed to be dead or paused. */
 export const lockWaitMsDefault = 5_000;
 
-/** Returns a short name that nobody else makes: for temporary files. */
+/** Returns a short, unique name for a temporary file. */
 export function uniqueName(context: Pick<StoreContext, "random" | "writer">): string {
   const bytes = context.random.bytes(8);
   const text = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
   return `${context.writer.host}-${text}`;
 }
 
-/** Returns the context of a store that is opened so. */
 export function contextOf(options: StoreOptions): StoreContext {
   const { root, lockWaitMs = lockWaitMsDefault, clock, random, files, locks, writer } = options;
   const trimmed = root.length > 1 ? root.replace(/\/+$/, "") : root;

@@ -2,9 +2,9 @@ import type { StoreContext } from "./_context.ts";
 import { isFileError } from "./_file_problems.ts";
 
 /**
- * Makes a directory and what is missing above it, so that all of it survives a power loss.
+ * Creates a directory and its missing parents, and syncs them so that they survive a power loss.
  *
- * One that is there may have been made by somebody who died before it was to last: that is mended, once a life.
+ * An existing directory is also synced, once per process, because its creator may have crashed before syncing it.
  */
 export async function makeLastingDirectory(
   { files, lasting, root }: Pick<StoreContext, "files" | "lasting" | "root">,
@@ -21,13 +21,13 @@ export async function makeLastingDirectory(
     lasting.add(found);
   }
   for (const each of missing) {
-    await files.makeDirectory(each, { mode, parents: true }); // another may have made it meanwhile
+    await files.makeDirectory(each, { mode, parents: true }); // Another process may have created the directory concurrently.
     await files.syncDirectory(parentOf(each) || "/");
     lasting.add(each);
   }
 }
 
-/** Returns the names in a directory, our temporary ones left out; none where there is no directory. */
+/** Lists a directory, omitting dot files by default. Returns an empty list if the directory does not exist. */
 export async function listNames(
   { files }: Pick<StoreContext, "files">,
   path: string,
@@ -37,7 +37,7 @@ export async function listNames(
   return options.withHidden ? names : names.filter((name) => !name.startsWith("."));
 }
 
-/** Removes a directory with all in it, as somebody else may do at the same time. */
+/** Removes a directory recursively. Tolerates a concurrent removal by another process. */
 export async function removeTree(
   context: Pick<StoreContext, "files">,
   path: string,
@@ -51,7 +51,7 @@ export async function removeTree(
   await files.removeDirectory(path).catch(ignoreAbsence);
 }
 
-/** Removes a name; none is no error. */
+/** Removes a file. A missing file is not an error. */
 export async function removeIfThere(
   { files }: Pick<StoreContext, "files">,
   path: string,
@@ -59,7 +59,7 @@ export async function removeIfThere(
   await files.remove(path).catch(ignoreAbsence);
 }
 
-/** Returns the text of a file, or nothing where there is none. */
+/** Reads a text file. Returns `undefined` if the file does not exist. */
 export async function readIfThere(
   { files }: Pick<StoreContext, "files">,
   path: string,
@@ -68,8 +68,8 @@ export async function readIfThere(
 }
 
 /**
- * Returns what is found; nothing where there is no such name. A network file system knows what was removed or replaced by a
- * handle that is stale: the name, asked again, is not.
+ * Runs a read and returns `undefined` on `ENOENT`. Retries once on `ESTALE`, which a network file system reports for a
+ * cached handle of a removed or replaced file.
  */
 async function untilKnown<T>(look: () => Promise<T>): Promise<T | undefined> {
   for (let isRetry = false;; isRetry = true) {
@@ -82,7 +82,7 @@ async function untilKnown<T>(look: () => Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** Returns the directory that a path is in. */
+/** Returns the parent directory of a path. */
 export function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/"));
 }

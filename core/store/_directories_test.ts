@@ -2,7 +2,7 @@ import { deepEqual, equal } from "node:assert/strict";
 import { FileError, type Files } from "../ports/mod.ts";
 import { listNames, readIfThere } from "./_directories.ts";
 
-Deno.test("listNames() and readIfThere() ask again for what was replaced or removed under a stale handle", async () => {
+Deno.test("listNames() and readIfThere() retry after a stale file handle", async () => {
   const stale = new FileError("ESTALE", "read", "/state/a");
   const gone = new FileError("ENOENT", "read", "/state/a");
   const after = (...answers: unknown[]) => () => {

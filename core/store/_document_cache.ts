@@ -6,20 +6,20 @@ interface Entry {
   readonly document: unknown;
 }
 
-/** Bounds on what is kept; a parsed document takes several times the room of its text. */
+/** The cache limits. The weight is the size of the text; a parsed document needs several times as much memory. */
 const bounds = { entriesMax: 8_000, weightMax: 4 * 1024 * 1024 };
 
 /**
- * Parsed documents that were read lately.
+ * An LRU cache of parsed documents.
  *
- * A generation never changes, but its name can come again with a service that was removed and made anew; other documents are
- * replaced as whole files, and people edit files: what is kept counts only for the very file that it was read from. A list
- * goes through all documents in turn, so one that does not fit here gains nothing: room is for thousands of small ones.
+ * An entry is valid only for the same file (device, inode, size and mtime), because a path can be reused, replaced or
+ * edited by hand. Listings read all documents in sequence, which defeats an LRU cache that is too small, so the cache
+ * holds thousands of small documents.
  */
 export class DocumentCache {
   readonly #entries: RecentlyUsed<Entry>;
 
-  /** @param textBytesMax How much text is kept as documents at most. */
+  /** @param textBytesMax The maximum total text size of the cached documents. */
   constructor(textBytesMax = bounds.weightMax) {
     this.#entries = new RecentlyUsed({ ...bounds, weightMax: textBytesMax });
   }

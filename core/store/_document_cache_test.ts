@@ -9,7 +9,7 @@ function info(inode: number, sizeBytes = 10): FileInfo {
   };
 }
 
-Deno.test("get() knows a document again only by the file that it was read from", () => {
+Deno.test("DocumentCache returns a document only if its file is unchanged", () => {
   const cache = new DocumentCache();
   cache.put("/a.1", info(1), "one");
   assert.equal(cache.get("/a.1", info(1)), "one");
@@ -18,7 +18,7 @@ Deno.test("get() knows a document again only by the file that it was read from",
   assert.equal(cache.get("/a.2", info(1)), undefined);
 });
 
-Deno.test("put() drops what was used least lately when there is too much", () => {
+Deno.test("DocumentCache evicts the least recently used document if it is full", () => {
   const cache = new DocumentCache();
   const third = 1400 * 1024;
   cache.put("/a.1", info(1, third), "one");

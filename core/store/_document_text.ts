@@ -3,14 +3,14 @@ import { parseData, writeYaml } from "../yaml/mod.ts";
 import { sealText } from "./_seal.ts";
 import { type StateDocument, stateFormat } from "./documents.ts";
 
-/** How one kind of document is written and read. */
+/** Encodes and decodes one kind of document. */
 export interface SpecCodec<Spec> {
   readonly kind: string;
   encode(spec: Spec): JsonObject;
   decode(json: JsonObject): Spec;
 }
 
-/** Returns the codec of a spec that is plain data. */
+/** Returns the identity codec, for a spec that is plain JSON. */
 export function plainCodec<Spec>(kind: string): SpecCodec<Spec> {
   return {
     kind,
@@ -19,7 +19,7 @@ export function plainCodec<Spec>(kind: string): SpecCodec<Spec> {
   };
 }
 
-/** Returns the text of a document: the envelope first, so that a person sees at the top what it is. */
+/** Serialises a document. The envelope comes first, so that a reader of the file sees its kind at the top. */
 export function formatDocument<Spec>(
   codec: SpecCodec<Spec>,
   document: StateDocument<Spec>,
@@ -29,7 +29,7 @@ export function formatDocument<Spec>(
   return sealText(writeYaml(json));
 }
 
-/** Returns the document of a text. What cannot be understood is a `STATE_…` problem that names the file. */
+/** Parses a document. Invalid text throws a `STATE_…` problem that names the file. */
 export function parseDocument<Spec>(
   codec: SpecCodec<Spec>,
   text: string,
@@ -55,7 +55,7 @@ export function parseDocument<Spec>(
   };
 }
 
-/** Returns the map that a text holds. */
+/** Parses a YAML map, or throws `STATE_DAMAGED`. */
 export function parseObject(text: string, path: string): JsonObject {
   let json: Json;
   try {
@@ -67,7 +67,7 @@ export function parseObject(text: string, path: string): JsonObject {
   return isObject(json) ? json : damaged(path, "It does not contain a map");
 }
 
-/** Refuses what a newer version wrote: to write beside it could lose what this one does not know. */
+/** Rejects a document in a newer format, because rewriting it could lose fields that this version does not know. */
 export function checkFormat(format: Json | undefined, path: string): void {
   if (typeof format !== "number") damaged(path, "Its format version is missing");
   if (format <= stateFormat) return;
@@ -79,7 +79,7 @@ export function checkFormat(format: Json | undefined, path: string): void {
   });
 }
 
-/** Stops on a file that nobody who keeps to the protocol has written. */
+/** Throws `STATE_DAMAGED` for a file that Khutulun cannot have written. */
 export function damaged(path: string, why: string, cause?: ProblemError["problem"]): never {
   fail("STATE_DAMAGED", {
     what: `Cannot read "${path}": the file is damaged`,
@@ -91,7 +91,7 @@ export function damaged(path: string, why: string, cause?: ProblemError["problem
   });
 }
 
-/** Returns what a document says; `STATE_DAMAGED` where its codec does not take it. */
+/** Decodes a document's spec. Throws `STATE_DAMAGED` if the codec rejects the spec. */
 export function decodeSpec<Spec>(codec: SpecCodec<Spec>, spec: JsonObject, path: string): Spec {
   try {
     return codec.decode(spec);
@@ -105,18 +105,18 @@ function isObject(json: Json | undefined): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json);
 }
 
-/** Returns the epoch of a document without reading all of it: the envelope is at the top. */
+/** Reads the epoch from the envelope at the top of a document, without parsing the rest. */
 export function epochOf(text: string, path: string): number {
   const epoch = /^epoch: (\d+)$/m.exec(text.slice(0, 1_000))?.[1];
   return epoch === undefined ? damaged(path, "Its epoch is missing") : Number(epoch);
 }
 
-/** Whether a document is there and cannot be understood. */
+/** Whether an error reports a damaged document. */
 export function isDamaged(error: unknown): error is ProblemError {
   return error instanceof ProblemError && error.problem.code === "STATE_DAMAGED";
 }
 
-/** To be given to `catch` where one damaged document is to hide no other: it is read as none. */
+/** A `catch` handler that treats a damaged document as missing, so that the other documents can still be read. */
 export function skipDamaged(error: unknown): undefined {
   if (!isDamaged(error)) throw error;
 }

@@ -3,10 +3,10 @@ import type { StoreContext } from "./_context.ts";
 import { listNames, removeIfThere } from "./_directories.ts";
 import { decodeName } from "./layout.ts";
 
-/** A document's files: its generations, and the copy for people. */
+/** Matches the files of a document: its generations and its readable `.yaml` copy. */
 const documentFile = /^(.+)\.(\d+|yaml)$/;
 
-/** Returns the names of the documents with generations among the files of a directory. */
+/** Returns the names of the documents that have generations in a directory listing. */
 export function documentsIn(files: readonly string[]): string[] {
   const bases = files.flatMap((file) => {
     const [, base, end] = documentFile.exec(file) ?? [];
@@ -15,13 +15,13 @@ export function documentsIn(files: readonly string[]): string[] {
   return [...new Set(bases)].map(decodeName).sort(compareStrings);
 }
 
-/** Removes a document with all its generations. No error where there is none. */
+/** Removes a document with all its generations. A missing document is not an error. */
 export async function removeDocument(
   context: StoreContext,
   directory: string,
   own: string,
 ): Promise<void> {
-  // The newest last: until then it is there, and whole; what is old never counts as the newest.
+  // Remove the newest generation last, so that an old generation never appears to be the newest.
   const files = (await listNames(context, directory))
     .flatMap((file) => {
       const [, base, end] = documentFile.exec(file) ?? [];

@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "../base/mod.ts";
 import type { StateEvent } from "./documents.ts";
 
-/** Returns the event that a line of a log is; nothing of one that is cut short. */
+/** Parses one line of an event log. Returns `undefined` if the line is truncated or invalid. */
 export function parseEvent(line: string): StateEvent | undefined {
   try {
     const json = JSON.parse(line) as Json as JsonObject | null;
@@ -9,11 +9,11 @@ export function parseEvent(line: string): StateEvent | undefined {
       .every((name) => typeof json[name] === "string");
     return isWhole ? json as unknown as StateEvent : undefined;
   } catch {
-    return undefined; // cut short by a crash
+    return undefined; // The line was truncated by a crash.
   }
 }
 
-/** Merges events by time, each host's in the order that they have. */
+/** Merges events by time, preserving the order of each host's events. */
 export function mergeByTime(events: readonly StateEvent[]): StateEvent[] {
   const listed = new Map<string, string>();
   const keyed = events.map((event) => {

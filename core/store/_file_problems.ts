@@ -57,7 +57,7 @@ const explanations: Partial<Record<FileErrorCode, Explanation>> = {
   },
 };
 
-/** Returns the problem of a failed file operation; the state is as it was, unless `why` says otherwise. */
+/** Converts a failed file operation to a problem. The state is unchanged unless `why` states otherwise. */
 export function fileProblem(error: FileError, doing: string, host: string): Problem {
   const { code, why, fix } = (isRecallTimeout(error) ? delegated : explanations[error.code]) ?? {
     code: "STATE_IO" as const,
@@ -67,7 +67,7 @@ export function fileProblem(error: FileError, doing: string, host: string): Prob
   return problem(code, { what: `Cannot ${doing}`, why, fix, where: { host, subject: error.path } });
 }
 
-/** Does `work`, turning failed file operations into problems. `doing` completes "Cannot …". */
+/** Runs `work` and converts file errors to problems. `doing` completes the sentence "Cannot …". */
 export async function guarded<T>(
   context: Pick<StoreContext, "writer">,
   doing: string,
@@ -81,12 +81,12 @@ export async function guarded<T>(
   }
 }
 
-/** Whether an error is a failed file operation of one of these codes. */
+/** Whether an error is a file error with one of the given codes. */
 export function isFileError(error: unknown, ...codes: readonly FileErrorCode[]): boolean {
   return error instanceof FileError && codes.includes(error.code);
 }
 
-/** Whether a change was not attempted because the recall of its file's delegations timed out. */
+/** Whether a change was not attempted because recalling the file's NFS delegations timed out. */
 export function isRecallTimeout(error: unknown): boolean {
   return error instanceof FileError && error.code === "ETIMEDOUT" && error.operation === "recall";
 }

@@ -3,22 +3,25 @@ import { FileError } from "../ports/mod.ts";
 import { type StoreContext, uniqueName } from "./_context.ts";
 import { removeIfThere } from "./_directories.ts";
 
-/** How long one look at the file system's clock serves; and how long none is taken after one that failed. */
+/** How long a measurement of the file system's clock is cached. A failed measurement is retried after `retryMs`. */
 const validMs = 10 * 60 * 1_000;
 const retryMs = 10_000;
 
-/** What was last found out about the clock of a file system. */
+/** The cached measurement of a file system's clock. */
 export interface FileTime {
-  /** When (monotonic) it was looked at; never where absent. */
+  /** The monotonic time of the last measurement, if any. */
   lookedMs?: number;
-  /** What has to be added to the monotonic time; nothing where no file can be written. */
+  /**
+   * The offset from the monotonic clock to the file system's clock. Resolves to `undefined` if no file could be
+   * written.
+   */
   offsetMs?: Promise<number | undefined>;
   hasFailed?: boolean;
 }
 
 /**
- * Returns the time by the clock that the state's files are dated by: that of its server. It may differ from this host's by any
- * amount, so the ages of files are never taken from the host's own clock. Nothing where no file can be written.
+ * Returns the current time on the file server's clock, or `undefined` if no file can be written. File ages must use
+ * this clock, because the host's clock may differ by any amount.
  */
 export async function fileNowMs(
   context: Pick<StoreContext, "clock" | "files" | "fileTime" | "random" | "root" | "writer">,
@@ -38,7 +41,7 @@ export async function fileNowMs(
   return offsetMs === undefined ? undefined : clock.monotonicMs() + offsetMs;
 }
 
-/** Returns who tells the time by the clock that files below a directory are dated by, as `fileNowMs` does. */
+/** Returns a function like `fileNowMs` for the file system of any directory. */
 export function fileClock(
   parts: Omit<Parameters<typeof fileNowMs>[0], "fileTime">,
 ): () => Promise<number | undefined> {
@@ -56,6 +59,6 @@ async function look(
     const info = await files.stat(path);
     return info && info.modifiedMs - clock.monotonicMs();
   } finally {
-    await removeIfThere(context, path).catch(() => {}); // swept later
+    await removeIfThere(context, path).catch(() => {}); // A leftover file is cleaned up later.
   }
 }

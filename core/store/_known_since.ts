@@ -1,12 +1,12 @@
 import { RecentlyUsed } from "../base/mod.ts";
 import type { Clock, FileInfo } from "../ports/mod.ts";
 
-/** How many files and documents are remembered. One that was forgotten counts as new again. */
+/** The maximum number of files and documents tracked. An evicted entry counts as new again. */
 const knownMax = 10_000;
 
 /**
- * Measures by the monotonic clock for how long this process has seen files and documents unchanged. Old ones are deleted by this
- * age, not by the dates of files: the clock of a file server may jump ahead and make new files look old.
+ * Measures on the monotonic clock how long this process has seen files and documents unchanged. Cleanup uses this age
+ * instead of mtimes, because a file server's clock may jump forward and make new files look old.
  */
 export class KnownSince {
   readonly #clock: Pick<Clock, "monotonicMs">;
@@ -19,7 +19,7 @@ export class KnownSince {
     this.#clock = clock;
   }
 
-  /** Returns for how long a file has been seen unchanged; 0 at first. */
+  /** Returns how long a file has been seen unchanged, which is 0 on the first call. */
   fileMs(path: string, { inode, links, modifiedMs, sizeBytes }: FileInfo): number {
     const nowMs = this.#clock.monotonicMs();
     const state = [inode, links, modifiedMs, sizeBytes].join(" ");
@@ -30,8 +30,8 @@ export class KnownSince {
   }
 
   /**
-   * Returns the highest generation of a document that was there `ageMs` ago already, as far as this process knows; 0 for none.
-   * `newest` is the newest one now.
+   * Returns the highest generation of a document that this process had already seen `ageMs` ago, or 0. `newest` is the
+   * current generation.
    */
   oldGeneration(document: string, newest: number, ageMs: number): number {
     const nowMs = this.#clock.monotonicMs();
@@ -45,7 +45,7 @@ export class KnownSince {
   }
 }
 
-/** What was known of a document at a time: which generation was the newest, and which was old. */
+/** The newest generation of a document at `sinceMs`, and the highest generation that was already old then. */
 interface KnownDocument {
   readonly old: number;
   readonly newest: number;

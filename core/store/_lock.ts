@@ -2,10 +2,11 @@ import type { HeldLock } from "../ports/mod.ts";
 import type { StoreContext } from "./_context.ts";
 
 /**
- * Does `work` under a lock, or without it where its holder keeps it too long: dead or paused, and what `work` does is
- * right without it too. Nothing slow belongs under it.
+ * Runs `work` under a best-effort lock. If the holder is dead or paused, `work` runs without the lock after a timeout,
+ * so `work` must be correct without locking. Keep `work` short.
  *
- * No lock is taken on NFS: a dead host may hold a delegation on the lock file, and opening that file would block its whole directory.
+ * No lock is taken on NFS: a dead host may hold a delegation on the lock file, and opening that file would block its
+ * whole directory.
  */
 export async function underLock<T>(
   context: StoreContext,
@@ -16,7 +17,8 @@ export async function underLock<T>(
   try {
     return await work();
   } finally {
-    // One that cannot be released goes with the worker that held it, and everybody goes on without it until then.
+    // If the release fails, the lock ends with the worker that holds it. Until then, other writers continue without the
+    // lock.
     await lock?.release().catch(() => {});
   }
 }

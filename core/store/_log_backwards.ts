@@ -1,11 +1,11 @@
 import type { StoreContext } from "./_context.ts";
 import { isFileError } from "./_file_problems.ts";
 
-/** Most readers want a few of the newest lines. */
+/** The chunk size is small, because most readers need only the newest few lines. */
 const partBytes = 64 * 1024;
 const newline = 0x0a;
 
-/** Yields the lines of a log from its end on, and reads no more of it than is asked for; at most so much, where that is told. */
+/** Yields the lines of a log, last line first. Reads the file lazily in chunks, up to about `bytesMax`. */
 export async function* linesBackwardsIn(
   { files }: Pick<StoreContext, "files">,
   path: string,
@@ -17,7 +17,7 @@ export async function* linesBackwardsIn(
   while (end > 0 && size - end < bytesMax) {
     const from = Math.max(0, end - partBytes);
     const part = joined(await readPart(files, path, from, end - from), rest);
-    // What is before the first newline goes on in the part before.
+    // The bytes before the first newline belong to a line that starts in the preceding chunk.
     const first = from === 0 ? 0 : part.indexOf(newline) + 1;
     if (from === 0 || first > 0) {
       yield* linesBackwards(new TextDecoder().decode(part.subarray(first)));
@@ -36,12 +36,12 @@ async function readPart(
   try {
     return await files.readPart(path, from, length);
   } catch (error) {
-    if (isFileError(error, "ENOENT") || isFileError(error, "ESTALE")) return new Uint8Array(); // just put aside
+    if (isFileError(error, "ENOENT") || isFileError(error, "ESTALE")) return new Uint8Array(); // The log was just rotated.
     throw error;
   }
 }
 
-/** Yields the lines of a text, the last one first. */
+/** Yields the lines of a text, last line first. */
 export function* linesBackwards(text: string): Generator<string> {
   for (let end = text.length; end > 0;) {
     const start = text.lastIndexOf("\n", end - 1) + 1;

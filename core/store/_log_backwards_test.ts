@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { linesBackwards, linesBackwardsIn } from "./_log_backwards.ts";
 
-/** A file that is there, in memory. */
+/** Returns a fake file system with one file. */
 function fileOf(text: string) {
   const bytes = new TextEncoder().encode(text);
   const files = {
@@ -12,7 +12,7 @@ function fileOf(text: string) {
   return { files } as unknown as Parameters<typeof linesBackwardsIn>[0];
 }
 
-Deno.test("linesBackwardsIn() yields the lines of a file from its end on, however long they are", async () => {
+Deno.test("linesBackwardsIn() yields the lines of a file in reverse, whatever their length", async () => {
   const long = "ä".repeat(50_000);
   for (const lines of [[], ["one"], ["a", "b", "c"], [long, "b", long, long, "e"]]) {
     for (const [lead, end] of [["", ""], ["", "\n"], ["\n", "\n\n"]]) {

@@ -46,7 +46,10 @@ export function filesOnNfs(
     return await call();
   };
 
-  /** Only a timeout matters: any other error is also reported by the change itself, or does not apply to the change. */
+  /**
+   * Recalls a file's delegations. Only a timeout matters: any other error is irrelevant or is also reported by the
+   * change itself.
+   */
   const recall = async (path: string): Promise<void> => {
     if (!isOnNfs() || isTemporary(path.slice(path.lastIndexOf("/") + 1))) return;
     await files.recall(path).catch((error) => {

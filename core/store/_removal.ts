@@ -9,14 +9,14 @@ import type { SeenGenerations } from "./generations.ts";
 import type { Layout } from "./layout.ts";
 import type { Generations } from "./store.ts";
 
-/** A service's directory on its way out: it is looked at once more … */
+/** Marks a service directory that was renamed for removal and must be checked again before it is deleted. */
 const asidePrefix = ".removed-";
-/** … and may then be deleted by anybody. */
+/** Marks a service directory that any host may delete. */
 const gonePrefix = ".gone-";
 
 /**
- * Removes services. That a service is gone is a generation of its graph like any other, so that of a removal and a change at the
- * same moment one wins; its directory goes after that, and whoever sees it completes what was cut short.
+ * Removes services. A removal is first written as a generation of the graph, so that only one of a concurrent removal
+ * and change succeeds. The directory is deleted afterwards, and any reader completes an interrupted removal.
  */
 export class ServiceRemoval {
   readonly #context: StoreContext;
@@ -24,7 +24,7 @@ export class ServiceRemoval {
   readonly #seen: SeenGenerations;
   readonly #graphs: (ref: ServiceRef) => Generations<GraphSpec>;
 
-  /** `graphs` are the documents as they are, with their last generations. */
+  /** `graphs` returns the raw graph documents, including removal markers. */
   constructor(
     context: StoreContext,
     layout: Layout,
@@ -51,7 +51,7 @@ export class ServiceRemoval {
     await this.#complete(ref, removal);
   }
 
-  /** Returns the graphs of a service as everybody but a removal knows them: one that is gone has none. */
+  /** Returns a service's graph document with removal markers hidden. Reading a marker completes the removal. */
   graphs(ref: ServiceRef): Generations<GraphSpec> {
     const graphs = this.#graphs(ref);
     const visible = async (found: StateDocument<GraphSpec> | undefined) => {
@@ -72,14 +72,14 @@ export class ServiceRemoval {
     return name.startsWith(asidePrefix) || name.startsWith(gonePrefix);
   }
 
-  /** Completes every removal among the services of a namespace. */
+  /** Completes all interrupted removals in a namespace's service directory. */
   async sweepAll(above: string): Promise<void> {
     for (const name of await this.#context.files.list(above).catch(() => [])) {
       if (this.isRemains(name)) await this.sweep(above, name);
     }
   }
 
-  /** Completes the removal of a directory that was moved aside. */
+  /** Completes the removal of a directory that was already renamed. */
   async sweep(above: string, name: string): Promise<void> {
     const path = `${above}/${name}`;
     if (name.startsWith(gonePrefix)) return await removeTree(this.#context, path);
@@ -87,7 +87,9 @@ export class ServiceRemoval {
     await this.#finish(above, service, path);
   }
 
-  /** Moves the directory aside whose graph ends with the generation `removal`, and deletes what was moved so. */
+  /**
+   * Renames the service directory whose graph ends with the generation `removal`, then deletes all renamed directories.
+   */
   #complete(ref: ServiceRef, removal?: number): Promise<void> {
     return guarded(this.#context, `remove service "${ref.service}"`, async () => {
       const path = this.#layout.service(ref);
@@ -96,11 +98,12 @@ export class ServiceRemoval {
       for (const name of ["service", "clout"]) this.#seen.delete(`${path}/${name}`);
       const aside = `${above}/${asidePrefix}${service}~${uniqueName(this.#context)}`;
       try {
-        // Another may have done it meanwhile, and a third begun the service anew: that one stays where it is.
+        // Another host may have completed the removal, and the service may have been recreated since. Leave the new
+        // service alone.
         if (removal !== undefined && !await this.#isRemoval(`${path}/clout.${removal}`)) {
           return await this.sweepAll(above);
         }
-        // Moved first: a service that is listed is whole.
+        // Rename first, so that a partly deleted service is never listed.
         await this.#context.files.rename(path, aside);
         await this.#context.files.syncDirectory(above);
       } catch (error) {
@@ -111,8 +114,8 @@ export class ServiceRemoval {
   }
 
   /**
-   * Deletes what was moved aside, unless that is not what was meant: another removed the service first, and this is one that was
-   * begun anew since. It goes back then.
+   * Deletes a renamed directory. If the directory turns out to belong to a service that was recreated in the meantime,
+   * renames the directory back.
    */
   async #finish(above: string, service: string, aside: string): Promise<void> {
     const { files } = this.#context;
@@ -124,11 +127,11 @@ export class ServiceRemoval {
         await removeTree(this.#context, gone);
       } else await files.rename(aside, `${above}/${service}`);
     } catch (error) {
-      if (!isFileError(error, "ENOENT")) throw error; // another did it
+      if (!isFileError(error, "ENOENT")) throw error; // Another host completed the removal.
     }
   }
 
-  /** Whether the last generation of the graph in a directory says that the service is gone. */
+  /** Whether the last graph generation in a directory is a removal marker. */
   async #isGone(directory: string): Promise<boolean> {
     const { files } = this.#context;
     const generations = (await files.list(directory))
@@ -140,7 +143,7 @@ export class ServiceRemoval {
     return await this.#isRemoval(`${directory}/clout.${last}`);
   }
 
-  /** Whether a graph's document says that the service is gone; `ENOENT` where it is not there. */
+  /** Whether a graph file is a removal marker. Throws `ENOENT` if the file is missing. */
   async #isRemoval(path: string): Promise<boolean> {
     return /^ {2}isRemoved: true$/m.test(await this.#context.files.readText(path));
   }

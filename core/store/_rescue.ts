@@ -2,14 +2,14 @@ import { type StoreContext, uniqueName } from "./_context.ts";
 import { isFileError } from "./_file_problems.ts";
 import type { Layout } from "./layout.ts";
 
-/** A plugin has this file among what an item keeps for as long as that must not be lost. */
+/** A plugin creates this marker file in an item's shared folder while the folder must not be lost. */
 const keepMark = ".keep";
 
 /**
- * Moves what items keep to a place that nothing deletes, where it is marked: their hosts are gone for good, or were told to leave
- * all as it is.
+ * Moves marked item folders to `rescued/`, which is never cleaned up. The marker remains if the item's host is lost or
+ * the item was ejected.
  *
- * @param names Of the items; all of the folder `kept` unless given.
+ * @param names The items to check. Defaults to all items in the folder `kept`.
  */
 export async function rescueKept(
   context: StoreContext,

@@ -5,8 +5,9 @@ import { isFileError } from "./_file_problems.ts";
 const groupAndOthers = 0o077;
 
 /**
- * Closes the state to all users but its owner: it holds inputs, the files of templates and log excerpts. All agents run as one user.
- * If the root belongs to another user, as the top of a share may, the directories in it are closed instead.
+ * Makes the state directory accessible only to its owner, because it holds inputs, template files and log excerpts. All
+ * agents run as the same user. If the root belongs to another user, as the top of a share may, its subdirectories are
+ * restricted instead.
  */
 export async function restrictRoot(context: StoreContext): Promise<void> {
   if (await restrict(context, await context.files.realPath(context.root))) return;

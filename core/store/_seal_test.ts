@@ -10,7 +10,7 @@ const text = writeYaml({
   spec: { inputs: { text: "spec:\ndigest: sha256:0\n" } },
 });
 
-Deno.test("isAsSealed() tells a text that was changed anywhere from one that was not", () => {
+Deno.test("hasValidChecksum() detects a change at any position in a document", () => {
   const sealed = sealText(text);
   assert.equal(isAsSealed(sealed), true);
   assert.equal(isAsSealed(text), undefined);
@@ -20,7 +20,7 @@ Deno.test("isAsSealed() tells a text that was changed anywhere from one that was
   }));
 });
 
-Deno.test("sealText() puts the digest into the envelope, where it reads as one of its keys", () => {
+Deno.test("withChecksum() adds the digest as a key of the envelope", () => {
   assert.match(
     sealText(text),
     /^format: 1\nkind: service\nwriter:\n[^]*\ndigest: sha256:\w{64}\nspec:\n/,

@@ -4,7 +4,7 @@ import { listNames } from "./_directories.ts";
 import { guarded } from "./_file_problems.ts";
 import { decodeName } from "./layout.ts";
 
-/** Returns the services that have a file in a directory of this host's own: `<directory>/<namespace>/<service><ending>`. */
+/** Lists the services that have a file `<directory>/<namespace>/<service><ending>` in the local store. */
 export function servicesIn(
   context: StoreContext,
   directory: string,

@@ -1,24 +1,24 @@
 import type { StoreContext } from "./_context.ts";
 import { fileNowMs } from "./_file_time.ts";
 
-/** How long ago the last write has to be for its time to tell of the next one. */
+/** A directory's mtime reliably reveals the next write only after the last write is this old. */
 const settlesMs = 10_000;
 
-/** For so long after a write a file server's listing may be stale, though the time of the directory is not. */
+/** For this long after a write, a cached directory listing may be stale although the directory's mtime is current. */
 const staleMsMax = 70_000;
 
-/** Ends a stamp that was taken sooner after the last write. */
+/** The suffix of a stamp that was taken while listings could still be stale. */
 const unsure = " unsure";
 
-/** How many directories are asked for by one message. */
+/** The maximum number of directories per `statMany` call. */
 const looksMax = 4_096;
 
 /**
- * Returns, for each group of directories, a text that is another one once a name in one of them was made, removed or replaced.
- * Nothing where that cannot be told: the first of them is not there, or one has changed just now, for two writes may fall into
- * one tick of the file system's clock.
+ * Returns a change stamp for each group of directories. The stamp changes whenever an entry in the group is created,
+ * removed or replaced. It is `undefined` if the first directory is missing, or if a directory changed so recently that
+ * another write could get the same mtime.
  *
- * It becomes another one once more when no listing can be stale any longer: see `isSure`.
+ * The stamp changes once more when listings can no longer be stale; see `isSettled`.
  */
 export async function stampsOf(
   context: StoreContext,
@@ -26,7 +26,7 @@ export async function stampsOf(
 ): Promise<(string | undefined)[]> {
   const paths = groups.flat();
   if (paths.length === 0) return [];
-  // Taken first: what is written after a look counts as new, however long the others take.
+  // Read the time first, so that a write during the stat calls counts as recent, however long the calls take.
   const nowMs = await fileNowMs(context);
   const marks = new Float64Array(paths.length * 2);
   for (let done = 0; done < paths.length;) {
@@ -45,7 +45,7 @@ export async function stampsOf(
   });
 }
 
-/** Whether what was read after a stamp was taken is all that was written before: no listing can have been stale. */
+/** Whether a stamp was taken when listings could no longer be stale, so that later reads include all earlier writes. */
 export function isSure(stamp: string): boolean {
   return !stamp.endsWith(unsure);
 }

@@ -2,10 +2,10 @@ import { type StoreContext, uniqueName } from "./_context.ts";
 import { isFileError } from "./_file_problems.ts";
 import { parentOf, removeIfThere, removeTree } from "./_directories.ts";
 
-/** A temporary file is removed after this time without a change: its writer has died. */
+/** A temporary file that is unchanged for this long is removed, because its writer has died. */
 const abandonedMs = 60 * 60 * 1_000;
 
-/** Returns a name for a temporary file next to `path`: in the same directory, so that it can be linked. */
+/** Returns a unique temporary path in the same directory as `path`, so that the file can be linked or renamed. */
 export function temporaryPath(
   context: Pick<StoreContext, "random" | "writer">,
   path: string,
@@ -13,12 +13,12 @@ export function temporaryPath(
   return `${parentOf(path)}/.${path.slice(path.lastIndexOf("/") + 1)}.${uniqueName(context)}.tmp`;
 }
 
-/** Whether a name is one that `temporaryPath` makes. */
+/** Whether a file name was created by `temporaryPath`. */
 export function isTemporary(name: string): boolean {
   return name.startsWith(".") && name.endsWith(".tmp");
 }
 
-/** Writes a file that replaces what `path` was: readers see the old or the new, whole. */
+/** Replaces a file atomically: readers see either the complete old content or the complete new content. */
 export async function replaceFile(
   context: Pick<StoreContext, "random" | "writer" | "files">,
   path: string,
@@ -31,13 +31,13 @@ export async function replaceFile(
     await files.writeNew(temporary, text, { mode });
     await files.rename(temporary, path);
   } catch (error) {
-    await removeIfThere(context, temporary).catch(() => {}); // the first error says more
+    await removeIfThere(context, temporary).catch(() => {}); // Report the original error.
     throw error;
   }
   await files.syncDirectory(parentOf(path));
 }
 
-/** Removes what writers that died have left in a directory. */
+/** Removes abandoned temporary files from a directory. */
 export async function sweepTemporary(
   context: Pick<StoreContext, "files" | "knownSince">,
   directory: string,
@@ -52,7 +52,7 @@ export async function sweepTemporary(
   }
 }
 
-/** Returns the names in a directory as `listNames` does, and removes what writers that died have left there. */
+/** Lists a directory like `listNames`, and removes abandoned temporary files. */
 export async function listAndSweep(
   context: StoreContext,
   directory: string,
@@ -64,7 +64,7 @@ export async function listAndSweep(
     if (isFileError(error, "ENOENT")) return [];
     throw error;
   }
-  // Whoever may only read can list all the same.
+  // Ignore cleanup errors, so that listing also works with read-only access.
   await sweepTemporary(context, directory, names).catch(() => {});
   return names.filter((name) => !name.startsWith("."));
 }

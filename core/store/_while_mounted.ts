@@ -13,22 +13,22 @@ import { isFileError } from "./_file_problems.ts";
 import { filesOnNfs } from "./_on_nfs.ts";
 import { Layout } from "./layout.ts";
 
-/** Changes that follow each other this closely share one look before them. */
+/** Writes within this interval share one mount check. */
 const seenMsMax = 500;
 
 /**
- * The pauses before a name with a stale handle is asked for again. On glusterfs, what another host has removed is stale until the
- * kernel forgets its name: after one second by default (`entry-timeout` in mount.glusterfs(8)).
+ * The delays between retries after `ESTALE`. On GlusterFS, a file that another host removed is stale until the kernel's
+ * cache entry expires, after one second by default (`entry-timeout` in mount.glusterfs(8)).
  */
 const stalePausesMs = [0, 1_100, 1_100];
 
 /**
- * Returns the context of a store that is used only while the state of this cluster is in its directory.
+ * Mount guard: wraps a store context so that operations fail unless this cluster's state is mounted.
  *
- * When a file system is unmounted, its mount point is an ordinary directory of the host's own disk: all documents are missing
- * there, and new ones can be written. So `cluster.yaml` is looked for before each change, after each thing that is not
- * found, and after each file that was made, which is taken away again where the unmount came first. Where `cluster.yaml` is
- * missing, or names another cluster, the operation fails with `STATE_UNREACHABLE` and leaves no file behind.
+ * After an unmount, the mount point is an ordinary local directory in which documents appear missing and writes
+ * succeed. The guard therefore checks `cluster.yaml` before each write, after each lookup that finds no file, and after
+ * creating a file. If `cluster.yaml` is missing or names another cluster, the operation fails with `STATE_UNREACHABLE`
+ * and removes any file that it created.
  */
 export function whileMounted(context: StoreContext, cluster: string): StoreContext {
   const mounted = new MountedState(context, cluster);
@@ -52,12 +52,12 @@ export function whileMounted(context: StoreContext, cluster: string): StoreConte
   };
 }
 
-/** Knows whether the state of one cluster is in its directory. */
+/** Checks that the state directory contains the expected cluster's state. */
 class MountedState {
   readonly #context: StoreContext;
   readonly #cluster: string;
   readonly #path: string;
-  /** The file that was read last and names the cluster. */
+  /** The metadata of `cluster.yaml` when its cluster id was last verified. */
   #known: FileInfo | undefined;
   #seenMs = -Infinity;
 
@@ -71,18 +71,18 @@ class MountedState {
     return this.#known?.isNfs === true;
   }
 
-  /** Checks before a change. */
+  /** Checks the mount before a write, unless it was checked recently. */
   async checkBefore(): Promise<void> {
     if (this.#context.clock.monotonicMs() - this.#seenMs >= seenMsMax) await this.check();
   }
 
-  /** Checks after a file was made. `undo` takes it away where the state is gone. */
+  /** Checks the mount after a file was created. If the state is unmounted, calls `undo` to remove the file. */
   async checkMade(undo: () => Promise<void>): Promise<void> {
     try {
       await this.check();
     } catch (error) {
-      if (error instanceof FileError) return; // says nothing of the file, which is there
-      await undo().catch(() => {}); // the first error says more
+      if (error instanceof FileError) return; // The check itself failed, but the file was written.
+      await undo().catch(() => {}); // Report the original error.
       throw error;
     }
   }
@@ -104,7 +104,10 @@ class MountedState {
     this.#seenMs = beganMs;
   }
 
-  /** Reads, and tries again after "Stale file handle". Fails at once if `cluster.yaml` is stale too: then the whole mount is. */
+  /**
+   * Runs a read, with retries on `ESTALE`. Fails immediately if `cluster.yaml` is stale too, because then the whole
+   * mount is stale.
+   */
   async readFresh<T>(read: () => Promise<T>): Promise<T> {
     for (const pauseMs of stalePausesMs) {
       try {
@@ -119,13 +122,16 @@ class MountedState {
     return await read();
   }
 
-  /** Returns the file that names the cluster as it was last seen, for `replace()` to compare. */
+  /** Returns the last verified metadata of `cluster.yaml`, which `replace()` compares before writing. */
   async witness(): Promise<NonNullable<ReplaceOptions["witness"]>> {
     if (!this.#known) await this.check();
     return { path: this.#path, info: this.#known! };
   }
 
-  /** Returns the id in the file; nothing where a person has damaged it, which is no sign of another file system. */
+  /**
+   * Returns the cluster id from `cluster.yaml`, or `undefined` if the file is damaged. Damage does not indicate a
+   * different file system.
+   */
   async #readId(): Promise<unknown> {
     const text = await readIfThere(this.#context, this.#path);
     if (text === undefined) this.#refuseAbsence();
@@ -152,7 +158,7 @@ class MountedState {
   }
 }
 
-/** Removes a file that holds no more than what was just written: it was not there before. */
+/** Removes a file if it contains only the bytes just written, which shows that this write created the file. */
 async function removeIfMade(files: Files, path: string, sizeBytes: number): Promise<void> {
   if ((await files.stat(path))?.sizeBytes === sizeBytes) await files.remove(path);
 }
@@ -162,7 +168,10 @@ function sizeOf(content: string | Uint8Array): number {
 }
 
 function filesWhile(mounted: MountedState, files: Files): Files {
-  /** What is not found is missing only where the state is there; a mount point may hold directories of its own. */
+  /**
+   * Runs a read, and checks the mount if the result is missing or empty, because a bare mount point may contain
+   * directories too.
+   */
   const look = async <T>(read: () => Promise<T>): Promise<T> => {
     try {
       const found = await mounted.readFresh(read);
@@ -213,9 +222,10 @@ function filesWhile(mounted: MountedState, files: Files): Files {
       } catch (error) {
         if (!isFileError(error, "ENOENT", "ESTALE")) throw error;
         await mounted.check();
-        // Any other file that is stale may have left something in the temporary one.
+        // Retry only if the error concerns `cluster.yaml`. After any other error, the temporary file may already have
+        // content.
         if ((error as FileError).path !== (await mounted.witness()).path) throw error;
-        await replace(); // a person has changed `cluster.yaml`, and it names this cluster all the same
+        await replace(); // A user edited `cluster.yaml`, but the file still names this cluster.
       }
     },
     // The file cannot exist below the mount point, and the heartbeat must not wait for a check.

@@ -7,7 +7,7 @@ import type { Store } from "./store.ts";
 
 const ref = { namespace: "default", service: "shop" };
 
-/** Opens the store, then puts `below` in place of what is in its directory, as an unmount does `afterMs` later. */
+/** Opens the store, then simulates an unmount `afterMs` later by replacing the directory's content with `below`. */
 async function unmounted(below: Readonly<Record<string, string>>, afterMs = 1_000) {
   const state = await MemoryState.seeded();
   const store = await state.clock.run(openStore(state.life().options));
@@ -36,7 +36,7 @@ const writes: readonly Write[] = [
 ];
 
 for (const [what, below] of Object.entries(belows)) {
-  Deno.test(`a store whose directory is ${what} since it was opened changes nothing there`, async () => {
+  Deno.test(`a store writes no file if its directory has become ${what}`, async () => {
     const { state, store } = await unmounted(below);
     for (const write of writes) {
       const code = await state.clock.run(problemCodeOf(write(store)));
@@ -47,7 +47,7 @@ for (const [what, below] of Object.entries(belows)) {
   });
 }
 
-Deno.test("a store that was unmounted a moment ago leaves no file below the mount point", async () => {
+Deno.test("a write just after an unmount leaves no file in the mount point", async () => {
   for (const write of writes) {
     const { state, store } = await unmounted({}, 1);
     const code = await state.clock.run(problemCodeOf(write(store)));
@@ -56,7 +56,7 @@ Deno.test("a store that was unmounted a moment ago leaves no file below the moun
   }
 });
 
-Deno.test("a store whose directory is bare does not say that documents are missing, and works once it is back", async () => {
+Deno.test("an unmounted store fails instead of reporting missing documents, and recovers after a remount", async () => {
   const { state, store } = await unmounted({});
   const looks = [
     () => store.cluster(),
@@ -75,13 +75,13 @@ Deno.test("a store whose directory is bare does not say that documents are missi
   assert.deepEqual(await state.clock.run(store.services()), []);
 });
 
-Deno.test("a store whose mount point has empty directories of its own does not say that services are missing", async () => {
+Deno.test("an unmounted store fails instead of listing no services, even if the mount point has empty directories", async () => {
   const { state, store } = await unmounted({});
   state.disk.makeDirectory(new Layout("/state").services("default"), 0o755, true);
   assert.equal(await state.clock.run(problemCodeOf(store.services())), "STATE_UNREACHABLE");
 });
 
-Deno.test("a cluster.yaml that a person has damaged does not stop heartbeats", async () => {
+Deno.test("a damaged cluster.yaml does not stop heartbeats", async () => {
   const state = await MemoryState.seeded();
   const store = await state.clock.run(openStore(state.life().options));
   await state.clock.advance(1_000);
@@ -89,7 +89,7 @@ Deno.test("a cluster.yaml that a person has damaged does not stop heartbeats", a
   await state.clock.run(store.beat("a", 1));
 });
 
-Deno.test("what another host has removed is missing, though its handle is stale for a second", async () => {
+Deno.test("a file that another host removed reads as missing, although its handle is stale for a second", async () => {
   const state = await MemoryState.seeded();
   const { options } = state.life();
   let staleUntilMs = 0;
@@ -109,7 +109,7 @@ Deno.test("what another host has removed is missing, though its handle is stale 
   assert.equal(await state.clock.run(problemCodeOf(store.observed(ref, "b").read())), "STATE_IO");
 });
 
-Deno.test("a store whose whole file system is stale says so without waiting", async () => {
+Deno.test("a read fails immediately if the whole file system is stale", async () => {
   const state = await MemoryState.seeded();
   const rules = [{ subject: /^\/state/, skip: 20, fault: { fail: "ESTALE" as const } }];
   const store = await state.clock.run(openStore(state.life({ rules }).options));

@@ -9,7 +9,7 @@ import type { OwnDocument, SetAside } from "./store.ts";
 
 const end = ".yaml";
 
-/** What was set aside on this host, a file for each below `aside/`: `aside/3f9a01c2de.yaml`. */
+/** The records of this host's set-aside directories, with one file per record: `aside/3f9a01c2de.yaml`. */
 export class AsideRecords implements SetAside {
   readonly hours: OwnDocument<{ readonly hours: number }>;
   readonly #context: StoreContext;
@@ -26,7 +26,7 @@ export class AsideRecords implements SetAside {
     );
   }
 
-  /** One that cannot be read hides no other. What it stands for stays on the disk. */
+  /** Skips damaged records, whose directories then stay on disk. */
   async list(): Promise<AsideSpec[]> {
     const found: AsideSpec[] = [];
     const names = await guarded(
@@ -45,7 +45,10 @@ export class AsideRecords implements SetAside {
     return found;
   }
 
-  /** An agent that was killed may have written names that no power loss would leave: what is listed counts on them. */
+  /**
+   * Syncs the directory once, because a killed agent may have left unsynced records that callers of `list` will rely
+   * on.
+   */
   async #makeLast(): Promise<void> {
     if (this.#isLasting) return;
     await makeLastingDirectory(this.#context, this.#directory);

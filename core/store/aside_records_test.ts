@@ -23,7 +23,7 @@ function record(copy: string): AsideSpec {
   };
 }
 
-Deno.test("write() and remove() outlast a power loss, though the agent before was killed as it made the directory", async () => {
+Deno.test("write() and remove() survive a power loss, even if the previous agent crashed while creating the directory", async () => {
   const state = await MemoryState.seeded();
   state.disk.makeDirectory("/own", 0o700, true);
   state.disk.syncAll();
@@ -39,7 +39,7 @@ Deno.test("write() and remove() outlast a power loss, though the agent before wa
   })());
 });
 
-Deno.test("what list() tells outlasts a power loss, though the agent before was killed as it wrote it", async () => {
+Deno.test("the records that list() returns survive a power loss, even if the previous agent crashed while writing them", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     await aside(state.life().options).write(record("a"));

@@ -1,8 +1,8 @@
 import type { ServiceSpec } from "./documents.ts";
 
-/** Whether a person has asked for it: not a program of a service, nor an agent that has taken back an update that failed. */
+/** Whether a user made the request, rather than a program or an automatic rollback. Deletions are excluded. */
 export function isAskedByPerson({ asked, rolledBack, deleting }: ServiceSpec): boolean {
-  // Versions before `isProposed` was written down gave a reason to what programs had asked for, and to nothing else.
+  // Versions without `isProposed` recorded a reason only for requests from programs.
   const isProposed = asked.isProposed ?? asked.why !== undefined;
   return !isProposed && !rolledBack && !deleting;
 }

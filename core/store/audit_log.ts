@@ -6,16 +6,16 @@ import type { AuditEntry } from "./documents.ts";
 import { encodeName, Layout } from "./layout.ts";
 import type { AuditLog } from "./store.ts";
 
-/** A log is put aside when it is this large; so many old ones are kept of each host. */
+/** The log is rotated at this size, and `oldLogsMax` rotated logs are kept per host. */
 const logBytesMax = 4 * 1_024 * 1_024;
 const oldLogsMax = 4;
 
-/** The audit log as one file for each host: `audit/<host>.jsonl`, older ones as `audit/<host>.<age>.jsonl`. */
+/** The audit log, with one file per host: `audit/<host>.jsonl`, rotated to `audit/<host>.<age>.jsonl`. */
 export class HostAuditLog implements AuditLog {
   readonly #context: StoreContext;
   readonly #directory: string;
   #last: Promise<unknown> = Promise.resolve();
-  /** The last line may have been cut short, by a crash or by a full disk: an empty one after it spoils nothing. */
+  /** A crash or a full disk may have truncated the last line. If so, the next append starts with a newline. */
   #mayBeTorn = true;
 
   constructor(context: StoreContext) {
@@ -24,7 +24,7 @@ export class HostAuditLog implements AuditLog {
   }
 
   append(entry: AuditEntry): Promise<void> {
-    // One after the other: lines of one host are in their order, and rotation meets none half written.
+    // Serialise appends, so that lines stay in order and rotation never interrupts a write.
     const done = this.#last.then(() => this.#append(entry));
     this.#last = done.catch(() => {});
     return done;
@@ -67,7 +67,7 @@ export class HostAuditLog implements AuditLog {
   }
 }
 
-/** A line that a crash has cut short is none. */
+/** Returns `undefined` for a line that a crash truncated. */
 function parseEntry(line: string): AuditEntry | undefined {
   try {
     const json = JSON.parse(line) as Json as JsonObject | null;

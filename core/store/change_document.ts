@@ -2,14 +2,14 @@ import { ProblemError } from "../base/mod.ts";
 import type { StateDocument } from "./documents.ts";
 import type { Generations } from "./store.ts";
 
-/** How often a change is decided anew because another was faster. */
+/** The maximum number of compare-and-swap attempts. */
 const attemptsMax = 20;
 
 /**
- * Changes a document by compare-and-swap. It is decided on what is really there, and anew whenever somebody else was faster.
+ * Updates a document by compare-and-swap. After a conflict, reads the newest generation and calls `decide` again.
  *
- * @param decide Returns what is to be there in place of `before`; nothing where it is right as it is. May refuse by throwing.
- * @returns What is there then. Throws `STATE_CONFLICT` where others were faster twenty times in a row.
+ * @param decide Returns the new spec, or `undefined` to leave the document unchanged. May throw to abort.
+ * @returns The resulting document. Throws `STATE_CONFLICT` after 20 consecutive conflicts.
  */
 export async function changeDocument<Spec>(
   document: Pick<Generations<Spec>, "newest" | "write">,
@@ -27,7 +27,7 @@ export async function changeDocument<Spec>(
   }
 }
 
-/** Whether nothing was written because what the change was decided on is not the newest any more. */
+/** Whether a write was rejected because it was based on an outdated generation. */
 export function isConflict(error: unknown): boolean {
   return error instanceof ProblemError && error.problem.code === "STATE_CONFLICT";
 }

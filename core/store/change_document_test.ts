@@ -13,7 +13,7 @@ function counts(options: StoreOptions): LinkedGenerations<Count> {
   return new LinkedGenerations(contextOf(options), "/state/hosts/a", "sum", plainCodec("sum"));
 }
 
-Deno.test("changeDocument() of many at once keeps every change", async () => {
+Deno.test("concurrent changeDocument() calls lose no change", async () => {
   const state = await MemoryState.seeded();
   const writers = Array.from({ length: 6 }, () => counts(state.life().options));
   const add = (before?: Count) => ({ count: (before?.count ?? 0) + 1 });
@@ -22,7 +22,7 @@ Deno.test("changeDocument() of many at once keeps every change", async () => {
   assert.deepEqual([last?.generation, last?.spec.count], [6, 6]);
 });
 
-Deno.test("changeDocument() writes nothing where it is right as it is, and lets a refusal through", async () => {
+Deno.test("changeDocument() writes no generation if there is no change, and propagates errors from the callback", async () => {
   const state = await MemoryState.seeded();
   const document = counts(state.life().options);
   await state.clock.run((async () => {
@@ -35,7 +35,7 @@ Deno.test("changeDocument() writes nothing where it is right as it is, and lets 
   })());
 });
 
-Deno.test("changeDocument() gives up where somebody else is always faster", async () => {
+Deno.test("changeDocument() fails with a conflict if another writer always wins", async () => {
   const state = await MemoryState.seeded();
   const [slow, fast] = [counts(state.life().options), counts(state.life().options)];
   let decisions = 0;

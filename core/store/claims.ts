@@ -17,15 +17,15 @@ interface ClaimFile {
   readonly holder: ClaimHolder;
 }
 
-/** Claims as they were read last, by the directory of their kind: they count while that is as it was. */
+/** Cached claim listings by directory. An entry is valid while the directory's change stamp is the same. */
 export type ClaimLists = RecentlyUsed<
   { readonly stamp: string; readonly claims: readonly ClaimFile[] }
 >;
 
-/** How often a claim that was freed while we looked at it is tried again. */
+/** The maximum number of attempts to take a claim that is released concurrently. */
 const attemptsMax = 8;
 
-/** The claims on one host: `<directory>/<kind>/<key>`, each naming its holder. */
+/** The claims on one host. Each claim is a file `<directory>/<kind>/<key>` that names its holder. */
 export class LinkedClaims implements Claims {
   readonly #context: StoreContext;
   readonly #directory: string;
@@ -100,7 +100,7 @@ export class LinkedClaims implements Claims {
     for (let attempt = 1; attempt <= attemptsMax; attempt++) {
       if (await this.#make(path, claim)) return { taken: true, isNew: true, holder };
       const text = await readIfThere(this.#context, path);
-      if (text === undefined) continue; // freed meanwhile
+      if (text === undefined) continue; // The claim was released concurrently.
       by = parseClaim(text, path).holder;
       if (!isSameInstance(by, holder)) return { taken: false, by };
       if (by.epoch > holder.epoch || (by.epoch === holder.epoch && isPlaced)) {
@@ -110,8 +110,8 @@ export class LinkedClaims implements Claims {
         await replaceFile(this.#context, path, textOf(claim));
         return { taken: true, isNew: false, holder };
       }
-      // Our own of an earlier epoch. It is freed and taken anew, so that an acknowledgement of that epoch, come late,
-      // cannot free this one.
+      // The same instance holds the claim from an earlier epoch. Release the claim and take it again, so that a late
+      // acknowledgement of the earlier epoch cannot release the new claim.
       await this.#free(path, { ...holder, attempt: undefined });
     }
     return { taken: false, by };
@@ -124,7 +124,7 @@ export class LinkedClaims implements Claims {
     try {
       const isMade = await files.link(temporary, path).then(() => true, async (error) => {
         if (!isFileError(error, "EEXIST")) throw error;
-        return (await files.stat(temporary))?.links === 2; // done already, its answer was lost
+        return (await files.stat(temporary))?.links === 2; // The link succeeded, but the server's reply was lost.
       });
       if (isMade) await files.syncDirectory(`${this.#directory}/${encodeName(claim.kind)}`);
       return isMade;
@@ -134,8 +134,8 @@ export class LinkedClaims implements Claims {
   }
 
   /**
-   * Frees by renaming, which one of several wins, and looks at what it got before it is gone for good: between our
-   * look and the rename, another may have freed the claim and a third taken it. That one gets it back.
+   * Releases a claim by an atomic rename, then checks the holder again. If another instance took the claim between the
+   * first check and the rename, the claim is restored.
    */
   async #free(
     path: string,
@@ -164,7 +164,10 @@ export class LinkedClaims implements Claims {
   }
 }
 
-/** Whether who frees is who holds, of this epoch or a later one, and the attempt where one is named. */
+/**
+ * Whether `who` may release a claim: it is the same instance in the same or a later epoch, and the attempt matches if
+ * given.
+ */
 function covers(who: ClaimOwner & { readonly attempt?: string }, holder: ClaimHolder): boolean {
   return isSameInstance(who, holder) && who.epoch >= holder.epoch &&
     (who.attempt === undefined || who.attempt === holder.attempt);
@@ -185,11 +188,11 @@ function parseClaim(text: string, path: string): ClaimFile {
     ["namespace", "service", "instance", "at"].every((name) => typeof parts[name] === "string") &&
     typeof parts.epoch === "number";
   if (!isWhole) damaged(path, "The claim or its holder is missing");
-  // One that was written before attempts had names is nobody's attempt.
+  // Claims written by older versions have no attempt id.
   return { kind, key, holder: { attempt: "", ...parts } as unknown as ClaimHolder };
 }
 
-/** Ports in the order of their numbers. */
+/** Compares ports numerically, and other keys as strings. */
 function compareKeys(a: string, b: string): number {
   const isNumeric = /^\d{1,9}$/.test(a) && /^\d{1,9}$/.test(b);
   return isNumeric ? Number(a) - Number(b) : compareStrings(a, b);

@@ -13,13 +13,13 @@ function holder(instance: string, epoch = 1): Omit<ClaimHolder, "attempt"> {
   return { namespace: "default", service: "shop", instance, epoch, at: "2026-01-01T00:00:00Z" };
 }
 
-/** What became of taking a claim, without the attempts, which are drawn. */
+/** Summarises a claim result, without the random attempt ids. */
 function outcomeOf(result: ClaimResult): string {
   if (!result.taken) return `held by ${result.by.instance}`;
   return result.isNew ? "new" : "had";
 }
 
-Deno.test("take() gives a key to one holder, again to the same, and names it to others", async () => {
+Deno.test("take() grants a claim to one holder, is idempotent for that holder, and reports the holder to others", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = claims(state.life().options);
@@ -35,7 +35,7 @@ Deno.test("take() gives a key to one holder, again to the same, and names it to 
   assert.deepEqual(state.temporaryFiles(), []);
 });
 
-Deno.test("take() in a later epoch keeps an acknowledgement of an earlier one from freeing it", async () => {
+Deno.test("a claim taken in a later epoch cannot be released for an earlier epoch", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = claims(state.life().options);
@@ -48,7 +48,7 @@ Deno.test("take() in a later epoch keeps an acknowledgement of an earlier one fr
   })());
 });
 
-Deno.test("take() of what another attempt has taken keeps that one from freeing it when it gives up", async () => {
+Deno.test("a claim taken by a second attempt cannot be released by the first attempt", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = claims(state.life().options);
@@ -62,7 +62,7 @@ Deno.test("take() of what another attempt has taken keeps that one from freeing 
   assert.deepEqual(state.temporaryFiles(), []);
 });
 
-Deno.test("take() of what a graph has already leaves the claim as it is", async () => {
+Deno.test("take() with isPlaced leaves an existing claim unchanged", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = claims(state.life().options);
@@ -74,7 +74,7 @@ Deno.test("take() of what a graph has already leaves the claim as it is", async 
   })());
 });
 
-Deno.test("take() and free() know a claim that was written before attempts had names", async () => {
+Deno.test("take() and free() accept an old claim file without an attempt id", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = claims(state.life().options);
@@ -89,7 +89,7 @@ Deno.test("take() and free() know a claim that was written before attempts had n
   })());
 });
 
-Deno.test("free() frees only for its holder", async () => {
+Deno.test("free() releases a claim only for its holder", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = claims(state.life().options);
@@ -101,7 +101,7 @@ Deno.test("free() frees only for its holder", async () => {
   })());
 });
 
-Deno.test("free() gives a claim back that a third took between the look and the rename", async () => {
+Deno.test("free() restores a claim that another instance took between the check and the rename", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const hanging = state.life();
@@ -119,7 +119,7 @@ Deno.test("free() gives a claim back that a third took between the look and the 
   })());
 });
 
-Deno.test("take() by many at once, with locks and with lost ones, is won by one", async () => {
+Deno.test("exactly one of many concurrent take() calls wins, with or without working locks", async () => {
   for (const losesLocks of [false, true]) {
     const state = await MemoryState.seeded();
     const rules = losesLocks
@@ -134,7 +134,7 @@ Deno.test("take() by many at once, with locks and with lost ones, is won by one"
   }
 });
 
-Deno.test("take() and free() killed at any effect leave a claim with one holder or none, and can be done again", async () => {
+Deno.test("a crash at any point of take() or free() leaves at most one holder, and the call can be retried", async () => {
   await walkCrashes(
     () => MemoryState.seeded(),
     async (options) => {
@@ -156,7 +156,7 @@ Deno.test("take() and free() killed at any effect leave a claim with one holder 
   );
 });
 
-Deno.test("list() names a claim file that was edited by hand", async () => {
+Deno.test("list() reports a damaged claim file", async () => {
   const state = await MemoryState.seeded();
   state.disk.makeDirectory("/state/hosts/a/claims/tcp", 0o755, true);
   state.disk.writeNew("/state/hosts/a/claims/tcp/80", new TextEncoder().encode("mine\n"), 0o644);
@@ -164,7 +164,7 @@ Deno.test("list() names a claim file that was edited by hand", async () => {
   assert.equal(code, "STATE_DAMAGED");
 });
 
-Deno.test("take() lasts though the directory's maker died before it was to last", async () => {
+Deno.test("a claim survives a power loss, even if the creator of its directory crashed before syncing", async () => {
   const state = await MemoryState.seeded();
   state.disk.makeDirectory("/state/hosts/a/claims", 0o755, true);
   state.disk.syncAll();
@@ -175,7 +175,7 @@ Deno.test("take() lasts though the directory's maker died before it was to last"
   assert.deepEqual(left.map(({ key }) => key), ["9001"]);
 });
 
-Deno.test("take() lasts though the answer to its link was lost, and another one told that it exists", async () => {
+Deno.test("a claim survives a power loss, even if link() succeeded but reported EEXIST", async () => {
   const state = await MemoryState.seeded();
   const rules = [{ operations: ["link"], fault: { doneButFails: "EEXIST" } }] as const;
   const { taken } = await state.clock.run(

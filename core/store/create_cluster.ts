@@ -13,10 +13,10 @@ import { whileMounted } from "./_while_mounted.ts";
 import type { Store } from "./store.ts";
 
 /**
- * Makes the state of a new cluster: what `seed` does.
+ * Creates the state of a new cluster, for `khutulun seed`.
  *
- * The directory may be missing or empty, or hold what a seed that was cut short has left. Anything else in it is refused:
- * a cluster with `STATE_EXISTS`, other files with `STATE_NOT_A_CLUSTER`.
+ * The directory must be missing, empty, or left over from an interrupted seed. An existing cluster fails with
+ * `STATE_EXISTS`, and other files fail with `STATE_NOT_A_CLUSTER`.
  */
 export function createCluster(
   options: StoreOptions,
@@ -47,7 +47,7 @@ export function createCluster(
   });
 }
 
-/** What a seed makes before `cluster.yaml`, and what file systems have of themselves. */
+/** The entries that a seed creates before `cluster.yaml`, and entries that file systems create themselves. */
 const harmless = new Set([
   "secrets",
   "tokens",

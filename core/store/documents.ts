@@ -1,16 +1,17 @@
+/** The schemas of the documents on disk. Released versions read these files, so field names must not change. */
 import type { Json, JsonObject, ProblemCode } from "../base/mod.ts";
 import type { Clout } from "../clout/mod.ts";
 
-/** The format that this version writes. */
+/** The format version that this release writes. */
 export const stateFormat = 1;
 
 /** The envelope of every document. `Spec` is plain data. */
 export interface StateDocument<Spec> {
   readonly format: number;
   readonly kind: string;
-  /** 1 for the first; each write makes the next. */
+  /** Starts at 1 and increases by one with each write. */
   readonly generation: number;
-  /** Raised by takeovers; a writer with a lower one is refused. */
+  /** A fencing token: a takeover raises the epoch, and writers with a lower epoch are rejected. */
   readonly epoch: number;
   readonly writer: { readonly host: string; readonly boot: string };
   readonly spec: Spec;
@@ -26,127 +27,141 @@ export interface ClusterSpec {
   readonly created: string;
 }
 
-/** What was asked for a service. */
+/** The request for a service: its template, inputs and options. */
 export interface ServiceSpec {
   readonly template: PackageRef & { readonly entry: string };
-  /** Inputs as given, before defaults, in TOSCA's own YAML form. */
+  /** The inputs as given, without defaults, in TOSCA's YAML form. */
   readonly inputs: JsonObject;
-  /** Digest of each plugin that the service is pinned to, by name. */
+  /** The digest of each plugin that the service is pinned to, by plugin name. */
   readonly plugins: Readonly<Record<string, string>>;
-  /** How many instances of a node there are to be, in place of what the template says, by node template. */
+  /** Replica counts that override the template, by node template. */
   readonly scale?: Readonly<Record<string, number>>;
-  /** How instances change, in place of what the template's Update policies say. */
+  /** Rolling update settings that override the template's Update policies. */
   readonly update?: Partial<UpdateSpec>;
-  /** Set where this is what was asked before an update that failed. */
+  /** Set if this request was restored by the automatic rollback of a failed update. */
   readonly rolledBack?: {
     /** The generation of the graph that failed. */
     readonly from: number;
     readonly item: string;
     readonly why: string;
-    /** It was a restart: template and inputs are the same, and those whose turn had not come were left as they ran. */
+    /**
+     * The failed update was a restart. The template and inputs are unchanged, and instances that had not restarted yet
+     * were left running.
+     */
     readonly isRestart?: true;
   };
-  /** Set when deletion was asked; the service goes when every host has acknowledged. */
+  /** Set once deletion is requested. The service is removed after every host has acknowledged. */
   readonly deleting?: true;
-  /** With `deleting`: its hosts leave what they have of it as it runs. Whoever completes the deletion has to know. */
+  /**
+   * With `deleting`: the service is ejected, so its hosts leave it running. Stored so that any host can complete the
+   * deletion.
+   */
   readonly ejects?: true;
   readonly asked: AskedSpec;
 }
 
-/** When something was asked for a service, RFC 3339, and by whom. */
+/** The time (RFC 3339), author and origin of a request. */
 export interface AskedSpec {
   readonly at: string;
   readonly by: string;
-  /** The reason that an instance gave. */
+  /** The reason that the requesting instance gave. */
   readonly why?: string;
-  /** A program of a service has asked for it. */
+  /** A program of a service made the request. */
   readonly isProposed?: true;
-  /** Of a rollback: the request that it has restored. */
+  /** For a rollback, the generation of the request that was restored. */
   readonly rollbackTo?: number;
-  /** Set where the service is a child of another. */
+  /** Set if the service is a child of another service. */
   readonly parent?: ParentSpec;
-  /** An earlier template let its programs have child services: there may be some, though this one lets them have none. */
+  /** An earlier template allowed child services, so children may exist although the current template forbids them. */
   readonly hadChildren?: true;
-  /** Of each input that instances may change: its latest changes, oldest first. */
+  /** The recent changes of each input that instances may change, oldest first. */
   readonly inputs?: Readonly<Record<string, readonly InputChange[]>>;
 }
 
-/** The service that a child service belongs to: a program of it has deployed the child, and the child is deleted with it. */
+/**
+ * The parent of a child service. A program of the parent deployed the child, and the child is deleted with the parent.
+ */
 export interface ParentSpec {
-  /** Its name; it is in the same namespace. */
+  /** The parent's name. The parent is in the same namespace. */
   readonly service: string;
-  /** The instance that has deployed the child first: `shop/operator-0`. */
+  /** The instance that first deployed the child: `shop/operator-0`. */
   readonly by: string;
-  /** What programs of the parent have asked for last. A person may have changed the child since. */
+  /** The latest request from the parent's programs. A user may have changed the child since. */
   readonly wish: ChildWish;
   /** The latest changes by programs of the parent, oldest first. */
   readonly changes: readonly InputChange[];
 }
 
-/** What a child service is to be. */
+/** The template and inputs that a parent requests for a child service. */
 export interface ChildWish {
-  /** The name under which the template was registered, and what that meant then. */
+  /** The registered name of the template. `digest` is the version that the name referred to at the time. */
   readonly template: string;
   readonly digest: string;
   readonly inputs: JsonObject;
 }
 
-/** How an input came to a value. */
+/** One entry in the change history of an input. */
 export interface InputChange {
   readonly at: string;
   readonly by: string;
   readonly from: Json;
   readonly to: Json;
-  /** An instance of the service has asked for it. */
+  /** An instance of the service requested the change. */
   readonly isProposed?: true;
-  /** It came with the end of an update that had failed. */
+  /** The change was part of the rollback of a failed update. */
   readonly isRolledBack?: true;
 }
 
-/** How the instances of a node change while the others go on. */
+/** Rolling update settings. */
 export interface UpdateSpec {
-  /** How many at a time. */
+  /** The number of instances to update at once. */
   readonly parallel: number;
-  /** How long to wait between one that is ready and the next. */
+  /** The pause between one instance becoming ready and the update of the next instance. */
   readonly pauseMs: number;
-  /** How long one has to run without an end before it counts as changed. */
+  /** How long an instance must run without exiting before its update counts as successful. */
   readonly minUptimeMs: number;
-  /** Whether what was asked before is taken up again where one of them fails. */
+  /** Whether the previous request is restored if an instance fails. */
   readonly rollback: boolean;
 }
 
 /**
- * The desired graph: the compiled service and its instances with places and claims.
+ * The desired graph: the compiled service, and its instances with their hosts and claims.
  *
- * `instances` is the plan's own type, kept opaque here: rooms below `plan/` do not look inside.
+ * The type of `instances` is defined in `plan/` and is opaque to the store.
  */
 export interface GraphSpec<Instances = readonly JsonObject[]> {
-  /** The generation of the `service` document that this graph was made from. */
+  /** The generation of the `service` document that this graph was compiled from. */
   readonly serviceGeneration: number;
   readonly clout: Clout;
   readonly instances: Instances;
-  /** Digests of the profiles that agents had brought when it was made, by name. */
+  /** The digests of the built-in profiles at compile time, by profile name. */
   readonly profiles?: Readonly<Record<string, string>>;
-  /** The `service` generation that was ready last: it is taken up again where the update to this one fails. */
+  /** The last `service` generation that was ready, which is the rollback target if the current update fails. */
   readonly previous?: number;
-  /** The `service` generation whose update continues, where a program has asked for something else in the middle of it. */
+  /** The `service` generation whose update was still in progress when a program made a newer request. */
   readonly trial?: number;
-  /** The last generation of a service that is gone: only a store sees it, and then removes what is left. */
+  /**
+   * Marks the final generation of a removed service. Only the store sees this marker, and then deletes the remaining
+   * files.
+   */
   readonly isRemoved?: true;
 }
 
-/** What one host observes of one service; written by that host alone. */
+/** The status of one service on one host. Only that host writes the document. */
 export interface ObservedSpec {
-  /** The graph generation that the host has acted on to the end. */
+  /** The last graph generation that the host has fully reconciled. */
   readonly acted: number;
   readonly items: readonly ObservedItem[];
-  /** Instance ids (with epoch) whose removal the host has completed. */
+  /** The ids and epochs of the instances that the host has finished removing. */
   readonly removed: readonly { readonly id: string; readonly epoch: number }[];
-  /** The directories here that the service may have written to. It is told before anything is started that writes there. */
+  /**
+   * The directories on this host that may hold the service's data. Each directory is recorded before a program that
+   * writes to it starts.
+   */
   readonly holds?: readonly HoldSpec[];
   /**
-   * Copies here that are about to stop, or to start again, each with a number that tells this time from any other: `web-2@81234`. Who
-   * sends work to them leaves them out, and says so.
+   * The replicas on this host that are draining before a stop or restart, each with a number that identifies the drain:
+   * `web-2@81234`. Clients stop sending traffic to these replicas and acknowledge in `letGo`.
    */
   readonly ending?: readonly string[];
   /**
@@ -162,70 +177,72 @@ export interface RelocationSpec {
   readonly graph: number;
 }
 
-/** What the instances of a service on one host tell of themselves; written by that host alone. */
+/**
+ * The attributes that a service's instances on one host report about themselves. Only that host writes the document.
+ */
 export interface ReportedSpec {
-  /** By instance. */
+  /** By instance id. */
   readonly attributes: Readonly<Record<string, JsonObject>>;
 }
 
-/** What one host knows of the jobs of a service that it has run; written by that host alone. */
+/** The history of a service's jobs on one host. Only that host writes the document. */
 export interface JobsSpec {
-  /** By instance. */
+  /** By instance id. */
   readonly jobs: Readonly<Record<string, JobSpec>>;
 }
 
 export interface JobSpec {
-  /** Of the instance, when the host had it last. */
+  /** The instance's epoch when it was last on this host. */
   readonly epoch: number;
   readonly schedule: string;
-  /** The version that the host has, or is about to have. */
+  /** The version of the job that is installed, or about to be installed, on the host. */
   readonly version: string;
-  /** Since when its host has it, RFC 3339. */
+  /** The time since which the host has had the job, RFC 3339. */
   readonly at: string;
-  /** Runs that were due until then are not owed any more, RFC 3339; absent while the job is stopped. */
+  /** Runs that were due up to this time need no catch-up, RFC 3339. Absent while the job is stopped. */
   readonly since?: string;
-  /** By which time zone the host reads schedules that name none. */
+  /** The host's time zone, which applies to schedules that specify no zone. */
   readonly zone: string;
-  /** The version of the job that a run has ended with success of. */
+  /** The version of the job that last completed successfully. */
   readonly done?: string;
-  /** The run that is being started, until it is seen. */
+  /** The run that is being started, until the run is observed. */
   readonly begins?: BeginningRun;
   /** Oldest first. */
   readonly runs: readonly JobRunSpec[];
 }
 
-/** Why a run begins. */
+/** The cause of a job run. */
 export interface BeginningRun {
-  /** `schedule`, `deploy`, or who has asked for it. */
+  /** `schedule`, `deploy`, or the name of the requester. */
   readonly by: string;
-  /** The request that it carries out. */
+  /** The id of the request that the run fulfils. */
   readonly request?: string;
   readonly due?: string;
-  /** How many more were due by then, and were left out. */
+  /** The number of other due runs that were skipped. */
   readonly leftOut?: number;
-  /** The run that was cut off, and that this one repeats. */
+  /** The number of the interrupted run that this run repeats. */
   readonly repeats?: number;
 }
 
 export interface JobRunSpec extends BeginningRun {
   readonly number: number;
-  /** What its service manager calls it. */
+  /** The service manager's invocation id. */
   readonly invocation?: string;
   readonly version: string;
-  /** The boot of its host. */
+  /** The boot id of the host during the run. */
   readonly boot: string;
   readonly begun: string;
   readonly ended?: string;
   readonly result: "running" | "succeeded" | "failed" | "canceled" | "interrupted";
   readonly exit?: number;
   readonly signal?: string;
-  /** A sentence, where there is more to say than that. */
+  /** An optional explanation of the result. */
   readonly why?: string;
-  /** Who has asked for its end. */
+  /** The user who cancelled the run. */
   readonly canceledBy?: string;
 }
 
-/** What people ask of the jobs of a service: only what is still to be done. */
+/** The pending user requests to start or cancel runs of a service's jobs. */
 export interface JobRequestsSpec {
   readonly requests: readonly JobRequestSpec[];
 }
@@ -233,15 +250,15 @@ export interface JobRequestsSpec {
 export interface JobRequestSpec {
   readonly id: string;
   readonly item: string;
-  /** A run to cancel; else one is to begin. */
+  /** The number of the run to cancel. If absent, the request starts a run. */
   readonly cancel?: number;
   readonly by: string;
   readonly at: string;
 }
 
-/** A directory on a host that instances may have written to. */
+/** A directory on a host that may hold a service's data. */
 export interface HoldSpec {
-  /** What the graph said of its instance. */
+  /** The directory's instance, as recorded in the graph. */
   readonly directory: {
     readonly id: string;
     readonly vertex: string;
@@ -252,29 +269,31 @@ export interface HoldSpec {
   };
   readonly users: readonly string[];
   readonly path: string;
-  /** What has taken the place of its content last (see `Instance.restores`). */
+  /** The copy that was last restored into the directory (see `Instance.restores`). */
   readonly restored?: string;
-  /** Where its disk belongs, while that is not mounted. */
+  /** The mount point of the directory's disk, set while the disk is not mounted. */
   readonly unmounted?: string;
 }
 
-/** What a host knows of such a directory, to tell whether it still is the one that was written to. */
+/**
+ * A host's local record of a data directory, used to verify that the directory is still the one that holds the data.
+ */
 export interface MarkSpec extends HoldSpec {
-  /** Where the file system is mounted that it is on. */
+  /** The mount point of the directory's file system. */
   readonly mount?: string;
-  /** Of the directory that was used last. */
+  /** The inode of the directory when it was last used. */
   readonly inode?: number;
-  /** There was something in it. */
+  /** The directory has contained files. */
   readonly hadFiles?: true;
-  /** It was made for this service, and goes with it. */
+  /** The directory was created for this service, and is removed with the service. */
   readonly isMade?: true;
-  /** Its file system was mounted for this service, and is unmounted with it. */
+  /** The directory's file system was mounted for this service, and is unmounted when the service is removed. */
   readonly isMountPoint?: true;
-  /** Nothing uses it now, and it waits for its user to come back. */
+  /** The directory is unused, and is retained in case its instance returns. */
   readonly rests?: true;
-  /** It is being renamed to this path: whoever was killed meanwhile finds it at one of the two. */
+  /** The target of a rename in progress. After a crash, the directory is at either the old path or this path. */
   readonly next?: string;
-  /** It is being taken away, as nothing wants it here any more, or will be once its disk is mounted: nothing may be there then. */
+  /** The directory is being removed, or will be removed once its disk is mounted, so it may legitimately be missing. */
   readonly leaves?: true;
 }
 
@@ -302,36 +321,42 @@ export interface ObservedItem {
   readonly id: string;
   readonly phase: string;
   readonly why?: string;
-  /** The code of `why`: of a problem, or of what it waits for. */
+  /** The problem code or wait code for `why`. */
   readonly code?: ProblemCode | `WAIT_${string}`;
-  /** What to do about that, where whoever has found it could say. */
+  /** The suggested fix, if any. */
   readonly fix?: string;
-  /** `why` in parts, where something has ended that was to run on. */
+  /** The details of `why` if a long-running program exited. */
   readonly end?: EndSpec;
-  /** How often it was started again since that was asked last; absent where it was not, or an older agent has written this. */
+  /**
+   * The number of automatic restarts since the last requested start. Absent if zero, or if an older agent wrote the
+   * status.
+   */
   readonly restarts?: number;
   readonly since: string;
-  /** Since when it fails, where it was tried again since: `since` is renewed then. */
+  /** The time of the first failure, if the item has been retried since. Each retry resets `since`. */
   readonly failedSince?: string;
   readonly attributes: JsonObject;
   readonly epoch: number;
   readonly revision: number;
-  /** Why it still is as an older generation wanted it: its turn in the update has not come. */
+  /** The reason why the item still runs an older generation: it is waiting for its turn in the rolling update. */
   readonly outdated?: string;
-  /** Which command is under way for it, or for what it needs, that takes long: nobody takes it for late. */
+  /**
+   * The long-running command in progress for the item or its dependencies. While set, the item does not count as
+   * overdue.
+   */
   readonly busy?: string;
-  /** The `service` generation that it was changed for last, until it has shown that it stays up. */
+  /** The `service` generation that the item was last updated to, until the item passes the minimum-uptime check. */
   readonly trial?: number;
 }
 
-/** How a program has ended. */
+/** The details of a program's exit. */
 export interface EndSpec {
-  /** In a sentence, such as `It ended with exit code 3`. */
+  /** A message such as `It ended with exit code 3`. */
   readonly how: string;
   readonly exitCode?: number;
-  /** Why it is not started again. */
+  /** The reason why the program is not restarted. */
   readonly givenUp?: string;
-  /** The last lines that it wrote before that, oldest first. */
+  /** The last log lines before the exit, oldest first. */
   readonly log?: readonly string[];
 }
 
@@ -346,207 +371,218 @@ export interface PackageRef {
 
 /** One line of an event log. */
 export interface StateEvent {
-  /** Unique and increasing for its host: `<boot>-<sequence>`. */
+  /** `<boot>-<sequence>`. Ids are unique and increasing per host. */
   readonly id: string;
   readonly at: string;
   readonly host: string;
   readonly namespace?: string;
   readonly service?: string;
   readonly item?: string;
-  /** What happened, in a word of a closed list (`EventValues` of the agent); another version may have others. */
+  /** The event type, from the agent's `EventValues`. Other versions may write other types. */
   readonly type: string;
   readonly message: string;
   readonly data?: JsonObject;
 }
 
-/** What a claim file says. */
+/** The holder of a claim, as stored in the claim's file. */
 export interface ClaimHolder {
   readonly namespace: string;
   readonly service: string;
   readonly instance: string;
   readonly epoch: number;
   readonly at: string;
-  /** Which of several attempts at the same took it last (unique): who gives up frees what is still its own. */
+  /**
+   * The unique id of the deploy attempt that last took the claim. An aborted attempt releases only the claims that
+   * still have its id.
+   */
   readonly attempt: string;
 }
 
-/** The instance, in one of its epochs, that a claim is for. */
+/** The instance and epoch that a claim belongs to. */
 export type ClaimOwner = Pick<ClaimHolder, "namespace" | "service" | "instance" | "epoch">;
 
-/** What a host says of itself. */
+/** A host's description of itself. */
 export interface HostSpec {
   readonly id: string;
   readonly name: string;
   readonly address: string;
-  /** Where its gossip is reached: `10.0.0.1:7946`. */
+  /** The gossip endpoint: `10.0.0.1:7946`. */
   readonly gossip: string;
-  /** Where its API is reached by other hosts; empty while nothing serves it. */
+  /** The API endpoint for other hosts. Empty while the API is not being served. */
   readonly api: string;
   readonly mode: "system" | "user";
   readonly systemd: "system" | "user" | "none";
   readonly version: string;
   readonly formats: readonly number[];
-  /** The versions of the contract with plugins that its agent knows; versions before this was written know the first alone. */
+  /** The plugin contract versions that the agent supports. If absent, the agent supports only version 1. */
   readonly contracts?: readonly number[];
-  /** One digest of the plugins and profiles that come with its executable; versions before this was written say none. */
+  /** A combined digest of the plugins and profiles built into the agent's executable. Older agents omit it. */
   readonly brings?: string;
-  /** Its agent does its part of runs; versions before this was written have none. */
+  /** The agent can execute operations and workflows. Older agents cannot. */
   readonly runs?: true;
-  /** Its agent lets go of what is ejected; versions before this was written would delete it. */
+  /** The agent can eject a service. Older agents would delete the service instead. */
   readonly ejects?: true;
-  /** Its agent takes part in a restore of the state. Released agents do not. */
+  /** The agent takes part in a restore of the state. Older agents do not. */
   readonly mirrors?: true;
   readonly boot: string;
   readonly facts: JsonObject;
 }
 
-/** A directory that a service has written to, kept on its host under another name. */
+/** The record of a set-aside directory: a data directory that was renamed on its host instead of being deleted. */
 export interface AsideSpec {
-  /** Names it among all of its host, and is the end of its path. */
+  /** The id of the set-aside copy, which is unique on its host and is the suffix of its path. */
   readonly copy: string;
   readonly namespace: string;
   readonly service: string;
-  /** The instance that it was made for. */
+  /** The instance that the directory was created for. */
   readonly item: string;
-  /** Where it was, and where it is. */
+  /** The original path. `aside` is the current path. */
   readonly path: string;
   readonly aside: string;
-  /** Where the file system is mounted that it is on. */
+  /** The mount point of the directory's file system. */
   readonly mount?: string;
-  /** When that was, RFC 3339. */
+  /** The time at which the directory was set aside, RFC 3339. */
   readonly at: string;
-  /** For how many hours its host's agent had run by then, with the part of an hour. */
+  /** The agent's run-time counter, in fractional hours, when the directory was set aside. */
   readonly hours: number;
   readonly sizeBytes?: number;
-  /** The service used it until then: no other host had newer data of this instance. */
+  /** The directory was in use until it was set aside, and no other host had newer data for the instance. */
   readonly wasNewest?: true;
-  /** The backup that it was made of; nothing was in use then. */
+  /** The backup from which the copy was created. Such a copy was never in use. */
   readonly from?: string;
-  /** It is being deleted. */
+  /** The copy is being deleted. */
   readonly purging?: true;
-  /** It still is at `path`, on a disk that is not mounted: it is set aside once that is back. */
+  /** The directory is still at `path` on an unmounted disk, and will be set aside when the disk is mounted again. */
   readonly isAwaited?: true;
-  /** Of a directory that is awaited: what is there in the end may be another one. */
+  /** With `isAwaited`, the directory's inode, to detect a different directory at the same path. */
   readonly inode?: number;
 }
 
-/** What a host has set aside; written by that host alone. */
+/** The list of a host's set-aside directories in shared storage. Only that host writes the document. */
 export interface HostDataSpec {
   readonly aside: readonly (Omit<AsideSpec, "hours" | "mount" | "isAwaited" | "inode"> & {
-    /** For how many hours the agent has run since, at least. Absent while its disk is awaited, or nothing has counted yet. */
+    /**
+     * The minimum number of hours that the agent has run since the directory was set aside. Absent while the disk is
+     * unmounted or before counting starts.
+     */
     readonly ageHours?: number;
-    /** The day on which it is deleted at the earliest. Absent while its disk is awaited: the days count from then on. */
+    /**
+     * The earliest date of deletion. Absent while the disk is unmounted, because the retention period starts when the
+     * disk is mounted.
+     */
     readonly until?: string;
-    /** Where its disk belongs, while that is not mounted. */
+    /** The mount point of the directory's disk, set while the disk is not mounted. */
     readonly unmounted?: string;
   })[];
 }
 
-/** What an administrator wants of a host; written by whoever administers it. */
+/** The desired state of a host, as set by an administrator. */
 export interface HostWantedSpec {
   readonly labels: Readonly<Record<string, string>>;
-  /** Nothing new is placed on it. */
+  /** No new instances are placed on the host. */
   readonly cordoned: boolean;
-  /** What is placed on it is moved away. */
+  /** The host's instances are moved to other hosts. */
   readonly drained: boolean;
-  /** It will not come back: what was on it is somewhere else by now. */
+  /** The host was declared lost and will not return, so its instances are replaced elsewhere. */
   readonly lost?: boolean;
 }
 
-/** What other hosts have told of one that was down: each of them finds the same, and one tells it. */
+/**
+ * The record of a host's outage. Every other host detects the outage, and this document ensures that only one host
+ * records the event.
+ */
 export interface AbsenceSpec {
-  /** Its last heartbeat before: one absence is told from the next by it. */
+  /** The host's last heartbeat before the outage, which identifies the outage. */
   readonly heartbeat: string;
   readonly isBack?: true;
-  /** The event is written. Where it is not, whoever was to write it may have died over it. */
+  /** The event has been written. If absent, the host that was to write the event may have crashed. */
   readonly isTold?: true;
 }
 
-/** What the state keeps of a join token: never what would let anybody join. */
+/** The stored record of a join token. It contains only a hash of the secret, so it cannot be used to join. */
 export interface TokenSpec {
   readonly id: string;
   readonly secretHash: string;
   readonly createdMs: number;
   readonly expiresMs: number;
   readonly isSingleUse: boolean;
-  /** Who made it. */
+  /** The creator of the token. */
   readonly by: string;
   readonly isRevoked: boolean;
   readonly revokedMs?: number;
-  /** Hosts that have joined by it. */
+  /** The hosts that joined with the token. */
   readonly uses: readonly { readonly host: string; readonly atMs: number }[];
 }
 
-/** A secret as it lies where everybody reads: ciphertext, and who can open it. */
+/** A secret in shared storage: the ciphertext, and the hosts that can decrypt it. */
 export interface SecretSpec {
   readonly sealed: JsonObject;
-  /** Hosts that can open it, with the fingerprint of the certificate that it was sealed to. */
+  /** The hosts that can decrypt the secret, each with the fingerprint of the certificate used for encryption. */
   readonly to: Readonly<Record<string, string>>;
-  /** Hosts that may have it; all where absent. */
+  /** The hosts that are allowed to have the secret. If absent, all hosts are allowed. */
   readonly only?: readonly string[];
-  /** When it was set, RFC 3339, and by whom. */
+  /** The time at which the secret was set, RFC 3339. `by` is the author. */
   readonly at: string;
   readonly by: string;
-  /** By service: the processes that had started with an earlier value when it was set. */
+  /** The processes that were running with an earlier value when the secret was set, by service. */
   readonly readers?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** A secret's name in the state. */
 export interface SecretRef {
   readonly namespace: string;
   readonly name: string;
 }
 
 /**
- * What other programs prove to the nodes of one service that they may connect: of each node an authority of its own, and the
- * certificates that it has issued.
+ * The mutual TLS data of a service: one certificate authority per node, and the client certificates that each authority
+ * has issued.
  */
 export interface TrustedSpec {
-  /** By the name of the node. */
+  /** By node name. */
   readonly nodes: Readonly<Record<string, TrustedNodeSpec>>;
 }
 
-/** The authority of one node. */
+/** The certificate authority of one node. */
 export interface TrustedNodeSpec {
   /** PEM. */
   readonly certificate: string;
-  /** Its private key: ciphertext, and who can open it, as with a secret. */
+  /** The encrypted private key. `to` lists the hosts that can decrypt it, as in `SecretSpec`. */
   readonly sealed: JsonObject;
   readonly to: Readonly<Record<string, string>>;
-  /** The certificates of those that connect, by serial number; each is here before anybody has it. */
+  /** The issued client certificates, by serial number. Each certificate is recorded before it is handed out. */
   readonly issued: Readonly<Record<string, IssuedSpec>>;
 }
 
-/** A certificate of a program that connects. */
+/** An issued client certificate. */
 export interface IssuedSpec {
   readonly service: string;
-  /** The relationship that it is for: `web-0.connection.0`. */
+  /** The relationship that uses the certificate: `web-0.connection.0`. */
   readonly connection: string;
   readonly host: string;
-  /** RFC 3339. */
+  /** The expiry time, RFC 3339. */
   readonly until: string;
 }
 
-/** The certified key that secrets are sealed to for a host; written by that host alone. */
+/** The certificate whose public key is used to encrypt secrets for a host. Only that host writes the document. */
 export interface SealSpec {
   /** PEM. */
   readonly certificate: string;
 }
 
-/** Who did what, from where, and how it ended: one line of the audit log. */
+/** One line of the audit log: the caller, the operation and its outcome. */
 export interface AuditEntry {
   /** RFC 3339. */
   readonly at: string;
-  /** The host that was asked. */
+  /** The host that received the request. */
   readonly host: string;
-  /** `admin:root`, `host:alpha`, `nobody`. */
+  /** The caller, such as `admin:root`, `host:alpha` or `nobody`. */
   readonly who: string;
   /** `socket`, or the address of the peer. */
   readonly from: string;
-  /** The name of the operation, as the API has it. */
+  /** The name of the API operation. */
   readonly what: string;
   readonly subject?: string;
   readonly outcome: "done" | "refused" | "failed";
-  /** The problem's code where it was not done. */
+  /** The problem code, if the operation was refused or failed. */
   readonly code?: string;
 }

@@ -7,13 +7,13 @@ import { Layout } from "./layout.ts";
 import type { EventTail, TailOptions } from "./store.ts";
 
 /**
- * What other hosts append to their logs, from when it was begun on. A log that has not grown is not read; one that was put
- * aside meanwhile (see `HostEventLog`) is read to its end first.
+ * Follows the event logs of other hosts, like `tail -f`. A log is read only if it has grown. If a log was rotated (see
+ * `HostEventLog`), the rest of the rotated file is read first.
  */
 export class HostEventTail implements EventTail {
   readonly #context: StoreContext;
   readonly #layout: Layout;
-  /** How many bytes of each host's log were seen; nothing before the first look. */
+  /** The read offset in each host's log. `undefined` before the first call. */
   #seen: Map<string, number> | undefined;
 
   readonly #withOwn: boolean;
@@ -43,7 +43,7 @@ export class HostEventTail implements EventTail {
     const size = await this.#sizeOf(host);
     if (size === before) return [];
     const texts: string[] = [];
-    // Smaller than it was: what was seen is the beginning of the log that was put aside.
+    // If the log shrank, it was rotated, and the old offset refers to the rotated file.
     const from = size < before ? 0 : before;
     if (size < before) texts.push((await this.#read(host, "events.1.jsonl", before)).text);
     const { text, bytes } = await this.#read(host, "events.jsonl", from);
@@ -53,7 +53,7 @@ export class HostEventTail implements EventTail {
       .flatMap((line) => parseEvent(line) ?? []);
   }
 
-  /** Reads whole lines from an offset on: one that is being written is left for the next time. */
+  /** Reads complete lines from an offset. A partly written line is left for the next call. */
   async #read(
     host: string,
     name: string,

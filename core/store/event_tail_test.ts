@@ -9,7 +9,7 @@ function log(options: StoreOptions): HostEventLog {
 
 const event = (message: string) => ({ type: "started", message });
 
-Deno.test("tail() tells each event of other hosts once, also over the rotation of a log", async () => {
+Deno.test("tail() returns each event of other hosts once, even across log rotations", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const own = log(state.life().options);
@@ -25,7 +25,7 @@ Deno.test("tail() tells each event of other hosts once, also over the rotation o
     await other.append(event("0000"));
     await look();
     await look();
-    // Long enough for the log to be put aside twice.
+    // Long enough for the log to be rotated twice.
     const long = "x".repeat(300_000);
     for (let index = 1; index <= 9; index++) {
       await other.append(event(`${String(index).padStart(4, "0")}${long}`));

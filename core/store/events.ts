@@ -9,11 +9,11 @@ import { Layout } from "./layout.ts";
 import { linesBackwards, linesBackwardsIn } from "./_log_backwards.ts";
 import type { EventLog, EventQuery, EventTail, TailOptions } from "./store.ts";
 
-/** A log that has grown beyond this is put aside … */
+/** The log is rotated at this size. */
 const logBytesMax = 1024 * 1024;
-/** … and this many are kept besides the one that grows. */
+/** The number of rotated logs to keep. */
 const oldLogsMax = 3;
-/** So much is read of a host's logs where all together are too much. */
+/** The minimum number of bytes read per host, even if the query's total limit is lower. */
 const hostBytesMin = 64 * 1024;
 
 /** While a dead NFS client holds the log, an append is retried for longer than any usual lease. */
@@ -25,16 +25,17 @@ type NewEvent = Omit<StateEvent, "id" | "at" | "host">;
 type TimedEvent = Omit<StateEvent, "id" | "host">;
 
 /**
- * The events of all hosts: `hosts/<host>/events.jsonl`, appended by that host alone, rotated to `events.1.jsonl` and on.
+ * The event logs of all hosts. Each host appends only to its own `hosts/<host>/events.jsonl`, which is rotated to
+ * `events.1.jsonl` and so on.
  *
- * An id is `<boot>-<sequence>`. What a reader has seen of several hosts is a list of ids, one for each: see `nextCursor`.
+ * An event id is `<boot>-<sequence>`. A reader's position is a list of ids, one per host; see `nextCursor`.
  */
 export class HostEventLog implements EventLog {
   readonly #context: StoreContext;
   readonly #layout: Layout;
   #sequence: number | undefined;
   #turn: Promise<unknown> = Promise.resolve();
-  /** What is written by the next append: all that came while the last one was under way. */
+  /** The next batch, which collects the events that arrive while the previous append is in progress. */
   #next: { readonly events: TimedEvent[]; readonly written: Promise<StateEvent[]> } | undefined;
 
   constructor(context: StoreContext) {
@@ -50,7 +51,7 @@ export class HostEventLog implements EventLog {
     return (await written)[index];
   }
 
-  /** In turns: ids increase in the order of the lines. */
+  /** Starts a batch. Batches are written in sequence, so that ids increase in line order. */
   #begin(): { events: TimedEvent[]; written: Promise<StateEvent[]> } {
     const events: TimedEvent[] = [];
     const written = this.#turn.then(() => {
@@ -67,12 +68,12 @@ export class HostEventLog implements EventLog {
       const found: StateEvent[] = [];
       const hosts = await listNames(this.#context, this.#layout.hosts);
       const { bytesMax = Infinity } = filter;
-      // However many hosts there are, no more is read of all together; of each at least its newest.
+      // Divide the byte limit among the hosts, but always read each host's newest events.
       const query = { ...filter, bytesMax: Math.max(hostBytesMin, bytesMax / hosts.length) };
       for (const host of hosts) {
         found.push(...await this.#readHost(`${this.#layout.hosts}/${host}`, after, query));
       }
-      // The order of each host's own lines is kept: its clock may have jumped.
+      // Keep each host's line order, because its clock may have jumped.
       return mergeByTime(found).slice(-Math.max(0, filter.limit));
     });
   }
@@ -102,7 +103,7 @@ export class HostEventLog implements EventLog {
     if (this.#sequence === undefined) {
       await makeLastingDirectory(this.#context, directory);
       const text = await readIfThere(this.#context, path) ?? "";
-      // A line that a crash has cut short is ended, so that it spoils no other.
+      // Terminate a line that a crash truncated, so that it does not corrupt the next line.
       if (text !== "" && !text.endsWith("\n")) lead = "\n";
       const before = await readIfThere(this.#context, `${directory}/events.1.jsonl`) ?? "";
       this.#sequence = lastSequence(`${before}\n${text}`, writer.boot);
@@ -115,7 +116,7 @@ export class HostEventLog implements EventLog {
     try {
       await files.append(path, lead + whole.map((each) => `${JSON.stringify(each)}\n`).join(""));
     } catch (error) {
-      this.#sequence = undefined; // a full disk may have taken a part: the next append looks where that ends
+      this.#sequence = undefined; // A full disk may have written a partial line, so the next append rereads the log.
       throw error;
     }
     await this.#rotate(directory, path).catch((error) => {
@@ -138,21 +139,21 @@ export class HostEventLog implements EventLog {
     }
   }
 
-  /** Reads a host's logs from the newest line back, until there are enough or one that was seen. */
+  /** Reads a host's logs backwards until the limit or the cursor is reached. */
   async #readHost(
     directory: string,
     after: ReadonlySet<string>,
     { bytesMax = Infinity, ...query }: EventQuery,
   ): Promise<StateEvent[]> {
     const found: StateEvent[] = [];
-    const ids = new Set<string>(); // a log that is put aside while we read is read twice
+    const ids = new Set<string>(); // Deduplicates events, because a log that is rotated during the read is read twice.
     let leftBytes = bytesMax;
     for (let age = 0; age <= oldLogsMax && found.length < query.limit && leftBytes > 0; age++) {
       const name = age === 0 ? "events.jsonl" : `events.${age}.jsonl`;
       const lines = linesBackwardsIn(this.#context, `${directory}/${name}`, leftBytes);
       for await (const line of lines) {
         leftBytes -= line.length;
-        // To look for a name is ten times quicker than to read a line.
+        // Fast path: a substring search is ten times faster than parsing the line.
         const isOther = query.ref && !line.includes(JSON.stringify(query.ref.service)) &&
           !(query.withHosts && !line.includes('"service":'));
         if (isOther && after.size === 0) continue;
@@ -170,8 +171,8 @@ export class HostEventLog implements EventLog {
 }
 
 /**
- * Returns the cursor of a reader that has seen `events` after `cursor`: give it to `read` as `after` to get what is new
- * of every host. It holds the newest id of each boot, the latest `idsMax` of them.
+ * Advances a cursor past `events`. Pass the result to `read` as `after` to get only newer events. The cursor holds the
+ * newest id of each of the latest 1,000 boots.
  */
 export function nextCursor(cursor: string | undefined, events: readonly StateEvent[]): string {
   const idsMax = 1_000;

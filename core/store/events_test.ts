@@ -21,7 +21,7 @@ async function messages(
   return (await log(options).read({ limit: 100, ...filter })).map(({ message }) => message);
 }
 
-Deno.test("append() gives ids that increase, also after the agent's next start", async () => {
+Deno.test("append() assigns increasing ids, also after the agent restarts", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const one = log(state.life().options);
@@ -35,7 +35,7 @@ Deno.test("append() gives ids that increase, also after the agent's next start",
   })());
 });
 
-Deno.test("read() filters, limits to the newest, and merges hosts by time", async () => {
+Deno.test("read() filters events, returns the newest events up to the limit, and merges hosts by time", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options } = state.life();
@@ -73,7 +73,7 @@ Deno.test("nextCursor() lets a reader see each event of every host once", async 
   })());
 });
 
-Deno.test("append() puts a log aside that has grown, and read() still finds what is in it", async () => {
+Deno.test("append() rotates a large log, and read() still finds the rotated events", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options } = state.life();
@@ -90,7 +90,7 @@ Deno.test("append() puts a log aside that has grown, and read() still finds what
   })());
 });
 
-Deno.test("append() killed at any effect spoils no line but its own", async () => {
+Deno.test("a crash at any point of append() corrupts no other line", async () => {
   await walkCrashes(
     async () => {
       const state = await MemoryState.seeded();
@@ -108,14 +108,14 @@ Deno.test("append() killed at any effect spoils no line but its own", async () =
         assert.equal(texts.at(-1), "third", where);
         assert.ok(texts.length === 2 || texts[1] === "second", where);
         assert.equal(new Set(found.map(({ id }) => id)).size, found.length, where);
-        // An event that was appended is there unless the power failed: events are not synced.
+        // Events are not synced, so an acknowledged event is guaranteed only without a power loss.
         if (end === "acknowledged" && !where.includes("power")) assert.equal(texts.length, 3);
       })());
     },
   );
 });
 
-Deno.test("append() writes all that came meanwhile at once", async () => {
+Deno.test("append() batches concurrent events into one write", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options, faults } = state.life();
@@ -130,7 +130,7 @@ Deno.test("append() writes all that came meanwhile at once", async () => {
   })());
 });
 
-Deno.test("append() loses no event to a line that a full disk has cut short", async () => {
+Deno.test("append() loses no later event after a full disk truncated a line", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options } = state.life();

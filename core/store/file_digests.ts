@@ -2,16 +2,16 @@ import { createHash } from "node:crypto";
 import { RecentlyUsed } from "../base/mod.ts";
 import type { FileInfo, Files } from "../ports/mod.ts";
 
-/** How much of a large file is in memory at a time. */
+/** The chunk size for reading large files. */
 export const partBytes = 4 * 1024 * 1024;
 
-/** Of how many files the digests are kept. */
+/** The maximum number of cached digests. */
 const knownMax = 1_000;
 
-/** How far apart two writes have to be so that they give a file two times, however coarse its file system's clock is (FAT). */
+/** The coarsest mtime resolution of any supported file system (FAT). */
 const tickMs = 2_000;
 
-/** Gives the content of a file piece by piece, however large it is. */
+/** Reads a file of any size in chunks. */
 export async function* readPieces(
   files: Pick<Files, "readPart">,
   path: string,
@@ -25,15 +25,18 @@ export async function* readPieces(
 }
 
 /**
- * Digests of files that are too large to be read each time: of a file that was not written since, under whichever of its names, it
- * is known. One that was written just now is read each time: another write may not change its age.
+ * Caches the digests of large files by inode, size and mtime. The digest of a recently written file is not cached,
+ * because another write might not change the mtime.
  */
 export class FileDigests {
   readonly #files: Pick<Files, "readPart">;
   readonly #nowMs: (path: string) => Promise<number | undefined>;
   readonly #known = new RecentlyUsed<string>({ entriesMax: knownMax });
 
-  /** `nowMs` tells the time by the clock that a file is dated by (`fileClock`); where nothing does, none is remembered. */
+  /**
+   * `nowMs` returns the time on the file system's clock (see `fileClock`). If it returns `undefined`, the digest is not
+   * cached.
+   */
   constructor(
     files: Pick<Files, "readPart">,
     nowMs: (path: string) => Promise<number | undefined>,
@@ -42,7 +45,7 @@ export class FileDigests {
     this.#nowMs = nowMs;
   }
 
-  /** Returns `sha256:…` of a file's content. */
+  /** Returns the `sha256:…` digest of a file's content. */
   async of(path: string, info: FileInfo): Promise<string> {
     const { device, inode, sizeBytes, modifiedMs } = info;
     const key = [device, inode, sizeBytes, modifiedMs].join(" ");

@@ -14,12 +14,12 @@ const info = {
   links: 1,
 } as const;
 
-Deno.test("of() remembers the digest of a file once another write would change its time", async () => {
+Deno.test("FileDigests caches a digest only once another write would change the file's mtime", async () => {
   let [content, reads, nowMs] = [new Uint8Array([1]), 0, 50_000 as number | undefined];
   const readPart = () => Promise.resolve((reads++, content));
   const digests = new FileDigests({ readPart }, () => Promise.resolve(nowMs));
   equal(await digests.of("/image", info), bytesDigest(content));
-  // Written again within the same tick of the file system's clock.
+  // The file is rewritten within the same tick of the file system's clock.
   content = new Uint8Array([2]);
   equal(await digests.of("/image", info), bytesDigest(content));
   nowMs = undefined;

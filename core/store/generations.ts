@@ -16,42 +16,47 @@ import { isConflict } from "./change_document.ts";
 import { type StateDocument, stateFormat } from "./documents.ts";
 import type { Generations, WriteOptions } from "./store.ts";
 
-/** Old generations are history until they are beyond the newest `historyMin` … */
+/** The newest generations, up to this number, are never pruned. */
 const historyMin = 20;
-/** … and this old: a reader or writer with a stale list must find a number taken that was taken. */
+/** Generations are kept at least this long, so that a writer with a stale listing cannot reuse a generation number. */
 const historyMsDefault = 60 * 60 * 1_000;
 /** A write removes at most this many old generations, so that it stays quick. */
 const removedMax = 20;
-/** How many old generations are kept for good, of those that are to be. */
+/** The maximum number of old generations that `isKept` protects from pruning. */
 const keptMax = 10;
 /** The cleanup after a write continues in the background after this long: a dead NFS client may hold one of its files. */
 const cleanupWaitMs = 1_000;
-/** How often a list is read again because what it named was gone. */
+/** The maximum number of attempts to list a document whose listed generation has disappeared. */
 const listAttemptsMax = 8;
 
-/** How far a stale list may be behind: so many generations above it are asked for by name. */
+/** The maximum number of generations above a stale listing that are probed by name. */
 const behindMax = 1_000;
 
 /**
- * The highest generation that this process has read, written or met, by directory and name; with its epoch, where it knows what
- * is in it.
+ * The highest generation that this process has seen of each document, keyed by path. The epoch is included if the
+ * content was read.
  */
 export type SeenGenerations = RecentlyUsed<
   { readonly generation: number; readonly epoch?: number }
 >;
 
 export interface LinkedGenerationsOptions<Spec = never> {
-  /** Shared by all documents of a store: a stale list must not take us back. */
+  /**
+   * Shared by all documents of a store, so that a stale listing never returns an older generation than was already
+   * seen.
+   */
   readonly seen?: SeenGenerations;
-  /** Shared by all documents of a store. Nobody may change what was read. */
+  /** Shared by all documents of a store. Callers must not modify the returned documents. */
   readonly cache?: DocumentCache;
-  /** How long every generation is kept; an hour unless told. */
+  /** The minimum time to keep each generation. Defaults to one hour. */
   readonly historyMs?: number;
-  /** Says which generations stay however many come after them: the newest ten of those that are old. */
+  /** Selects old generations to protect from pruning. Only the newest ten matches are protected. */
   readonly isKept?: (spec: Spec) => boolean;
 }
 
-/** A document in one directory: `<name>.<generation>`, and `<name>.yaml` as a copy for people. */
+/**
+ * A versioned document, stored as one file `<name>.<generation>` per generation, plus a readable copy `<name>.yaml`.
+ */
 export class LinkedGenerations<Spec> implements Generations<Spec> {
   readonly #context: StoreContext;
   readonly #directory: string;
@@ -100,7 +105,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
         this.#seen.set(this.#base, { generation, epoch: document.epoch });
         return document;
       }
-      this.#seen.delete(this.#base); // removed with its service, or pruned: the list knows
+      this.#seen.delete(this.#base); // The generation was pruned or its service was removed, so rely on the next listing.
     }
     fail("STATE_CONFLICT", {
       what: `Cannot read "${this.#base}": it changes faster than it can be read`,
@@ -108,7 +113,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     });
   }
 
-  /** Takes note of the generations above one, as far as they are there without a gap. Returns whether there are any. */
+  /** Probes by name for consecutive generations above `from`, and records the highest. Returns whether any exist. */
   async #climb(from: number): Promise<boolean> {
     let generation = from;
     while (
@@ -145,9 +150,9 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
       try {
         await underLock(this.#context, lock, () => this.#make(text, base, options.read));
       } catch (error) {
-        // What it was decided on was there: all of it has been removed meanwhile.
+        // The directory of the base generation was removed in the meantime.
         if ((base > 0 || options.isPart) && isFileError(error, "ENOENT")) this.#conflict(base);
-        // Whoever decides anew has to see what was in the way, also where its list does not show that yet.
+        // Record the conflicting generation, so that a retry sees it even if the listing is stale.
         if (isConflict(error)) await this.#climb(base).catch(() => {});
         throw error;
       }
@@ -160,7 +165,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   async #make(text: string, base: number, read?: StateDocument<unknown>): Promise<void> {
     const { files } = this.#context;
     const path = this.#path(base + 1);
-    // Somebody was faster: no need to write a file for link(2) to say so.
+    // Fast path: if the generation already exists, skip writing the temporary file.
     if (await files.stat(path)) this.#conflict(base);
     const temporary = temporaryPath(this.#context, path);
     try {
@@ -168,7 +173,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
       await this.#checkBase(base, read);
       await this.#link(temporary, path, base);
     } finally {
-      // Whatever happens to it, what was linked stays; an abandoned one is swept later.
+      // The linked file is unaffected if this fails, and an abandoned temporary file is cleaned up later.
       await removeIfThere(this.#context, temporary).catch(() => {});
     }
     await files.syncDirectory(this.#directory);
@@ -180,8 +185,9 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   }
 
   /**
-   * Looks whether what it was decided on is still there, once our file is: where all of it is removed and begun anew, either it is
-   * missing now or our file is when it is linked. Nobody sees a generation that belongs to what was before.
+   * Verifies, after the temporary file is written, that the base generation is unchanged. If the document is deleted
+   * and recreated concurrently, either this check fails or the temporary file is gone and the link fails. A write based
+   * on the old document therefore never appears in the new document.
    */
   async #checkBase(base: number, read?: StateDocument<unknown>): Promise<void> {
     if (base === 0) return;
@@ -191,13 +197,13 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     if (text === undefined || isOther) this.#conflict(base);
   }
 
-  /** The one moment that decides: link(2) fails where the name exists. */
+  /** The commit point: link(2) fails if the generation already exists. */
   async #link(temporary: string, path: string, base: number): Promise<void> {
     const { files } = this.#context;
     try {
       await files.link(temporary, path);
     } catch (error) {
-      // A network file system may do it, lose the answer, ask again and be told that it exists.
+      // A network file system may create the link, lose the reply, retry, and then report `EEXIST`.
       if (await this.#isSameFile(temporary, path)) return;
       if (isFileError(error, "EEXIST")) this.#conflict(base);
       throw error;
@@ -213,9 +219,9 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   }
 
   /**
-   * Looks whether what we were told was stale, and made us take a number that had been pruned. Then there is a gap above
-   * it; where there is none, others have built on what we wrote, and it stands. A gap below it means that all there was has
-   * been removed and begun anew.
+   * Undoes a write that is not contiguous with the history. A gap above the new generation means that a stale listing
+   * caused a pruned number to be reused. A gap below it means that the document was deleted and recreated. Without a
+   * gap, any higher generations were built on this write.
    */
   async #checkPlace(generation: number, names: readonly string[]): Promise<void> {
     const above = this.#generationsIn(names).filter((each) => each > generation);
@@ -260,8 +266,8 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   }
 
   /**
-   * Returns which old generations go now. One that is kept keeps the next one too: a writer that was away for hours would find its
-   * number free, and what it has decided on still there.
+   * Returns the old generations to prune now. The successor of a protected generation is kept too. Otherwise a writer
+   * that was paused for hours would find its base generation present and its target number free.
    */
   async #withoutKept(old: readonly number[]): Promise<readonly number[]> {
     const isKept = this.#isKept;
@@ -273,7 +279,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     return first.filter((each) => !staying.has(each)).slice(0, removedMax);
   }
 
-  /** Not synced, and not worth it: nothing reads it but people. */
+  /** Writes the readable `.yaml` copy. The copy is not synced, because no program reads it. */
   async #copyForPeople(text: string): Promise<void> {
     const { files } = this.#context;
     const path = `${this.#base}.yaml`;
@@ -288,7 +294,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     }
   }
 
-  /** Returns the highest generation, 0 for none. */
+  /** Returns the highest generation, or 0 if the document does not exist. */
   async #highest(): Promise<number> {
     const listed = (await this.#list()).at(-1) ?? 0;
     const seen = this.#seen.get(this.#base)?.generation ?? 0;
@@ -346,7 +352,10 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   }
 }
 
-/** What documents say, by the digest in their text: a number may come again with a service that is begun anew. */
+/**
+ * The checksum of each loaded document. It identifies a generation, because numbers are reused if a service is
+ * recreated.
+ */
 const digests = new WeakMap<object, string | undefined>();
 
 function digestOf(text: string): string | undefined {

@@ -21,14 +21,14 @@ function sums(options: StoreOptions): LinkedGenerations<Sum> {
   return new LinkedGenerations(contextOf(options), directory, "sum", plainCodec<Sum>("sum"));
 }
 
-/** A state with one document, `{sum: 1}`, that has been acknowledged. */
+/** Returns a state with one acknowledged document, `{sum: 1}`. */
 async function withOne(): Promise<MemoryState> {
   const state = await MemoryState.seeded();
   await state.clock.run(sums(state.life().options).write({ sum: 1 }, 0));
   return state;
 }
 
-Deno.test("write() makes generation after generation, and listed() reads the newest", async () => {
+Deno.test("write() creates consecutive generations, and listed() reads the newest generation", async () => {
   const state = await MemoryState.seeded();
   const { options } = state.life();
   await state.clock.run((async () => {
@@ -46,7 +46,7 @@ Deno.test("write() makes generation after generation, and listed() reads the new
   assert.deepEqual(state.temporaryFiles(), []);
 });
 
-Deno.test("write() leaves a document that a person can read, and a copy that says it is one", async () => {
+Deno.test("write() stores readable YAML, and a copy that is labelled as a copy", async () => {
   const state = await withOne();
   const texts = state.disk.texts(directory);
   const text = [
@@ -61,7 +61,7 @@ Deno.test("write() leaves a document that a person can read, and a copy that say
   assert.equal(copy.slice(copy.indexOf("\n") + 1), text);
 });
 
-Deno.test("write() refuses what was decided on an older generation, and writes nothing", async () => {
+Deno.test("write() rejects an outdated base generation and writes no file", async () => {
   const state = await withOne();
   const { options } = state.life();
   await state.clock.run((async () => {
@@ -73,7 +73,7 @@ Deno.test("write() refuses what was decided on an older generation, and writes n
   assert.deepEqual(state.temporaryFiles(), []);
 });
 
-Deno.test("write() is a conflict where what it was decided on has been removed, or begun anew", async () => {
+Deno.test("write() is a conflict if the base document was removed or recreated", async () => {
   for (const isBegunAnew of [false, true]) {
     const state = await withOne();
     const { options, faults } = state.life();
@@ -84,14 +84,15 @@ Deno.test("write() is a conflict where what it was decided on has been removed, 
       if (isBegunAnew) await sums(state.life().options).write({ sum: 7 }, 0);
       const late = documents.write({ sum: 3 }, generation);
       assert.equal(await problemCodeOf(late), "STATE_CONFLICT");
-      // Not even for a moment: who lists the directory then takes it for the last of what is there now.
+      // The file must never be linked, even briefly, because a reader would take it for the newest generation of the
+      // new document.
       assert.ok(!faults.effects.some((each) => /^link .*sum\.3$/.test(each)));
       if (isBegunAnew) assert.deepEqual(await documents.history(), [1]);
     })());
   }
 });
 
-Deno.test("write() keeps the epoch, raises it, and refuses a lower one", async () => {
+Deno.test("write() inherits or raises the epoch, and rejects a lower epoch", async () => {
   const state = await withOne();
   const { options } = state.life();
   await state.clock.run((async () => {
@@ -102,7 +103,7 @@ Deno.test("write() keeps the epoch, raises it, and refuses a lower one", async (
   })());
 });
 
-Deno.test("write() takes a link whose answer was lost for what it is: done", async () => {
+Deno.test("write() succeeds if the link was created but its reply was lost", async () => {
   const state = await withOne();
   for (const code of ["EEXIST", "EIO"] as const) {
     const { options } = state.life({
@@ -117,7 +118,7 @@ Deno.test("write() takes a link whose answer was lost for what it is: done", asy
   }
 });
 
-Deno.test("write() goes on without the lock when its holder does not let go", async () => {
+Deno.test("write() continues without the lock if the holder never releases it", async () => {
   const state = await withOne();
   await state.clock.run((async () => {
     const { locks } = state.life().options;
@@ -129,7 +130,7 @@ Deno.test("write() goes on without the lock when its holder does not let go", as
   })());
 });
 
-Deno.test("write() of many at once keeps every acknowledged change, with locks and with lost ones", async () => {
+Deno.test("concurrent writes lose no acknowledged change, with or without working locks", async () => {
   for (const losesLocks of [false, true]) {
     const state = await withOne();
     const rules = losesLocks
@@ -156,7 +157,7 @@ Deno.test("write() of many at once keeps every acknowledged change, with locks a
   }
 });
 
-Deno.test("write() killed at any effect leaves the acknowledged document whole, and the next write succeeds", async () => {
+Deno.test("a crash at any point of write() keeps the acknowledged document intact, and the next write succeeds", async () => {
   const walked = await walkCrashes(
     withOne,
     (options) => sums(options).write({ sum: 2 }, 1),
@@ -181,7 +182,7 @@ Deno.test("write() killed at any effect leaves the acknowledged document whole, 
   assert.ok(walked > 30, `${walked}`);
 });
 
-Deno.test("write() of the first generation killed at any effect can be done again", async () => {
+Deno.test("the first write() can be retried after a crash at any point", async () => {
   await walkCrashes(
     () => MemoryState.seeded(),
     (options) => sums(options).write({ sum: 1 }, 0),
@@ -207,7 +208,7 @@ for (const code of ["ENOSPC", "EROFS", "EIO", "ESTALE", "ETIMEDOUT", "EACCES"] a
     EACCES: "STATE_DENIED",
   };
 
-  Deno.test(`write() and listed() meeting ${code} anywhere say so, and the last document is intact`, async () => {
+  Deno.test(`write() and listed() report ${code} at any point, and the last document stays intact`, async () => {
     let failures = 0;
     await walkFailures(
       withOne,
@@ -253,7 +254,7 @@ Deno.test("write() keeps the newest 20 generations, and older ones for an hour",
   );
 });
 
-Deno.test("write() keeps the newest ten of the old generations that are to stay, each with the next one", async () => {
+Deno.test("write() keeps the newest ten protected old generations, each with its successor", async () => {
   const state = await withOne();
   await state.clock.run(
     (async () => {
@@ -280,7 +281,7 @@ Deno.test("write() keeps the newest ten of the old generations that are to stay,
   );
 });
 
-Deno.test("write() removes nothing because the clock of the file server has jumped", async () => {
+Deno.test("write() deletes no file because the file server's clock jumps forward", async () => {
   const state = await withOne();
   const yearMs = 365 * 24 * 60 * 60 * 1_000;
   await state.clock.run((async () => {
@@ -298,7 +299,7 @@ Deno.test("write() removes nothing because the clock of the file server has jump
   })());
 });
 
-Deno.test("listed() lists again when what the list named was pruned meanwhile", async () => {
+Deno.test("listed() lists the directory again if the listed generation was pruned", async () => {
   const state = await withOne();
   await state.clock.run((async () => {
     const { options } = state.life({
@@ -312,7 +313,7 @@ Deno.test("listed() lists again when what the list named was pruned meanwhile", 
   })());
 });
 
-Deno.test("write() does not take a pruned number again because what it was decided on is old", async () => {
+Deno.test("write() with a stale base does not reuse a pruned generation number", async () => {
   const state = await withOne();
   await state.clock.run((async () => {
     const stale = sums(state.life().options);
@@ -325,7 +326,7 @@ Deno.test("write() does not take a pruned number again because what it was decid
   })());
 });
 
-Deno.test("listed() does not go back behind what this process has written, when the list is stale", async () => {
+Deno.test("listed() returns this process's own writes, even if the listing is stale", async () => {
   const state = await withOne();
   await state.clock.run((async () => {
     const { options } = state.life({
@@ -339,7 +340,7 @@ Deno.test("listed() does not go back behind what this process has written, when 
   })());
 });
 
-Deno.test("listed() sees what was in the way of a write, also when the list is stale", async () => {
+Deno.test("listed() returns the conflicting generation after a failed write, even if the listing is stale", async () => {
   const state = await withOne();
   await state.clock.run((async () => {
     const { options } = state.life({
@@ -370,7 +371,7 @@ Deno.test("newest() is not misled by a stale list", async () => {
   })());
 });
 
-Deno.test("listed() refuses what a newer version wrote, and names what it cannot understand", async () => {
+Deno.test("listed() rejects a newer format, and reports a damaged document", async () => {
   const newer = await withOne();
   const text = newer.disk.texts()[`${directory}/sum.1`];
   newer.disk.writeNew(

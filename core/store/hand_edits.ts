@@ -2,16 +2,19 @@ import type { StoreContext } from "./_context.ts";
 import { listNames, readIfThere } from "./_directories.ts";
 import { isAsSealed } from "./_seal.ts";
 
-/** A file of the state that somebody changed by another way than through khutulun. */
+/** A state file that was edited outside of Khutulun. */
 export interface HandEdit {
   readonly path: string;
-  /** Whether it is what counts; else it is a copy for people, and the change has no effect. */
+  /** Whether the edit takes effect. An edit of the readable `.yaml` copy has no effect. */
   readonly isInForce: boolean;
-  /** A command that brings back what was written, where that is still known. */
+  /** A shell command that undoes the edit, if the original content is still available. */
   readonly takeBack?: string;
 }
 
-/** Returns the hand edits in a directory of documents: the newest generation of each, its copy, and single documents. */
+/**
+ * Finds manual edits in a directory. Checks the newest generation of each document, its readable copy, and single-file
+ * documents.
+ */
 export async function handEditsIn(context: StoreContext, directory: string): Promise<HandEdit[]> {
   const names = await listNames(context, directory);
   const newest = newestGenerations(names);
@@ -47,7 +50,7 @@ export async function handEditsIn(context: StoreContext, directory: string): Pro
   return edits;
 }
 
-/** Documents that do not say are of an older version: nobody can tell. */
+/** Documents without a checksum were written by an older version, and count as unedited. */
 function isEdited(text: string | undefined): boolean {
   return text !== undefined && isAsSealed(text) === false;
 }

@@ -37,10 +37,10 @@ async function withShop(
   })());
 }
 
-Deno.test("handEdits() finds nothing in what was written", () =>
+Deno.test("handEdits() reports no edit for unmodified documents", () =>
   withShop(async (edits) => assert.deepEqual(await edits(), [])));
 
-Deno.test("handEdits() tells of an edited document that counts, and the command that takes it back", () =>
+Deno.test("handEdits() reports an edited current document, with a command that undoes the edit", () =>
   withShop(async (edits, edit) => {
     const path = `${folder}/service.2`;
     edit(path, (text) => text.replace("count: 2", "count: 3"));
@@ -56,7 +56,7 @@ Deno.test("handEdits() tells of an edited document that counts, and the command 
     assert.deepEqual(await edits(), []);
   }));
 
-Deno.test("handEdits() looks at what hosts write too, and not at older generations", () =>
+Deno.test("handEdits() also checks status and host documents, but not older generations", () =>
   withShop(async (edits, edit) => {
     edit(`${folder}/service.1`, (text) => text.replace("count: 1", "count: 9"));
     edit(`${folder}/observed/a.yaml`, (text) => text.replace("acted: 1", "acted: 2"));

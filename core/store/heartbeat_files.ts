@@ -3,14 +3,17 @@ import { makeLastingDirectory, readIfThere, removeIfThere } from "./_directories
 import { guarded, isFileError } from "./_file_problems.ts";
 import type { Layout } from "./layout.ts";
 
-/** Longer than any heartbeat, so that an overwrite leaves no rest of the previous text. Readers of all versions trim the text. */
+/**
+ * Longer than any heartbeat, so that an overwrite covers all of the previous text. Readers of all versions trim the
+ * padding.
+ */
 const paddedLength = 160;
 
-/** Writes this host's heartbeat, and reads those of others. */
+/** Writes this host's heartbeat, and reads the heartbeats of other hosts. */
 export class HeartbeatFiles {
   readonly #context: StoreContext;
   readonly #layout: Layout;
-  /** Whether the heartbeat before was written to its end. */
+  /** Whether the previous heartbeat was written completely. */
   #isBeatWhole = false;
 
   constructor(context: StoreContext, layout: Layout) {
@@ -24,11 +27,11 @@ export class HeartbeatFiles {
       const directory = this.#layout.host(host);
       const [path, temporary] = [`${directory}/heartbeat`, `${directory}/.heartbeat.tmp`];
       const added = words === undefined ? "" : `${words} `;
-      // Other hosts, of any version, take the last word for the time.
+      // The time must be the last word, because readers of all versions expect it there.
       const text = `${writer.boot} ${sequence} ${added}${new Date(clock.nowMs()).toISOString()}\n`;
       if (this.#context.isOnNfs() && await this.#overwrite(path, text)) return;
-      // Without fsync: a heartbeat says that we live, and is of no use after a power loss.
-      // What a life before, or a beat that failed, has left would be appended to.
+      // Heartbeats are not synced, because they are useless after a power loss. Remove any temporary file left by a
+      // crash or a failed write, because `replace` would append to it.
       if (!this.#isBeatWhole) await removeIfThere(this.#context, temporary);
       this.#isBeatWhole = false;
       try {

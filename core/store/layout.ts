@@ -3,7 +3,7 @@ import { fail, type ServiceRef } from "../base/mod.ts";
 import type { PackageRef } from "./documents.ts";
 
 /**
- * Where everything of the shared state is, relative to nothing: absolute paths under one root.
+ * The absolute paths of all files in shared storage:
  *
  *     cluster.yaml
  *     tokens/<id>.<generation>
@@ -16,8 +16,7 @@ import type { PackageRef } from "./documents.ts";
  *     namespaces/<ns>/profile|template|plugin/<name>/<digest>/…
  *     namespaces/<ns>/service/<name>/service.<generation>, clout.<generation>, observed/<host>.yaml,
  *         reported/<host>.yaml, jobs/<host>.yaml, job.<generation>, kept/<item>/…, runs/<id>.<generation>,
- *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>,
- *         relocation.<generation>
+ *         runs/<id>/<host>.yaml, left/<host>.yaml, backups.<generation>, relocation.<generation>
  *     hosts/<host>/host.yaml, heartbeat, listeners.yaml, data.yaml, events.jsonl, wanted.<generation>,
  *         absence.<generation>, mirror/sequence.<generation>
  *     hosts/<host>/claims/<kind>/<key>
@@ -41,7 +40,7 @@ export class Layout {
     return `${this.secrets}/${encodeName(namespace)}`;
   }
 
-  /** Authorities of nodes that others connect to. */
+  /** The certificate authorities of nodes that accept connections. */
   get trusted(): string {
     return `${this.root}/trusted`;
   }
@@ -58,12 +57,12 @@ export class Layout {
     return `${this.root}/audit`;
   }
 
-  /** Where the cluster keeps what it needs to look after itself, by topic. */
+  /** The directory of the maintenance documents for one topic. */
   upkeep(topic: string): string {
     return `${this.root}/upkeep/${topic}`;
   }
 
-  /** Large files on their way to a package. */
+  /** Uploaded large files, which are later linked into packages. */
   get sent(): string {
     return `${this.root}/sent`;
   }
@@ -108,9 +107,9 @@ export class Layout {
 const nameBytesMax = 180;
 
 /**
- * Returns a name as one file name that people can still read: `/srv/data` is `%2Fsrv%2Fdata`.
+ * Percent-encodes a name as a readable file name: `/srv/data` becomes `%2Fsrv%2Fdata`.
  *
- * A dot at the start is encoded too: names that start with a dot are ours, for what is temporary.
+ * A leading dot is encoded too, because dot files are reserved for temporary files.
  */
 export function encodeName(name: string): string {
   const encoded = encodeAll(name);
@@ -123,8 +122,8 @@ export function encodeName(name: string): string {
 }
 
 /**
- * Returns a key of any length as one file name: like `encodeName`, but a long one is cut and ends with a digest of the
- * whole. What it stands for must be in the file.
+ * Like `encodeName`, but a long key is truncated and suffixed with its digest. The result cannot be decoded, so the
+ * file must contain the key.
  */
 export function encodeKey(key: string): string {
   const encoded = encodeAll(key);
@@ -133,7 +132,7 @@ export function encodeKey(key: string): string {
   return `${encoded.slice(0, nameBytesMax - 60)}--${digest}`;
 }
 
-/** A name that stays as it is. */
+/** Matches names that need no encoding. */
 const keptName = /^[A-Za-z0-9_:@+=,-][A-Za-z0-9_:@+=,.-]*$/;
 
 function encodeAll(name: string): string {
@@ -144,7 +143,7 @@ function encodeAll(name: string): string {
   ).join("");
 }
 
-/** Returns the name that `encodeName` made this file name of. */
+/** The inverse of `encodeName`. */
 export function decodeName(fileName: string): string {
   const bytes: number[] = [];
   for (let index = 0; index < fileName.length; index++) {

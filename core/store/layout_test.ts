@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { decodeName, encodeKey, encodeName } from "./layout.ts";
 
-Deno.test("encodeName() keeps names readable and makes one safe file name of any", () => {
+Deno.test("encodeName() keeps simple names readable, and encodes any other name as a safe file name", () => {
   assert.equal(encodeName("web-0"), "web-0");
   assert.equal(encodeName("org.khutulun:1.0"), "org.khutulun:1.0");
   assert.equal(encodeName("/srv/data"), "%2Fsrv%2Fdata");
@@ -12,7 +12,7 @@ Deno.test("encodeName() keeps names readable and makes one safe file name of any
   assert.throws(() => encodeName("x".repeat(181)), /STATE_NAME/);
 });
 
-Deno.test("encodeKey() makes a short name of a long key, another for each", () => {
+Deno.test("encodeKey() shortens long keys to distinct file names", () => {
   const path = `/srv/${"x".repeat(300)}`;
   assert.equal(encodeKey("/srv/data"), encodeName("/srv/data"));
   assert.ok(encodeKey(path).length <= 180);

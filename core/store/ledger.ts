@@ -7,24 +7,24 @@ import { replaceFile } from "./_temporary_files.ts";
 import { encodeName } from "./layout.ts";
 import type { GivenUp, Ledger, Owned } from "./store.ts";
 
-/** A journal is written anew when it has this many lines more than it needs. */
+/** A journal is compacted when it has this many redundant lines. */
 const slackLines = 200;
 
-/** Of how many services it is known what their journals say, those without one among them; others are read anew. */
+/** The maximum number of services whose journal is cached, including services without a journal. */
 const booksMax = 10_000;
 
 interface Book {
   items: ReadonlyMap<string, readonly string[]>;
   lines: number;
-  /** A crash may have cut the last line short: it is ended before the next. */
+  /** A crash may have truncated the last line. If so, the next append starts with a newline. */
   isTorn: boolean;
   /** False until this process has synced the journal: a crash may have come between the last append and its sync. */
   isSynced: boolean;
 }
 
 /**
- * The owned ledger as a journal for each service, `ledger/<namespace>/<service>.jsonl`: a line for each change, synced before
- * it counts.
+ * The resource ledger, stored as one journal per service: `ledger/<namespace>/<service>.jsonl`. Each change is one
+ * line, which is synced before the change takes effect.
  *
  *     {"item":"web-0","add":["unit:khutulun.shop.web-0.service"]}
  *     {"item":"web-0","set":[]}
@@ -34,9 +34,9 @@ export class JournalLedger implements Ledger {
   readonly #directory: string;
   readonly #books = new RecentlyUsed<Book>({ entriesMax: booksMax });
   readonly #turns = new Map<string, Promise<unknown>>();
-  /** Resources that may be removed at this moment: who wants to have one waits until that is over. */
+  /** The resources whose removal is in progress. Adding such a resource waits until the removal has finished. */
   readonly #leaving = new Map<string, Promise<void>>();
-  /** The last removal of each kind of resource. */
+  /** The latest removal of each resource kind, used to serialise removals. */
   readonly #removals = new Map<string, Promise<void>>();
 
   constructor(context: StoreContext) {
@@ -97,7 +97,7 @@ export class JournalLedger implements Ledger {
         else items.delete(item);
       }
       await this.#write(path, book, items, changes);
-      // A crash may have left a journal that says nothing any more.
+      // Delete an empty journal, including a journal that a crash left behind.
       if (book.items.size > 0 || book.lines === 0) return;
       await removeIfThere(this.#context, path);
       await this.#context.files.syncDirectory(parentOf(path));
@@ -131,7 +131,7 @@ export class JournalLedger implements Ledger {
   }
 
   async #isUsedByOthers(self: ServiceRef, { items, resource }: GivenUp): Promise<boolean> {
-    // What is being written now may be the first of its service.
+    // Wait for pending writes, because one may create a service's first journal.
     await Promise.all(this.#turns.values());
     for (const ref of await this.services()) {
       const isSelf = ref.namespace === self.namespace && ref.service === self.service;
@@ -171,7 +171,7 @@ export class JournalLedger implements Ledger {
     if (known) return known;
     let book = readBook(await readIfThere(this.#context, path) ?? "");
     if (book.lines > 0 && book.items.size === 0) {
-      // A crash came between the last line and the removal of the journal.
+      // The agent crashed after writing the last line but before deleting the empty journal.
       await removeIfThere(this.#context, path);
       book = readBook("");
     }
@@ -179,7 +179,7 @@ export class JournalLedger implements Ledger {
     return book;
   }
 
-  /** Writes changes by one append; the book says what they lead to (`items`) once they are lasting. */
+  /** Appends the changes in one write, and updates the cached journal to `items` once the write is durable. */
   async #write(
     path: string,
     book: Book,
@@ -191,7 +191,7 @@ export class JournalLedger implements Ledger {
     if (book.lines === 0) await makeLastingDirectory(this.#context, parentOf(path));
     const lead = book.isTorn ? "\n" : "";
     const text = changes.map((each) => `${JSON.stringify(each)}\n`).join("");
-    book.isTorn = true; // until it is known to be whole
+    book.isTorn = true; // Stays set if the append fails.
     await files.append(path, `${lead}${text}`, { sync: true, mode: 0o600 });
     if (book.lines === 0) await files.syncDirectory(parentOf(path));
     book.isTorn = false;
@@ -201,7 +201,7 @@ export class JournalLedger implements Ledger {
     if (book.lines > items.size + slackLines) await this.#compact(path, book);
   }
 
-  /** Writes the journal anew: a line for each item. */
+  /** Rewrites the journal with one line per item. */
   async #compact(path: string, book: Book): Promise<void> {
     const lines = [...book.items].map(([item, set]) => `${JSON.stringify({ item, set })}\n`);
     await replaceFile(this.#context, path, lines.join(""), 0o600);
@@ -209,7 +209,7 @@ export class JournalLedger implements Ledger {
   }
 }
 
-/** Returns `other:image` of `other:image:web`. */
+/** Returns the kind of a resource: `other:image` for `other:image:web`. */
 function kindOf(resource: string): string {
   return resource.split(":", 2).join(":");
 }
@@ -232,7 +232,7 @@ function readBook(text: string): Book {
 
 type Change = { item: string; add: string[] } | { item: string; set: string[] };
 
-/** A line that was cut short was never acknowledged: what it was to announce has not been made. */
+/** A truncated line is ignored. Its write was never acknowledged, so the resource was never created. */
 function parseLine(line: string): Change | undefined {
   try {
     const json = JSON.parse(line);

@@ -11,7 +11,7 @@ function ledger(options: StoreOptions) {
   return openOwnStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" }).ledger;
 }
 
-Deno.test("add() and set() keep what each item has, across restarts", async () => {
+Deno.test("the resources recorded by add() and set() persist across restarts", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const one = ledger(state.life().options);
@@ -34,7 +34,7 @@ Deno.test("add() and set() keep what each item has, across restarts", async () =
   assert.deepEqual(state.disk.texts("/own"), {});
 });
 
-Deno.test("add() and set() write nothing where nothing changes", async () => {
+Deno.test("add() and set() do not write if the resources are unchanged", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options, faults } = state.life();
@@ -48,7 +48,7 @@ Deno.test("add() and set() write nothing where nothing changes", async () => {
   })());
 });
 
-Deno.test("giveUp() removes what no other item of any service has, once the last gives it up", async () => {
+Deno.test("release() removes a resource only when its last owner in any service releases it", async () => {
   const state = await MemoryState.seeded();
   const blog = { namespace: "default", service: "blog" };
   const resource = "other:image:web";
@@ -64,7 +64,7 @@ Deno.test("giveUp() removes what no other item of any service has, once the last
       ref,
       ["web-0", "web-1"].map((item) => ({ item, resources: [resource, "unit:a"] })),
     );
-    // The first of its service, and not written yet.
+    // This is the service's first entry, and its write is still pending.
     const added = one.add(blog, [{ item: "web-0", resources: [resource] }]);
     assert.equal(await giveUp(ref, "web-0", "web-1"), false);
     await added;
@@ -75,7 +75,7 @@ Deno.test("giveUp() removes what no other item of any service has, once the last
   })());
 });
 
-Deno.test("giveUp() lets nobody have what is being removed, and takes nothing where that fails", async () => {
+Deno.test("release() blocks new owners during the removal, and keeps the resource if the removal fails", async () => {
   const state = await MemoryState.seeded();
   const resource = "other:image:web";
   await state.clock.run((async () => {
@@ -100,7 +100,7 @@ Deno.test("giveUp() lets nobody have what is being removed, and takes nothing wh
   })());
 });
 
-Deno.test("giveUp() removes resources of a kind one after the other, for all services, and others meanwhile", async () => {
+Deno.test("release() serialises removals of one kind across services, and runs other kinds concurrently", async () => {
   const state = await MemoryState.seeded();
   const blog = { namespace: "default", service: "blog" };
   await state.clock.run((async () => {
@@ -133,7 +133,7 @@ Deno.test("giveUp() removes resources of a kind one after the other, for all ser
   })());
 });
 
-Deno.test("add() survives a power loss once it has returned, killed at any effect of what comes after", async () => {
+Deno.test("a completed add() survives a power loss and a crash at any later point", async () => {
   await walkCrashes(
     async () => {
       const state = await MemoryState.seeded();
@@ -167,7 +167,7 @@ Deno.test("add() survives a power loss once it has returned, killed at any effec
   );
 });
 
-Deno.test("the journal stays short however often it changes, and reads back what it should hold", async () => {
+Deno.test("the journal stays small after many changes, and reads back correctly", async () => {
   const change = fc.record({
     isSet: fc.boolean(),
     item: fc.constantFrom("web-0", "web-1", "db-0"),

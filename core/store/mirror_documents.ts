@@ -2,7 +2,7 @@
 import type { ServiceRef } from "../base/mod.ts";
 import type { PackageRef } from "./documents.ts";
 
-/** One generation of a document, exactly as the state had it. */
+/** One generation of a document, exactly as stored in the state. */
 export interface GenerationCopy {
   /** Relative to the state directory, without the generation. */
   readonly path: string;

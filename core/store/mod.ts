@@ -1,11 +1,16 @@
 /**
- * The shared state and the host's own: plain files that `ls`, `cat` and `diff` can read.
+ * Persistence as plain files that `ls`, `cat` and `diff` can read. `Store` is the cluster's shared storage, and
+ * `LocalStore` is on the host's own disk.
  *
- * Correctness rests on link(2) making `document.<generation>` once; locks only save work (see `docs/design/state.md`).
- * Nothing slow happens under a lock, and reading needs none.
+ * Consistency relies on link(2), which creates each `<document>.<generation>` only once. Locks only avoid wasted work,
+ * and reads need no lock (see `docs/design/state.md`).
  *
- *     const store = await openStore({ root: "/mnt/khutulun", writer, clock, random, files, locks });
- *     const now = await store.asked({ namespace: "default", service: "shop" }).listed();
+ * - `schemas/`: the types of all documents on disk.
+ * - `files/`: paths, durable writes, locks and file errors.
+ * - `documents/`: versioned and single-writer documents.
+ * - `mount/`: NFS workarounds and checks of the mount.
+ * - `shared/`, `logs/`, `packages/`: the implementation of `Store`.
+ * - `local/`: the implementation of `LocalStore`.
  */
 export type { StoreOptions } from "./_context.ts";
 export { createCluster } from "./create_cluster.ts";

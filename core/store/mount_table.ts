@@ -1,16 +1,16 @@
 import { isMemoryFileSystem, isSharedFileSystem } from "../base/mod.ts";
 import type { Files } from "../ports/mod.ts";
 
-/** One line of `/proc/self/mountinfo` (proc_pid_mountinfo(5)): where a file system is mounted, and how. */
+/** One line of `/proc/self/mountinfo` (proc_pid_mountinfo(5)). */
 export interface Mount {
   readonly at: string;
   readonly type: string;
   readonly source: string;
-  /** Options of the mount and of its file system, without values: `ro`, `nolock`; with them: `local_lock=all`. */
+  /** The mount options and superblock options, such as `ro`, `nolock` or `local_lock=all`. */
   readonly options: readonly string[];
 }
 
-/** Returns the mounts of a mountinfo text, in its order: later ones lie over earlier ones. */
+/** Parses a mountinfo text, preserving its order: later mounts hide earlier mounts. */
 export function parseMounts(text: string): Mount[] {
   const mounts: Mount[] = [];
   for (const line of text.split("\n")) {
@@ -24,7 +24,7 @@ export function parseMounts(text: string): Mount[] {
   return mounts;
 }
 
-/** Returns the mount that a path (without symbolic links) lies on. */
+/** Returns the mount that contains a path. The path must have no symbolic links. */
 export function mountOf(mounts: readonly Mount[], path: string): Mount | undefined {
   const isUnder = ({ at }: Mount) => at === "/" || path === at || path.startsWith(`${at}/`);
   const candidates = mounts.filter(isUnder);
@@ -37,17 +37,17 @@ export async function mountAt(local: Files, path: string): Promise<Mount | undef
   return mountOf(parseMounts(await local.readText("/proc/self/mountinfo").catch(() => "")), path);
 }
 
-/** Whether other machines may have the same files there. */
+/** Whether the mounted file system can be shared between machines. */
 export function isShared({ type }: Mount): boolean {
   return isSharedFileSystem(type);
 }
 
-/** Whether what is there is gone after a boot. */
+/** Whether the mounted file system loses its content on reboot. */
 export function isInMemory({ type }: Mount): boolean {
   return isMemoryFileSystem(type);
 }
 
-/** Returns why a mount's options make it unfit for the state of a cluster, and what to change. */
+/** Returns the reason and a fix if a mount's options are unsuitable for cluster state. */
 export function unfitOptions(mount: Mount): { why: string; fix: string } | undefined {
   const { options, at } = mount;
   if (options.includes("ro")) {
@@ -70,11 +70,11 @@ export function unfitOptions(mount: Mount): { why: string; fix: string } | undef
 }
 
 /**
- * Returns for how long an NFSv4 server lets a client keep what it has opened, by the text of `/proc/self/mountstats`
- * (proc_pid_mountstats(5)); nothing for other file systems. After a restart of the server no client can write for about as long.
+ * Reads the NFSv4 lease time from the text of `/proc/self/mountstats` (proc_pid_mountstats(5)). Returns `undefined` for
+ * other file systems. After a server restart, writes are blocked for about one lease time.
  *
  *     device server:/export mounted on /mnt/khutulun with fstype nfs4 statvers=1.1
- *     \tnfsv4:\tbm0=0xfdffbfff,…,lease_time=90,lease_expired=0
+ *     nfsv4: bm0=0xfdffbfff,…,lease_time=90,lease_expired=0
  */
 export function leaseSecondsOf({ at }: Pick<Mount, "at">, statistics: string): number | undefined {
   const own = statistics.split(/^device /m).findLast((each) =>
@@ -84,7 +84,7 @@ export function leaseSecondsOf({ at }: Pick<Mount, "at">, statistics: string): n
   return seconds === undefined ? undefined : Number(seconds);
 }
 
-/** Undoes the octal escapes of blanks and backslashes. */
+/** Decodes the octal escapes of whitespace and backslashes. */
 function unescape(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_all, octal) => String.fromCharCode(parseInt(octal, 8)));
 }

@@ -10,7 +10,7 @@ const table = parseMounts([
   "",
 ].join("\n"));
 
-Deno.test("mountOf() finds the longest mount point, the last one mounted where two are equal", () => {
+Deno.test("mountOf() picks the longest matching mount point, and the later mount on a tie", () => {
   assert.equal(mountOf(table, "/home")?.type, "ext4");
   assert.equal(mountOf(table, "/mnt/a b/state")?.type, "tmpfs");
   assert.equal(mountOf(table, "/mnt/state/old/x")?.type, "nfs");
@@ -18,7 +18,7 @@ Deno.test("mountOf() finds the longest mount point, the last one mounted where t
   assert.equal(mountOf(table, "/mnt/stately")?.at, "/");
 });
 
-Deno.test("unfitOptions() refuses read-only mounts and locks that hold on one host alone", () => {
+Deno.test("unfitOptions() rejects read-only mounts and mounts with host-local locks", () => {
   const why = (options: string[]) =>
     unfitOptions({ at: "/s", type: "nfs4", source: "x", options })?.why;
   assert.equal(why(["rw", "vers=4.2", "local_lock=none"]), undefined);

@@ -9,10 +9,10 @@ import { whileMounted } from "./_while_mounted.ts";
 import type { Store } from "./store.ts";
 
 /**
- * Opens the state of a cluster and tries that it can be written. With `cluster`, it must be that one.
+ * Opens a cluster's state and verifies that it is writable. If `expected.cluster` is set, the cluster id must match.
  *
- * An empty directory is never a new cluster: it is a mount point whose file system is away. The store looks for that later
- * too, and fails with `STATE_UNREACHABLE`.
+ * An empty directory is treated as an unmounted file system, never as a new cluster. If the state is unmounted later,
+ * operations fail with `STATE_UNREACHABLE`.
  */
 export function openStore(
   options: StoreOptions,
@@ -37,16 +37,19 @@ export function openStore(
   });
 }
 
-/** A file system that turned read-only reads well: only a write tells. */
+/** Only a write reveals that a file system has become read-only. */
 async function tryWriting(context: StoreContext): Promise<void> {
   const { files, root, writer } = context;
-  // One name for each host, so that what a crash leaves goes with the next opening.
+  // The name is fixed per host, so the next open removes a file that a crash left behind.
   const path = `${root}/.write-test.${writer.host}.tmp`;
   await files.append(path, "");
   await removeIfThere(context, path);
 }
 
-/** Opens the heartbeats of a cluster beside an agent of the same host: what that is writing is left alone. */
+/**
+ * Opens only the heartbeats, for a process that runs beside the agent. Skips the cleanup, which could disturb the
+ * agent's writes.
+ */
 export function openHeartbeats(
   options: StoreOptions,
   cluster: string,

@@ -14,7 +14,7 @@ function write(state: MemoryState, path: string, text: string): void {
   state.disk.writeNew(path, new TextEncoder().encode(text), 0o644);
 }
 
-Deno.test("createCluster() makes a state that openStore() opens and knows again", async () => {
+Deno.test("openStore() opens the cluster that createCluster() created", async () => {
   const state = new MemoryState();
   await state.clock.run((async () => {
     const made = await (await createCluster(state.life().options, test)).cluster();
@@ -29,7 +29,7 @@ Deno.test("createCluster() makes a state that openStore() opens and knows again"
   assert.deepEqual(state.temporaryFiles(), []);
 });
 
-Deno.test("createCluster() refuses a directory with a cluster or with something else in it", async () => {
+Deno.test("createCluster() rejects a directory that contains a cluster or other files", async () => {
   const seeded = await MemoryState.seeded();
   const create = (state: MemoryState) =>
     state.clock.run(problemCodeOf(createCluster(state.life().options, test)));
@@ -43,7 +43,7 @@ Deno.test("createCluster() refuses a directory with a cluster or with something 
   assert.equal(await create(empty), "none");
 });
 
-Deno.test("createCluster() by two at once makes one cluster", async () => {
+Deno.test("two concurrent createCluster() calls create one cluster", async () => {
   const state = new MemoryState();
   const codes = await state.clock.run(
     Promise.all([1, 2].map(() => problemCodeOf(createCluster(state.life().options, test)))),
@@ -51,7 +51,7 @@ Deno.test("createCluster() by two at once makes one cluster", async () => {
   assert.deepEqual(codes.sort(), ["STATE_EXISTS", "none"]);
 });
 
-Deno.test("createCluster() killed at any effect has made a cluster or can be done again", async () => {
+Deno.test("after a crash at any point of createCluster(), the cluster exists or the call can be retried", async () => {
   await walkCrashes(
     () => Promise.resolve(new MemoryState()),
     (options) => createCluster(options, { ...test, id: "c1" }),
@@ -67,7 +67,7 @@ Deno.test("createCluster() killed at any effect has made a cluster or can be don
   );
 });
 
-Deno.test("openStore() tells apart why there is no state for it", async () => {
+Deno.test("openStore() reports a distinct problem for each reason why the state is unavailable", async () => {
   const open = (state: MemoryState, cluster?: string) =>
     state.clock.run(problemCodeOf(openStore(state.life().options, { cluster })));
   const state = new MemoryState();
@@ -81,7 +81,7 @@ Deno.test("openStore() tells apart why there is no state for it", async () => {
   assert.equal(await open(seeded, "c2"), "STATE_OTHER_CLUSTER");
 });
 
-Deno.test("openStore() refuses a newer format, a broken cluster.yaml, and a state that cannot be written", async () => {
+Deno.test("openStore() rejects a newer format, a damaged cluster.yaml, and a read-only state", async () => {
   const check = async (text: string): Promise<string> => {
     const state = new MemoryState();
     state.disk.makeDirectory("/state", 0o755, true);
@@ -99,7 +99,7 @@ Deno.test("openStore() refuses a newer format, a broken cluster.yaml, and a stat
   assert.equal(await seeded.clock.run(problemCodeOf(openStore(options))), "STATE_READ_ONLY");
 });
 
-Deno.test("the store's parts meeting EIO anywhere answer with a problem, and work again after it", async () => {
+Deno.test("store operations report EIO at any point as a problem, and work again afterwards", async () => {
   const ref = { namespace: "default", service: "shop" };
   const observed = { acted: 1, items: [], removed: [] };
   await walkFailures(
@@ -130,7 +130,7 @@ Deno.test("the store's parts meeting EIO anywhere answer with a problem, and wor
   );
 });
 
-Deno.test("createCluster() and openStore() close the state to other users", async () => {
+Deno.test("createCluster() and openStore() make the state inaccessible to other users", async () => {
   const state = await MemoryState.seeded();
   assert.equal(state.disk.stat("/state")?.mode, 0o700);
   state.disk.change("/state", { mode: 0o755 });

@@ -17,26 +17,26 @@ import { replaceFile } from "./_temporary_files.ts";
 import { stateFormat } from "./documents.ts";
 import type { OwnDocument } from "./store.ts";
 
-/** Where missing directories above a document come from. */
+/** How missing parent directories of a document are handled. */
 export type ParentRule =
-  /** They are made. */
+  /** Create all missing parents. */
   | "make"
-  /** Only the last one is: what it belongs to must be there (a service that was removed stays removed). */
+  /** Create only the immediate parent, so that a write cannot recreate a removed service. */
   | "make-last";
 
 export interface ReplacedDocumentOptions {
   readonly parents?: ParentRule;
-  /** Of the file; `0o644` unless told. */
+  /** The file mode. Defaults to `0o644`. */
   readonly mode?: number;
-  /** Without an envelope, as a person would write it by hand: `cluster.yaml`, `agent.yaml`. */
+  /** Omit the envelope, for files that users may write by hand: `cluster.yaml`, `agent.yaml`. */
   readonly isBare?: boolean;
-  /** What a person does where it cannot be understood; that of a document of the state where absent. */
+  /** Replaces the default fix that is shown if the file is damaged. */
   readonly damagedFix?: string;
-  /** Shared by all documents of a store. Nobody may change what was read. */
+  /** Shared by all documents of a store. Callers must not modify the returned documents. */
   readonly cache?: DocumentCache;
 }
 
-/** A document in one file that one writer replaces as a whole. */
+/** A single-file document that its only writer replaces atomically. */
 export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
   readonly #context: StoreContext;
   readonly #path: string;
@@ -58,7 +58,7 @@ export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
   read(): Promise<Spec | undefined> {
     return guarded(this.#context, `read "${this.#path}"`, async () => {
       const { cache } = this.#options;
-      // Looked at before it is read: a file that is replaced in between is read once more, never taken for the one before.
+      // Stat before reading: if the file is replaced in between, the cache entry is merely invalid rather than stale.
       const info = cache && await this.#context.files.stat(this.#path);
       if (cache && !info) return undefined;
       const known = info && cache?.get(this.#path, info);
@@ -76,7 +76,7 @@ export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
       const text = this.#format(spec);
       const { lasting, root } = this.#context;
       const parent = parentOf(this.#path);
-      // Whoever made it may have been killed before it was to last.
+      // The creator of the directory may have crashed before syncing it.
       const isDoubtful = parent.startsWith(`${root}/`) && !lasting.has(parent);
       if (isDoubtful && this.#options.parents !== "make-last") await this.#makeParents();
       try {

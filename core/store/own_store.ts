@@ -26,17 +26,17 @@ import type {
 export interface OwnStoreOptions {
   readonly clock: Clock;
   readonly random: Random;
-  /** Of the host's own disk. */
+  /** File access for the host's local disk. */
   readonly files: Files;
   readonly locks: Locks;
-  /** Where `agent.yaml` is: `/etc/khutulun`. */
+  /** The directory that contains `agent.yaml`: `/etc/khutulun`. */
   readonly configDirectory: string;
-  /** Where the rest is: `/var/lib/khutulun`. */
+  /** The directory for all other files: `/var/lib/khutulun`. */
   readonly directory: string;
   readonly writer: { readonly host: string; readonly boot: string };
 }
 
-/** Returns what is this host's own. It has one user: the agent of this host. */
+/** Opens the host's local store. Only the host's agent may use it. */
 export function openOwnStore(options: OwnStoreOptions): OwnStore {
   return new HostOwnStore(options);
 }
@@ -59,7 +59,9 @@ const agentCodec: SpecCodec<AgentSpec> = {
   },
 };
 
-/** Room for some hundred services, or a large one; more would be held for all by an agent that has nothing to do. */
+/**
+ * Enough for a few hundred services or one large service. A larger cache would only increase an idle agent's memory.
+ */
 const cachedBytesMax = 1024 * 1024;
 
 class HostOwnStore implements OwnStore {
@@ -71,7 +73,7 @@ class HostOwnStore implements OwnStore {
   readonly staleFolders: OwnStore["staleFolders"];
   readonly #context: StoreContext;
   readonly #placements: string;
-  /** Each pass reads what the one before has written: of the services that change now, not of all. */
+  /** Each reconcile pass reads the documents of the previous pass, so only services that are changing need caching. */
   readonly #cache = new DocumentCache(cachedBytesMax);
 
   constructor(options: OwnStoreOptions) {
@@ -153,7 +155,7 @@ class HostOwnStore implements OwnStore {
       for (const namespace of await listNames(this.#context, this.#placements)) {
         const directory = `${this.#placements}/${namespace}`;
         for (const name of await this.#context.files.list(directory)) {
-          // Nobody else writes here, and who did before has died.
+          // The agent is the only writer here, so any temporary file was left by a crash.
           if (isTemporary(name)) await removeIfThere(this.#context, `${directory}/${name}`);
           if (!name.endsWith(".yaml")) continue;
           const service = decodeName(name.slice(0, -".yaml".length));

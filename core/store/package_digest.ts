@@ -1,38 +1,37 @@
 import { createHash } from "node:crypto";
 import { compareStrings, fail, formatBytes } from "../base/mod.ts";
 
-/** One file of a package. */
 export interface PackageFile {
-  /** Its content; empty where it is large. */
+  /** The file's content. Empty if `large` is set. */
   readonly bytes: Uint8Array;
   readonly executable: boolean;
   readonly large?: LargeFile;
 }
 
-/** A file of a package that stays on the disk. */
+/** A package file that is streamed from disk instead of being loaded into memory. */
 export interface LargeFile {
-  /** Where it is in the state. */
+  /** The absolute path in the state directory. */
   readonly path: string;
   readonly digest: string;
   readonly sizeBytes: number;
-  /** Gives its content. */
+  /** Reads the content in chunks. */
   readonly pieces: () => AsyncIterable<Uint8Array>;
 }
 
-/** A file of a package that is no smaller stays on the disk, but for text that is read anyway, and programs of plugins. */
+/** Package files of at least this size are not loaded into memory, except for YAML files and plugin files. */
 export const largeBytesMin = 8 * 1024 * 1024;
 
-/** Bounds on what an upload may make us keep. */
+/** The limits on an uploaded package. */
 export const packageLimits = {
   filesMax: 10_000,
-  /** Of all files: far above what people bring along with a template. */
+  /** The total size of all files, far above that of a typical template. */
   bytesMax: 64 * 1024 * 1024 * 1024,
-  /** Of those that are read into memory. */
+  /** The total size of the files that are loaded into memory. */
   readBytesMax: 1024 * 1024 * 1024,
   pathBytesMax: 1_000,
 } as const;
 
-/** Returns `sha256:…` of a file's content. */
+/** Returns the `sha256:…` digest of a file's content. */
 export function digestOfFile({ bytes, large }: PackageFile): string {
   return large?.digest ?? bytesDigest(bytes);
 }
@@ -41,13 +40,12 @@ export function sizeOfFile({ bytes, large }: PackageFile): number {
   return large?.sizeBytes ?? bytes.length;
 }
 
-/** Returns `sha256:…` of bytes. */
 export function bytesDigest(bytes: Uint8Array): string {
   return `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
 }
 
 /**
- * Returns the digest of a package: of a list with a line for each file, in the order of their paths:
+ * Returns a package's digest, which is the hash of a manifest with one line per file, sorted by path:
  *
  *     644 <sha256 of the content, hex> service.yaml
  *     755 <sha256 of the content, hex> scripts/web.py
@@ -60,7 +58,7 @@ export function packageDigest(files: ReadonlyMap<string, PackageFile>): string {
   return bytesDigest(new TextEncoder().encode(lines.join("")));
 }
 
-/** Refuses files that could not be told apart, found again, or that would lie outside their package. */
+/** Rejects a package that is empty or too large, or whose paths are ambiguous or lead outside the package. */
 export function checkPackageFiles(files: ReadonlyMap<string, PackageFile>): void {
   if (files.size === 0) refuse("", "The package is empty");
   if (files.size > packageLimits.filesMax) {
@@ -77,7 +75,7 @@ export function checkPackageFiles(files: ReadonlyMap<string, PackageFile>): void
   checkPackageSize(total);
 }
 
-/** Refuses what is larger than a package may be. */
+/** Rejects a size above the package limit. */
 export function checkPackageSize(bytes: number): void {
   if (bytes <= packageLimits.bytesMax) return;
   refuse(
@@ -86,7 +84,7 @@ export function checkPackageSize(bytes: number): void {
   );
 }
 
-/** Refuses a path that leads, or could be taken to lead, out of its package. */
+/** Rejects a path that is not normalised or could lead outside its package. */
 export function checkPackagePath(path: string): void {
   if (path === "") refuse(path, "The path is empty");
   if (new TextEncoder().encode(path).length > packageLimits.pathBytesMax) {

@@ -23,7 +23,7 @@ import {
 import { type FilePart, largeFile, SentFiles } from "./sent_files.ts";
 import type { CurrentPackage, PackageChooser, Packages, Succession } from "./store.ts";
 
-/** What is known of one digest of a package: `<name>/<digest>.yaml`, beside the directory of its files. */
+/** The metadata of one package version, stored as `<name>/<digest>.yaml` next to the directory with its files. */
 interface PackageFacts {
   readonly digest: string;
   readonly facts: JsonObject;
@@ -31,20 +31,23 @@ interface PackageFacts {
   readonly registered: string;
 }
 
-/** Which digest a name means: `<name>/current.<generation>`. */
+/** The digest that a package name currently refers to: `<name>/current.<generation>`. */
 interface CurrentSpec {
   readonly digest: string;
   readonly by?: PackageChooser;
-  /** What an agent's package has taken the place of, the newest first. */
+  /** For a built-in package, the digests that it replaced, newest first. */
   readonly replaces?: readonly string[];
-  /** What agents had brought, where `digest` is a person's: services that do not have that one yet keep theirs. */
+  /**
+   * If a user registered `digest`, the history of the built-in versions. Services keep their built-in version until
+   * they switch to the user's package.
+   */
   readonly brought?: Succession;
 }
 
-/** So many earlier packages are known to have been replaced. */
+/** The maximum length of `replaces`. */
 const replacedMax = 50;
 
-/** Packages as directories that are named by their digests: what is there is whole, and never changes. */
+/** Content-addressed package storage. Each version is a complete, immutable directory named after its digest. */
 export class DirectoryPackages implements Packages {
   readonly #context: StoreContext;
   readonly #layout: Layout;
@@ -176,7 +179,7 @@ export class DirectoryPackages implements Packages {
     });
   }
 
-  /** Writes a whole directory aside and renames it: under its digest there is all of it or nothing. */
+  /** Writes the files to a temporary directory and renames it, so that a package is never partly visible. */
   async #putFiles(ref: PackageRef, files: ReadonlyMap<string, PackageFile>): Promise<void> {
     const directory = this.#directory(ref);
     const isThere = await this.#context.files.stat(directory) !== undefined;
@@ -186,12 +189,12 @@ export class DirectoryPackages implements Packages {
     try {
       await this.#context.files.makeDirectory(temporary);
       await this.#writeFiles(temporary, files);
-      // Damaged: what was given now takes its place, and only once it is whole.
+      // The existing copy is damaged. Discard it only after the replacement is complete.
       if (isThere) await this.#discard(directory);
       await this.#context.files.rename(temporary, directory);
     } catch (error) {
       await removeTree(this.#context, temporary).catch(() => {});
-      // Somebody else has stored the very same meanwhile.
+      // Tolerate a concurrent upload of the same package.
       if (!isFileError(error, "EEXIST", "ENOTEMPTY") || !(await this.#isWhole(ref))) throw error;
     }
     await this.#context.files.syncDirectory(parentOf(directory));
@@ -214,7 +217,7 @@ export class DirectoryPackages implements Packages {
     for (const each of directories) await this.#context.files.syncDirectory(each);
   }
 
-  /** Whether all of a package is there as its digest says. That it cannot be read says nothing of that, and is thrown. */
+  /** Whether a package exists and matches its digest. Read errors are thrown, because they do not prove damage. */
   async #isWhole(ref: PackageRef): Promise<boolean> {
     try {
       await this.files(ref);
@@ -245,7 +248,8 @@ export class DirectoryPackages implements Packages {
         found.set(`${prefix}${name}`, { bytes: new Uint8Array(), executable, large });
       } else if (info?.kind === "file") {
         budget.leftBytes -= info.sizeBytes;
-        // Too much, like a link or a device, was not put there by us: the digest will say so.
+        // Stop at the limit. Excess files, like links or devices, were not written by the store and will fail the
+        // digest check.
         if (budget.leftBytes < 0 || found.size > packageLimits.filesMax) return;
         const executable = (info.mode & 0o100) !== 0;
         found.set(`${prefix}${name}`, { bytes: await files.readBytes(path), executable });
@@ -268,7 +272,7 @@ export class DirectoryPackages implements Packages {
     return found;
   }
 
-  /** Points the name at what `choose` makes of what it points at now. */
+  /** Updates the digest that a package name refers to, by compare-and-swap. */
   async #point(
     where: Omit<PackageRef, "digest">,
     choose: (current: CurrentSpec | undefined) => CurrentSpec | undefined,
@@ -279,7 +283,7 @@ export class DirectoryPackages implements Packages {
     });
   }
 
-  /** Renames before it removes: what has a name is whole. */
+  /** Renames a directory before deleting it, so that a partly deleted package is never visible. */
   async #discard(path: string): Promise<void> {
     const aside = temporaryPath(this.#context, path);
     try {
@@ -311,7 +315,9 @@ export class DirectoryPackages implements Packages {
   }
 }
 
-/** What is text is read by whoever compiles it, and a plugin's program by whoever runs it. */
+/**
+ * YAML files and plugin files are always loaded into memory, because the compiler or plugin runtime needs them anyway.
+ */
 function isLarge(kind: PackageRef["kind"], name: string, { sizeBytes }: FileInfo): boolean {
   return sizeBytes >= largeBytesMin && kind !== "plugin" && !/\.ya?ml$/.test(name);
 }

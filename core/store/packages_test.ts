@@ -26,7 +26,7 @@ const first = filesOf({ "service.yaml": "a: 1\n", "scripts/web.py": "print()\n" 
 ]);
 const second = filesOf({ "service.yaml": "a: 2\n" });
 
-Deno.test("put() keeps files with their modes under their digest, and points the name at it", async () => {
+Deno.test("put() stores files and modes under their digest, and points the package name at the digest", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = packages(state.life().options);
@@ -47,7 +47,7 @@ Deno.test("put() keeps files with their modes under their digest, and points the
   })());
 });
 
-Deno.test("put() of the same again changes nothing, and of an old one points back to it", async () => {
+Deno.test("put() is idempotent, and storing an older version makes that version current again", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = packages(state.life().options);
@@ -63,7 +63,7 @@ Deno.test("put() of the same again changes nothing, and of an old one points bac
   })());
 });
 
-Deno.test("put() refuses paths that lead out of the package or cannot be told apart", async () => {
+Deno.test("put() rejects paths that are ambiguous or lead outside the package", async () => {
   const state = await MemoryState.seeded();
   const before = state.disk.texts();
   const paths = [
@@ -100,7 +100,7 @@ Deno.test("put() refuses paths that lead out of the package or cannot be told ap
   assert.deepEqual(state.disk.texts(), before);
 });
 
-Deno.test("files() refuses what was changed, added, taken away or made executable", async () => {
+Deno.test("files() rejects a package in which a file was changed, added, removed or made executable", async () => {
   const tamper: ((state: MemoryState, directory: string) => void)[] = [
     ({ disk }, at) => disk.append(`${at}/service.yaml`, new TextEncoder().encode("#"), 0o644, true),
     ({ disk }, at) => void disk.writeNew(`${at}/more`, new Uint8Array(), 0o644),
@@ -124,7 +124,7 @@ Deno.test("files() refuses what was changed, added, taken away or made executabl
   }
 });
 
-Deno.test("put() leaves a package alone that it cannot read: others use it", async () => {
+Deno.test("put() does not replace an existing package after a read error", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = packages(state.life().options);
@@ -142,7 +142,7 @@ Deno.test("put() leaves a package alone that it cannot read: others use it", asy
   })());
 });
 
-Deno.test("files() names a package that is not there", async () => {
+Deno.test("files() reports a missing package", async () => {
   const state = await MemoryState.seeded();
   const those = packages(state.life().options);
   const read = (digest: string) =>
@@ -151,7 +151,7 @@ Deno.test("files() names a package that is not there", async () => {
   assert.equal(await read("sha256:../../../hosts"), "STATE_PACKAGE_MISSING");
 });
 
-Deno.test("remove() leaves the newest of the others current, and nothing after the last", async () => {
+Deno.test("remove() makes the newest remaining version current, and removes the name with the last version", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = packages(state.life().options);
@@ -169,7 +169,7 @@ Deno.test("remove() leaves the newest of the others current, and nothing after t
   assert.deepEqual(Object.keys(state.disk.texts("/state/namespaces")), []);
 });
 
-Deno.test("put() and remove() killed at any effect leave packages whole, and can be done again", async () => {
+Deno.test("a crash at any point of put() or remove() leaves packages intact, and the call can be retried", async () => {
   await walkCrashes(
     () => MemoryState.seeded(),
     async (options) => {
@@ -213,7 +213,7 @@ Deno.test("packageDigest() depends on paths, modes and contents, and not on thei
   }));
 });
 
-Deno.test("currents() says what each name means, who chose it, and what agents had brought before", async () => {
+Deno.test("currents() returns each name's digest, its origin, and the earlier built-in versions", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const those = packages(state.life().options);

@@ -11,15 +11,15 @@ import {
 } from "./mount_checks.ts";
 import { type Mount, mountAt } from "./mount_table.ts";
 
-/** What a look at the mount has found: a line of `khutulun doctor`. */
+/** The result of one mount check, shown as a line of `khutulun doctor`. */
 export interface MountFinding extends Result {
   readonly check: string;
 }
 
 export interface ProbeOptions extends StoreOptions {
-  /** The host's own files, for `/proc`. */
+  /** File access for the host's local disk, used to read `/proc`. */
   readonly local: Files;
-  /** To try locks between processes, with flock(1); skipped where absent. */
+  /** Used to test locks between processes with flock(1). If absent, that test is skipped. */
   readonly processes?: Processes;
   /** The agent's user. If new files belong to another user, the share is squashed. */
   readonly uid?: number;
@@ -30,14 +30,14 @@ const unknownMount: Result = {
   message: "The list of mounts cannot be read on this machine",
 };
 
-/** How far the clock of the file system may be from ours. */
+/** The maximum accepted skew between the file system's clock and the host's clock. */
 const skewMsMax = 2_000;
-/** How many try to make one link at the same time. */
+/** The number of concurrent attempts in the hard link test. */
 const contenders = 8;
 
 /**
- * Tries whether a directory's file system can hold the state of a cluster: what the store's correctness rests on (link(2)), and
- * what saves it work (locks, clocks that agree). Leaves nothing behind.
+ * Tests whether a file system is suitable for cluster state. Atomic link(2) is required for correctness; working locks
+ * and synchronised clocks only save work. Removes its test files afterwards.
  */
 export async function probeMount(options: ProbeOptions): Promise<MountFinding[]> {
   const context = contextOf(options);
@@ -53,7 +53,7 @@ export async function probeMount(options: ProbeOptions): Promise<MountFinding[]>
   ];
   const findings: MountFinding[] = [];
   for (const [check, probe] of checks) findings.push({ check, ...await attempt(context, probe) });
-  await removeTree(context, directory).catch(() => {}); // what cannot be removed was reported above
+  await removeTree(context, directory).catch(() => {}); // The checks above have already reported any write failure.
   return findings;
 }
 

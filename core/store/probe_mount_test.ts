@@ -4,7 +4,7 @@ import { type FaultRule, MemoryDisk, MemoryFiles } from "../sim/mod.ts";
 import { checkSquashed } from "./mount_checks.ts";
 import { probeMount } from "./probe_mount.ts";
 
-/** Returns the status of each check, with what is wrong. */
+/** Runs the mount checks with the given faults, and returns the status of each check. */
 async function check(
   rules: readonly FaultRule[],
   mountOptions = "rw",
@@ -41,25 +41,25 @@ async function check(
 
 const fine = { mount: "ok", writable: "ok", "hard links": "ok", locks: "ok", clock: "ok" };
 
-Deno.test("probeMount() finds nothing wrong with a good file system, and leaves nothing", async () => {
+Deno.test("probeMount() passes a healthy file system and leaves no files behind", async () => {
   assert.deepEqual(await check([], "rw", 0, 0), fine);
 });
 
-Deno.test("probeMount() refuses a mount without shared locks, or read-only", async () => {
+Deno.test("probeMount() rejects a mount that is read-only or has no shared locks", async () => {
   assert.deepEqual(await check([], "rw,nolock"), { ...fine, mount: "failed" });
   assert.deepEqual(await check([], "ro"), { ...fine, mount: "failed" });
   assert.deepEqual(await check([], "rw,nocto"), { ...fine, mount: "failed" });
   assert.deepEqual(await check([], "rw,vers=4.0"), { ...fine, mount: "warning" });
 });
 
-Deno.test("probeMount() refuses a file system without hard links, or whose links are not atomic", async () => {
+Deno.test("probeMount() rejects a file system without atomic hard links", async () => {
   const without = { operations: ["link"], fault: { fail: "EPERM" } } as const;
   assert.deepEqual(await check([without]), { ...fine, "hard links": "failed" });
   const nobody = { operations: ["link"], fault: { fail: "EEXIST" } } as const;
   assert.deepEqual(await check([nobody]), { ...fine, "hard links": "failed" });
 });
 
-Deno.test("probeMount() warns of locks that do not lock and of clocks that disagree", async () => {
+Deno.test("probeMount() warns about broken locks and clock skew", async () => {
   const lost = { operations: ["tryLock"], fault: { lostLock: true } } as const;
   assert.deepEqual(await check([lost]), { ...fine, locks: "warning" });
   const slow = { operations: ["tryLock"], fault: { fail: "ETIMEDOUT" } } as const;
@@ -68,7 +68,7 @@ Deno.test("probeMount() warns of locks that do not lock and of clocks that disag
   assert.deepEqual(await check([], "rw", -60_000), { ...fine, clock: "warning" });
 });
 
-Deno.test("probeMount() warns of a server that takes no writes for long after a restart", async () => {
+Deno.test("probeMount() warns about an NFS server with a long lease time", async () => {
   assert.deepEqual(await check([], "rw", 0, 0, 90), { ...fine, mount: "warning" });
   assert.deepEqual(await check([], "rw", 0, 0, 10), fine);
 });

@@ -1,53 +1,61 @@
 import type { Json, JsonObject, Problem } from "../base/mod.ts";
 
 /**
- * What was asked to be carried out once: `runs/<id>.<generation>`. Later generations say only what has changed about it.
+ * A request to run an operation or workflow once: `runs/<id>.<generation>`. Later generations only record changes to
+ * the run.
  *
- * `Steps` is the plan's own type, kept opaque here.
+ * The type of `steps` is defined in `plan/` and is opaque to the store.
  */
 export interface RunSpec<Steps = readonly JsonObject[]> {
-  /** The operation or workflow, or what set it off, as people name it. */
+  /** The display name of the operation, workflow or trigger. */
   readonly name: string;
-  /** RFC 3339, and who. */
+  /** The time (RFC 3339) and author of the request. */
   readonly asked: { readonly at: string; readonly by: string; readonly why?: string };
-  /** As given. */
+  /** The inputs as given. */
   readonly inputs: JsonObject;
   readonly steps: Steps;
-  /** Which host does a task now, where its instance has moved since: by task. */
+  /** The new host of each task whose instance has moved, by task id. */
   readonly moved?: Readonly<Record<string, string>>;
-  /** Hosts that do not come back: what they were to do is skipped. */
+  /** The hosts that will not return. Their tasks are skipped. */
   readonly forgotten?: readonly string[];
-  /** Nothing more of it is begun. */
+  /** Set if the run was cancelled, so that no further task starts. */
   readonly cancelled?: { readonly at: string; readonly by: string };
 }
 
-/** What came of a run's tasks on one host, by task: `runs/<id>/<host>.yaml`, written by that host alone. */
+/**
+ * The results of a run's tasks on one host, by task id: `runs/<id>/<host>.yaml`. Only that host writes the document.
+ */
 export interface ResultsSpec {
   readonly tasks: Readonly<Record<string, TaskResult>>;
 }
 
 export interface TaskResult {
   readonly state: "waiting" | "running" | "done" | "failed" | "skipped";
-  /** Since when, RFC 3339. */
+  /** The time at which the task entered this state, RFC 3339. */
   readonly at: string;
   readonly tookMs?: number;
-  /** What it waits for, or why it was skipped. */
+  /** The reason why the task is waiting or was skipped. */
   readonly why?: string;
   readonly problem?: Problem;
   readonly outputs?: JsonObject;
 }
 
-/** What runs have left on a host for the time after them: `left/<host>.yaml`, written by that host alone. */
+/**
+ * The state that persists on a host after runs have finished: `left/<host>.yaml`. Only that host writes the document.
+ */
 export interface LeftSpec {
-  /** By instance. */
+  /** By instance id. */
   readonly instances: Readonly<Record<string, LeftOfInstance>>;
-  /** Which event each trigger has seen last, by trigger and instance. */
+  /** The last event that each trigger has handled, by trigger and instance. */
   readonly seen?: Readonly<Record<string, string>>;
 }
 
 export interface LeftOfInstance {
   readonly epoch: number;
-  /** Outputs of its operations. `over` is what the instance's own scripts had given before: what they give later counts. */
+  /**
+   * The outputs of the instance's operations. `over` is the value that the lifecycle scripts had set before; if they
+   * later set a different value, that value wins.
+   */
   readonly outputs?: Readonly<Record<string, { readonly value: string; readonly over?: Json }>>;
   /** The state that a workflow has set. */
   readonly state?: string;

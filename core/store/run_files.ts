@@ -11,10 +11,10 @@ import { ReplacedDocument } from "./own_document.ts";
 import type { LeftSpec, ResultsSpec, RunSpec } from "./run_documents.ts";
 import type { Generations, OwnDocument, RunStore } from "./store.ts";
 
-/** Of how many hosts results are read or made at the same time. */
+/** The maximum number of hosts whose results are read or created concurrently. */
 const hostsAtOnceMax = 16;
 
-/** The runs of services, below the directory of each. */
+/** Stores the runs of each service in the service's directory. */
 export class RunFiles implements RunStore {
   readonly #context: StoreContext;
   readonly #layout: Layout;
@@ -79,12 +79,12 @@ export class RunFiles implements RunStore {
         hostsAtOnceMax,
         async (host) => {
           const results = this.results(ref, id, host);
-          // A trigger may begin a run again that it has begun before its agent ended: what was done is done.
+          // Keep existing results, because a trigger may start the same run again after an agent restart.
           if (await results.read() === undefined) await results.write({ tasks: {} });
         },
       );
     } catch (error) {
-      // Without its service the run itself cannot be made either: that is told.
+      // If the service is gone, writing the run itself fails and reports the error.
       if (!isFileError(error, "ENOENT")) throw error;
     }
   }
@@ -124,14 +124,14 @@ export class RunFiles implements RunStore {
     return `${this.#layout.service(ref)}/runs`;
   }
 
-  /** Its parent has to be there: a service that was removed stays removed. */
+  /** Does not create parent directories, so that a removed service is not recreated. */
   async #makeDirectory(directory: string): Promise<void> {
     const { files } = this.#context;
     try {
       await files.makeDirectory(directory);
       await files.syncDirectory(directory.slice(0, directory.lastIndexOf("/")));
     } catch (error) {
-      // Without its service the write that follows is a conflict.
+      // If the service is gone, the following write reports a conflict.
       if (!isFileError(error, "EEXIST") && !isFileError(error, "ENOENT")) throw error;
     }
   }

@@ -17,7 +17,7 @@ const clout: Clout = {
   vertexes: new Map(),
 };
 
-Deno.test("a run that is begun a second time keeps what hosts have done of it", async () => {
+Deno.test("preparing a run a second time keeps its existing results", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);

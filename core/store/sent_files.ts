@@ -7,23 +7,23 @@ import { type FileDigests, readPieces } from "./file_digests.ts";
 import { Layout } from "./layout.ts";
 import { checkPackageSize, type LargeFile, type PackageFile } from "./package_digest.ts";
 
-/** How long a file is kept that no package has, after this host has seen so. */
+/** An uploaded file is deleted after this host has seen it unused by any package for this long. */
 const unusedMsMax = 24 * 60 * 60 * 1_000;
 
-/** A part of a large file that is to become one of a package's. */
+/** One chunk of the upload of a large package file. */
 export interface FilePart {
-  /** Of the whole file. */
+  /** The digest of the whole file. */
   readonly digest: string;
   readonly executable: boolean;
   readonly sizeBytes: number;
-  /** Names the sender's attempt: two who send the same do not meet. */
+  /** A unique id of the upload, so that concurrent uploads of the same file do not collide. */
   readonly attempt: string;
   readonly offset: number;
-  /** None: it is asked how much there is. */
+  /** An empty chunk only queries the number of bytes received so far. */
   readonly bytes: Uint8Array;
 }
 
-/** Returns a file that stays where it is. */
+/** Returns a `LargeFile` that streams its content from `path`. */
 export async function largeFile(
   { files }: Pick<StoreContext, "files">,
   digests: FileDigests,
@@ -35,8 +35,8 @@ export async function largeFile(
 }
 
 /**
- * Large files that were sent ahead of the package that they are for, by their digests. A package has them by another name of the
- * same file, so that each is on the disk once, and is not sent again while a package has it.
+ * Stores large files, by digest, that are uploaded before their package. Packages hard-link these files, so each file
+ * is stored once and need not be uploaded again while any package uses it.
  */
 export class SentFiles {
   readonly #context: StoreContext;
@@ -49,7 +49,10 @@ export class SentFiles {
     this.#directory = new Layout(context.root).sent;
   }
 
-  /** Adds a part. Returns how much of the file is there: the next part begins there, whatever this one was. */
+  /**
+   * Appends a chunk if its offset matches. Returns the number of bytes received, which is the offset for the next
+   * chunk.
+   */
   async take(part: FilePart): Promise<number> {
     const { files } = this.#context;
     const { digest, executable, attempt, sizeBytes, offset, bytes } = part;
@@ -62,17 +65,17 @@ export class SentFiles {
     if (offset === 0) await this.#begin();
     const isLast = offset + bytes.length >= sizeBytes;
     try {
-      // Each part lasts by itself: to sync a whole file at its end may take longer than the state has to answer.
+      // Sync every chunk, because syncing the whole file at the end could exceed the storage timeout.
       await files.append(temporary, bytes, { mode: executable ? 0o755 : 0o644, sync: true });
       if (isLast) await this.#finish(temporary, path, digest);
     } catch (error) {
-      await removeIfThere(this.#context, temporary).catch(() => {}); // on a full disk it would keep it full
+      await removeIfThere(this.#context, temporary).catch(() => {}); // Remove the partial upload, which could keep a full disk full.
       throw error;
     }
     return offset + bytes.length;
   }
 
-  /** Returns a file that was sent as a file of a package. */
+  /** Returns a completely uploaded file as a package file. */
   async find(digest: string, executable: boolean): Promise<PackageFile> {
     const large = await this.#wholeAt(this.#pathOf(digest, executable), digest);
     if (large === undefined) {
@@ -85,7 +88,10 @@ export class SentFiles {
     return { bytes: new Uint8Array(), executable, large };
   }
 
-  /** One that was changed in a package is changed here too: it is sent again. */
+  /**
+   * Returns the uploaded file if it matches its digest. A file that was modified through a package's hard link is
+   * deleted, and must be uploaded again.
+   */
   async #wholeAt(path: string, digest: string): Promise<LargeFile | undefined> {
     const info = await this.#context.files.stat(path);
     if (info === undefined) return undefined;

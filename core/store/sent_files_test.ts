@@ -10,7 +10,7 @@ const digest = bytesDigest(content);
 const whole = { digest, executable: false, sizeBytes: content.length };
 const dayMs = 24 * 60 * 60 * 1_000;
 
-Deno.test("a large file is sent in parts, each where the last one ended, and is one with its package's", async () => {
+Deno.test("a large file is uploaded in consecutive chunks, and is hard-linked into its package", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { packages } = await openStore(state.life().options);
@@ -36,7 +36,7 @@ Deno.test("a large file is sent in parts, each where the last one ended, and is 
   })());
 });
 
-Deno.test("each part that was taken outlasts a power loss: none waits for the end of a file to be synced", async () => {
+Deno.test("every accepted chunk of an upload survives a power loss", async () => {
   const state = await MemoryState.seeded();
   state.disk.isJournaled = true;
   await state.clock.run((async () => {
@@ -50,7 +50,7 @@ Deno.test("each part that was taken outlasts a power loss: none waits for the en
   })());
 });
 
-Deno.test("a large file that is damaged is refused, or sent again, and one that nobody uses is removed", async () => {
+Deno.test("a damaged upload is rejected or uploaded again, and an unused upload is deleted", async () => {
   const state = await MemoryState.seeded();
   const { packages } = await state.clock.run(openStore(state.life().options));
   const sendOther = async (byte: number) => {
@@ -82,7 +82,7 @@ Deno.test("a large file that is damaged is refused, or sent again, and one that 
 });
 
 for (const skewMs of [2 * dayMs, -2 * dayMs]) {
-  Deno.test(`a host whose clock is ${skewMs / dayMs} days off leaves what others send, and are about to use`, async () => {
+  Deno.test(`a host whose clock is ${skewMs / dayMs} days off does not delete the pending uploads of other hosts`, async () => {
     const state = await MemoryState.seeded();
     const { clock } = state;
     const skewed = {

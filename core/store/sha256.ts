@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 
-/** Returns `sha256:…` of bytes or of a text's UTF-8. It is synchronous, so that virtual time stays exact. */
+/** Returns the `sha256:…` digest of bytes or UTF-8 text. It is synchronous, so that simulations stay deterministic. */
 export function sha256(content: Uint8Array | string): string {
   return `sha256:${createHash("sha256").update(content).digest("hex")}`;
 }

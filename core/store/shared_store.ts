@@ -83,14 +83,11 @@ const graphCodec: SpecCodec<GraphSpec> = {
   }),
 };
 
-/**
- * Of how many documents the newest generation is kept in mind, and of how many directories the claims: what is dropped of more
- * is looked up anew.
- */
+/** Cache limits: the number of documents whose newest generation is remembered, and the number of claim listings. */
 const seenMax = 50_000;
 const claimListsMax = 4_096;
 
-/** The shared state as files under one directory. */
+/** Implements `Store` as files under one directory. */
 export class SharedStore implements Store {
   readonly events: EventLog;
   readonly packages: Packages;
@@ -139,7 +136,7 @@ export class SharedStore implements Store {
     for (const each of namespaces) {
       const above = this.#layout.services(each);
       for (const name of await this.#fileNames(above, { withHidden: true })) {
-        // A removal that was cut short is completed by whoever sees it.
+        // Any reader completes an interrupted removal.
         if (this.#removal.isRemains(name)) {
           await this.#removal.sweep(above, name).catch(() => {});
         } else if (!name.startsWith(".")) {
@@ -153,7 +150,7 @@ export class SharedStore implements Store {
   }
 
   stamps(refs: readonly ServiceRef[]): Promise<(string | undefined)[]> {
-    // Every document comes by a new name in one of these directories.
+    // Every write of a service's documents creates or replaces an entry in one of these directories.
     const directories = refs.map((ref) => {
       const path = this.#layout.service(ref);
       return [path, `${path}/observed`];
@@ -214,7 +211,7 @@ export class SharedStore implements Store {
     return this.#writersIn(`${this.#layout.service(ref)}/observed`);
   }
 
-  /** Hosts that have a document of their own in a directory. */
+  /** Returns the hosts that have a `<host>.yaml` document in a directory. */
   async #writersIn(directory: string): Promise<string[]> {
     return (await this.#fileNames(directory)).filter((name) => name.endsWith(".yaml"))
       .map((name) => decodeName(name.slice(0, -".yaml".length)));
@@ -366,7 +363,7 @@ export class SharedStore implements Store {
     });
   }
 
-  /** Each service has a directory of its own: one for all would be listed whole for each of them. */
+  /** Each service has its own directory, because every read would otherwise list the files of all services. */
   #trustedAt({ namespace, service }: ServiceRef): string {
     return `${this.#layout.trustedOf(namespace)}/${encodeName(service)}`;
   }
@@ -393,12 +390,12 @@ export class SharedStore implements Store {
     return new ReplacedDocument(this.#context, path, plainCodec<SealSpec>("seal"));
   }
 
-  /** Names of the documents with generations in a directory. */
+  /** Lists the versioned documents in a directory. */
   async #documents(directory: string): Promise<string[]> {
     return documentsIn(await this.#fileNames(directory));
   }
 
-  /** Removes what was left behind by those that died in the middle of something. */
+  /** Removes the files that interrupted writes and removals left behind. */
   async sweep(): Promise<void> {
     await listAndSweep(this.#context, this.#layout.root);
     await this.#removeRemains(this.#layout.hosts);
@@ -423,7 +420,7 @@ export class SharedStore implements Store {
     });
   }
 
-  /** Removes a directory, renamed first: what is listed is whole. */
+  /** Renames a directory before deleting it, so that a partly deleted directory is never listed. */
   async #removeWhole(path: string, above: string): Promise<void> {
     try {
       await this.#context.files.rename(path, `${above}/.removed-${uniqueName(this.#context)}`);

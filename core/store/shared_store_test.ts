@@ -18,7 +18,7 @@ const clout: Clout = {
   vertexes: new Map(),
 };
 
-Deno.test("graph() keeps values that JSON cannot say", async () => {
+Deno.test("graph() round-trips TOSCA values that JSON cannot represent", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -31,7 +31,7 @@ Deno.test("graph() keeps values that JSON cannot say", async () => {
   })());
 });
 
-Deno.test("asked() reads a service that was removed and made anew, not what it was before", async () => {
+Deno.test("a service that was removed and recreated is not read from the cache", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -45,7 +45,7 @@ Deno.test("asked() reads a service that was removed and made anew, not what it w
   })());
 });
 
-Deno.test("asked() keeps what people have asked for, however often programs ask for something else", async () => {
+Deno.test("asked() keeps the requests of users in the history, however many requests programs make", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run(
     (async () => {
@@ -59,7 +59,7 @@ Deno.test("asked() keeps what people have asked for, however often programs ask 
       } as const;
       const spec = { template: { ...template, entry: "" }, inputs: {}, plugins: {}, asked };
       const proposed = { ...spec, asked: { ...asked, isProposed: true } } as const;
-      // As earlier versions have written it.
+      // The form that earlier versions wrote.
       const before = { ...spec, asked: { ...asked, why: "the load is 2" } };
       const rolledBack = { ...spec, rolledBack: { from: 1, item: "web-0", why: "" } };
       const all = [spec, proposed, before, proposed, spec, rolledBack, { ...spec, deleting: true }];
@@ -74,7 +74,7 @@ Deno.test("asked() keeps what people have asked for, however often programs ask 
   );
 });
 
-Deno.test("observed() is kept by host, and does not bring back a service that was removed", async () => {
+Deno.test("observed() is stored per host, and a write does not recreate a removed service", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -93,7 +93,7 @@ Deno.test("observed() is kept by host, and does not bring back a service that wa
   assert.deepEqual(Object.keys(state.disk.texts("/state/namespaces")), []);
 });
 
-Deno.test("removeHost() removes all that is kept of a host, and nothing of others", async () => {
+Deno.test("removeHost() removes all files of one host, and no files of other hosts", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -111,7 +111,7 @@ Deno.test("removeHost() removes all that is kept of a host, and nothing of other
   assert.deepEqual(Object.keys(state.disk.texts("/state/hosts/a")), []);
 });
 
-Deno.test("removeService() killed at any effect has removed it all, once the state is opened again", async () => {
+Deno.test("a removeService() that crashed at any point is completed when the state is opened again", async () => {
   await walkCrashes(
     async () => {
       const state = await MemoryState.seeded();
@@ -130,7 +130,7 @@ Deno.test("removeService() killed at any effect has removed it all, once the sta
     async ({ state, end, where }) => {
       await state.clock.run((async () => {
         const store = await openStore(state.life().options);
-        // Its last generation may be all that says that it is gone: who reads it removes it.
+        // The removal marker may be the only sign of the removal. Reading the marker completes the removal.
         const isListed = (await store.services()).length === 1;
         const isThere = isListed && await store.graph(ref).listed() !== undefined;
         if (end === "acknowledged") assert.equal(isThere, false, where);
@@ -143,7 +143,7 @@ Deno.test("removeService() killed at any effect has removed it all, once the sta
   );
 });
 
-Deno.test("what was decided on a service's life before changes and removes nothing of the new one", async () => {
+Deno.test("a write or removal based on a deleted service does not affect a recreated service with the same name", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -151,7 +151,7 @@ Deno.test("what was decided on a service's life before changes and removes nothi
     const spec = { serviceGeneration: 1, instances: [], clout };
     const before = await store.graph(ref).write(spec, 0);
     await other.removeService(ref, await other.graph(ref).listed());
-    // Begun anew, and as far as it was before.
+    // Recreate the service up to the same generation number.
     await other.graph(ref).write({ ...spec, serviceGeneration: 7 }, 0);
     assert.equal(await problemCodeOf(store.removeService(ref, before)), "STATE_CONFLICT");
     const late = store.graph(ref).write(spec, 1, { read: before });
@@ -160,7 +160,7 @@ Deno.test("what was decided on a service's life before changes and removes nothi
   })());
 });
 
-Deno.test("removeService() removes nothing where the graph has gone on", async () => {
+Deno.test("removeService() is a conflict if the graph has a newer generation", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -169,7 +169,7 @@ Deno.test("removeService() removes nothing where the graph has gone on", async (
     const first = await store.graph(ref).write(spec, 0);
     const { generation } = first;
     const last = await other.graph(ref).write({ ...spec, serviceGeneration: 2 }, generation);
-    // Nor where there was none when it was decided.
+    // The same applies if there was no graph when the removal was decided.
     for (const decidedOn of [first, undefined]) {
       assert.equal(await problemCodeOf(store.removeService(ref, decidedOn)), "STATE_CONFLICT");
     }
@@ -184,7 +184,7 @@ Deno.test("removeService() removes nothing where the graph has gone on", async (
   })());
 });
 
-Deno.test("graph() that is part of a service does not bring it back where it was removed meanwhile", async () => {
+Deno.test("a graph write with isPart does not recreate a removed service", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -195,7 +195,7 @@ Deno.test("graph() that is part of a service does not bring it back where it was
   })());
 });
 
-Deno.test("a service that was begun anew outlives a removal of the one before that comes late", async () => {
+Deno.test("a recreated service survives a delayed removal of its predecessor", async () => {
   const state = await MemoryState.seeded();
   const { options } = state.life({
     rules: [{ operations: ["rename"], subject: /removed/, times: 1, fault: { delayMs: 1_000 } }],
@@ -214,7 +214,7 @@ Deno.test("a service that was begun anew outlives a removal of the one before th
   })());
 });
 
-Deno.test("beat() changes what heartbeat() reads each time", async () => {
+Deno.test("each beat() changes the text that heartbeat() returns", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -227,7 +227,7 @@ Deno.test("beat() changes what heartbeat() reads each time", async () => {
   })());
 });
 
-Deno.test("beat() asks the file system for one thing", async () => {
+Deno.test("beat() makes only one file system call", async () => {
   const state = await MemoryState.seeded();
   const { options } = state.life();
   const asked: string[] = [];
@@ -245,7 +245,7 @@ Deno.test("beat() asks the file system for one thing", async () => {
   assert.deepEqual(asked, ["replace"]);
 });
 
-Deno.test("beat() leaves nothing of one that failed in the next", async () => {
+Deno.test("a failed beat() leaves no partial text in the next heartbeat", async () => {
   const codes = ["ENOSPC", "ESTALE"] as const;
   const failures = codes.flatMap((fail) => [["append", fail], ["rename", fail]] as const);
   for (const [operation, fail] of failures) {
@@ -262,7 +262,7 @@ Deno.test("beat() leaves nothing of one that failed in the next", async () => {
   }
 });
 
-Deno.test("host(), wanted() and listeners() are kept by host", async () => {
+Deno.test("host(), wanted() and listeners() are stored per host", async () => {
   const state = await MemoryState.seeded();
   const spec: HostSpec = {
     ...{ id: "h1", name: "a", address: "10.0.0.1", mode: "user", systemd: "none" },
@@ -284,7 +284,7 @@ Deno.test("host(), wanted() and listeners() are kept by host", async () => {
   })());
 });
 
-Deno.test("what an item keeps is deleted with it or its service, unless it is marked", async () => {
+Deno.test("an item's shared folder is deleted with the item or its service, unless the folder has a keep marker", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options } = state.life();

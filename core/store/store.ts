@@ -37,23 +37,27 @@ import type { FilePart } from "./sent_files.ts";
 import type { UpkeepFiles } from "./upkeep_files.ts";
 
 /**
- * A document with generations: `<name>.<generation>`, made by link(2), which one writer wins.
+ * A versioned document with compare-and-swap writes. Each generation is a file `<name>.<generation>`, which link(2)
+ * lets only one writer create.
  *
- * `write` says the generation it was decided on; a conflict is `STATE_CONFLICT` with nothing written, to be retried by
- * the caller that knows how to make its decision again.
+ * `write` takes the base generation. On a conflict, it writes no file and throws `STATE_CONFLICT`, and the caller must
+ * read again and retry.
  */
 export interface Generations<Spec> {
-  /** The highest generation that the directory lists: on a network's file system that may be a minute old. */
+  /**
+   * Reads the highest generation in the directory listing. On a network file system, the listing may be up to a minute
+   * stale.
+   */
   listed(): Promise<StateDocument<Spec> | undefined>;
-  /** The highest generation for sure: those above the listed one are asked for by name. */
+  /** Reads the newest generation, by also probing for generations above the listed generation. */
   newest(): Promise<StateDocument<Spec> | undefined>;
-  /** One generation by name; nothing where it was pruned (then list again). */
+  /** Reads one generation. Returns `undefined` if the generation was pruned. */
   at(generation: number): Promise<StateDocument<Spec> | undefined>;
-  /** The generations that are there, lowest first. */
+  /** Lists the existing generations in ascending order. */
   history(): Promise<number[]>;
   /**
-   * Returns the new document once it would survive a power loss. It keeps the epoch of the one before, or raises it to
-   * `epoch`; a lower one is refused with `STATE_EPOCH`.
+   * Writes generation `base + 1`, and returns it once it is durable. The epoch is inherited unless `options.epoch`
+   * raises it. A lower epoch fails with `STATE_EPOCH`.
    */
   write(
     spec: Spec,
@@ -64,38 +68,41 @@ export interface Generations<Spec> {
 
 export interface WriteOptions {
   readonly epoch?: number;
-  /** What the document belongs to has to be there: it is a conflict where that was removed meanwhile. */
+  /**
+   * Requires the document's directory to exist. If its service was removed in the meantime, the write is a conflict.
+   */
   readonly isPart?: boolean;
   /**
-   * The document of generation `base` that the change was decided on. It is a conflict where that number is another's by now, of
-   * something that was removed and begun anew.
+   * The base generation as the caller read it. If the document has since been deleted and recreated up to the same
+   * number, the write is a conflict.
    */
   readonly read?: StateDocument<unknown>;
 }
 
-/** A document with a single natural writer: replaced as a whole, never merged. */
+/** A document with a single writer, which replaces the whole document on each write. */
 export interface OwnDocument<Spec> {
   read(): Promise<Spec | undefined>;
   write(spec: Spec): Promise<void>;
-  /** No error where there is none. */
+  /** A missing document is not an error. */
   remove(): Promise<void>;
 }
 
-/** The state that all hosts share. Every operation may throw a `ProblemError` of a `STATE_…` code. */
+/** The shared storage of a cluster. Every operation may throw a `ProblemError` with a `STATE_…` code. */
 export interface Store {
   cluster(): Promise<ClusterSpec>;
 
   namespaces(): Promise<string[]>;
   /**
-   * Every service of a namespace, or of all, by name. One whose very first write was cut short has no document: whoever
-   * looks into it skips it.
+   * Lists the services of one or all namespaces, sorted by name. A service whose first write was interrupted has no
+   * documents, and callers must skip it.
    */
   services(namespace?: string): Promise<ServiceRef[]>;
   /**
-   * Returns a text for each service that is another one once anything was written for it: what was read after it was taken is still
-   * so while it is the same. Nothing where that cannot be told: there is no such service, or it has changed just now. It knows
-   * of writes, not of a file that a person edits in place. A minute after the last write it becomes another one once more: what was
-   * read before may be of a stale listing (`isSure`).
+   * Returns a change stamp for each service, for cache validation: data read after taking a stamp is current as long as
+   * the stamp is unchanged. The stamp is `undefined` if the service does not exist or changed very recently.
+   *
+   * In-place manual edits are not detected. The stamp changes once more about a minute after the last write, because
+   * earlier reads may have used a stale listing (see `isSettled`).
    */
   stamps(refs: readonly ServiceRef[]): Promise<(string | undefined)[]>;
   asked(ref: ServiceRef): Generations<ServiceSpec>;
@@ -103,27 +110,30 @@ export interface Store {
   relocation(ref: ServiceRef): Generations<RelocationSpec>;
   observed(ref: ServiceRef, host: string): OwnDocument<ObservedSpec>;
   reported(ref: ServiceRef, host: string): OwnDocument<ReportedSpec>;
-  /** What a host knows of the jobs that it has run. */
+  /** The history of the service's jobs on a host. */
   jobs(ref: ServiceRef, host: string): OwnDocument<JobsSpec>;
   /** Hosts that have run jobs of the service. */
   jobHosts(ref: ServiceRef): Promise<string[]>;
   jobRequests(ref: ServiceRef): Generations<JobRequestsSpec>;
-  /** Hosts that have written an observation of the service. */
+  /** The hosts that have written a status for the service. */
   observers(ref: ServiceRef): Promise<string[]>;
   /**
-   * Removes all of a service; the last step of a deletion. Its events stay in the host's log. Where its graph is not the one any
-   * more that this was decided on (nothing: there was none yet) nothing is removed, and it is a `STATE_CONFLICT`.
+   * Removes all files of a service, as the last step of a deletion. Events stay in the hosts' logs. Throws
+   * `STATE_CONFLICT` if the graph is no longer `decidedOn`, which is `undefined` if there was no graph.
    */
   removeService(ref: ServiceRef, decidedOn: StateDocument<GraphSpec> | undefined): Promise<void>;
 
-  /** Where the items of a service keep files that every host is to have; its directories are made by who writes there. */
+  /**
+   * Returns the directory in which the service's items store files that all hosts need. Writers must create the
+   * directory.
+   */
   kept(ref: ServiceRef): string;
-  /** Deletes what an item has kept there, by the item's name. */
+  /** Deletes one item's folder in the `kept` directory. */
   removeKept(ref: ServiceRef, name: string): Promise<void>;
-  /** Returns the paths of what items had marked as not to be lost when they were removed. */
+  /** Returns the paths of the item folders that were rescued from deletion because they had a keep marker. */
   rescued(): Promise<string[]>;
 
-  /** Documents that were changed by another way than through here: those that are in force now, and their copies. */
+  /** Finds manual edits in current documents and in their readable copies. */
   handEdits(): Promise<HandEdit[]>;
 
   readonly events: EventLog;
@@ -134,86 +144,90 @@ export interface Store {
 
   hosts(): Promise<string[]>;
   host(host: string): OwnDocument<HostSpec>;
-  /** Removes all that is kept of a host. No error where there is nothing. */
+  /** Removes all files of a host. A missing host is not an error. */
   removeHost(host: string): Promise<void>;
-  /** What an administrator wants of a host. */
+  /** The desired state of a host, as set by an administrator. */
   wanted(host: string): Generations<HostWantedSpec>;
-  /** Whether a host was down last, and who has told of it. */
+  /** The record of a host's latest outage. */
   absence(host: string): Generations<AbsenceSpec>;
-  /** Writes this host's heartbeat: its content changes each time. Words may be added to it. */
+  /** Writes this host's heartbeat, whose content changes on every call. `words` is optional extra text. */
   beat(host: string, sequence: number, words?: string): Promise<void>;
   heartbeat(host: string): Promise<string | undefined>;
   claims(host: string): Claims;
-  /** Foreign listening sockets that the host has seen: `tcp/22` and who holds it. */
+  /** The listening sockets of unmanaged programs on a host, each with a key such as `tcp/22` and its program. */
   listeners(
     host: string,
   ): OwnDocument<{ readonly listeners: readonly { key: string; holder: string; unit?: string }[] }>;
 
-  /** Ids of join tokens. */
+  /** Lists the ids of the join tokens. */
   tokens(): Promise<string[]>;
   token(id: string): Generations<TokenSpec>;
-  /** Removes a join token with its history. No error where there is none. */
+  /** Removes a join token with its history. A missing token is not an error. */
   removeToken(id: string): Promise<void>;
-  /** Every secret of a namespace, or of all, by name. */
+  /** Lists the secrets of one or all namespaces, sorted by name. */
   secrets(namespace?: string): Promise<SecretRef[]>;
   secret(ref: SecretRef): Generations<SecretSpec>;
   /** Removes a secret with its history. */
   removeSecret(ref: SecretRef): Promise<void>;
-  /** The services whose nodes have authorities. */
+  /** Lists the services whose nodes have certificate authorities. */
   trustedServices(): Promise<ServiceRef[]>;
-  /** Goes with its service. */
+  /** The certificate authorities of a service's nodes. They are removed with the service. */
   trusted(ref: ServiceRef): Generations<TrustedSpec>;
-  /** Removes the authorities of a service that is gone. No error where there are none. */
+  /** Removes the certificate authorities of a deleted service. Missing authorities are not an error. */
   removeTrusted(ref: ServiceRef): Promise<void>;
-  /** What secrets are sealed to for a host. */
+  /** The certificate used to encrypt secrets for a host. */
   sealOf(host: string): OwnDocument<SealSpec>;
   readonly audit: AuditLog;
-  /** What a host has set aside of what services wrote there, as it tells the others. */
+  /** The list of set-aside directories that a host publishes. */
   data(host: string): OwnDocument<HostDataSpec>;
 }
 
-/** What services were asked to carry out once. It goes with its service. */
+/** Stores the runs of operations and workflows. Runs are removed with their service. */
 export interface RunStore {
-  /** Ids of the runs of a service. */
+  /** Lists the ids of a service's runs. */
   list(ref: ServiceRef): Promise<string[]>;
-  /** A first generation is a conflict where another has made the run before, or the service is gone. */
+  /** Writing the first generation is a conflict if the run already exists or the service was removed. */
   of(ref: ServiceRef, id: string): Generations<RunSpec>;
   results(ref: ServiceRef, id: string, host: string): OwnDocument<ResultsSpec>;
-  /** Makes empty results for hosts, before the run itself: on a network's file system one that was missed may seem to be missing on. */
+  /**
+   * Creates empty results for the hosts before the run is written, because a network file system caches the absence of
+   * a file.
+   */
   prepare(ref: ServiceRef, id: string, hosts: readonly string[]): Promise<void>;
-  /** What came of a run so far on some hosts. */
+  /** Reads a run's current results on the given hosts. */
   resultsOf(
     ref: ServiceRef,
     id: string,
     hosts: readonly string[],
   ): Promise<ReadonlyMap<string, ResultsSpec>>;
-  /** Removes a run with all that came of it. No error where there is none. */
+  /** Removes a run with its results. A missing run is not an error. */
   remove(ref: ServiceRef, id: string): Promise<void>;
-  /** What runs have left on a host for the time after them. */
+  /** The state that persists on a host after runs have finished. */
   left(ref: ServiceRef, host: string): OwnDocument<LeftSpec>;
 }
 
-/** Who did what: appended by each host to its own log, never changed, rotated. */
+/** The append-only audit log. Each host writes and rotates its own file. */
 export interface AuditLog {
-  /** Lasting before it returns. */
+  /** Returns once the entry is durable. */
   append(entry: AuditEntry): Promise<void>;
   /** The newest `limit` entries of all hosts, oldest first. */
   read(limit: number): Promise<AuditEntry[]>;
 }
 
-/** What became of taking a claim. */
+/** The result of an attempt to take a claim. */
 export type ClaimResult =
-  /** `isNew` where it was nobody's; `holder` is who has it now. */
+  /** `isNew` is true if the claim was free before. `holder` is the current holder. */
   | { readonly taken: true; readonly isNew: boolean; readonly holder: ClaimHolder }
   | { readonly taken: false; readonly by: ClaimHolder };
 
-/** Claims on one host: a file each, made by link(2). */
+/** The claims on one host. Each claim is a file that is created atomically by link(2). */
 export interface Claims {
   /**
-   * Takes a claim. Taking what the same instance has is a success, and nothing new; another's is returned.
+   * Takes a claim. Succeeds if the same instance already holds the claim, and otherwise returns the other holder.
    *
-   * What the same instance has in the same epoch was taken by another attempt, which may give up and free it: it becomes
-   * this attempt's. With `isPlaced` the newest graph has it, so that nobody will: it stays as it is, and nothing is written.
+   * A claim of the same instance and epoch is transferred to this attempt, so that the earlier attempt cannot release
+   * the claim when it aborts. With `isPlaced`, the newest graph already contains the claim, so no transfer is needed
+   * and no file is written.
    */
   take(
     kind: string,
@@ -222,10 +236,11 @@ export interface Claims {
     options?: { readonly isPlaced?: boolean },
   ): Promise<ClaimResult>;
   /**
-   * Frees a claim; only if that very instance and epoch (or a lower one) holds it, and that attempt where one is named.
+   * Releases a claim if the given instance holds it in the given or an earlier epoch. If `attempt` is given, it must
+   * match too.
    *
-   * Who frees because no graph has a claim names the attempt that it saw before it read the graph: an attempt that has
-   * begun since then keeps it.
+   * To release an orphaned claim, pass the attempt that was seen before reading the graph. A deploy that started since
+   * then keeps the claim.
    */
   free(
     kind: string,
@@ -235,71 +250,71 @@ export interface Claims {
   list(): Promise<{ kind: string; key: string; holder: ClaimHolder }[]>;
 }
 
-/** Events: appended by each host to its own log, rotated. */
+/** The event log. Each host appends to and rotates its own file. */
 export interface EventLog {
   append(event: Omit<StateEvent, "id" | "at" | "host">): Promise<StateEvent>;
   /** The newest events of all hosts, oldest first. */
   read(query: EventQuery): Promise<StateEvent[]>;
-  /** Begins to follow what other hosts write; what is there at the first look is not told. */
+  /** Follows the events of other hosts. Events that exist at the first call of `next` are skipped. */
   tail(options?: TailOptions): EventTail;
 }
 
-/** Which events are read. */
+/** A filter for reading events. */
 export interface EventQuery {
   readonly ref?: ServiceRef;
   readonly item?: string;
-  /** Also those that are of no service, but of hosts and packages. */
+  /** Also include events that belong to no service, such as host and package events. */
   readonly withHosts?: boolean;
   readonly limit: number;
-  /** A cursor as `nextCursor` makes it, or one id. */
+  /** A cursor from `nextCursor`, or a single event id. */
   readonly after?: string;
-  /** No more is read of the logs of all hosts than about this. */
+  /** An approximate limit on the total bytes read from the logs of all hosts. */
   readonly bytesMax?: number;
 }
 
 export interface TailOptions {
-  /** Also what this host writes. */
+  /** Also include the local host's events. */
   readonly withOwn?: boolean;
 }
 
-/** What other hosts have written since the last look. */
+/** Each call of `next` returns the events that were written since the previous call. */
 export interface EventTail {
   next(): Promise<StateEvent[]>;
 }
 
 /** Content-addressed directories of files. */
 export interface Packages {
-  /** Stores files (path → bytes and mode) and points the name at them. Storing the same again changes nothing. */
+  /** Stores a package's files and points its name at the new digest. The call is idempotent. */
   put(
     where: Omit<PackageRef, "digest">,
     files: ReadonlyMap<string, PackageFile>,
     facts: JsonObject,
     by?: PackageChooser,
   ): Promise<PackageRef>;
-  /** What a name means: the digest that was registered for it last. */
+  /** Resolves a package name to its most recently registered digest. */
   current(where: Omit<PackageRef, "digest">): Promise<PackageRef | undefined>;
-  /** What each name of a namespace means. */
+  /** Resolves all package names of one kind in a namespace. */
   currents(namespace: string, kind: PackageRef["kind"]): Promise<CurrentPackage[]>;
-  /** Every digest that was registered for any name. */
+  /** Lists all registered versions of all packages of one kind in a namespace. */
   list(
     namespace: string,
     kind: PackageRef["kind"],
   ): Promise<(PackageRef & { facts: JsonObject; registered: string })[]>;
-  /** The package's files; every digest is checked. */
+  /** Reads a package's files and verifies the digest. */
   files(ref: PackageRef): Promise<ReadonlyMap<string, PackageFile>>;
-  /** Takes a part of a large file that a package is to have. Returns how much of it is there. */
+  /** Stores one chunk of a large file's upload. Returns the number of bytes received so far. */
   takePart(part: FilePart): Promise<number>;
-  /** Returns a file that was taken whole. */
+  /** Returns a large file whose upload is complete. */
   sentFile(digest: string, executable: boolean): Promise<PackageFile>;
   /** The absolute path of one file of the package. */
   path(ref: PackageRef, file: string): string;
   remove(ref: PackageRef): Promise<void>;
 }
 
-/** Who says what a package's name means: a person, or an agent that brought it. */
+/** The origin of a package version: a user registered it, or it is built into an agent. */
 export type PackageChooser = "person" | "agent";
 
-/** The package that agents have brought last under a name, and those whose place it has taken, the newest first. */
+/** The latest built-in version of a package, and the earlier versions that it replaced, newest first. */
 export interface Succession {
   readonly digest: string;
   readonly replaces: readonly string[];
@@ -308,15 +323,18 @@ export interface Succession {
 export interface CurrentPackage extends PackageRef {
   readonly facts: JsonObject;
   readonly registered: string;
-  /** Nobody knows of what was registered before this was written down. */
+  /** Absent for packages that older releases registered. */
   readonly by?: PackageChooser;
-  /** Where agents have brought several packages under this name. It holds also after a person has registered another. */
+  /**
+   * Set if agents have registered several built-in versions under this name, even if a user has since registered
+   * another version.
+   */
   readonly succession?: Succession;
-  /** Nothing else was ever registered under the name. */
+  /** Whether this is the only version ever registered under the name. */
   readonly isFirst: boolean;
 }
 
-/** What is this host's own, outside the shared state. */
+/** The host's local storage, outside the shared state. */
 export interface OwnStore {
   readonly agent: OwnDocument<AgentSpec>;
   readonly ledger: Ledger;
@@ -326,15 +344,18 @@ export interface OwnStore {
   readonly disks: OwnDocument<{ readonly disks: readonly DiskSpec[] }>;
   /** The script folders to clean up when their disks are mounted again. */
   readonly staleFolders: OwnDocument<{ readonly folders: readonly StaleFolderSpec[] }>;
-  /** What the host was asked last to make of a service: enough to take it away when the state no longer tells. */
+  /**
+   * The last desired state of a service on this host, which is enough to remove the service if it disappears from
+   * shared storage.
+   */
   placements(ref: ServiceRef): OwnDocument<PlacementsSpec>;
-  /** The directories of a service on this host that hold data. */
+  /** The records of a service's data directories on this host. */
   marks(ref: ServiceRef): OwnDocument<{ readonly marks: readonly MarkSpec[] }>;
-  /** The services that have such directories. */
+  /** Lists the services that have data directory records. */
   marked(): Promise<ServiceRef[]>;
   /**
-   * Returns the services that have a document of placements, and removes what a writer that died has left beside them. To be called
-   * before anything is written there.
+   * Lists the services that have a placements document, and removes leftover temporary files. Call this before writing
+   * any placements.
    */
   tidyPlacements(): Promise<ServiceRef[]>;
   /**
@@ -344,68 +365,71 @@ export interface OwnStore {
   syncDirectories(): Promise<void>;
 }
 
-/** Directories that were set aside on this host: a file for each, `aside/<copy>.yaml`. */
+/** The records of this host's set-aside directories, one file each: `aside/<copy>.yaml`. */
 export interface SetAside {
-  /** Every record, in the order of their names. */
+  /** Lists all records, sorted by name. */
   list(): Promise<AsideSpec[]>;
   read(copy: string): Promise<AsideSpec | undefined>;
-  /** Adds a record, or replaces it; lasting before it returns. */
+  /** Adds or replaces a record, and returns once the record is durable. */
   write(record: AsideSpec): Promise<void>;
   remove(copy: string): Promise<void>;
-  /** For how many hours the agent has run on this host while there was anything set aside: what is kept ages by them. */
+  /**
+   * The hours that the agent has run while any data was set aside. Set-aside data expires by this counter instead of
+   * the wall clock.
+   */
   readonly hours: OwnDocument<{ readonly hours: number }>;
 }
 
-/** What a host makes of a service. */
+/** The items of a service that are placed on this host. */
 export interface PlacementsSpec {
-  /** The newest generation that it was so in when it was written. */
+  /** The newest graph generation with these items when the document was written. */
   readonly generation: number;
   /** Digests of the service's plugins, by name. */
   readonly pins: Readonly<Record<string, string>>;
-  /** Opaque to the store: instances and relationships, each with its plugin. */
+  /** The instances and relationships, each with its plugin. Opaque to the store. */
   readonly items: readonly JsonObject[];
 }
 
-/** `agent.yaml`. */
+/** The agent's configuration file, `agent.yaml`. */
 export interface AgentSpec {
   readonly host: string;
   readonly cluster: string;
   readonly state: string;
   readonly address: string;
-  /** A person has chosen the address; it is not that of the default route. */
+  /** A user chose the address, instead of it being detected from the default route. */
   readonly isAddressGiven?: boolean;
-  /** Tells the machine that the host is from all others. */
+  /** A unique id of the machine that this host runs on. */
   readonly machine?: string;
 }
 
-/** Resources of an item. */
+/** The resources that an item owns. */
 export interface Owned {
   readonly item: string;
   readonly resources: readonly string[];
 }
 
-/** A resource that items have no use for any more. */
+/** A resource that the given items no longer need. */
 export interface GivenUp {
   readonly items: readonly string[];
   readonly resource: string;
 }
 
-/** Every resource that the host has made, written before it is made. */
+/** A write-ahead record of every resource that the host creates. Each resource is recorded before it is created. */
 export interface Ledger {
-  /** Adds resources of items, by one write; lasting before it returns. */
+  /** Adds resources to items in one write, and returns once the write is durable. */
   add(ref: ServiceRef, additions: readonly Owned[]): Promise<void>;
-  /** Replaces what items have, when a plugin has observed it, by one write. */
+  /** Replaces the resources of items in one write, after a plugin has observed them. */
   set(ref: ServiceRef, changed: readonly Owned[]): Promise<void>;
-  /** Takes resources from items, by one write. */
+  /** Removes resources from items in one write. */
   strike(ref: ServiceRef, struck: readonly Owned[]): Promise<void>;
   /**
-   * Takes a resource from items of a service, and has it removed before where no other item of any service has it: nobody can
-   * begin to use it meanwhile. Returns whether it was removed. Where that fails the items keep it.
+   * Releases a shared resource. If no other item of any service owns the resource, first calls `remove`, and blocks new
+   * owners meanwhile. Returns whether the resource was removed. If `remove` fails, the items keep the resource.
    *
-   * Resources of a kind (`other:image:…`) are removed one after the other: two may be names of one thing, which goes with the last.
+   * Removals of one kind (`other:image:…`) are serialised, because two resources may be names of the same object.
    */
   giveUp(ref: ServiceRef, given: GivenUp, remove: () => Promise<void>): Promise<boolean>;
-  /** Items of a service with their resources. */
+  /** Returns the resources of each item of a service. */
   of(ref: ServiceRef): Promise<ReadonlyMap<string, readonly string[]>>;
   services(): Promise<ServiceRef[]>;
 }

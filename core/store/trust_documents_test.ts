@@ -18,7 +18,7 @@ const entry: AuditEntry = {
   outcome: "done",
 };
 
-Deno.test("secrets() lists what secret() has written; removeSecret() leaves nothing of it", async () => {
+Deno.test("secrets() lists the stored secrets, and removeSecret() removes all files of a secret", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -38,7 +38,7 @@ Deno.test("secrets() lists what secret() has written; removeSecret() leaves noth
   })());
 });
 
-Deno.test("token() keeps one record for each id, and one writer wins", async () => {
+Deno.test("token() stores one record per id, and only one concurrent writer wins", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -59,7 +59,7 @@ Deno.test("token() keeps one record for each id, and one writer wins", async () 
   })());
 });
 
-Deno.test("audit.append() keeps every line in order; a line cut short is left out", async () => {
+Deno.test("audit.append() keeps lines in order, and a truncated line is skipped", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options } = state.life();

@@ -1,23 +1,26 @@
-/** The documents by which a cluster looks after itself. Times are RFC 3339. */
+/** The schemas of the maintenance documents: alerts, backups, reboots and certificates. Times are RFC 3339. */
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
 
-/** Which services a folder has deployed. */
+/** The services that were deployed from a folder. */
 export interface FolderSpec {
-  /** By `NAMESPACE/NAME`: when the request was made that the folder has left; empty until it is deployed. */
+  /**
+   * By `NAMESPACE/NAME`: the time of the folder's latest request for the service, or an empty string before the first
+   * deploy.
+   */
   readonly services: Readonly<Record<string, string>>;
   /** By `NAMESPACE/NAME`: the file that describes the service, relative to the folder. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** Who is told of causes. */
+/** The receivers of alerts. */
 export interface ReceiversSpec {
   readonly receivers: readonly ReceiverSpec[];
 }
 
-/** One of `command`, `mail`, `webhook` and `webhookSecret` says how it is reached. */
+/** An alert receiver. One of `command`, `mail`, `webhook` and `webhookSecret` selects the delivery method. */
 export interface ReceiverSpec {
   readonly name: string;
-  /** A line for the shell. */
+  /** A shell command line. */
   readonly command?: string;
   readonly mail?: readonly string[];
   readonly from?: string;
@@ -29,43 +32,46 @@ export interface ReceiverSpec {
   readonly tokenSecret?: string;
   /** The header that carries the token. If absent, the token is sent as `Authorization: Bearer …`. */
   readonly tokenHeader?: string;
-  /** Minutes of the day, in a time zone, between which messages wait. */
+  /** Quiet hours, during which notifications are delayed. `from` and `to` are minutes since midnight in `zone`. */
   readonly quiet?: { readonly from: number; readonly to: number; readonly zone: string };
 }
 
-/** What receivers know of causes, and what they are still to be told. */
+/** The alerting state: the known causes of failures, and the pending notifications. */
 export interface AlertsSpec {
-  /** By id. */
+  /** By cause id. */
   readonly causes: Readonly<Record<string, KnownCauseSpec>>;
-  /** By receiver. */
+  /** By receiver name. */
   readonly outboxes: Readonly<Record<string, OutboxSpec>>;
 }
 
 export interface KnownCauseSpec {
   readonly title: string;
   readonly since: string;
-  /** How often it has come back. */
+  /** The number of times that the cause has recurred. */
   readonly returns: number;
   readonly isGone?: true;
-  /** How many messages have told of it; absent until its begin is told, and once its end is. */
+  /**
+   * The number of notifications sent about the cause. Absent before the first notification and after the resolution is
+   * sent.
+   */
   readonly told?: number;
   /** The affected nodes that receivers know of, as `SERVICE/NODE`. */
   readonly nodes?: readonly string[];
 }
 
 export interface OutboxSpec {
-  /** Oldest first. */
+  /** The pending notifications, oldest first. */
   readonly news: readonly NewsSpec[];
-  /** How many news there were before the first one here. */
+  /** The number of notifications that preceded the first entry of `news`. */
   readonly passed: number;
-  /** How many of those found no room, and are still to be told as a number. */
+  /** The number of notifications that were dropped because the outbox was full. The receiver gets only this count. */
   readonly dropped?: number;
-  /** Counts attempts to send, and their ends. */
+  /** Incremented at the start and at the end of each delivery attempt. */
   readonly serial: number;
-  /** How long after the last message the next one waits. */
+  /** The minimum delay between the last message and the next message. */
   readonly pauseMs: number;
   readonly sent?: string;
-  /** Set from the begin of an attempt until one has succeeded. */
+  /** Set from the start of a delivery attempt until an attempt succeeds. */
   readonly attempts?: { readonly count: number; readonly host: string; readonly why?: string };
 }
 
@@ -77,14 +83,14 @@ export interface NewsSpec {
   readonly lines: readonly string[];
 }
 
-/** What has failed in the upkeep, and needs a person; by a key of whoever has found it. */
+/** Failed maintenance tasks that need an administrator, under keys that the reporting feature chooses. */
 export interface FailuresSpec {
   readonly failures: Readonly<Record<string, FailureSpec>>;
 }
 
 export interface FailureSpec {
   readonly kind: "backup" | "certificate" | "reboot";
-  /** It counts while the service has this policy or node, and this instance. */
+  /** The failure applies only while the service still has this policy or node, and this instance. */
   readonly of?: { readonly ref: ServiceRef; readonly name: string; readonly instance?: string };
   readonly title: string;
   readonly why: string;
@@ -108,17 +114,17 @@ export interface StateBackupSpec {
   readonly why?: string;
 }
 
-/** What is known of the backups of a service. A backup is named by its time: `20261225T013000Z`. */
+/** The backup status of a service. A backup is named after its time: `20261225T013000Z`. */
 export interface BackupsSpec {
   /** By `POLICY/DIRECTORY`. */
   readonly series: Readonly<Record<string, SeriesSpec>>;
-  /** By directory: the backup that has taken its place last. */
+  /** The backup that was last restored, by directory. */
   readonly restored?: Readonly<Record<string, { readonly backup: string; readonly at: string }>>;
 }
 
 /** The backups of one directory by one policy. */
 export interface SeriesSpec {
-  /** What was due until then is not owed any more. */
+  /** Backups that were due up to this time need no catch-up. */
   readonly since: string;
   /** The backup age counts from here if no backup is newer: the record's creation, or the last run that found the directory empty. */
   readonly ageFrom?: string;
@@ -132,13 +138,13 @@ export interface SeriesSpec {
     readonly tookMs: number;
     readonly isOnSameDisk?: true;
   };
-  /** Why the last attempt has failed. */
+  /** The reason why the last attempt failed. */
   readonly why?: string;
   /** A fault of the repository that the last successful backup found. */
   readonly warning?: string;
-  /** Set before anything is done for a backup: if its agent is killed, the next one cleans up. */
+  /** Set before a backup starts, so that the agent can clean up after a crash. */
   readonly underway?: { readonly backup: string; readonly needsAfter?: true };
-  /** The last trial restore that has succeeded. */
+  /** The last successful test restore. */
   readonly tried?: { readonly backup: string; readonly at: string; readonly tookMs: number };
 }
 
@@ -163,41 +169,44 @@ export interface BackupClaimSpec {
   readonly waitsFor?: string;
 }
 
-/** A round of reboots, one host after the other. Each host does its own turn, and writes here how far it is. */
+/** A rolling reboot of hosts. Each host performs its own reboot and records its progress here. */
 export interface RebootSpec {
   readonly id: string;
   readonly at: string;
   readonly by: string;
-  /** A line for the shell, for each host once it is drained. */
+  /** A shell command that runs on each host after the host is drained. */
   readonly run?: string;
-  /** Only hosts reboot that need it. */
+  /** Reboot only the hosts that need a reboot. */
   readonly ifNeeded?: true;
-  /** Instances with data move with their data. */
+  /** Move instances together with their data. */
   readonly withData?: true;
-  /** How long each stage may take. */
+  /** The timeout of each stage. */
   readonly waitMs: number;
-  /** What was not well before, and is not waited for: `service shop`, `host beta`. */
+  /** The services and hosts that were already unhealthy and are not waited for: `service shop`, `host beta`. */
   readonly unwell: readonly string[];
   readonly hosts: readonly RebootTurnSpec[];
   readonly state: "running" | "done" | "stopped" | "canceled";
-  /** Why it has stopped. */
+  /** The reason why the rolling reboot stopped. */
   readonly why?: string;
 }
 
 export interface RebootTurnSpec {
   readonly host: string;
   readonly stage: "waiting" | "draining" | "running" | "rebooting" | "returning" | "done";
-  /** What was wanted of the host before its drain: it gets that back. */
+  /** The host's desired state before the drain, which is restored afterwards. */
   readonly before?: { readonly cordoned: boolean; readonly drained: boolean };
-  /** The boot that is to end. */
+  /** The host's boot id before the reboot. */
   readonly boot?: string;
-  /** What it waits for; in the end, what has come of it. */
+  /** The reason for the current wait, or the final result. */
   readonly note?: string;
 }
 
-/** A private key with its certificate: of a Certificate node, of the authority for those, or of an account, which has none. */
+/**
+ * A private key with its certificate, for a Certificate node or its certificate authority. An ACME account key has no
+ * certificate.
+ */
 export interface KeySpec {
-  /** The key: ciphertext, and who can open it, as with a secret. */
+  /** The encrypted private key. `to` lists the hosts that can decrypt it, as in `SecretSpec`. */
   readonly sealed: JsonObject;
   readonly to: Readonly<Record<string, string>>;
   /** PEM. */
@@ -212,28 +221,33 @@ export interface KeySpec {
   };
 }
 
-/** What else is known of the certificate of a node. */
+/** The issuance and renewal status of a node's certificate. */
 export interface ServedSpec {
-  /** The node that it was issued for last; others of its namespace may ask for the same. */
+  /**
+   * The service and node for which the certificate was last issued. Other nodes in the namespace may share the
+   * certificate.
+   */
   readonly ref: ServiceRef;
   readonly node: string;
-  /** The ACME server that it is to be of. */
+  /** The ACME server that should issue the certificate. */
   readonly acme?: string;
-  /** PEM. */
+  /** The issuer chain, PEM. */
   readonly issuers: string;
   readonly issued: string;
   readonly renewals: number;
-  /** It is of the cluster's own authority, until that server has issued one. */
+  /**
+   * A temporary certificate from the cluster's certificate authority, used until the ACME server issues a certificate.
+   */
   readonly isStandIn?: true;
   /** A user has requested a renewal. */
   readonly isRenewalRequested?: true;
   /** ACME Renewal Information (RFC 9773): the next check, and the suggested renewal time. */
   readonly renewalInfo?: { readonly next: string; readonly renew?: string };
-  /** Set from the begin of an order until one has succeeded: no host begins another before `next`. */
+  /** Set from the start of an ACME order until an order succeeds. No host starts another order before `next`. */
   readonly attempts?: {
     readonly count: number;
     readonly next: string;
-    /** A digest of how the template has asked for it. */
+    /** A digest of the certificate's settings in the template. */
     readonly asked: string;
     readonly why?: string;
     /** The length of the backoff that ends at `next`. */
@@ -243,9 +257,9 @@ export interface ServedSpec {
   };
 }
 
-/** The last rotation of the authority that hosts know each other by. Its key is never in the state. */
+/** The latest rotation of the cluster's certificate authority. The private key is never stored in shared storage. */
 export interface RotationSpec {
-  /** Of the new authority's certificate. */
+  /** The fingerprint of the new CA certificate. */
   readonly fingerprint: string;
   /** Each stage is complete on all hosts before the next is written. */
   readonly stage: "add" | "use" | "drop" | "done";

@@ -21,7 +21,7 @@ import type {
   StateBackupsSpec,
 } from "./upkeep_documents.ts";
 
-/** What a cluster keeps to look after itself. Agents of earlier versions read none of it. */
+/** Access to the maintenance documents. Agents of earlier versions do not read these documents. */
 export class UpkeepFiles {
   readonly #context: StoreContext;
   readonly #layout: Layout;
@@ -37,7 +37,7 @@ export class UpkeepFiles {
     this.#known = known;
   }
 
-  /** Names of the folders that were applied. */
+  /** Lists the folders that were applied. */
   folders(): Promise<string[]> {
     return this.#namesIn(this.#layout.upkeep("folders"));
   }
@@ -54,7 +54,7 @@ export class UpkeepFiles {
     return this.#generations(this.#layout.upkeep("alerts"), "alerts");
   }
 
-  /** Names of the keys for certificates. */
+  /** Lists the names of the certificate keys. */
   keys(): Promise<string[]> {
     return this.#namesIn(this.#layout.upkeep("keys"));
   }
@@ -63,7 +63,7 @@ export class UpkeepFiles {
     return this.#generations(this.#layout.upkeep("keys"), name, "key");
   }
 
-  /** No error where there is none. */
+  /** A missing key is not an error. */
   removeKey(name: string): Promise<void> {
     const directory = this.#layout.upkeep("keys");
     return guarded(this.#context, `remove key "${name}"`, async () => {
@@ -92,7 +92,7 @@ export class UpkeepFiles {
     return this.#generations(this.#layout.upkeep("backups"), "queue", "backup-queue");
   }
 
-  /** Goes with its service; a write is a conflict where that is gone. */
+  /** The document is removed with its service. A write after the removal is a conflict. */
   backups(ref: ServiceRef): Pick<Generations<BackupsSpec>, "newest" | "write"> {
     const backups = this.#generations<BackupsSpec>(this.#layout.service(ref), "backups");
     return {
@@ -115,7 +115,7 @@ export class UpkeepFiles {
   }
 }
 
-/** Fields that are undefined are left out. */
+/** Returns a codec that omits `undefined` fields. */
 function codecOf<Spec>(kind: string): SpecCodec<Spec> {
   return {
     ...plainCodec<Spec>(kind),

@@ -1,4 +1,4 @@
-/** Codes of the room `agent/`. */
+/** Problem codes of `core/agent`. */
 export const agentCodes = {
   AGENT_STALE_PLAN: "The state has changed since the plan was saved",
   AGENT_STEP_FAILED: "A step failed on its host",

@@ -1,4 +1,4 @@
-/** Codes of the room `api/`. */
+/** Problem codes of `core/api`. */
 export const apiCodes = {
   API_BAD_REQUEST: "The request is invalid",
   API_NOT_FOUND: "The API does not have this address",

@@ -1,4 +1,4 @@
-/** Codes of the room `cli/`. */
+/** Problem codes of `core/cli`. */
 export const cliCodes = {
   CLI_USAGE: "The command line is invalid",
   CLI_FILE: "A file named on the command line cannot be used",

@@ -1,4 +1,4 @@
-/** Codes of the room `clout/`. */
+/** Problem codes of `core/clout`. */
 export const cloutCodes = {
   CLOUT_FORMAT: "The text is not a Clout, or has an unsupported version",
 } as const;

@@ -1,4 +1,4 @@
-/** Codes of the room `copy/`. */
+/** Problem codes of `core/copy`. */
 export const copyCodes = {
   COPY_TOOLS: "The host lacks the commands to copy directories",
   COPY_UNKNOWN: "The directory to copy does not exist on the host",

@@ -1,4 +1,4 @@
-/** Codes of the room `gossip/`. */
+/** Problem codes of `core/gossip`. */
 export const gossipCodes = {
   GOSSIP_MALFORMED: "A host sent bytes that are not a gossip message",
   GOSSIP_REFUSED: "A gossip message was refused: invalid key, wrong checksum, or a veto",

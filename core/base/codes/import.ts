@@ -1,4 +1,4 @@
-/** Codes of the room `import/`. */
+/** Problem codes of `core/import`. */
 export const importCodes = {
   IMPORT_FILE: "A file to import is missing, or no text",
   IMPORT_FORM: "A file is not of a kind that can be imported",

@@ -1,4 +1,4 @@
-/** Codes of the room `mesh/`: what is answered to instances that want to change their service. */
+/** Problem codes of `core/mesh`, returned to instances that request a change to their service. */
 export const meshCodes = {
   MESH_BAD_REQUEST: "A request of an instance lacks something",
   MESH_CONFLICT: "An input has another value than the one that a proposal was made from",

@@ -1,5 +1,5 @@
 /**
- * The closed list of problem codes, a file for each room. Codes are stable: scripts may match on them.
+ * The complete list of problem codes, with one file per module. Codes are stable, because scripts may match on them.
  */
 import { agentCodes } from "./agent.ts";
 import { apiCodes } from "./api.ts";
@@ -37,7 +37,10 @@ const allCodes = () => ({
   ...cliCodes,
 } as const);
 
-/** Every code with what it means. Made by a call that a bundler may leave out: the pages of the dashboard need none. */
+/**
+ * Maps each problem code to its description. The call is marked as pure so that the bundler can drop the table from the
+ * dashboard.
+ */
 export const problemCodes = /* @__PURE__ */ allCodes();
 
 export type ProblemCode = keyof typeof problemCodes;

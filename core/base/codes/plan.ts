@@ -1,4 +1,4 @@
-/** Codes of the room `plan/`. */
+/** Problem codes of `core/plan`. */
 export const planCodes = {
   PLAN_REFUSED: "An instance cannot be placed",
   PLAN_DATA_EMPTY: "A change would leave an instance without the data that it has written",

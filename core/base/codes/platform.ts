@@ -1,4 +1,4 @@
-/** Codes of the room `platform/`. */
+/** Problem codes of `core/platform`. */
 export const platformCodes = {
   PLATFORM_EXECUTABLE_DAMAGED: "The executable file is damaged",
   PLATFORM_NO_CACHE: "The executable finds no folder to unpack its files",

@@ -1,4 +1,4 @@
-/** Codes of the room `plugin/`, and of those who run plugins. */
+/** Problem codes of `core/plugin` and of the plugin runtimes. */
 export const pluginCodes = {
   PLUGIN_ANSWER: "The answer of a plugin is invalid",
   PLUGIN_AWAY: "The program that serves a plugin does not answer on this host",

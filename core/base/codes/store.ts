@@ -1,4 +1,4 @@
-/** Codes of the room `store/`. */
+/** Problem codes of `core/store`. */
 export const storeCodes = {
   STATE_CONFLICT: "Another host or command changed the document meanwhile",
   STATE_EPOCH: "Another host has taken over the document in a later epoch",

@@ -1,4 +1,4 @@
-/** Codes of the room `tosca/`. */
+/** Problem codes of `core/tosca`. */
 export const toscaCodes = {
   TOSCA_FILE: "A file is not a TOSCA file",
   TOSCA_VERSION: "The TOSCA version is missing, unknown, or not first in its file",

@@ -1,4 +1,4 @@
-/** Codes of the room `trust/`. */
+/** Problem codes of `core/trust`. */
 export const trustCodes = {
   TRUST_CERTIFICATE_INVALID: "The certificate cannot be read",
   TRUST_CERTIFICATE_FOREIGN: "The certificate belongs to another cluster",

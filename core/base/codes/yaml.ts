@@ -1,4 +1,4 @@
-/** Codes of the room `yaml/`. */
+/** Problem codes of `core/yaml`. */
 export const yamlCodes = {
   YAML_SYNTAX: "The text is not well-formed YAML",
   YAML_DUPLICATE_KEY: "A map has the same key twice",
