@@ -50,14 +50,14 @@ export function refuseChild(
     return namesake.parent === parent.service ? undefined : taken(what, service, parent);
   }
   const why = parent.depth >= depthMax
-    ? `"${parent.service}" is the child of a child: it may have none itself`
+    ? `"${parent.service}" is already nested two levels deep, which is the limit`
     : parent.children >= childrenMax
-    ? `"${parent.service}" has ${parent.children} child services, which is the most`
+    ? `"${parent.service}" has ${parent.children} child services, which is the limit`
     : undefined;
   if (why === undefined) return undefined;
   const fix = parent.depth >= depthMax
-    ? `Deploy it from a program of a service above "${parent.service}"`
-    : "Delete one first";
+    ? `Deploy the child service from an ancestor of "${parent.service}"`
+    : "Delete a child service first";
   return { problem: problem("MESH_NOT_ALLOWED", { what, why, fix }) };
 }
 
@@ -83,7 +83,7 @@ export function refuseDeletion(
   return {
     problem: problem("MESH_NOT_ALLOWED", {
       what,
-      why: `It is no child service of "${parent.service}"`,
+      why: `The service is not a child of "${parent.service}"`,
       fix: "Delete it as a user: khutulun service delete",
     }),
   };
@@ -121,7 +121,7 @@ function taken(what: string, service: string, parent: Parent): Refusal {
   return {
     problem: problem("MESH_CONFLICT", {
       what,
-      why: `There is a service "${service}" already, which is no child of "${parent.service}"`,
+      why: `Service "${service}" already exists and is not a child of "${parent.service}"`,
       fix: "Choose another name",
     }),
   };

@@ -82,5 +82,5 @@ function whyNot(label: string, users: readonly WantedName[]): string {
   const nodes = [...new Set(users.map(({ node }) => `"${node}"`))];
   return nodes.length > 1
     ? `Nodes ${nodes.join(" and ")} would share the DNS name "${label}"`
-    : `Node ${nodes[0]} has no DNS name: that needs 1 to 63 letters, digits and hyphens`;
+    : `Node ${nodes[0]} has no DNS name: a name must have 1 to 63 letters, digits or hyphens`;
 }

@@ -195,7 +195,7 @@ function typeOf(record: DnsRecord): number {
 }
 
 function turned<T>(list: readonly T[], turn: number): readonly T[] {
-  assert(turn >= 0 && turn < 1, "a turn is a part of a whole");
+  assert(turn >= 0 && turn < 1, "the rotation is at least 0 and below 1");
   const start = Math.floor(turn * list.length);
   return [...list.slice(start), ...list.slice(0, start)];
 }

@@ -102,7 +102,7 @@ function checkForm({ inputs, if: seen, why }: Proposal): Problem | undefined {
   const reason = names.length === 0
     ? `"inputs" is empty`
     : unseen !== undefined
-    ? `"if" does not have the present value of "${unseen}"`
+    ? `"if" does not contain the current value of "${unseen}"`
     : undefined;
   return reason === undefined ? reasonProblem(why) : problem("MESH_BAD_REQUEST", {
     what: "Cannot read the proposal",
@@ -131,7 +131,7 @@ export function reasonProblem(why: string | undefined): Problem | undefined {
 function notAllowed(input: string, template: string): Problem {
   return problem("MESH_NOT_ALLOWED", {
     what: `Cannot change input "${input}"`,
-    why: `No Control policy gives it to "${template}"`,
+    why: `No Control policy grants this input to "${template}"`,
     fix: `Name "${input}" in the inputs of a Control policy whose target is "${template}"`,
   });
 }
@@ -144,10 +144,10 @@ function conflict(
   const [first] = names;
   return {
     problem: problem("MESH_CONFLICT", {
-      what: `Cannot carry out the proposal: input "${first}" is ${show(valueOf(first))}, not ${
+      what: `Cannot apply the proposal: input "${first}" is ${show(valueOf(first))}, not ${
         show(seen[first])
       }`,
-      fix: "Decide again with the present values",
+      fix: "Retry with the current values",
     }),
     inputs: Object.fromEntries(names.map((name) => [name, valueOf(name)])),
   };
@@ -155,8 +155,8 @@ function conflict(
 
 function otherGeneration(seen: number, now: number): Problem {
   return problem("MESH_CONFLICT", {
-    what: `Cannot carry out the proposal: the service is at generation ${now}, not ${seen}`,
-    fix: "Decide again with the present view",
+    what: `Cannot apply the proposal: the service is at generation ${now}, not ${seen}`,
+    fix: "Read the view again, then retry",
   });
 }
 
@@ -180,10 +180,10 @@ export function tooSoon(
     problem: problem("MESH_TOO_SOON", {
       what: `Cannot change ${what} yet: ${last.by} changed it ${formatDurationMs(last.ageMs)} ago`,
       why: waitMs > everyMs && rival !== undefined
-        ? `It goes back and forth between ${wanted.by} and ${rival}, and so may change only every ${
+        ? `${wanted.by} and ${rival} keep reverting each other's changes, so the minimum interval is ${
           formatDurationMs(waitMs)
         }`
-        : `It may change every ${formatDurationMs(waitMs)}`,
+        : `The minimum interval between changes is ${formatDurationMs(waitMs)}`,
       fix: `Try again in ${formatDurationMs(retryAfterMs)}`,
     }),
     retryAfterMs,

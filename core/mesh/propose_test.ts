@@ -45,7 +45,7 @@ function check(proposal: Proposal, expected: Json, service: Partial<ProposedServ
 
 Deno.test("decide() allows an instance to change only the inputs in its Control policy", () => {
   check(propose({ copies: 3 }, { copies: 2 }), { copies: 3 });
-  const primary = `No Control policy gives it to "scaler"`;
+  const primary = `No Control policy grants this input to "scaler"`;
   check(propose({ primary: 1 }, { primary: 0 }), ["MESH_NOT_ALLOWED", primary]);
   // An allowed input does not authorise another input, and the refusal reveals no values.
   check(propose({ copies: 3, primary: 1 }, { copies: 9, primary: 9 }), [
@@ -80,7 +80,7 @@ Deno.test("decide() reports a conflict with the current values if the expected v
   check(propose({ copies: 4 }, { copies: 2 }, { generation: 14 }), { copies: 4 });
   check(propose({ copies: 4 }, { copies: 2 }, { generation: 13 }), [
     "MESH_CONFLICT",
-    "Cannot carry out the proposal: the service is at generation 14, not 13",
+    "Cannot apply the proposal: the service is at generation 14, not 13",
   ]);
   const { copies: _, ...inputs } = shop.inputs;
   check(propose({ copies: 4 }, { copies: null }), { copies: 4 }, { inputs });
@@ -96,7 +96,7 @@ Deno.test("decide() accepts a retried proposal with an empty change", () => {
 Deno.test("decide() rejects an incomplete proposal", () => {
   const wrong = (proposal: Proposal, why: string) => check(proposal, ["MESH_BAD_REQUEST", why]);
   wrong(propose({}, {}), `"inputs" is empty`);
-  wrong(propose({ copies: 3 }, {}), `"if" does not have the present value of "copies"`);
+  wrong(propose({ copies: 3 }, {}), `"if" does not contain the current value of "copies"`);
   wrong(propose({ copies: 3 }, { copies: 2 }, { why: " " }), `"why" is empty`);
   wrong(
     propose({ copies: 3 }, { copies: 2 }, { why: "x".repeat(201) }),
@@ -157,7 +157,7 @@ Deno.test("decide() names the programs that keep reverting each other's changes"
   const decision = decide(propose({ copies: 3 }, { copies: 2 }), scaler, { ...shop, changes });
   assert.deepEqual("problem" in decision && [decision.problem.what, decision.problem.why], [
     `Cannot change input "copies" yet: shop/rival-0 changed it 1m 40s ago`,
-    "It goes back and forth between shop/scaler-0 and shop/rival-0, and so may change only every 8m",
+    "shop/scaler-0 and shop/rival-0 keep reverting each other's changes, so the minimum interval is 8m",
   ]);
 });
 

@@ -154,9 +154,9 @@ function missingNeeds(
 
 function conflictProblem(host: string, one: Step, other: Step): Problem {
   return problem("PLAN_STEP_CONFLICT", {
-    what: `Cannot join step "${one.key}" of "${one.item}" and of "${other.item}"`,
+    what: `Cannot merge step "${one.key}" of "${one.item}" and of "${other.item}"`,
     where: { host, subject: other.item },
-    why: "Steps with the same key must do the same, but these differ",
+    why: "Steps with the same key must have the same effect, but these steps differ",
     fix: "This is a defect of the plugin that made the steps",
   });
 }
@@ -170,7 +170,7 @@ function cycleProblem(
   return problem("PLAN_STEP_CYCLE", {
     what: `Cannot order the steps of ${items.map((item) => `"${item}"`).join(", ")}`,
     where: { host, ...(items.length === 1 && { subject: items[0] }) },
-    why: `Each has to come after the next: ${circle(cycle)}`,
+    why: `The steps have a dependency cycle: ${circle(cycle)}`,
     fix: "Remove one of the requirements between these nodes",
   });
 }

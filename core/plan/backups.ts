@@ -72,8 +72,8 @@ function whyUnknown({ properties }: Policy): Wrong {
   const unknown = fixed.find((name) => typeof (properties.get(name) ?? "") !== "string");
   if (unknown === undefined) return undefined;
   return {
-    why: `Its "${unknown}" is not known before the service runs`,
-    fix: "Write it out, or take it from an input",
+    why: `The value of "${unknown}" is not known before the service runs`,
+    fix: "Use a literal value or an input",
   };
 }
 
@@ -84,7 +84,8 @@ function whyNoPlace({ to, schedule, tool, password }: BackupRule): Wrong {
   if (!to.startsWith("/") && (tool === "tar" || toolOfAddress(to) === undefined)) {
     return {
       why: `"${to}" is not an absolute path${tool === "tar" ? "" : ", nor a repository"}`,
-      fix: "Write a folder such as /mnt/backup. For other ways: khutulun type show Backup",
+      fix:
+        "Use a folder such as /mnt/backup. For other destinations, see: khutulun type show Backup",
     };
   }
   if (tool === "restic" && password === undefined) {
@@ -106,14 +107,14 @@ function whyNoTargets({ templates, node }: BackupRule, index: CloutIndex): Wrong
   const wrong = targets.find((each) => !mayHoldData(each));
   if (wrong) {
     const why = isDirectoryNode(wrong) ? "is scratch or shared" : "is not a Directory";
-    return { why: `"${wrong.name}" ${why}: it has no data of its host`, fix };
+    return { why: `"${wrong.name}" ${why}, so it has no local data to back up`, fix };
   }
   const ids = new Set(targets.map(({ id }) => id));
   const users = all.filter(({ edges }) => edges.some(({ target }) => ids.has(target)))
     .map(({ name }) => name);
   if (node === undefined || users.includes(node)) return undefined;
   return {
-    why: `Node "${node}" uses none of its targets`,
+    why: `Node "${node}" uses none of the policy's targets`,
     fix: didYouMean(node, users) ?? 'Leave out "node"',
   };
 }
@@ -127,7 +128,7 @@ function whyTwice({ to, templates }: BackupRule, earlier: readonly BackupRule[])
   );
   return other && {
     why: `Policy "${other.policy}" backs up the same directory to "${to}"`,
-    fix: "Give each a place of its own",
+    fix: "Use a different destination for each policy",
   };
 }
 

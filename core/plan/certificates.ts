@@ -93,8 +93,8 @@ function whyUnknown({ properties }: Vertex): Wrong {
   };
   const unknown = ["names", "acme", ...acmeProperties].find((name) => !isKnown(name));
   return unknown === undefined ? undefined : {
-    why: `Its "${unknown}" is empty, or not known before the service runs`,
-    fix: "Write it out, or take it from an input",
+    why: `The value of "${unknown}" is empty, or is not known before the service runs`,
+    fix: "Use a literal value or an input",
   };
 }
 
@@ -103,22 +103,26 @@ function whyWrong({ properties }: Vertex, { names, acme, lifeMs }: CertificateWi
   if (wrong !== undefined) {
     return {
       why: `"${wrong}" is not a DNS name`,
-      fix: "Write a name such as shop.example.org; one with other letters as xn--…",
+      fix: "Use a name such as shop.example.org. Write international names in punycode (xn--…)",
     };
   }
   const has = (name: string) => (properties.get(name) ?? undefined) !== undefined;
   if (acme === undefined) {
     const needless = acmeProperties.find(has);
-    return needless === undefined
-      ? undefined
-      : { why: `"${needless}" is for an ACME server`, fix: 'Name that in "acme"' };
+    return needless === undefined ? undefined : {
+      why: `"${needless}" applies only to an ACME server`,
+      fix: 'Set "acme" to the directory URL of the server',
+    };
   }
   if (!/^https?:$/.test(URL.parse(acme.directory)?.protocol ?? "")) {
-    const fix = "Write one such as https://acme-v02.api.letsencrypt.org/directory";
-    return { why: `"${acme.directory}" is not an address`, fix };
+    const fix = "Use a directory URL such as https://acme-v02.api.letsencrypt.org/directory";
+    return { why: `"${acme.directory}" is not an HTTP or HTTPS URL`, fix };
   }
   if (lifeMs !== undefined) {
-    return { why: "The ACME server decides how long it is valid", fix: 'Leave out "lifetime"' };
+    return {
+      why: "The ACME server determines the certificate's lifetime",
+      fix: 'Leave out "lifetime"',
+    };
   }
   if (externalAccountProperties.some(has) && !acme.externalAccount) {
     return {
@@ -127,10 +131,13 @@ function whyWrong({ properties }: Vertex, { names, acme, lifeMs }: CertificateWi
     };
   }
   if (acme.dnsCommand && has("challenge_port")) {
-    return { why: "Its names are proved by DNS", fix: 'Leave out "challenge_port"' };
+    return {
+      why: "The certificate uses the DNS challenge, which needs no port",
+      fix: 'Leave out "challenge_port"',
+    };
   }
   if (!acme.dnsCommand && names.some((name) => name.startsWith("*"))) {
-    return { why: "A name with * can only be proved by DNS", fix: 'Add a "dns_command"' };
+    return { why: "A wildcard name requires the DNS challenge", fix: 'Add a "dns_command"' };
   }
 }
 

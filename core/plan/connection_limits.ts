@@ -34,8 +34,8 @@ interface Count {
 export function tooManyConnections(wanted: Counted, before?: Counted): Problem | undefined {
   const [now, then] = [countsOf(wanted), before && countsOf(before)];
   const kinds = [
-    { kind: "relationships", most: relationshipsMax, unit: "relationships of an instance" },
-    { kind: "endpoints", most: endpointsMax, unit: "copies that a relationship leads to" },
+    { kind: "relationships", most: relationshipsMax, unit: "relationships per instance" },
+    { kind: "endpoints", most: endpointsMax, unit: "target replicas per relationship" },
     { kind: "pairs", most: pairsMax, unit: "pairs of related instances in a service" },
   ] as const;
   for (const { kind, most, unit } of kinds) {
@@ -47,7 +47,7 @@ export function tooManyConnections(wanted: Counted, before?: Counted): Problem |
       why: `The limit is ${most} ${unit}`,
       fix: kind === "relationships"
         ? "Divide the node into several"
-        : "Let fewer copies run, or lead to one copy of a load balancer (type Connection)",
+        : "Run fewer replicas, or connect to a single replica of a load balancer (type Connection)",
     });
   }
   return undefined;
@@ -78,7 +78,7 @@ function countsOf(
       const copies = leadsToAll(edge) ? copiesOf(edge) : 1;
       pairs += sources * copies;
       if (copies <= endpoints.count) continue;
-      const what = `Requirement "${edgeKey(edge)}" of "${name}" leads to too many copies`;
+      const what = `Requirement "${edgeKey(edge)}" of "${name}" targets too many replicas`;
       endpoints = { count: copies, what, subject: name };
     }
   }

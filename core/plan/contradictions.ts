@@ -149,7 +149,7 @@ class ContradictionFinder {
       if (selector.count === undefined || of.length <= selector.count) continue;
       const hosts = `${selector.count} host${selector.count > 1 ? "s" : ""}`;
       this.#add([policy, selector], {
-        why: `${called(policy)} keeps ${of.length} apart (${namesOf(of)}), and ${
+        why: `${called(policy)} needs ${of.length} separate hosts (${namesOf(of)}), and ${
           called(selector)
         } allows ${hosts}`,
         fix:
@@ -173,7 +173,7 @@ class ContradictionFinder {
     const others = hosts.size > namesMax ? ` and ${hosts.size - namesMax} more` : "";
     const allow = naming.length > 1 ? "allow" : "allows";
     this.#add([policy, ...naming], {
-      why: `${called(policy)} keeps ${crowd.length} apart (${namesOf(crowd)}), and ${
+      why: `${called(policy)} needs ${crowd.length} separate hosts (${namesOf(crowd)}), and ${
         listed(naming)
       } ${allow} host${hosts.size > 1 ? "s" : ""} ${quoted(names)}${others} only`,
       fix: `Let ${naming.length > 1 ? "one of them" : `"${naming[0].name}"`} name more hosts, ` +

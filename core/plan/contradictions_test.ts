@@ -128,7 +128,7 @@ Deno.test("contradictions() reports separated nodes that are pinned to too few h
   assert.equal(at, "shop.yaml:9:5");
   assert.equal(
     why,
-    '"apart" (shop.yaml:9:5) keeps 2 apart ("web", "cache"), and "web" (shop.yaml:1:5) and ' +
+    '"apart" (shop.yaml:9:5) needs 2 separate hosts ("web", "cache"), and "web" (shop.yaml:1:5) and ' +
       '"cache" (shop.yaml:2:5) allow host "a" only',
   );
   assert.match(fix!, /^Let one of them name more hosts, .* give "apart" the mode "preferred"$/);
@@ -137,7 +137,7 @@ Deno.test("contradictions() reports separated nodes that are pinned to too few h
   const wide = strict("Scattering", 3, "web");
   assert.match(
     whys({ many: copies(3, "web"), wide, few }),
-    /^"wide" .* keeps 3 apart \("web-0", "web-1", "web-2"\), and "few" .* allows hosts "a" and "b" only/,
+    /^"wide" .* needs 3 separate hosts \("web-0", "web-1", "web-2"\), and "few" .* allows hosts "a" and "b" only/,
   );
   assert.ok(isPossible({ many: copies(2, "web"), wide, few }));
   const optional = { ...copies(2, "web"), properties: { min: 2, max: 3 } };
@@ -160,7 +160,7 @@ Deno.test("contradictions() reports separated nodes that each have enough hosts,
   );
   assert.match(
     whys({ ...policies, queue: placement(3, { hosts: ["a", "b"] }, "queue") }, nodes),
-    /keeps 3 apart .* "queue" \(shop.yaml:3:5\) allow hosts "a" and "b" only/,
+    /needs 3 separate hosts .* "queue" \(shop.yaml:3:5\) allow hosts "a" and "b" only/,
   );
 });
 
@@ -171,7 +171,10 @@ Deno.test("contradictions() reports more separated instances than a Placement co
     few: placement(4, { count }, "web"),
   });
   const [{ why, fix }] = found(policies(2));
-  assert.match(why!, /^"wide" .* keeps 3 apart .*, and "few" \(shop.yaml:4:5\) allows 2 hosts$/);
+  assert.match(
+    why!,
+    /^"wide" .* needs 3 separate hosts .*, and "few" \(shop.yaml:4:5\) allows 2 hosts$/,
+  );
   assert.match(fix!, /^Raise the count of "few" to 3 or more, /);
   assert.ok(isPossible(policies(3)));
 });

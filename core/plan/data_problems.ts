@@ -30,7 +30,7 @@ export function boundToHost(
         `Start host "${name}": ${instance} then continues automatically. If the host does not return:`,
         `khutulun data restore ${service} ${id} --from BACKUP --to HOST --confirm`,
         `khutulun data restore ${service} ${id} --empty --to HOST   (starts without its data)`,
-        `If it needs no data from earlier starts: set property "content" of node "${vertex}" to "scratch"`,
+        `If the instance needs no data from earlier runs: set property "content" of node "${vertex}" to "scratch"`,
       ].join("\n")
       : [
         `To move it with its data: khutulun service move ${service} ${instance}`,
@@ -57,7 +57,8 @@ export function staysBehind(instance: string, host: HostInventory): Problem {
     severity: "warning",
     what: `${instance} leaves host "${name}", and its data stays there`,
     where: { subject: instance },
-    why: "Its node has an instance on each host, and none takes over the data of another",
+    why:
+      "The node has one instance on each host, and these instances do not take over each other's data",
     fix: host.isDraining || host.isLost
       ? `To continue there with its data: khutulun host uncordon ${name}`
       : `It continues there with its data once its policies allow host "${name}" again`,

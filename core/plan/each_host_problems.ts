@@ -25,7 +25,8 @@ export function eachHostProblems(
   const refused = [...policies.eachHost].flatMap(([template, policy]) => {
     const reason = exclusive.has(template)
       ? {
-        why: `"${template}" is exclusive, which is for instances that other hosts take over`,
+        why:
+          `"${template}" is exclusive, which applies only to instances that can fail over to another host`,
         fix: `Remove "exclusive" from "${template}", or "each_host" from policy "${policy.name}"`,
       }
       : whyNotOnEach(policies, template);
@@ -47,7 +48,7 @@ export function eachHostProblems(
         severity: "warning",
         what: `"${template}" runs on no host`,
         where: whereOf(policy),
-        why: `No host that takes instances matches policy ${called(policy)}`,
+        why: `No schedulable host matches policy ${called(policy)}`,
         fix: `Label or uncordon a host: "${template}" then starts there automatically`,
       })
     ),
@@ -55,7 +56,9 @@ export function eachHostProblems(
       problem("PLAN_POLICY", {
         what: `Cannot move "${id}" to another host`,
         where: { subject: id },
-        why: `Policy ${called(policies.eachHost.get(vertex.name)!)} wants one on each host`,
+        why: `Policy ${
+          called(policies.eachHost.get(vertex.name)!)
+        } requires one instance on each host`,
         fix: "To free its host, drain it: khutulun host drain HOST",
       })
     ),

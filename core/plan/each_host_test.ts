@@ -156,7 +156,7 @@ Deno.test("settings that conflict with each_host are rejected with a specific me
     ],
     [
       shop({}, {}, { agent: { properties: { exclusive: true } } }),
-      /is exclusive, which is for instances that other hosts take over/,
+      /is exclusive, which applies only to instances that can fail over to another host/,
     ],
     [
       shop({}, { both: { type: "Colocation", targets: ["agent", "web"] } }, { web: {} }),
@@ -170,7 +170,7 @@ Deno.test("settings that conflict with each_host are rejected with a specific me
     match(errors[0].why!, why);
   }
   const scaled = plan(shop(), three, { scale: { agent: 2 } });
-  match(scaled.problems[0].why!, /"here" wants one instance on each host/);
+  match(scaled.problems[0].why!, /"here" requires one instance on each host/);
   const moved = after(first, three, { sentTo: new Map([["agent-0", "b"]]) });
   match(moved.problems[0].what, /Cannot move "agent-0" to another host/);
 });

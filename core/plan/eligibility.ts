@@ -135,7 +135,7 @@ function whyNotHost(host: HostInventory, demand: HostDemand): Reason | undefined
 function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefined {
   const { unknownPlugin: plugin } = host;
   if (plugin !== undefined) {
-    const why = `its agent is of an older version, which cannot use plugin "${plugin}"`;
+    const why = `its agent is too old to use plugin "${plugin}"`;
     return { why, lack: { kind: "version", plugin } };
   }
   const { dataOn } = demand;

@@ -67,13 +67,14 @@ function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
       if (lack.unit !== undefined) {
         return {
           rank: 4,
-          text: `take over what holds ${lack.what} as it runs (on host "${host}": khutulun adopt ` +
-            `${lack.unit}), take its place (property "replaces"), or change the port in the template`,
+          text:
+            `adopt the running program that holds ${lack.what} (on host "${host}": khutulun adopt ` +
+            `${lack.unit}), replace the program (property "replaces"), or change the port in the template`,
         };
       }
       return {
         rank: 4,
-        text: `free ${lack.what} on host "${host}", take the place of what holds it (property ` +
+        text: `free ${lack.what} on host "${host}", replace the program that holds it (property ` +
           `"replaces"), or change it in the template`,
       };
     case "range":
@@ -106,7 +107,10 @@ function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
     case "name":
       return wayToNamed(lack, hosts);
     case "nothing":
-      return { rank: 4, text: "give its parts different ports and paths in the template" };
+      return {
+        rank: 4,
+        text: "give the colocated instances different ports and paths in the template",
+      };
   }
 }
 

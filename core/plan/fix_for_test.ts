@@ -117,13 +117,13 @@ Deno.test("suggestFix() names a missing command or a claim that is in use", () =
   const taken = host("a", { listeners: [{ key: "tcp/80", holder: "nginx (pid 7)" }] });
   assert.equal(
     fix([taken], { nodes }),
-    'Free tcp port 80 on host "a", take the place of what holds it (property "replaces"), or change it in the template',
+    'Free tcp port 80 on host "a", replace the program that holds it (property "replaces"), or change it in the template',
   );
   const nginx = { key: "tcp/80", holder: "nginx (pid 7)", unit: "nginx.service" };
   assert.equal(
     fix([host("a", { listeners: [nginx] })], { nodes }),
-    'Take over what holds tcp port 80 as it runs (on host "a": khutulun adopt nginx.service), ' +
-      'take its place (property "replaces"), or change the port in the template',
+    'Adopt the running program that holds tcp port 80 (on host "a": khutulun adopt nginx.service), ' +
+      'replace the program (property "replaces"), or change the port in the template',
   );
   const claim = { kind: "tcp", key: "80", namespace: "x", service: "blog", instance: "web-0" };
   assert.equal(

@@ -201,7 +201,7 @@ function withDistinctIds(instances: readonly WantedInstance[]): readonly WantedI
 function cannotBeCounted(vertex: Vertex): Problem {
   return problem("PLAN_POLICY", {
     what: `Cannot give node "${vertex.id}" its own number of instances`,
-    why: "Its number of instances follows the nodes that it belongs to",
+    why: "The node's number of instances is determined by the nodes that it belongs to",
     fix: "Give the policy to those nodes instead",
   });
 }
@@ -210,7 +210,7 @@ function followsNothing(vertex: Vertex): Problem {
   return problem("PLAN_FOLLOWS", {
     severity: "warning",
     what: `Node "${vertex.id}" has no instances`,
-    why: "It runs with the nodes that require it, but no node requires it",
+    why: "This type of node gets instances only if another node requires it, and no node does",
     fix: `Require it from a node (requirements), or remove it from the template`,
   });
 }

@@ -27,9 +27,9 @@ export function beyondLimits({ vertexes }: Clout): readonly Problem[] {
       if ((number(wanted) ?? 0) <= limitOf(vertex, name)) return [];
       return [problem("PLAN_LIMIT", {
         severity: "warning",
-        what: `Node "${vertex.id}" wants more set aside than it can get`,
+        what: `Node "${vertex.id}" requests more resources than its limit allows`,
         where: { subject: vertex.id, ...(vertex.source && { position: vertex.source }) },
-        why: `"${name}" is ${wanted}, but "${limit}" is ${most}: only that is set aside`,
+        why: `"${name}" is ${wanted}, but "${limit}" is ${most}: only the limit is reserved`,
         fix: `Raise "${limit}", or lower "${name}"`,
       })];
     })

@@ -13,8 +13,8 @@ Deno.test("planService() caps a resource request at its limit, with a warning", 
   );
   assert.deepEqual(instances.map(({ host }) => host), ["a"]);
   assert.deepEqual(problems.map(({ code, severity, why }) => `${code} ${severity}: ${why}`), [
-    `PLAN_LIMIT warning: "memory" is 4000 B, but "memory_limit" is 900 B: only that is set aside`,
-    `PLAN_LIMIT warning: "cpus" is 8, but "cpu_limit" is 1: only that is set aside`,
+    `PLAN_LIMIT warning: "memory" is 4000 B, but "memory_limit" is 900 B: only the limit is reserved`,
+    `PLAN_LIMIT warning: "cpus" is 8, but "cpu_limit" is 1: only the limit is reserved`,
   ]);
 });
 

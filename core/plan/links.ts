@@ -86,7 +86,7 @@ export function keepLinks(
       if (chosen === undefined) continue;
       if (chosen.id !== targetOf(instance, edge, all)?.id) links[keyOf(edge)] = chosen.id;
       if (last !== undefined && chosen.id !== last) {
-        const reason = `its requirement "${edge.name}" leads to ${chosen.id}, no longer to ${last}`;
+        const reason = `its requirement "${edge.name}" changes from ${last} to ${chosen.id}`;
         relinked.push({ source: instance.id, reason });
       }
     }

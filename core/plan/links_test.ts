@@ -49,7 +49,7 @@ Deno.test("a plan that removes a replica reports the clients that get a new targ
   const web = one.changes.find(({ id }) => id === "web-0");
   assert.deepEqual([web?.change, web?.reasons], [
     "update",
-    [`its requirement "connection" leads to db-0, no longer to ${near}`],
+    [`its requirement "connection" changes from ${near} to db-0`],
   ]);
 });
 
@@ -87,7 +87,7 @@ Deno.test("a requirement switches to another replica if its target's host is dow
   const web = after.changes.find(({ id }) => id === "web-0");
   assert.match(
     web!.reasons.join(),
-    /^its requirement "connection" leads to db-\d, no longer to db-\d$/,
+    /^its requirement "connection" changes from db-\d to db-\d$/,
   );
   assert.equal(targets(back)["web-0"], targets(after)["web-0"]);
   assert.equal(back.changes.find(({ id }) => id === "web-0")?.change, "unchanged");

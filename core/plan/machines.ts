@@ -127,10 +127,10 @@ function withoutScript(vertex: Vertex): Problem {
   const type = vertex.types.find((each) => each.startsWith(profile))!.slice(profile.length);
   return problem("PLAN_NOT_MADE", {
     severity: "warning",
-    what: `Nothing is done for node "${vertex.id}"`,
+    what: `Node "${vertex.id}" has no effect`,
     where: whereIs(vertex),
-    why: `A "${type}" is what its scripts make, and it has none`,
-    fix: 'Give it scripts (interface "Standard"), or remove it if what it stands for is there',
+    why: `A node of type "${type}" is created by its scripts, and this node has no scripts`,
+    fix: 'Add scripts (interface "Standard"), or remove the node if the resource already exists',
   });
 }
 
@@ -144,7 +144,8 @@ function ignoredOf(vertex: Vertex): readonly Problem[] {
     severity: "warning",
     what: `${listed} of node "${vertex.id}" will have no effect`,
     where: whereIs(vertex),
-    why: "Khutulun makes no machines: a Compute is one host of the cluster, whichever fits",
+    why:
+      "Khutulun does not create a machine for a Compute node, but uses any matching host of the cluster",
     fix: "Remove this, or choose hosts with a Placement policy of org.khutulun:1.0",
   })];
 }

@@ -70,6 +70,6 @@ Deno.test("a plan warns about software without scripts, and about Compute proper
   );
   assert.deepEqual(problems.map(({ code, what }) => `${code}: ${what}`), [
     'PLAN_NOT_MADE: "disk_size" and "max_instances" of node "server" will have no effect',
-    'PLAN_NOT_MADE: Nothing is done for node "shop"',
+    'PLAN_NOT_MADE: Node "shop" has no effect',
   ]);
 });

@@ -86,15 +86,15 @@ function workflowWarnings(
   const label = `Workflow "${name}"`;
   if (implementation !== undefined) {
     return [warning(`${label} cannot run`, source, {
-      why: "It has an implementation, and Khutulun runs steps alone",
+      why: 'The workflow has an "implementation", but Khutulun supports only "steps"',
       fix: 'Write "steps", and call the script as an operation of a node',
     })];
   }
   return [
     ...outputs.map((output) =>
       warning(`Output "${output}" of workflow "${name}" will never set an attribute`, source, {
-        why: "Khutulun takes outputs of operations alone",
-        fix: "Map the output of the operation that gives it",
+        why: "Khutulun supports only outputs of operations, not of workflows",
+        fix: "Map the output on the operation that produces the value",
       })
     ),
     ...steps.flatMap((step) =>
@@ -149,7 +149,7 @@ function mappingWarning(nodes: readonly Vertex[]): readonly Problem[] {
   return [problem("PLAN_NEVER_RUN", {
     severity: "warning",
     what: `Output${mapped.length === 1 ? "" : "s"} ${listed(mapped)} will never set an attribute`,
-    why: "An output can set an attribute of its own node alone",
+    why: "An output can only set an attribute of its own node",
     fix: "Map it to [ SELF, ATTRIBUTE ], or read it by { $get_attribute: [ NODE, outputs, NAME ] }",
   })];
 }

@@ -54,7 +54,7 @@ export function dependencyProblem(clout: Clout): Problem | undefined {
   return problem("PLAN_DEPENDENCY_CYCLE", {
     what: `Cannot order nodes ${[...cycle].sort(compareStrings).map((id) => `"${id}"`).join(", ")}`,
     ...(position && { where: { position } }),
-    why: `Each waits for the next to be ready: ${circle(cycle)}`,
+    why: `The nodes have a dependency cycle: ${circle(cycle)}`,
     fix:
       "Remove one of these requirements, or use a relationship type that is not derived from Dependency",
   });

@@ -274,14 +274,14 @@ class Placer {
     const { cpus, memoryBytes } = unit;
     if (cpus > room.cpusFree) {
       return {
-        why: `it has ${round(room.cpusFree)} of the ${cpus} processors that it needs`,
+        why: `it has ${round(room.cpusFree)} of the ${cpus} required processors`,
         lack: { kind: "cpus", short: cpus - room.cpusFree },
       };
     }
     if (memoryBytes > room.memoryBytesFree) {
       const [free, wanted] = [room.memoryBytesFree, memoryBytes].map(mebibytes);
       return {
-        why: `it has ${free} of the ${wanted} memory that it needs`,
+        why: `it has ${free} of the ${wanted} of required memory`,
         lack: { kind: "memory", short: memoryBytes - room.memoryBytesFree },
       };
     }
@@ -323,7 +323,7 @@ class Placer {
         };
       }
     }
-    return { why: "two of its parts need the same port or path", lack: { kind: "nothing" } };
+    return { why: "two of the instances need the same port or path", lack: { kind: "nothing" } };
   }
 }
 

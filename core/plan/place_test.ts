@@ -112,7 +112,7 @@ Deno.test("placement respects CPU and memory requests", () => {
       web: { properties: { cpus, memory: { "$.scalar": [2 ** 29, "B"] } } },
     }, replicas(2));
   assert.deepEqual(Object.values(hostsOf(plan(asking(3), [small, host("b")]))), ["b", "b"]);
-  assert.match(why(plan(asking(3), [small, large])), /it has 2 of the 3 processors that it needs/);
+  assert.match(why(plan(asking(3), [small, large])), /it has 2 of the 3 required processors/);
   const hungry = graph({ web: { properties: { memory: { "$.scalar": [2 ** 31, "B"] } } } });
   assert.deepEqual(hostsOf(plan(hungry, [small, large])), { "web-0": "b" });
 });

@@ -375,7 +375,7 @@ Deno.test("planService() creates the scaled number of instances, and rejects inv
   assert.match(problemsOf(scaled({ wbe: 1 }))[0], /^PLAN_SCALE: .*no such node/);
   assert.match(
     problemsOf(scaled({ http: 1 }))[0],
-    /^PLAN_SCALE: .*number of instances follows the nodes/,
+    /^PLAN_SCALE: .*number of instances is determined by the nodes/,
   );
 });
 

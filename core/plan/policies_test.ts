@@ -45,8 +45,8 @@ Deno.test("Colocation: strict mode rejects nodes that do not fit together, and p
       }),
       narrow,
     );
-  assert.match(refusals(together()), /it has 1 of the 2 processors that it needs/);
-  assert.match(refusals(together("strict")), /processors that it needs/);
+  assert.match(refusals(together()), /it has 1 of the 2 required processors/);
+  assert.match(refusals(together("strict")), /required processors/);
   const parted = placed(together("preferred"));
   assert.notEqual(parted["web-0"], parted["cache-0"]);
   const roomy = plan(

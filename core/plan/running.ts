@@ -83,7 +83,7 @@ class RuleReader implements RunningRules {
   #whyNot(template: string, rule: object): string | undefined {
     const vertexes = [...this.#clout.vertexes.values()].filter(({ name }) => name === template);
     if (vertexes.some((each) => !isWorkload(each))) {
-      return `"${template}" is not a workload: the policy applies only to what runs, such as a Process`;
+      return `"${template}" is not a workload: the policy applies only to nodes that run a program, such as a Process`;
     }
     const isKept = "onIsolation" in rule && rule.onIsolation === "keep";
     if (isKept && vertexes.some(({ properties }) => properties.get("exclusive") === true)) {

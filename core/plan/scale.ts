@@ -98,16 +98,16 @@ function whyNotScaled(
   }
   if (isCountedElsewhere(vertex)) {
     return {
-      why: "Its number of instances follows the nodes that it belongs to",
+      why: "The node's number of instances is determined by the nodes that it belongs to",
       fix: "Scale those nodes instead",
     };
   }
   const each = policies.eachHost.get(template);
   if (each !== undefined) {
     return {
-      why: `Policy ${called(each)} wants one instance on each host`,
+      why: `Policy ${called(each)} requires one instance on each host`,
       fix:
-        `To choose hosts, use "hosts" or "labels" of that policy. A count from an earlier scale ends ` +
+        `To choose hosts, use "hosts" or "labels" of that policy. Clear the count of an earlier scale command ` +
         "with: khutulun service deploy NAME TEMPLATE",
     };
   }

@@ -16,7 +16,7 @@ Deno.test("scalableNodes() lists the nodes that can be scaled, and a reason for 
   const countOf = (node: string) => node === "agent" ? 5 : node === "worker" ? 3 : 1;
   const found = scalableNodes(clout, { scale: { database: 4 }, countOf });
   deepEqual(found.map(({ node, count, min, why }) => [node, count, min, why]), [
-    ["agent", 5, undefined, 'Policy "all" wants one instance on each host'],
+    ["agent", 5, undefined, 'Policy "all" requires one instance on each host'],
     ["database", 4, undefined, undefined],
     ["web", 3, 2, undefined],
     [

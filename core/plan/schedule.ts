@@ -34,21 +34,21 @@ export function scheduleProblems({ vertexes }: Clout): readonly Problem[] {
 function noJob(vertex: Vertex): Problem | undefined {
   if ((vertex.properties.get("schedule") ?? null) !== null) {
     return wrong(vertex, `The schedule of node "${vertex.id}" is not known before it runs`, {
-      fix: "Write it out, or take it from an input",
+      fix: "Use a literal value or an input",
     });
   }
   const found = jobProperties.find((name) => (vertex.properties.get(name) ?? null) !== null);
   if (found === undefined) return undefined;
   return wrong(vertex, `"${found}" is for jobs, and node "${vertex.id}" has no schedule`, {
-    fix: 'Add a schedule, such as "once", or use "restart" for a program that runs on',
+    fix: 'Add a schedule, such as "once", or use "restart" for a long-running program',
   });
 }
 
 function wrongJob(vertex: Vertex, schedule: string): Problem | undefined {
   if (vertex.properties.get("restart") === "always") {
     return wrong(vertex, `Node "${vertex.id}" is a job, and cannot have "restart: always"`, {
-      why: "A job is to end, and its schedule says when it runs again",
-      fix: 'Remove "restart"; "retries" has a run that fails tried again',
+      why: "A job runs to completion, and its schedule determines when it runs again",
+      fix: 'Remove "restart". To retry a failed run, use "retries"',
     });
   }
   if (!hasTimes(schedule)) return undefined;
@@ -59,9 +59,13 @@ function wrongJob(vertex: Vertex, schedule: string): Problem | undefined {
     });
   }
   if (isEverDue(calendar)) return undefined;
-  return wrong(vertex, `Node "${vertex.id}" would never run: "${schedule}" is no day to come`, {
-    fix: "Write a day that comes, such as *-*~01 for the last one of each month",
-  });
+  return wrong(
+    vertex,
+    `Node "${vertex.id}" would never run: no future date matches "${schedule}"`,
+    {
+      fix: "Write a date that exists, such as *-*~01 for the last day of each month",
+    },
+  );
 }
 
 /** Suggests a correction for an invalid schedule. */
@@ -69,7 +73,7 @@ export function scheduleFix(schedule: string): { readonly why: string; readonly 
   const known = fromCrontab(schedule);
   if (known !== undefined) {
     return {
-      why: "That is how a crontab has it, and systemd has it otherwise",
+      why: "This is crontab syntax, but schedules use systemd's calendar syntax",
       fix: `Write ${known}`,
     };
   }
@@ -85,7 +89,7 @@ export function scheduleFix(schedule: string): { readonly why: string; readonly 
   const near = candidates.find((each) => each !== schedule && parseCalendar(each)) ??
     ["once", "by-hand"].find((each) => each === schedule.trim().toLowerCase());
   return {
-    why: 'It is "once", "by-hand", or a time as systemd has it (systemd.time(7))',
+    why: 'A schedule must be "once", "by-hand", or a systemd calendar expression (systemd.time(7))',
     fix: near
       ? `Write ${near}`
       : "Write a time such as *-*-* 02:30, or Mon..Fri 09:00 Europe/Berlin",

@@ -64,8 +64,8 @@ function edgeTo(target: string): Edge {
 function nameTaken(machine: Vertex, name: string): Problem {
   return problem("PLAN_FOLLOWS", {
     what: `Cannot give "${machine.name}" a directory for its data`,
-    why: `That would be called "${name}", as another node is`,
+    why: `The directory would be named "${name}", but another node has that name`,
     fix:
-      `Rename that node; or, if it is meant, give "${machine.name}" the requirement "${requirement}: ${name}"`,
+      `Rename that node. To use it as the storage instead, give "${machine.name}" the requirement "${requirement}: ${name}"`,
   });
 }

@@ -27,7 +27,7 @@ export function splitTogether<T>(steps: readonly T[]): T[][] {
 /** Combines steps with the same batching key into one step: `systemctl start a b c`. */
 export function joinSteps(steps: readonly Step[]): Step {
   assert(steps.length > 0, "at least one step is joined");
-  assert(new Set(steps.map(commonCommand)).size === 1, "joined steps have their command in common");
+  assert(new Set(steps.map(commonCommand)).size === 1, "joined steps have the same batching key");
   const [first, ...others] = steps;
   if (others.length === 0) return first;
   const { argv, ...rest } = execOf(first);

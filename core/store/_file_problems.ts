@@ -45,7 +45,7 @@ const explanations: Partial<Record<FileErrorCode, Explanation>> = {
   },
   ENOTDIR: {
     code: "STATE_MISSING",
-    why: "A file is in the place of a directory",
+    why: "The path contains a file where a directory is expected",
     fix: "Move the file away",
   },
   ETIMEDOUT: unreachable,

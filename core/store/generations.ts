@@ -244,7 +244,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
       what: `Cannot write "${this.#base}" in epoch ${wanted}`,
       where: { host: this.#context.writer.host, subject: path },
       why: `Another host has taken it over in epoch ${current}`,
-      fix: "Read it again; the other host decides about this change",
+      fix: "Read the document again; the other host is responsible for this change",
     });
   }
 

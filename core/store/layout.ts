@@ -115,7 +115,7 @@ export function encodeName(name: string): string {
   const encoded = encodeAll(name);
   if (encoded !== "" && encoded.length <= nameBytesMax) return encoded;
   fail("STATE_NAME", {
-    what: `Cannot keep "${name.slice(0, 80)}" in the state`,
+    what: `Cannot store the name "${name.slice(0, 80)}" in the state`,
     why: name === "" ? "The name is empty" : `Its file name would be longer than ${nameBytesMax}`,
     fix: "Choose a shorter name, of ASCII letters and digits",
   });

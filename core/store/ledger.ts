@@ -157,7 +157,7 @@ export class JournalLedger implements Ledger {
   #inTurn(ref: ServiceRef, work: (path: string) => Promise<void>): Promise<void> {
     const path = `${this.#directory}/${encodeName(ref.namespace)}/${encodeName(ref.service)}.jsonl`;
     const done = (this.#turns.get(path) ?? Promise.resolve()).then(() =>
-      guarded(this.#context, `keep the ledger "${path}"`, () => work(path))
+      guarded(this.#context, `update the ledger "${path}"`, () => work(path))
     );
     const settled = done.catch(() => {}).then(() => {
       if (this.#turns.get(path) === settled) this.#turns.delete(path);

@@ -97,7 +97,7 @@ export function checkPackagePath(path: string): void {
   const parts = path.split("/");
   if (parts.includes("..")) refuse(path, "The path leads out of the package");
   if (parts.includes(".") || parts.includes("")) {
-    refuse(path, "The path is not in its shortest form");
+    refuse(path, 'The path contains "." or an empty segment');
   }
 }
 

@@ -110,7 +110,7 @@ async function probeLinks({ files }: StoreContext, directory: string): Promise<R
     status: "warning",
     message: "Hard links work, but the link count of files is wrong",
     fix:
-      "Nothing: no data is lost. After a lost answer, a change counts as a conflict and is retried",
+      "No action is needed and no data is lost. After a lost reply, a write counts as a conflict and is retried",
   };
 }
 
@@ -137,7 +137,7 @@ async function probeLocks(
   try {
     const second = await locks.tryLock(path);
     await second?.release();
-    if (second) return { status: "warning", message: "A lock was given twice", fix };
+    if (second) return { status: "warning", message: "The same lock was granted twice", fix };
     const other = await lockFromOutside(processes, path);
     if (other === "taken") {
       return { status: "warning", message: "Another process got a lock that is in use", fix };

@@ -70,7 +70,7 @@ export class RunFiles implements RunStore {
   async prepare(ref: ServiceRef, id: string, hosts: readonly string[]): Promise<void> {
     await guarded(
       this.#context,
-      `make run "${id}"`,
+      `create run "${id}"`,
       () => this.#makeDirectory(this.#directory(ref)),
     );
     try {

@@ -82,7 +82,7 @@ export class SentFiles {
       fail("STATE_PACKAGE_MISSING", {
         what: `Cannot find the file of digest "${digest}" of the package`,
         why: "The file was not uploaded, or the upload has expired",
-        fix: "Send it again",
+        fix: "Upload the file again",
       });
     }
     return { bytes: new Uint8Array(), executable, large };
@@ -119,7 +119,7 @@ export class SentFiles {
       fail("STATE_PACKAGE_DAMAGED", {
         what: "Cannot store an uploaded file",
         why: `Its digest is "${found}", not "${digest}": it changed during the upload`,
-        fix: "Send it again",
+        fix: "Upload the file again",
       });
     }
     await files.rename(temporary, path);
@@ -127,7 +127,7 @@ export class SentFiles {
   }
 
   #pathOf(digest: string, executable: boolean): string {
-    assert(/^sha256:[0-9a-f]{64}$/.test(digest), "whoever asks has checked the form of the digest");
+    assert(/^sha256:[0-9a-f]{64}$/.test(digest), "the caller has validated the digest");
     return `${this.#directory}/${digest.replace(":", "-")}${executable ? ".x" : ""}`;
   }
 }

@@ -157,7 +157,7 @@ export class SharedStore implements Store {
     });
     return guarded(
       this.#context,
-      "look for services that have changed",
+      "check for changed services",
       () => stampsOf(this.#context, directories),
     );
   }
@@ -356,11 +356,15 @@ export class SharedStore implements Store {
   }
 
   removeTrusted(ref: ServiceRef): Promise<void> {
-    return guarded(this.#context, `remove authorities of service "${ref.service}"`, async () => {
-      const path = this.#trustedAt(ref);
-      this.#seen.delete(`${path}/nodes`);
-      await this.#removeWhole(path, this.#layout.trustedOf(ref.namespace));
-    });
+    return guarded(
+      this.#context,
+      `remove the certificate authorities of service "${ref.service}"`,
+      async () => {
+        const path = this.#trustedAt(ref);
+        this.#seen.delete(`${path}/nodes`);
+        await this.#removeWhole(path, this.#layout.trustedOf(ref.namespace));
+      },
+    );
   }
 
   /** Each service has its own directory, because every read would otherwise list the files of all services. */

@@ -1,7 +1,7 @@
 /** Problem codes of `core/api`. */
 export const apiCodes = {
   API_BAD_REQUEST: "The request is invalid",
-  API_NOT_FOUND: "The API does not have this address",
+  API_NOT_FOUND: "The API route does not exist",
   API_BODY_TOO_LARGE: "The body of the request is too large",
   API_AGENT_NOT_RUNNING: "No agent answers at the socket",
   API_AGENT_RUNNING: "Another agent uses the socket",
@@ -11,5 +11,5 @@ export const apiCodes = {
   API_UNREACHABLE: "No agent answers at the address",
   API_CONNECTION_LOST: "The connection to the agent was lost during an answer",
   API_SIGN_IN_REFUSED: "The browser is not signed in",
-  API_SITE_REFUSED: "The request is from another site, or for another name",
+  API_SITE_REFUSED: "The request has a foreign origin or an unexpected host name",
 } as const;

@@ -1,4 +1,4 @@
 /** Problem codes that belong to no particular module. */
 export const baseCodes = {
-  BASE_INTERNAL: "A defect of Khutulun itself",
+  BASE_INTERNAL: "A bug in Khutulun",
 } as const;

@@ -6,7 +6,7 @@ export const copyCodes = {
   COPY_IN_THE_WAY: "The target directory of the copy is not empty",
   COPY_UNMOUNTED: "The disk of the source or of the copy is not mounted",
   COPY_MOUNT_BELOW: "Another file system is mounted below the directory",
-  COPY_NO_ROOM: "The disk of the target host has not enough room for the copy",
+  COPY_NO_ROOM: "The target host does not have enough disk space for the copy",
   COPY_DISK_FULL: "The disk of the target host became full during the copy",
   COPY_INTERRUPTED: "The connection was lost during a copy",
   COPY_INCOMPLETE: "Some files could not be read or written",

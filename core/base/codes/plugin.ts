@@ -2,11 +2,11 @@
 export const pluginCodes = {
   PLUGIN_ANSWER: "The answer of a plugin is invalid",
   PLUGIN_AWAY: "The program that serves a plugin does not answer on this host",
-  PLUGIN_CASE: "A test case of a plugin is invalid, or its host is not as recorded",
+  PLUGIN_CASE: "A plugin's test case is invalid, or does not match its recorded host",
   PLUGIN_CONTRACT: "A plugin was written for another version of the contract",
-  PLUGIN_CYCLE: "A plugin calls one that is waiting for it",
+  PLUGIN_CYCLE: "Plugins call each other in a cycle",
   PLUGIN_DEADLINE: "A plugin did not answer before its deadline",
-  PLUGIN_DEPTH: "Plugins call plugins more deeply than is allowed",
+  PLUGIN_DEPTH: "Calls between plugins are nested too deeply",
   PLUGIN_DIGEST: "The code of a plugin has changed since it was registered",
   PLUGIN_FAILED: "A plugin stopped without an answer",
   PLUGIN_HOST_CALL: "A plugin called a host function with an invalid argument",
@@ -18,5 +18,5 @@ export const pluginCodes = {
   PLUGIN_PERMISSION: "A plugin uses something that its manifest does not declare",
   PLUGIN_REFUSED: "A plugin cannot do what a template asks for",
   PLUGIN_UNKNOWN: "The plugin does not exist",
-  PLUGIN_WORKER: "The worker of a plugin ended, but not because of the plugin",
+  PLUGIN_WORKER: "A plugin's worker crashed for a reason unrelated to the plugin",
 } as const;

@@ -1,6 +1,6 @@
 /** Problem codes of `core/store`. */
 export const storeCodes = {
-  STATE_CONFLICT: "Another host or command changed the document meanwhile",
+  STATE_CONFLICT: "Another host or command changed the document concurrently",
   STATE_EPOCH: "Another host has taken over the document in a later epoch",
   STATE_MISSING: "The state directory, or a file in it, is missing",
   STATE_EMPTY: "The state directory is empty: check that its file system is mounted",

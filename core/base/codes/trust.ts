@@ -11,7 +11,7 @@ export const trustCodes = {
   TRUST_TOKEN_EXPIRED: "The join token has expired",
   TRUST_TOKEN_USED: "The join token was used already",
   TRUST_TOKEN_REFUSED: "The cluster does not know the join token",
-  TRUST_WRONG_AUTHORITY: "The host that answers belongs to another cluster than the token",
+  TRUST_WRONG_AUTHORITY: "The responding host and the join token belong to different clusters",
   TRUST_OTHER_CLUSTER: "The token belongs to another cluster",
   TRUST_CLOCK_OFF: "The clocks of the two hosts differ too much",
   TRUST_NAME_TAKEN: "A running host of the cluster has this name",
