@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { formatBytes } from "./mod.ts";
+import { formatBytes } from "./bytes.ts";
 
 Deno.test("formatBytes() chooses the unit that gives the shortest number", () => {
   const bytes = [0, 1, 999, 1_000, 1_234, 9_949, 9_950, 999_499, 999_500, 1.2e9, 3.4e13, 5e18];

@@ -6,14 +6,13 @@
  */
 export { formatBytes, formatMemory } from "./bytes.ts";
 export { assert, InvariantError, unreachable } from "./assert.ts";
-export { mapAtOnce } from "./at_once.ts";
+export { mapAtOnce, waitAtMost } from "./at_once.ts";
 export { shareLines } from "./share_lines.ts";
-export { waitAtMost } from "./wait_at_most.ts";
 export { awaitedNames } from "./awaited_names.ts";
 export { type ProblemCode, problemCodes } from "./codes/mod.ts";
 export { formatDurationMs, parseDurationMs } from "./duration.ts";
 export { formatEndpoint, parseEndpoint } from "./endpoint_text.ts";
-export { fetchedPath } from "./fetched_path.ts";
+export { fetchedPath, privateFilesName } from "./fetched_path.ts";
 export { isMemoryFileSystem, isSharedFileSystem } from "./file_systems.ts";
 export { Float } from "./float.ts";
 export { compareStrings, type Json, type JsonObject, sameJson, stableJson } from "./json.ts";
@@ -41,7 +40,6 @@ export {
   type Severity,
   toProblem,
 } from "./problem.ts";
-export { privateFilesName } from "./private_files.ts";
 export { RecentlyUsed, type RecentlyUsedBounds } from "./recently_used.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";

@@ -184,7 +184,7 @@ class MessageWriter {
   }
 }
 
-function typeOf(record: DnsRecord): number {
+export function typeOf(record: DnsRecord): number {
   if ("address" in record) return record.address.length === 4 ? dnsTypes.a : dnsTypes.aaaa;
   return "port" in record ? dnsTypes.srv : dnsTypes.soa;
 }

@@ -7,7 +7,7 @@ import {
   type ServiceRef,
 } from "../base/mod.ts";
 import { dnsCodes, type DnsQuery, dnsTypes } from "./dns_query.ts";
-import type { DnsRecord, DnsReply } from "./dns_reply.ts";
+import { type DnsRecord, type DnsReply, typeOf } from "./dns_reply.ts";
 import type { NamedCopies, NamedService } from "./named_service.ts";
 
 /** The data that must be loaded to answer a DNS query. */
@@ -187,11 +187,6 @@ function serviceIn({ services }: KnownNames, ref: ServiceRef): NamedService | un
 function addressRecords(name: readonly string[], addresses: readonly string[]): DnsRecord[] {
   return [...new Set(addresses)].map((each) => ({ name, address: parseIp(each) }))
     .filter(({ address }) => address.length > 0);
-}
-
-function typeOf(record: DnsRecord): number {
-  if ("address" in record) return record.address.length === 4 ? dnsTypes.a : dnsTypes.aaaa;
-  return "port" in record ? dnsTypes.srv : dnsTypes.soa;
 }
 
 function turned<T>(list: readonly T[], turn: number): readonly T[] {

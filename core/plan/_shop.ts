@@ -2,12 +2,11 @@
 import type { Json, JsonObject } from "../base/mod.ts";
 import { type Clout, jsonToClout, type Vertex } from "../clout/mod.ts";
 import type { Instance } from "./instance.ts";
-import { followsOf } from "./follows.ts";
 import type { HostInventory } from "./inventory.ts";
 import { planService } from "./plan_service.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
-import type { ServicePlan } from "./service_plan.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 import type { PlacementNeeds } from "./units.ts";
+import { followsOf } from "./workload.ts";
 
 const profile = "org.khutulun:1.0";
 export const ref = { namespace: "default", service: "shop" };

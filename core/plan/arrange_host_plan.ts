@@ -1,7 +1,6 @@
 import { type Problem, problem, sameJson } from "../base/mod.ts";
 import { circle, topologicalOrder } from "./order.ts";
-import { type Released, releaseLast } from "./release_last.ts";
-import { type Replaced, replaceLast } from "./replace_last.ts";
+import { type Released, releaseLast, type Replaced, replaceLast } from "./release_last.ts";
 import type { HostPlan, Wait } from "./service_plan.ts";
 import { isLasting, type Step } from "./step.ts";
 

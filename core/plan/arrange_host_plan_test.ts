@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { arrangeHostPlan } from "./arrange_host_plan.ts";
 import { planDigest } from "./plan_digest.ts";
-import type { Released } from "./release_last.ts";
-import type { Replaced } from "./replace_last.ts";
+import type { Released, Replaced } from "./release_last.ts";
 import type { Wait } from "./service_plan.ts";
 import type { Step } from "./step.ts";
 

@@ -1,6 +1,6 @@
 import { parseIp, type Problem, problem, type ProblemParts } from "../base/mod.ts";
 import { type Clout, hasType, type Value, type Vertex } from "../clout/mod.ts";
-import { durationMs } from "./duration_ms.ts";
+import { durationMs } from "./values.ts";
 
 /** The settings of a Certificate node. */
 export interface CertificateWish {

@@ -1,7 +1,7 @@
 import { didYouMean, type Problem, problem, type ProblemParts } from "../base/mod.ts";
 import { type Clout, CloutIndex, type Policy } from "../clout/mod.ts";
-import { durationMs } from "./duration_ms.ts";
 import { whereOf } from "./policies.ts";
+import { durationMs } from "./values.ts";
 
 /** The permissions that a Control policy grants to the instances of its targets. */
 export interface ControlRule {

@@ -1,7 +1,7 @@
 import { type HeldData, newestByUser } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
 import { type HostInventory, hostName } from "./inventory.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlanInput } from "./service_plan.ts";
 
 /** The state of a service at planning time: its instances, their data and their hosts. */
 export class CurrentService {

@@ -7,7 +7,7 @@ import type { Instance } from "./instance.ts";
 import type { HostInventory } from "./inventory.ts";
 import { partsOfInstanceId } from "./names.ts";
 import { type PlacementPolicies, readPolicies, type SelectorPolicy } from "./policies.ts";
-import { isProgram } from "./stopped.ts";
+import { isProgram } from "./workload.ts";
 
 /** The host fields that determine whether a host gets a replica of an `each_host` node. */
 export type CopyHost = Pick<

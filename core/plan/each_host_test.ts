@@ -1,11 +1,10 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import fc from "fast-check";
 import type { Clout } from "../clout/mod.ts";
 import { graph, host, type NodeOptions, plan, type PolicyOptions, withClaims } from "./_shop.ts";
 import { isCopyDue, nodesOnEachHost } from "./each_host.ts";
 import type { HostInventory } from "./inventory.ts";
-import type { ServicePlan } from "./service_plan.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
+import fc from "fast-check";
 
 const three = [host("a"), host("b"), host("c")];
 

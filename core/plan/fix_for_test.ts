@@ -3,7 +3,7 @@ import { hasErrors } from "../base/mod.ts";
 import { findCommand } from "../cli/find_command.ts";
 import { graph, host, type NodeOptions, plan, type PolicyOptions } from "./_shop.ts";
 import type { HostInventory } from "./inventory.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlanInput } from "./service_plan.ts";
 
 interface Given {
   readonly nodes?: Record<string, NodeOptions>;

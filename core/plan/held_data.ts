@@ -1,8 +1,7 @@
 import { isMemoryFileSystem, isSharedFileSystem } from "../base/mod.ts";
 import type { Clout, Vertex } from "../clout/mod.ts";
 import type { Instance } from "./instance.ts";
-import { followsOf } from "./follows.ts";
-import type { WantedInstance } from "./instantiate.ts";
+import { followsOf } from "./workload.ts";
 
 const directoryType = "org.khutulun:1.0::Directory";
 
@@ -85,22 +84,4 @@ export function newestByUser(
     }
   }
   return new Map([...byUser].map(([user, known]) => [user, [...known.values()]]));
-}
-
-/** Returns the hosts to which instances are bound by their data, by instance id. */
-export function hostsWithData(
-  clout: Clout,
-  instances: readonly WantedInstance[],
-  newest: ReadonlyMap<string, readonly HeldData[]>,
-): Map<string, readonly string[]> {
-  const bound = new Map<string, readonly string[]>();
-  for (const { id, vertex } of instances) {
-    const used = new Set(vertex.edges.map(({ target }) => target));
-    const hosts = (newest.get(id) ?? []).filter(({ directory }) => {
-      const node = clout.vertexes.get(directory.vertex);
-      return used.has(directory.vertex) && node !== undefined && mayHoldData(node);
-    }).map(({ host }) => host);
-    if (hosts.length > 0) bound.set(id, [...new Set(hosts)]);
-  }
-  return bound;
 }

@@ -1,11 +1,10 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { graph, host, inShort, type NodeOptions, plan } from "./_shop.ts";
 import type { Clout } from "../clout/mod.ts";
+import { graph, host, inShort, type NodeOptions, plan } from "./_shop.ts";
 import type { HeldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
 import type { HostInventory } from "./inventory.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
-import type { ServicePlan } from "./service_plan.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 
 const three = [host("a"), host("b"), host("c")];
 

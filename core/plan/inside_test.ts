@@ -1,12 +1,11 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import fc from "fast-check";
-import { graph, host, type NodeOptions, plan, withClaims } from "./_shop.ts";
 import type { Clout } from "../clout/mod.ts";
+import { graph, host, type NodeOptions, plan, withClaims } from "./_shop.ts";
 import type { HostInventory } from "./inventory.ts";
 import { targetOf } from "./links.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
-import type { ServicePlan } from "./service_plan.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 import { readUpdateRules } from "./turns.ts";
+import fc from "fast-check";
 
 const three = [host("a"), host("b"), host("c")];
 

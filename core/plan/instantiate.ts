@@ -3,12 +3,12 @@ import { type Clout, CloutIndex, type Vertex } from "../clout/mod.ts";
 import { isCertificate } from "./certificates.ts";
 import { copiesOnHosts, type KnownCopies } from "./each_host.ts";
 import { standsFor } from "./elsewhere.ts";
-import { followsOf } from "./follows.ts";
 import { insideEdges, insideProblem } from "./inside.ts";
 import { instanceId } from "./names.ts";
 import { topologicalOrder } from "./order.ts";
 import { type PlacementPolicies, readPolicies } from "./policies.ts";
 import { copiesWanted, isCountedElsewhere, type Scale, scaleProblems } from "./scale.ts";
+import { followsOf } from "./workload.ts";
 
 /** A desired instance that has no host yet. */
 export interface WantedInstance {

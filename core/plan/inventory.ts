@@ -1,7 +1,3 @@
-import type { Vertex } from "../clout/mod.ts";
-import { setAside } from "./limits.ts";
-import { type Machine, machineSize } from "./machines.ts";
-
 /** The planner's snapshot of one host. */
 export interface HostInventory {
   readonly id: string;
@@ -48,20 +44,6 @@ export interface Resources {
   readonly memoryBytes?: number;
 }
 
-/**
- * Returns the resources to reserve for one instance of a node: its `cpus` and `memory` properties, capped by its
- * limits. For a Compute node, returns the size of the machine.
- */
-export function requestsOf(
-  vertex: Pick<Vertex, "capabilities" | "properties" | "types">,
-): Required<Resources> {
-  const { cpus, memoryBytes } = machineSize(vertex) ?? {
-    cpus: setAside(vertex, "cpus"),
-    memoryBytes: setAside(vertex, "memory"),
-  };
-  return { cpus: cpus ?? 0, memoryBytes: memoryBytes ?? 0 };
-}
-
 /** A claim together with the instance that holds it. */
 export interface HeldClaim {
   readonly kind: string;
@@ -79,4 +61,12 @@ export function isAway({ liveness }: Pick<HostInventory, "liveness">): boolean {
 /** Returns a host's display name. */
 export function hostName(host: Pick<HostInventory, "id" | "name">): string {
   return host.name ?? host.id;
+}
+
+/** A host's architecture and operating system. Absent fields are unknown. */
+export interface Machine {
+  readonly architecture?: string;
+  /** The host's distribution, followed by the distributions that it derives from. */
+  readonly distributions?: readonly string[];
+  readonly version?: string;
 }

@@ -1,6 +1,8 @@
 import { type Problem, problem } from "../base/mod.ts";
 import type { Clout, Vertex } from "../clout/mod.ts";
-import { number } from "./policies.ts";
+import type { Resources } from "./inventory.ts";
+import { machineSize } from "./machines.ts";
+import { number } from "./values.ts";
 import { isWorkload } from "./workload.ts";
 
 /** Maps each resource request property to its limit property. */
@@ -9,7 +11,7 @@ const limits = { memory: "memory_limit", cpus: "cpu_limit" } as const;
 type Resource = keyof typeof limits;
 
 /** Returns the amount of a resource to reserve for an instance: the request, capped by the limit. */
-export function setAside(vertex: Pick<Vertex, "properties" | "types">, resource: Resource): number {
+function setAside(vertex: Pick<Vertex, "properties" | "types">, resource: Resource): number {
   return Math.min(number(vertex.properties.get(resource)) ?? 0, limitOf(vertex, resource));
 }
 
@@ -34,4 +36,18 @@ export function beyondLimits({ vertexes }: Clout): readonly Problem[] {
       })];
     })
   );
+}
+
+/**
+ * Returns the resources to reserve for one instance of a node: its `cpus` and `memory` properties, capped by its
+ * limits. For a Compute node, returns the size of the machine.
+ */
+export function requestsOf(
+  vertex: Pick<Vertex, "capabilities" | "properties" | "types">,
+): Required<Resources> {
+  const { cpus, memoryBytes } = machineSize(vertex) ?? {
+    cpus: setAside(vertex, "cpus"),
+    memoryBytes: setAside(vertex, "memory"),
+  };
+  return { cpus: cpus ?? 0, memoryBytes: memoryBytes ?? 0 };
 }

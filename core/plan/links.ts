@@ -1,7 +1,7 @@
 import type { Clout, Edge } from "../clout/mod.ts";
 import { isInside } from "./inside.ts";
 import type { Instance } from "./instance.ts";
-import { followsOf } from "./follows.ts";
+import { followsOf } from "./workload.ts";
 
 /** A graph with its placed instances. */
 export interface PlacedGraph {

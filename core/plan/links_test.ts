@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { graph, host, plan } from "./_shop.ts";
 import type { Stopped } from "./instance.ts";
 import { targetOf } from "./links.ts";
-import type { ServicePlan } from "./service_plan.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 
 const shop = graph({
   db: {},

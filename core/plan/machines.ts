@@ -1,19 +1,11 @@
 import { type Problem, problem } from "../base/mod.ts";
 import { type Clout, hasType, type Value, type Vertex } from "../clout/mod.ts";
-import type { Resources } from "./inventory.ts";
-import { number } from "./policies.ts";
+import type { Machine, Resources } from "./inventory.ts";
 import type { Reason } from "./reason.ts";
+import { number } from "./values.ts";
 
 /** The TOSCA Simple Profile, whose templates describe the machines that software runs on. */
 const profile = "org.oasis-open.simple:2.0::";
-
-/** A host's architecture and operating system. Absent fields are unknown. */
-export interface Machine {
-  readonly architecture?: string;
-  /** The host's distribution, followed by the distributions that it derives from. */
-  readonly distributions?: readonly string[];
-  readonly version?: string;
-}
 
 /** The requirements of a `Compute` node on its host. */
 export interface MachineWish {

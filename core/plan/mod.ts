@@ -27,7 +27,7 @@ export { type ControlRule, readControls } from "./control.ts";
 export { arrangeHostPlan } from "./arrange_host_plan.ts";
 export { planDigest, type WholePlan } from "./plan_digest.ts";
 export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instance.ts";
-export { durationMs } from "./duration_ms.ts";
+export { durationMs } from "./values.ts";
 export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./exclusive.ts";
 export { type CopyHost, isCopyDue, mayBeTakenOver, nodesOnEachHost } from "./each_host.ts";
 export { isOpenToServices, type OtherNode, otherNodesIn, standsFor } from "./elsewhere.ts";
@@ -50,17 +50,17 @@ export {
 } from "./held_data.ts";
 export { insideEdges, isInside, outermost } from "./inside.ts";
 export { hashText } from "./hash.ts";
-export { followsOf } from "./follows.ts";
+export { followsOf, isProgram, isWorkload } from "./workload.ts";
 export { fewestCopies } from "./instantiate.ts";
-export type { Machine } from "./machines.ts";
 export {
   type HeldClaim,
   type HostInventory,
   hostName,
   isAway,
-  requestsOf,
+  type Machine,
   type Resources,
 } from "./inventory.ts";
+export { requestsOf } from "./limits.ts";
 export {
   compareInstanceIds,
   escapeName,
@@ -81,29 +81,32 @@ export {
 } from "./running.ts";
 export { planService } from "./plan_service.ts";
 export { type HostShare, sharesOf, sumOfShares } from "./shares.ts";
-export type { Released } from "./release_last.ts";
-export type { Replaced } from "./replace_last.ts";
-export type { Realisation, RestoredData, ServicePlanInput } from "./service_plan_input.ts";
-export type {
-  ArtifactSource,
-  Effect,
-  EndEffect,
-  ExecEffect,
-  RemoveEffect,
-  ResourceId,
-  SecretSource,
-  SpawnEffect,
-  Step,
-  WriteEffect,
-} from "./step.ts";
-export { isBringing, isLasting, stepText } from "./step.ts";
+export type { Released, Replaced } from "./release_last.ts";
 export type {
   HostPlan,
   InstanceChange,
+  Realisation,
+  RestoredData,
   ServicePlan,
+  ServicePlanInput,
   StayingDirectory,
   Wait,
 } from "./service_plan.ts";
+export {
+  type ArtifactSource,
+  type Effect,
+  type EndEffect,
+  type ExecEffect,
+  isBringing,
+  isLasting,
+  type RemoveEffect,
+  type ResourceId,
+  type SecretSource,
+  type SpawnEffect,
+  type Step,
+  stepText,
+  type WriteEffect,
+} from "./step.ts";
 export { type ScalableNode, scalableNodes, type Scale } from "./scale.ts";
 export { hasTimes, scheduleOf } from "./schedule.ts";
 export { clockChangeProblems } from "./schedule_checks.ts";
@@ -118,12 +121,12 @@ export {
   type TaskState,
   triggerEventOf,
 } from "./run.ts";
-export { askedBy, isProgram, stoppedBy, type StopRequests } from "./stopped.ts";
+export { askedBy, stoppedBy, type StopRequests } from "./stopped.ts";
 export { Targets } from "./targets.ts";
 export { changesToldBySteps } from "./told_by_steps.ts";
 export { commonCommand, joinSteps, splitTogether } from "./together.ts";
 export { readUpdateRules, type TurnPeer, type UpdateRule, whyNotYet } from "./turns.ts";
-export { isAbout, isRefusal, type PlacementNeeds } from "./units.ts";
+export { isAbout, isRefusal } from "./placement_problems.ts";
+export type { PlacementNeeds } from "./units.ts";
 export { hostZone, toLocal } from "./time_zone.ts";
-export { isWorkload } from "./workload.ts";
 export { withStorage } from "./storage.ts";

@@ -1,13 +1,13 @@
 import type { Problem } from "../base/mod.ts";
 import type { Clout } from "../clout/mod.ts";
 import type { CurrentService } from "./current_service.ts";
-import { hostsWithData } from "./held_data.ts";
+import { type HeldData, mayHoldData } from "./held_data.ts";
 import type { Claim } from "./instance.ts";
 import type { Wanted, WantedInstance } from "./instantiate.ts";
 import { isAway } from "./inventory.ts";
 import { place } from "./place.ts";
 import type { PlacementPolicies } from "./policies.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlanInput } from "./service_plan.ts";
 import type { Placement } from "./unit.ts";
 import { makeUnits } from "./units.ts";
 
@@ -82,4 +82,22 @@ function placedInstances(
     const place = found.get(id);
     return place ? [{ id, vertex, index, ...place }] : [];
   });
+}
+
+/** Returns the hosts to which instances are bound by their data, by instance id. */
+function hostsWithData(
+  clout: Clout,
+  instances: readonly WantedInstance[],
+  newest: ReadonlyMap<string, readonly HeldData[]>,
+): Map<string, readonly string[]> {
+  const bound = new Map<string, readonly string[]>();
+  for (const { id, vertex } of instances) {
+    const used = new Set(vertex.edges.map(({ target }) => target));
+    const hosts = (newest.get(id) ?? []).filter(({ directory }) => {
+      const node = clout.vertexes.get(directory.vertex);
+      return used.has(directory.vertex) && node !== undefined && mayHoldData(node);
+    }).map(({ host }) => host);
+    if (hosts.length > 0) bound.set(id, [...new Set(hosts)]);
+  }
+  return bound;
 }

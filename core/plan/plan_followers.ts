@@ -4,7 +4,7 @@ import { type FollowerPlace, inFollowingOrder, placeFollowers } from "./host_fol
 import type { HostFollower } from "./instantiate.ts";
 import { instanceId } from "./names.ts";
 import type { InstancePlanner } from "./plan_instances.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlanInput } from "./service_plan.ts";
 
 /**
  * Creates the instances of host followers, such as directories, after their users are placed.

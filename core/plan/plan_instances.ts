@@ -6,9 +6,14 @@ import { describeChanges } from "./describe.ts";
 import type { Instance } from "./instance.ts";
 import type { PlacedInstance, WantedService } from "./place_wanted.ts";
 import { describeRules } from "./running.ts";
-import type { InstanceChange } from "./service_plan.ts";
-import type { Realisation, RestoredData, ServicePlanInput } from "./service_plan_input.ts";
-import { isProgram, stopsOf } from "./stopped.ts";
+import type {
+  InstanceChange,
+  Realisation,
+  RestoredData,
+  ServicePlanInput,
+} from "./service_plan.ts";
+import { stopsOf } from "./stopped.ts";
+import { isProgram } from "./workload.ts";
 
 /** Converts placed instances into `Instance` records, and describes how each instance changes. */
 export class InstancePlanner {

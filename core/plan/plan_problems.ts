@@ -6,20 +6,20 @@ import { contradictions } from "./contradictions.ts";
 import { controlProblems } from "./control.ts";
 import type { CurrentService } from "./current_service.ts";
 import { boundToHost } from "./data_problems.ts";
-import type { Instance } from "./instance.ts";
 import { dataLeftBehind, eachHostProblems } from "./each_host_problems.ts";
+import type { Instance } from "./instance.ts";
 import { beyondLimits } from "./limits.ts";
 import { notMade } from "./machines.ts";
 import { neverRun } from "./never_run.ts";
 import { dependencyProblem } from "./order.ts";
 import type { WantedService } from "./place_wanted.ts";
+import { refusal, staying } from "./placement_problems.ts";
 import { readRunningRules } from "./running.ts";
 import { scheduleProblems } from "./schedule.ts";
 import { unusableSchedules } from "./schedule_checks.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlanInput } from "./service_plan.ts";
 import { staysStopped } from "./stopped.ts";
 import type { Placement, RefusedUnit } from "./unit.ts";
-import { refusal, staying } from "./units.ts";
 
 /** Validates a graph before placement, and returns all errors and warnings. */
 export function graphProblems(

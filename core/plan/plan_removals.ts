@@ -1,8 +1,7 @@
 import type { CurrentService } from "./current_service.ts";
 import { mayHoldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
-import type { InstanceChange } from "./service_plan.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { InstanceChange, ServicePlanInput } from "./service_plan.ts";
 
 /**
  * Plans the removal of instances that are no longer desired or have moved. Each instance remains as a tombstone until

@@ -12,8 +12,7 @@ import { planLinks } from "./plan_links.ts";
 import { graphProblems, placementProblems, stoppedProblems } from "./plan_problems.ts";
 import { planRemovals } from "./plan_removals.ts";
 import { readPolicies } from "./policies.ts";
-import type { ServicePlan } from "./service_plan.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 
 /** The result of one planning phase. */
 type Planned = Pick<ServicePlan, "instances" | "changes" | "problems">;

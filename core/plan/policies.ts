@@ -1,13 +1,13 @@
 import {
   didYouMean,
-  Float,
   formatPosition,
   type Problem,
   problem,
   type SourcePosition,
   type Where,
 } from "../base/mod.ts";
-import { type CloutIndex, type Policy, Scalar, type Value } from "../clout/mod.ts";
+import type { CloutIndex, Policy, Value } from "../clout/mod.ts";
+import { number } from "./values.ts";
 
 /** The profile that defines the supported policy types. */
 const profile = "org.khutulun:1.0";
@@ -256,13 +256,6 @@ export function called({ name, source }: Pick<Policy, "name" | "source">): strin
 function mode(policy: Policy, otherwise: Strictness): { strictness: Strictness } {
   const given = text(policy.properties.get("mode"));
   return { strictness: given === "strict" || given === "preferred" ? given : otherwise };
-}
-
-/** Returns a property value as a number, or `undefined` if the value is not numeric. */
-export function number(value: Value | undefined): number | undefined {
-  if (typeof value === "bigint") return Number(value);
-  if (value instanceof Float) return value.value;
-  return value instanceof Scalar ? number(value.number) : undefined;
 }
 
 function integer(value: Value | undefined): number | undefined {

@@ -1,8 +1,8 @@
 import { type JsonObject, type Problem, problem, stableJson } from "../base/mod.ts";
 import type { Clout, Policy } from "../clout/mod.ts";
-import { durationMs } from "./duration_ms.ts";
 import type { Instance } from "./instance.ts";
 import { whereOf } from "./policies.ts";
+import { durationMs } from "./values.ts";
 import { isWorkload } from "./workload.ts";
 
 /** The settings of a Restart policy. Omitted settings come from the node's own properties. */

@@ -2,9 +2,9 @@ import { compareStrings, didYouMean, type Problem, problem } from "../base/mod.t
 import { type Clout, CloutIndex, type Vertex } from "../clout/mod.ts";
 import { isCertificate } from "./certificates.ts";
 import { standsFor } from "./elsewhere.ts";
-import { followsOf } from "./follows.ts";
 import { insideEdges } from "./inside.ts";
 import { called, type PlacementPolicies, readPolicies } from "./policies.ts";
+import { followsOf } from "./workload.ts";
 
 /** Replica counts that override the template, by node template. */
 export type Scale = Readonly<Record<string, number>>;

@@ -1,6 +1,12 @@
 import type { Problem, ServiceRef, WaitReason } from "../base/mod.ts";
-import type { Instance } from "./instance.ts";
+import type { Clout, Vertex } from "../clout/mod.ts";
+import type { HeldData } from "./held_data.ts";
+import type { Instance, Move } from "./instance.ts";
+import type { HostInventory } from "./inventory.ts";
+import type { Scale } from "./scale.ts";
 import type { Step } from "./step.ts";
+import type { StopRequests } from "./stopped.ts";
+import type { PlacementNeeds } from "./units.ts";
 
 /** The changes that one deploy makes to the desired graph, as plain data. */
 export interface ServicePlan {
@@ -60,4 +66,71 @@ export interface Wait {
   readonly item: string;
   readonly gate: "start" | "stop";
   readonly for: readonly string[];
+}
+
+/** The plugin that implements a vertex, with the digest that the service is pinned to. */
+export interface Realisation {
+  readonly plugin: string;
+  readonly digest: string;
+}
+
+/** Set-aside data on a host that will replace the current data of its users. */
+export interface RestoredData {
+  /** The id of the directory instance: `data-0`. */
+  readonly item: string;
+  readonly host: string;
+  /** The value for `Instance.restores`. */
+  readonly copy: string;
+  /** The instances that use the data. They are placed on `host`. */
+  readonly users: readonly string[];
+}
+
+/** The input of `planService`. Equal inputs produce equal plans. */
+export interface ServicePlanInput {
+  readonly ref: ServiceRef;
+  /** The generation of the graph in `before`, or 0 for a new service. */
+  readonly baseGeneration: number;
+  /** The desired graph. Absent if the service is being deleted. */
+  readonly clout?: Clout;
+  /** The graph that is compared with the current graph to describe the changes. Defaults to `clout`. */
+  readonly comparable?: Clout;
+  /** The current graph and instances, including tombstones. */
+  readonly before?: { readonly clout: Clout; readonly instances: readonly Instance[] };
+  readonly hosts: readonly HostInventory[];
+  /**
+   * Returns the plugin for a vertex, or `undefined` if no plugin supports it. `delegate` is the plugin that a
+   * Delegation policy names.
+   */
+  readonly realise: (vertex: Vertex, delegate?: string) => Realisation | undefined;
+  /** The plugins' replies to the verb `place`, by vertex id. */
+  readonly needs?: ReadonlyMap<string, PlacementNeeds>;
+  /** The ids of the instances to restart. */
+  readonly restart?: ReadonlySet<string>;
+  /** Earlier revisions to restore, by instance id, in order to cancel planned restarts. */
+  readonly revisions?: ReadonlyMap<string, number>;
+  /** Replica counts that override the template, by node template. */
+  readonly scale?: Scale;
+  /** The removals that hosts have acknowledged. Their tombstones are dropped. */
+  readonly removed?: readonly Pick<Instance, "id" | "epoch" | "host">[];
+  /** The directories that may hold data. Their users are placed on the same host, or wait for that host. */
+  readonly held?: readonly HeldData[];
+  /** The set-aside data to restore. */
+  readonly restores?: readonly RestoredData[];
+  /**
+   * The target hosts of moves, by instance id. The instances either have no data, or get their data through `restores`.
+   */
+  readonly sentTo?: ReadonlyMap<string, string>;
+  /** Instances to place as if they had no data, in order to find a destination for the data. */
+  readonly unbound?: ReadonlySet<string>;
+  /** Data moves to start, by instance id. The value `undefined` cancels a move. */
+  readonly moves?: ReadonlyMap<string, Move | undefined>;
+  /** Programs to stop or start. */
+  readonly stops?: StopRequests;
+  /** Hosts that will not return. Their instances count as removed. */
+  readonly forget?: readonly string[];
+  /**
+   * Set if the graph has no new requirements. Instances that cannot be placed then stay on their host, whatever its
+   * state.
+   */
+  readonly isAsBefore?: boolean;
 }

@@ -1,6 +1,7 @@
 import type { Clout } from "../clout/mod.ts";
 import type { Instance } from "./instance.ts";
-import { requestsOf, type Resources } from "./inventory.ts";
+import type { Resources } from "./inventory.ts";
+import { requestsOf } from "./limits.ts";
 
 /** A service's usage of one host. */
 export interface HostShare {

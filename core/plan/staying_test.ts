@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { graph, host, plan, withClaims } from "./_shop.ts";
 import type { Clout } from "../clout/mod.ts";
+import { graph, host, plan, withClaims } from "./_shop.ts";
 import type { HostInventory } from "./inventory.ts";
-import type { ServicePlanInput } from "./service_plan_input.ts";
-import type { ServicePlan } from "./service_plan.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 
 /** `picky` may run only on host `a`, and `web` may run on any host. */
 const clout = shop({ hosts: ["a"] });

@@ -1,18 +1,13 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../base/mod.ts";
+import type { Clout } from "../clout/mod.ts";
 import type { Instance, Stopped } from "./instance.ts";
-import { followsOf } from "./follows.ts";
-import type { Clout, Vertex } from "../clout/mod.ts";
+import { isProgram } from "./workload.ts";
 
 /** The maximum number of instances listed in a warning. */
 const namedMax = 5;
 
 /** Stop requests by instance id. The value `undefined` requests a start. */
 export type StopRequests = ReadonlyMap<string, Stopped | undefined>;
-
-/** Whether a node runs a program and can therefore be stopped, unlike a directory or a port. */
-export function isProgram(vertex: Vertex | undefined): boolean {
-  return vertex !== undefined && followsOf(vertex) === undefined;
-}
 
 /**
  * Returns a function that gives the stop request of a program, or `undefined` if the program should run. A stopped

@@ -1,9 +1,9 @@
 import type { WaitReason } from "../base/mod.ts";
 import { type Clout, CloutIndex, type Policy } from "../clout/mod.ts";
-import { durationMs } from "./duration_ms.ts";
 import { outermost } from "./inside.ts";
 import { spansHosts } from "./one_host.ts";
 import { readPolicies } from "./policies.ts";
+import { durationMs } from "./values.ts";
 
 /** The rolling update settings of a node. */
 export interface UpdateRule {

@@ -1,15 +1,15 @@
-import { type Problem, problem, type ServiceRef, type Where } from "../base/mod.ts";
+import type { Problem, ServiceRef } from "../base/mod.ts";
 import { Bundles, byIndex } from "./bundles.ts";
 import { Eligible, type HostDemand } from "./eligibility.ts";
-import { fixFor } from "./fix_for.ts";
 import { ApartGroup, ShareGroup } from "./groups.ts";
 import { HostRoom } from "./host_room.ts";
 import type { ClaimWanted, Instance } from "./instance.ts";
 import type { WantedInstance } from "./instantiate.ts";
-import { type HostInventory, hostName, requestsOf, type Resources } from "./inventory.ts";
+import type { HostInventory, Resources } from "./inventory.ts";
+import { requestsOf } from "./limits.ts";
 import { machineWish, sourceOfMachine } from "./machines.ts";
 import type { PlacementPolicies } from "./policies.ts";
-import type { HostReason, Member, RefusedUnit, Unit } from "./unit.ts";
+import type { Member, Unit } from "./unit.ts";
 import { isFound, isWorkload } from "./workload.ts";
 
 /** A plugin's requirements for each instance of a vertex, from its reply to the verb `place`. */
@@ -76,7 +76,7 @@ class UnitMaker {
 
   #readGroups(): void {
     const { separation, scattering, distribution } = this.#input.policies;
-    const byTemplate = groupBy(this.#input.instances, (each) => each.vertex.name);
+    const byTemplate = Map.groupBy(this.#input.instances, (each) => each.vertex.name);
     for (const [template, instances] of byTemplate) {
       if (instances.length < 2 || instances.some((each) => each.follows)) continue;
       this.#keepApart(
@@ -158,7 +158,7 @@ class UnitMaker {
   /** Returns the host that currently has most members of the bundle. */
   #currentOf(bundle: readonly WantedInstance[]): HostRoom | undefined {
     const hosts = bundle.flatMap(({ id }) => this.#input.current.get(id)?.host ?? []);
-    const counts = groupBy(hosts, (host) => host);
+    const counts = Map.groupBy(hosts, (host) => host);
     const [most] = [...counts].sort((a, b) => b[1].length - a[1].length);
     return most && this.#roomOf.get(most[0]);
   }
@@ -200,70 +200,6 @@ class UnitMaker {
   }
 }
 
-/** Returns the problem for a unit that cannot be placed, with the reason for each host. */
-export function refusal({ unit, reasons }: RefusedUnit): Problem {
-  const only = reasons.length === 1 ? ` on host "${nameOf(reasons[0].host)}"` : "";
-  return problem("PLAN_REFUSED", {
-    severity: unit.isOptional ? "warning" : "error",
-    what: `Cannot place ${namesOf(unit)}${only}`,
-    where: { ...subjectsOf(unit), ...(unit.source && { position: unit.source }) },
-    ...causeOf(reasons),
-  });
-}
-
-/** Returns the warning for a unit that stays on its host because no other host can take the unit. */
-export function staying({ unit, reasons }: RefusedUnit): Problem {
-  const { host } = unit.current!;
-  return problem("PLAN_STAYS", {
-    severity: "warning",
-    what: `Cannot move ${namesOf(unit)} away from host "${hostName(host)}"`,
-    where: { host: host.id, ...subjectsOf(unit) },
-    ...causeOf(reasons),
-  });
-}
-
-function subjectsOf({ key, members }: Unit): Pick<Where, "subject" | "subjects"> {
-  return { subject: key, ...(members.length > 1 && { subjects: members.map(({ id }) => id) }) };
-}
-
-function namesOf({ members }: Unit): string {
-  const names = members.map(({ id }) => `"${id}"`);
-  return names.length === 1 ? `instance ${names[0]}` : `instances ${names.join(", ")} together`;
-}
-
-function causeOf(reasons: readonly HostReason[]): Pick<Problem, "why" | "fix"> {
-  const why = reasons.length === 0
-    ? "The cluster has no hosts"
-    : reasons.length === 1
-    ? sentence(reasons[0].why)
-    : byReason(reasons).join("; ");
-  return { why, fix: fixFor(reasons) };
-}
-
-/** Whether a problem reports instances that cannot be placed. */
-export function isRefusal({ code }: Problem): boolean {
-  return code === "PLAN_REFUSED" || code === "PLAN_STAYS" || code === "PLAN_DATA_STAYS";
-}
-
-const hostsNamedMax = 5;
-
-/** Formats each distinct reason together with the hosts that it applies to. */
-function byReason(reasons: readonly HostReason[]): string[] {
-  return [...groupBy(reasons, ({ why }) => why)].map(([why, hosts]) => {
-    const names = hosts.slice(0, hostsNamedMax).map(({ host }) => `"${nameOf(host)}"`);
-    const more = hosts.length > names.length ? ` and ${hosts.length - names.length} more` : "";
-    return `Host${hosts.length > 1 ? "s" : ""} ${names.join(", ")}${more}: ${why}`;
-  });
-}
-
-function nameOf({ host }: HostRoom): string {
-  return hostName(host);
-}
-
-function sentence(text: string): string {
-  return text[0].toUpperCase() + text.slice(1);
-}
-
 function kindOf(bundle: readonly WantedInstance[]): string {
   if (bundle.length === 1) return bundle[0].vertex.id;
   return [...new Set(bundle.map(({ vertex }) => vertex.id))].join("\n");
@@ -281,19 +217,8 @@ function isSameDemand(a: HostDemand, b: HostDemand): boolean {
     a.selectors.every((each, index) => each === b.selectors[index]);
 }
 
-function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) push(groups, keyOf(item), item);
-  return groups;
-}
-
 function push<T>(map: Map<string, T[]>, key: string, item: T): void {
   const items = map.get(key);
   if (items) items.push(item);
   else map.set(key, [item]);
-}
-
-/** Whether a problem concerns the given instance. */
-export function isAbout({ where }: Problem, instance: string): boolean {
-  return where?.subject === instance || (where?.subjects?.includes(instance) ?? false);
 }

@@ -1,5 +1,5 @@
 import { sameJson } from "../base/mod.ts";
-import { type Change, hasType } from "../clout/mod.ts";
+import { type Change, hasType, type Vertex } from "../clout/mod.ts";
 
 /** The base type of all nodes that run a program. */
 const workloadType = "org.khutulun:1.0::Workload";
@@ -25,4 +25,15 @@ export function isBaseTypeGained({ path, from, to }: Change): boolean {
   if (path.join("/") !== "types" || !Array.isArray(from) || !Array.isArray(to)) return false;
   return from.includes(firstWorkloadType) &&
     sameJson(from, to.filter((each) => each !== workloadType));
+}
+
+/** Reads the node metadata `khutulun.follows`: whether the node has one instance per using instance, or per host. */
+export function followsOf(vertex: Vertex): "instance" | "host" | undefined {
+  const follows = vertex.metadata.get("khutulun.follows");
+  return follows === "instance" || follows === "host" ? follows : undefined;
+}
+
+/** Whether a node runs a program and can therefore be stopped, unlike a directory or a port. */
+export function isProgram(vertex: Vertex | undefined): boolean {
+  return vertex !== undefined && followsOf(vertex) === undefined;
 }

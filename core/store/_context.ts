@@ -1,5 +1,4 @@
 import type { Clock, Files, Locks, Random } from "../ports/mod.ts";
-import type { FileTime } from "./_file_time.ts";
 import { KnownSince } from "./_known_since.ts";
 
 /** The dependencies and caches that all parts of a store share. */
@@ -61,4 +60,16 @@ export function contextOf(options: StoreOptions): StoreContext {
     isOnNfs: () => false,
     knownSince: new KnownSince(clock),
   };
+}
+
+/** The cached measurement of a file system's clock. */
+export interface FileTime {
+  /** The monotonic time of the last measurement, if any. */
+  lookedMs?: number;
+  /**
+   * The offset from the monotonic clock to the file system's clock. Resolves to `undefined` if no file could be
+   * written.
+   */
+  offsetMs?: Promise<number | undefined>;
+  hasFailed?: boolean;
 }

@@ -7,18 +7,6 @@ import { removeIfThere } from "./_directories.ts";
 const validMs = 10 * 60 * 1_000;
 const retryMs = 10_000;
 
-/** The cached measurement of a file system's clock. */
-export interface FileTime {
-  /** The monotonic time of the last measurement, if any. */
-  lookedMs?: number;
-  /**
-   * The offset from the monotonic clock to the file system's clock. Resolves to `undefined` if no file could be
-   * written.
-   */
-  offsetMs?: Promise<number | undefined>;
-  hasFailed?: boolean;
-}
-
 /**
  * Returns the current time on the file server's clock, or `undefined` if no file can be written. File ages must use
  * this clock, because the host's clock may differ by any amount.

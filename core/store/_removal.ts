@@ -3,11 +3,10 @@ import { jsonToClout } from "../clout/mod.ts";
 import { type StoreContext, uniqueName } from "./_context.ts";
 import { removeTree } from "./_directories.ts";
 import { guarded, isFileError } from "./_file_problems.ts";
-import { rescueKept } from "./_rescue.ts";
+import type { Generations } from "./document_types.ts";
 import type { GraphSpec, StateDocument } from "./documents.ts";
 import type { SeenGenerations } from "./generations.ts";
 import type { Layout } from "./layout.ts";
-import type { Generations } from "./store.ts";
 
 /** Marks a service directory that was renamed for removal and must be checked again before it is deleted. */
 const asidePrefix = ".removed-";
@@ -151,4 +150,31 @@ export class ServiceRemoval {
 
 function nothing(): GraphSpec["clout"] {
   return jsonToClout({ format: 1, policies: [], outputs: {}, vertexes: [] });
+}
+
+/** A plugin creates this marker file in an item's shared folder while the folder must not be lost. */
+const keepMark = ".keep";
+
+/**
+ * Moves marked item folders to `rescued/`, which is never cleaned up. The marker remains if the item's host is lost or
+ * the item was ejected.
+ *
+ * @param names The items to check. Defaults to all items in the folder `kept`.
+ */
+export async function rescueKept(
+  context: StoreContext,
+  layout: Layout,
+  kept: string,
+  names?: readonly string[],
+): Promise<void> {
+  const { files } = context;
+  const unlessGone = (error: unknown) => isFileError(error, "ENOENT") ? [] : Promise.reject(error);
+  for (const name of names ?? await files.list(kept).catch(unlessGone)) {
+    const isFolder = (await files.stat(`${kept}/${name}`))?.kind === "directory";
+    if (!isFolder || await files.stat(`${kept}/${name}/${keepMark}`) === undefined) continue;
+    await files.makeDirectory(layout.rescued, { parents: true });
+    const to = `${layout.rescued}/${name}~${uniqueName(context)}`;
+    await files.rename(`${kept}/${name}`, to).catch(unlessGone);
+    await files.syncDirectory(layout.rescued);
+  }
 }

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { sha256 } from "./sha256.ts";
 
 const sealLine = /^digest: (sha256:[0-9a-f]{64})\n/m;
 
@@ -11,7 +11,7 @@ const envelopeLengthMax = 2_000;
  */
 export function sealText(text: string): string {
   const at = text.search(/^spec:/m);
-  return `${text.slice(0, at)}digest: ${digestOf(text)}\n${text.slice(at)}`;
+  return `${text.slice(0, at)}digest: ${sha256(text)}\n${text.slice(at)}`;
 }
 
 /** Verifies a document's checksum. Returns `undefined` if an older version wrote the document without a checksum. */
@@ -19,9 +19,5 @@ export function isAsSealed(text: string): boolean | undefined {
   const match = sealLine.exec(text.slice(0, envelopeLengthMax));
   if (match === null) return undefined;
   const rest = text.slice(0, match.index) + text.slice(match.index + match[0].length);
-  return digestOf(rest) === match[1];
-}
-
-function digestOf(text: string): string {
-  return `sha256:${createHash("sha256").update(text).digest("hex")}`;
+  return sha256(rest) === match[1];
 }

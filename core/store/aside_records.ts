@@ -2,10 +2,11 @@ import type { StoreContext } from "./_context.ts";
 import { listNames, makeLastingDirectory } from "./_directories.ts";
 import { plainCodec, skipDamaged } from "./_document_text.ts";
 import { guarded } from "./_file_problems.ts";
+import type { OwnDocument } from "./document_types.ts";
 import type { AsideSpec } from "./documents.ts";
 import { encodeName } from "./layout.ts";
 import { ReplacedDocument } from "./own_document.ts";
-import type { OwnDocument, SetAside } from "./store.ts";
+import type { SetAside } from "./store.ts";
 
 const end = ".yaml";
 

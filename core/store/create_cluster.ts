@@ -4,12 +4,12 @@ import { readCluster } from "./_cluster_file.ts";
 import { contextOf, type StoreContext, type StoreOptions } from "./_context.ts";
 import { makeLastingDirectory, removeIfThere } from "./_directories.ts";
 import { guarded, isFileError } from "./_file_problems.ts";
-import { restrictRoot } from "./_restrict_root.ts";
 import { temporaryPath } from "./_temporary_files.ts";
+import { whileMounted } from "./_while_mounted.ts";
 import { type ClusterSpec, stateFormat } from "./documents.ts";
 import { Layout } from "./layout.ts";
+import { restrictRoot } from "./open_store.ts";
 import { SharedStore } from "./shared_store.ts";
-import { whileMounted } from "./_while_mounted.ts";
 import type { Store } from "./store.ts";
 
 /**

@@ -1,3 +1,4 @@
+import { shellQuote } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
 import { listNames, readIfThere } from "./_directories.ts";
 import { isAsSealed } from "./_seal.ts";
@@ -36,11 +37,15 @@ export async function handEditsIn(context: StoreContext, directory: string): Pro
         path: `${directory}/${document.name}`,
         isInForce: true,
         ...(isKnown && {
-          takeBack: `tail -n +2 ${quote(path)} > ${quote(`${directory}/${document.name}`)}`,
+          takeBack: `tail -n +2 ${shellQuote(path)} > ${
+            shellQuote(`${directory}/${document.name}`)
+          }`,
         }),
       });
     }
-    if (isEdited(copied)) edits.push({ path, isInForce: false, takeBack: `rm ${quote(path)}` });
+    if (isEdited(copied)) {
+      edits.push({ path, isInForce: false, takeBack: `rm ${shellQuote(path)}` });
+    }
     newest.delete(name.slice(0, -".yaml".length));
   }
   for (const { name } of newest.values()) {
@@ -64,8 +69,4 @@ function newestGenerations(names: readonly string[]) {
     newest.set(base, { name, generation });
   }
   return newest;
-}
-
-function quote(path: string): string {
-  return /^[\w./%@+:,=-]+$/.test(path) ? path : `'${path.replaceAll("'", `'\\''`)}'`;
 }

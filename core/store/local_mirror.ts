@@ -13,9 +13,9 @@ import {
 } from "./_directories.ts";
 import { guarded } from "./_file_problems.ts";
 import { servicesIn } from "./_service_files.ts";
+import type { OwnDocument } from "./document_types.ts";
 import { encodeName } from "./layout.ts";
 import type { MirrorEntry, MirrorIndex, TemplateCopy } from "./mirror_documents.ts";
-import type { OwnDocument } from "./store.ts";
 
 export class LocalMirror {
   readonly #context: StoreContext;

@@ -10,16 +10,15 @@ import {
 } from "./_directories.ts";
 import type { DocumentCache } from "./_document_cache.ts";
 import { plainCodec } from "./_document_text.ts";
-import { removeDocument } from "./_documents_in.ts";
 import { guarded, isFileError } from "./_file_problems.ts";
 import { sealText } from "./_seal.ts";
 import { replaceFile, temporaryPath } from "./_temporary_files.ts";
+import type { Generations } from "./document_types.ts";
 import type { GraphSpec, StateDocument } from "./documents.ts";
-import { LinkedGenerations, type SeenGenerations } from "./generations.ts";
+import { sha256 } from "./sha256.ts";
+import { LinkedGenerations, removeDocument, type SeenGenerations } from "./generations.ts";
 import { decodeName, encodeName, type Layout } from "./layout.ts";
 import type { GenerationCopy, RestoreSpec, ServiceCopy } from "./mirror_documents.ts";
-import { sha256 } from "./sha256.ts";
-import type { Generations } from "./store.ts";
 
 /** The sequence changes often, and its history is of no use. */
 const sequenceHistoryMs = 10 * 60_000;

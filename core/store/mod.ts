@@ -31,6 +31,7 @@ export {
   type HostSpec,
   type HostWantedSpec,
   type InputChange,
+  isAskedByPerson,
   type IssuedSpec,
   type JobRequestSpec,
   type JobRequestsSpec,
@@ -57,11 +58,9 @@ export {
   type TrustedSpec,
   type UpdateSpec,
 } from "./documents.ts";
-export { isAskedByPerson } from "./asked_by_person.ts";
 export { nextCursor } from "./events.ts";
 export type { HandEdit } from "./hand_edits.ts";
 export { decodeName, encodeName, Layout } from "./layout.ts";
-export type * from "./mirror_documents.ts";
 export { shortDigest } from "./mirror_files.ts";
 export { isInMemory, isShared, type Mount, mountAt, mountOf, parseMounts } from "./mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./probe_mount.ts";
@@ -69,6 +68,7 @@ export { openHeartbeats, openStore } from "./open_store.ts";
 export { openOwnStore, type OwnStoreOptions } from "./own_store.ts";
 export { fileClock } from "./_file_time.ts";
 export { FileDigests, partBytes, readPieces } from "./file_digests.ts";
+export { sha256 } from "./sha256.ts";
 export {
   bytesDigest,
   checkPackageFiles,
@@ -96,9 +96,7 @@ export type {
   CurrentPackage,
   EventLog,
   EventTail,
-  Generations,
   Ledger,
-  OwnDocument,
   Owned,
   OwnStore,
   Packages,
@@ -107,6 +105,7 @@ export type {
   SetAside,
   Store,
 } from "./store.ts";
-export { sha256 } from "./sha256.ts";
+export type { Generations, OwnDocument } from "./document_types.ts";
 export { isSure } from "./_stamp.ts";
+export type * from "./mirror_documents.ts";
 export type * from "./upkeep_documents.ts";

@@ -1,11 +1,10 @@
 import { fail } from "../base/mod.ts";
 import { readCluster } from "./_cluster_file.ts";
 import { contextOf, type StoreContext, type StoreOptions } from "./_context.ts";
-import { removeIfThere } from "./_directories.ts";
-import { guarded } from "./_file_problems.ts";
-import { restrictRoot } from "./_restrict_root.ts";
-import { SharedStore } from "./shared_store.ts";
+import { listNames, removeIfThere } from "./_directories.ts";
+import { guarded, isFileError } from "./_file_problems.ts";
 import { whileMounted } from "./_while_mounted.ts";
+import { SharedStore } from "./shared_store.ts";
 import type { Store } from "./store.ts";
 
 /**
@@ -55,4 +54,31 @@ export function openHeartbeats(
   cluster: string,
 ): Pick<Store, "beat" | "heartbeat"> {
   return new SharedStore(whileMounted(contextOf(options), cluster));
+}
+
+const groupAndOthers = 0o077;
+
+/**
+ * Makes the state directory accessible only to its owner, because it holds inputs, template files and log excerpts. All
+ * agents run as the same user. If the root belongs to another user, as the top of a share may, its subdirectories are
+ * restricted instead.
+ */
+export async function restrictRoot(context: StoreContext): Promise<void> {
+  if (await restrict(context, await context.files.realPath(context.root))) return;
+  for (const name of await listNames(context, context.root)) {
+    await restrict(context, `${context.root}/${name}`);
+  }
+}
+
+/** Returns false if the file system refuses the change. */
+async function restrict({ files }: StoreContext, path: string): Promise<boolean> {
+  const found = await files.stat(path);
+  if (found?.kind !== "directory" || (found.mode & groupAndOthers) === 0) return true;
+  try {
+    await files.setMode(path, found.mode & ~groupAndOthers);
+    return true;
+  } catch (error) {
+    if (isFileError(error, "EPERM", "EACCES", "EROFS", "EIO")) return false;
+    throw error;
+  }
 }

@@ -14,8 +14,8 @@ import {
 import { guarded, isFileError } from "./_file_problems.ts";
 import { sealText } from "./_seal.ts";
 import { replaceFile } from "./_temporary_files.ts";
+import type { OwnDocument } from "./document_types.ts";
 import { stateFormat } from "./documents.ts";
-import type { OwnDocument } from "./store.ts";
 
 /** How missing parent directories of a document are handled. */
 export type ParentRule =

@@ -7,21 +7,15 @@ import { plainCodec, type SpecCodec } from "./_document_text.ts";
 import { guarded } from "./_file_problems.ts";
 import { KnownSince } from "./_known_since.ts";
 import { servicesIn } from "./_service_files.ts";
+import { isTemporary } from "./_temporary_files.ts";
+import { AsideRecords } from "./aside_records.ts";
+import type { OwnDocument } from "./document_types.ts";
+import type { MarkSpec } from "./documents.ts";
 import { decodeName, encodeName } from "./layout.ts";
 import { JournalLedger } from "./ledger.ts";
 import { LocalMirror } from "./local_mirror.ts";
 import { ReplacedDocument } from "./own_document.ts";
-import { isTemporary } from "./_temporary_files.ts";
-import { AsideRecords } from "./aside_records.ts";
-import type { MarkSpec } from "./documents.ts";
-import type {
-  AgentSpec,
-  Ledger,
-  OwnDocument,
-  OwnStore,
-  PlacementsSpec,
-  SetAside,
-} from "./store.ts";
+import type { AgentSpec, Ledger, OwnStore, PlacementsSpec, SetAside } from "./store.ts";
 
 export interface OwnStoreOptions {
   readonly clock: Clock;

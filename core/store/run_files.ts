@@ -3,13 +3,18 @@ import type { StoreContext } from "./_context.ts";
 import { listNames, removeTree } from "./_directories.ts";
 import type { DocumentCache } from "./_document_cache.ts";
 import { plainCodec } from "./_document_text.ts";
-import { documentsIn, removeDocument } from "./_documents_in.ts";
 import { guarded, isFileError } from "./_file_problems.ts";
-import { LinkedGenerations, type SeenGenerations } from "./generations.ts";
+import type { Generations, OwnDocument } from "./document_types.ts";
+import {
+  documentsIn,
+  LinkedGenerations,
+  removeDocument,
+  type SeenGenerations,
+} from "./generations.ts";
 import { encodeName, type Layout } from "./layout.ts";
 import { ReplacedDocument } from "./own_document.ts";
 import type { LeftSpec, ResultsSpec, RunSpec } from "./run_documents.ts";
-import type { Generations, OwnDocument, RunStore } from "./store.ts";
+import type { RunStore } from "./store.ts";
 
 /** The maximum number of hosts whose results are read or created concurrently. */
 const hostsAtOnceMax = 16;

@@ -1,5 +1,3 @@
-import { rescueKept } from "./_rescue.ts";
-import { isAskedByPerson } from "./asked_by_person.ts";
 import {
   compareStrings,
   type Json,
@@ -13,52 +11,49 @@ import { type StoreContext, uniqueName } from "./_context.ts";
 import { listNames, removeTree } from "./_directories.ts";
 import { DocumentCache } from "./_document_cache.ts";
 import { plainCodec, type SpecCodec } from "./_document_text.ts";
-import { documentsIn, removeDocument } from "./_documents_in.ts";
 import { guarded, isFileError } from "./_file_problems.ts";
-import { ServiceRemoval } from "./_removal.ts";
-import { listAndSweep } from "./_temporary_files.ts";
-import { type ClaimLists, LinkedClaims } from "./claims.ts";
+import { rescueKept, ServiceRemoval } from "./_removal.ts";
 import { stampsOf } from "./_stamp.ts";
+import { listAndSweep } from "./_temporary_files.ts";
 import { HostAuditLog } from "./audit_log.ts";
-import type {
-  AbsenceSpec,
-  ClusterSpec,
-  GraphSpec,
-  HostDataSpec,
-  HostSpec,
-  HostWantedSpec,
-  JobRequestsSpec,
-  JobsSpec,
-  ObservedSpec,
-  RelocationSpec,
-  ReportedSpec,
-  SealSpec,
-  SecretRef,
-  SecretSpec,
-  ServiceSpec,
-  StateDocument,
-  TokenSpec,
-  TrustedSpec,
+import { type ClaimLists, LinkedClaims } from "./claims.ts";
+import type { Generations, OwnDocument } from "./document_types.ts";
+import {
+  type AbsenceSpec,
+  type ClusterSpec,
+  type GraphSpec,
+  type HostDataSpec,
+  type HostSpec,
+  type HostWantedSpec,
+  isAskedByPerson,
+  type JobRequestsSpec,
+  type JobsSpec,
+  type ObservedSpec,
+  type RelocationSpec,
+  type ReportedSpec,
+  type SealSpec,
+  type SecretRef,
+  type SecretSpec,
+  type ServiceSpec,
+  type StateDocument,
+  type TokenSpec,
+  type TrustedSpec,
 } from "./documents.ts";
+import { HostEventLog } from "./events.ts";
+import {
+  documentsIn,
+  LinkedGenerations,
+  removeDocument,
+  type SeenGenerations,
+} from "./generations.ts";
 import { type HandEdit, handEditsIn } from "./hand_edits.ts";
 import { HeartbeatFiles } from "./heartbeat_files.ts";
-import { HostEventLog } from "./events.ts";
-import { LinkedGenerations, type SeenGenerations } from "./generations.ts";
 import { decodeName, encodeName, Layout } from "./layout.ts";
 import { MirrorFiles } from "./mirror_files.ts";
 import { ReplacedDocument } from "./own_document.ts";
 import { DirectoryPackages } from "./packages.ts";
 import { RunFiles } from "./run_files.ts";
-import type {
-  AuditLog,
-  Claims,
-  EventLog,
-  Generations,
-  OwnDocument,
-  Packages,
-  RunStore,
-  Store,
-} from "./store.ts";
+import type { AuditLog, Claims, EventLog, Packages, RunStore, Store } from "./store.ts";
 import { UpkeepFiles } from "./upkeep_files.ts";
 
 const graphCodec: SpecCodec<GraphSpec> = {

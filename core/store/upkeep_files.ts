@@ -3,11 +3,15 @@ import type { StoreContext } from "./_context.ts";
 import { listNames } from "./_directories.ts";
 import type { DocumentCache } from "./_document_cache.ts";
 import { plainCodec, type SpecCodec } from "./_document_text.ts";
-import { documentsIn, removeDocument } from "./_documents_in.ts";
 import { guarded } from "./_file_problems.ts";
-import { LinkedGenerations, type SeenGenerations } from "./generations.ts";
+import type { Generations } from "./document_types.ts";
+import {
+  documentsIn,
+  LinkedGenerations,
+  removeDocument,
+  type SeenGenerations,
+} from "./generations.ts";
 import { encodeName, type Layout } from "./layout.ts";
-import type { Generations } from "./store.ts";
 import type {
   AlertsSpec,
   BackupQueueSpec,
