@@ -6,13 +6,13 @@
  */
 export { formatBytes, formatMemory } from "./bytes.ts";
 export { assert, InvariantError, unreachable } from "./assert.ts";
-export { mapAtOnce, waitAtMost } from "./at_once.ts";
-export { shareLines } from "./share_lines.ts";
+export { mapAtOnce, waitAtMost } from "./concurrency.ts";
+export { shareLines } from "./nfs_setup.ts";
 export { awaitedNames } from "./awaited_names.ts";
 export { type ProblemCode, problemCodes } from "./codes/mod.ts";
 export { formatDurationMs, parseDurationMs } from "./duration.ts";
 export { formatEndpoint, parseEndpoint } from "./endpoint_text.ts";
-export { fetchedPath, privateFilesName } from "./fetched_path.ts";
+export { fetchedPath, privateFilesName } from "./package_paths.ts";
 export { isMemoryFileSystem, isSharedFileSystem } from "./file_systems.ts";
 export { Float } from "./float.ts";
 export { compareStrings, type Json, type JsonObject, sameJson, stableJson } from "./json.ts";
@@ -44,5 +44,5 @@ export { RecentlyUsed, type RecentlyUsedBounds } from "./recently_used.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";
-export { whoGivesWay } from "./who_gives_way.ts";
+export { whoGivesWay } from "./fair_eviction.ts";
 export { type WaitCode, waitCodes, type WaitReason } from "./wait_reason.ts";

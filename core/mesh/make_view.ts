@@ -6,8 +6,8 @@ import {
   partsOfInstanceId,
   standsFor,
 } from "../plan/mod.ts";
-import { type CopiesElsewhere, ledElsewhere } from "./elsewhere.ts";
-import { type PlacedService, portMeant, portsOf, type Related, showsCopies } from "./reached.ts";
+import { type CopiesElsewhere, ledElsewhere } from "./external_replicas.ts";
+import { type PlacedService, portMeant, portsOf, type Related, showsCopies } from "./endpoints.ts";
 import type { Steadiness } from "./steadiness.ts";
 import type { Copy, ServiceView, View } from "./view.ts";
 

@@ -17,8 +17,8 @@ export {
   lookupScope,
   selectInstances,
   type Viewer,
-} from "./look_up.ts";
-export { type CopiesElsewhere, ledElsewhere, readElsewhere } from "./elsewhere.ts";
+} from "./lookup.ts";
+export { type CopiesElsewhere, ledElsewhere, readElsewhere } from "./external_replicas.ts";
 export {
   endpointsOf,
   type PlacedService,
@@ -26,7 +26,7 @@ export {
   type Related,
   showsCopies,
   tellsPlace,
-} from "./reached.ts";
+} from "./endpoints.ts";
 export {
   copiesOfAll,
   type KnownService,
@@ -36,7 +36,7 @@ export {
   viewOfAll,
 } from "./make_view.ts";
 export { Steadiness } from "./steadiness.ts";
-export { type PastChange, rivalsOf, shortOf } from "./damping.ts";
+export { type PastChange, rivalsOf, shortOf } from "./input_rate_limit.ts";
 export {
   decide,
   type Decision,
@@ -54,7 +54,7 @@ export {
   refuseChild,
   refuseDeletion,
   rulesFor,
-} from "./child.ts";
+} from "./child_services.ts";
 export { type DnsQuery, readQuery } from "./dns_query.ts";
 export { type DnsRecord, type DnsReply, replyBytesMax, writeReply } from "./dns_reply.ts";
 export {
@@ -63,6 +63,6 @@ export {
   type NamedCopy,
   type NamedService,
   nameService,
-} from "./named_service.ts";
-export { type KnownNames, type NameSubject, Zone } from "./names.ts";
+} from "./dns_names.ts";
+export { type KnownNames, type NameSubject, Zone } from "./dns_zone.ts";
 export type { CopiesByNode, Copy, ServiceView, View, ViewedSelf } from "./view.ts";

@@ -7,7 +7,7 @@ import {
   sameJson,
 } from "../base/mod.ts";
 import type { ControlRule } from "../plan/mod.ts";
-import { leastMs, type PastChange, sincePerson } from "./damping.ts";
+import { leastMs, type PastChange, sincePerson } from "./input_rate_limit.ts";
 
 /** The maximum length of a proposal's reason. */
 const whyCharactersMax = 200;

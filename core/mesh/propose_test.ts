@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Json, JsonObject } from "../base/mod.ts";
-import type { PastChange } from "./damping.ts";
+import type { PastChange } from "./input_rate_limit.ts";
 import { decide, type Decision, type Proposal, type ProposedService } from "./propose.ts";
 
 const scaler = { by: "shop/scaler-0", template: "scaler" };

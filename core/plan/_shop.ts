@@ -1,12 +1,12 @@
 /** Test fixtures for the planner: small graphs, hosts and plugins. */
 import type { Json, JsonObject } from "../base/mod.ts";
 import { type Clout, jsonToClout, type Vertex } from "../clout/mod.ts";
-import type { Instance } from "./instance.ts";
-import type { HostInventory } from "./inventory.ts";
-import { planService } from "./plan_service.ts";
-import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
-import type { PlacementNeeds } from "./units.ts";
-import { followsOf } from "./workload.ts";
+import type { Instance } from "./instances/instance.ts";
+import type { HostInventory } from "./placement/inventory.ts";
+import { planService } from "./service/plan_service.ts";
+import type { ServicePlan, ServicePlanInput } from "./service/service_plan.ts";
+import type { PlacementNeeds } from "./placement/make_units.ts";
+import { followsOf } from "./graph/node_kinds.ts";
 
 const profile = "org.khutulun:1.0";
 export const ref = { namespace: "default", service: "shop" };

@@ -1,7 +1,7 @@
 import type { Clout, Edge } from "../clout/mod.ts";
-import { isInside } from "./inside.ts";
-import type { Instance } from "./instance.ts";
-import { followsOf } from "./workload.ts";
+import { isInside } from "./graph/inside.ts";
+import type { Instance } from "./instances/instance.ts";
+import { followsOf } from "./graph/node_kinds.ts";
 
 /** A graph with its placed instances. */
 export interface PlacedGraph {

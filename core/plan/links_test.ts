@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { graph, host, plan } from "./_shop.ts";
-import type { Stopped } from "./instance.ts";
+import type { Stopped } from "./instances/instance.ts";
 import { targetOf } from "./links.ts";
-import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
+import type { ServicePlan, ServicePlanInput } from "./service/service_plan.ts";
 
 const shop = graph({
   db: {},

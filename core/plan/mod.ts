@@ -10,27 +10,37 @@
  * - `schedules/`: systemd calendar expressions for jobs and backups.
  * - `runtime/`: decisions for running services, such as failover, rolling updates and workflow progress.
  */
-export { markAway } from "./away.ts";
-export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./backups.ts";
-export { withCertificateChanges } from "./certificate_changes.ts";
+export { markAway } from "./service/downtime.ts";
+export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./policies/backups.ts";
+export { withCertificateChanges } from "./service/certificate_changes.ts";
 export {
   certificatesIn,
   type CertificateWish,
   certificateWishOf,
   isCertificate,
   type NamedCertificate,
-} from "./certificates.ts";
-export { type Calendar, parseCalendar, zoneNamed } from "./calendar.ts";
-export { nextTimeWithoutGaps } from "./calendar_shifts.ts";
-export { countTimes, isEverDue, nextTime } from "./calendar_times.ts";
-export { type ControlRule, readControls } from "./control.ts";
-export { arrangeHostPlan } from "./arrange_host_plan.ts";
-export { planDigest, type WholePlan } from "./plan_digest.ts";
-export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instance.ts";
-export { durationMs } from "./values.ts";
-export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./exclusive.ts";
-export { type CopyHost, isCopyDue, mayBeTakenOver, nodesOnEachHost } from "./each_host.ts";
-export { isOpenToServices, type OtherNode, otherNodesIn, standsFor } from "./elsewhere.ts";
+} from "./graph/certificates.ts";
+export { type Calendar, parseCalendar, zoneNamed } from "./schedules/calendar.ts";
+export { nextTimeWithoutGaps } from "./schedules/clock_changes.ts";
+export { countTimes, isEverDue, nextTime } from "./schedules/calendar_times.ts";
+export { type ControlRule, readControls } from "./policies/control.ts";
+export { arrangeHostPlan } from "./steps/arrange_host_plan.ts";
+export { planDigest, type WholePlan } from "./service/plan_digest.ts";
+export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instances/instance.ts";
+export { durationMs } from "./graph/values.ts";
+export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./runtime/exclusive.ts";
+export {
+  type CopyHost,
+  isCopyDue,
+  mayBeTakenOver,
+  nodesOnEachHost,
+} from "./instances/each_host.ts";
+export {
+  isOpenToServices,
+  type OtherNode,
+  otherNodesIn,
+  standsFor,
+} from "./graph/external_nodes.ts";
 export {
   type FailoverDuty,
   failoverDuty,
@@ -38,7 +48,7 @@ export {
   takeoverOrder,
   takeoverRank,
   takeoverStepMs,
-} from "./failover.ts";
+} from "./runtime/failover.ts";
 export {
   contentKind,
   type HeldData,
@@ -47,11 +57,11 @@ export {
   isMountedByService,
   mayHoldData,
   mountedType,
-} from "./held_data.ts";
-export { insideEdges, isInside, outermost } from "./inside.ts";
-export { hashText } from "./hash.ts";
-export { followsOf, isProgram, isWorkload } from "./workload.ts";
-export { fewestCopies } from "./instantiate.ts";
+} from "./instances/held_data.ts";
+export { insideEdges, isInside, outermost } from "./graph/inside.ts";
+export { hashText } from "./placement/hash.ts";
+export { followsOf, isProgram, isWorkload } from "./graph/node_kinds.ts";
+export { fewestCopies } from "./instances/instantiate.ts";
 export {
   type HeldClaim,
   type HostInventory,
@@ -59,19 +69,19 @@ export {
   isAway,
   type Machine,
   type Resources,
-} from "./inventory.ts";
-export { requestsOf } from "./limits.ts";
+} from "./placement/inventory.ts";
+export { requestsOf } from "./graph/resources.ts";
 export {
   compareInstanceIds,
   escapeName,
   instanceId,
   partsOfInstanceId,
   resourceName,
-} from "./names.ts";
-export { type DirectoryEnd, keepData, removedDirectories } from "./keep_data.ts";
+} from "./instances/names.ts";
+export { type DirectoryEnd, keepData, removedDirectories } from "./steps/keep_data.ts";
 export { leadsToAll, targetOf } from "./links.ts";
-export { endOf, hasOperations, isRun } from "./operations.ts";
-export { dependencyType, type Ordered, topologicalOrder } from "./order.ts";
+export { endOf, hasOperations, isRun } from "./graph/operations.ts";
+export { dependencyType, type Ordered, topologicalOrder } from "./graph/dependency_order.ts";
 export {
   type IsolationRule,
   readRunningRules,
@@ -79,9 +89,9 @@ export {
   ruledProperties,
   stoppedByPolicy,
 } from "./running.ts";
-export { planService } from "./plan_service.ts";
-export { type HostShare, sharesOf, sumOfShares } from "./shares.ts";
-export type { Released, Replaced } from "./release_last.ts";
+export { planService } from "./service/plan_service.ts";
+export { type HostShare, sharesOf, sumOfShares } from "./placement/host_usage.ts";
+export type { Released, Replaced } from "./steps/removal_order.ts";
 export type {
   HostPlan,
   InstanceChange,
@@ -91,7 +101,7 @@ export type {
   ServicePlanInput,
   StayingDirectory,
   Wait,
-} from "./service_plan.ts";
+} from "./service/service_plan.ts";
 export {
   type ArtifactSource,
   type Effect,
@@ -107,9 +117,9 @@ export {
   stepText,
   type WriteEffect,
 } from "./step.ts";
-export { type ScalableNode, scalableNodes, type Scale } from "./scale.ts";
-export { hasTimes, scheduleOf } from "./schedule.ts";
-export { clockChangeProblems } from "./schedule_checks.ts";
+export { type ScalableNode, scalableNodes, type Scale } from "./instances/scale.ts";
+export { hasTimes, scheduleOf } from "./schedules/schedule.ts";
+export { clockChangeProblems } from "./schedules/schedule_checks.ts";
 export {
   isEnded,
   progressOf,
@@ -120,13 +130,13 @@ export {
   tasksOf,
   type TaskState,
   triggerEventOf,
-} from "./run.ts";
-export { askedBy, stoppedBy, type StopRequests } from "./stopped.ts";
-export { Targets } from "./targets.ts";
-export { changesToldBySteps } from "./told_by_steps.ts";
-export { commonCommand, joinSteps, splitTogether } from "./together.ts";
+} from "./runtime/workflow_progress.ts";
+export { askedBy, stoppedBy, type StopRequests } from "./instances/stopped.ts";
+export { Targets } from "./instances/targets.ts";
+export { changesToldBySteps } from "./service/implied_changes.ts";
+export { commonCommand, joinSteps, splitTogether } from "./steps/batching.ts";
 export { readUpdateRules, type TurnPeer, type UpdateRule, whyNotYet } from "./turns.ts";
-export { isAbout, isRefusal } from "./placement_problems.ts";
-export type { PlacementNeeds } from "./units.ts";
-export { hostZone, toLocal } from "./time_zone.ts";
-export { withStorage } from "./storage.ts";
+export { isAbout, isRefusal } from "./placement/placement_problems.ts";
+export type { PlacementNeeds } from "./placement/make_units.ts";
+export { hostZone, toLocal } from "./schedules/time_zone.ts";
+export { withStorage } from "./graph/storage.ts";

@@ -1,9 +1,9 @@
-import type { HostRoom } from "./host_room.ts";
-import type { Claim } from "./instance.ts";
-import { isAway } from "./inventory.ts";
-import { compareInstanceIds } from "./names.ts";
-import type { Reason } from "./reason.ts";
-import type { HostReason, Place, Placement, RefusedUnit, Unit } from "./unit.ts";
+import type { HostRoom } from "./placement/host_state.ts";
+import type { Claim } from "./instances/instance.ts";
+import { isAway } from "./placement/inventory.ts";
+import { compareInstanceIds } from "./instances/names.ts";
+import type { Reason } from "./placement/reason.ts";
+import type { HostReason, Place, Placement, RefusedUnit, Unit } from "./placement/types.ts";
 
 /**
  * Up to `exhaustiveHostsMax` hosts, all hosts are scored. In larger clusters, `choicesMin` fitting hosts are sampled

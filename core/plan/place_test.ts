@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { graph, host, plan } from "./_shop.ts";
-import type { HostInventory } from "./inventory.ts";
-import type { ServicePlan } from "./service_plan.ts";
+import type { HostInventory } from "./placement/inventory.ts";
+import type { ServicePlan } from "./service/service_plan.ts";
 
 const three = [
   host("a", { labels: { zone: "east", disk: "ssd" } }),

@@ -7,7 +7,7 @@ import {
   type Where,
 } from "../base/mod.ts";
 import type { CloutIndex, Policy, Value } from "../clout/mod.ts";
-import { number } from "./values.ts";
+import { number } from "./graph/values.ts";
 
 /** The profile that defines the supported policy types. */
 const profile = "org.khutulun:1.0";

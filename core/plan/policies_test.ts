@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../base/mod.ts";
 import { graph, host, plan, realise } from "./_shop.ts";
-import type { HostInventory } from "./inventory.ts";
-import type { ServicePlan } from "./service_plan.ts";
+import type { HostInventory } from "./placement/inventory.ts";
+import type { ServicePlan } from "./service/service_plan.ts";
 
 type Policies = Record<string, { type: string; targets: string[]; properties?: JsonObject }>;
 

@@ -1,9 +1,9 @@
 import { type JsonObject, type Problem, problem, stableJson } from "../base/mod.ts";
 import type { Clout, Policy } from "../clout/mod.ts";
-import type { Instance } from "./instance.ts";
+import type { Instance } from "./instances/instance.ts";
 import { whereOf } from "./policies.ts";
-import { durationMs } from "./values.ts";
-import { isWorkload } from "./workload.ts";
+import { durationMs } from "./graph/values.ts";
+import { isWorkload } from "./graph/node_kinds.ts";
 
 /** The settings of a Restart policy. Omitted settings come from the node's own properties. */
 export interface RestartRule {

@@ -1,9 +1,9 @@
 import type { WaitReason } from "../base/mod.ts";
 import { type Clout, CloutIndex, type Policy } from "../clout/mod.ts";
-import { outermost } from "./inside.ts";
-import { spansHosts } from "./one_host.ts";
+import { outermost } from "./graph/inside.ts";
+import { spansHosts } from "./policies/single_host.ts";
 import { readPolicies } from "./policies.ts";
-import { durationMs } from "./values.ts";
+import { durationMs } from "./graph/values.ts";
 
 /** The rolling update settings of a node. */
 export interface UpdateRule {

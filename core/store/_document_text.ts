@@ -1,6 +1,6 @@
 import { fail, type Json, type JsonObject, ProblemError } from "../base/mod.ts";
 import { parseData, writeYaml } from "../yaml/mod.ts";
-import { sealText } from "./_seal.ts";
+import { sealText } from "./documents/checksum.ts";
 import { type StateDocument, stateFormat } from "./documents.ts";
 
 /** Encodes and decodes one kind of document. */

@@ -1,7 +1,7 @@
 import { ProblemError } from "../base/mod.ts";
 import { FileError } from "../ports/mod.ts";
 import { type StoreContext, uniqueName } from "./_context.ts";
-import { removeIfThere } from "./_directories.ts";
+import { removeIfThere } from "./files/directories.ts";
 
 /** How long a measurement of the file system's clock is cached. A failed measurement is retried after `retryMs`. */
 const validMs = 10 * 60 * 1_000;

@@ -8,9 +8,9 @@
 import { RecentlyUsed } from "../base/mod.ts";
 import type { Files } from "../ports/mod.ts";
 import type { StoreContext } from "./_context.ts";
-import { parentOf } from "./_directories.ts";
-import { isFileError } from "./_file_problems.ts";
-import { isTemporary } from "./_temporary_files.ts";
+import { parentOf } from "./files/directories.ts";
+import { isFileError } from "./files/file_problems.ts";
+import { isTemporary } from "./files/temporary_files.ts";
 
 /** `stat()` trusts the names of a directory for this long after the directory was opened. Missing names are never trusted. */
 const revalidatedMs = 1_000;

@@ -1,15 +1,15 @@
 import { commonNamespace, defaultNamespace, fail } from "../base/mod.ts";
 import { writeYaml } from "../yaml/mod.ts";
-import { readCluster } from "./_cluster_file.ts";
+import { readCluster } from "./shared/cluster_file.ts";
 import { contextOf, type StoreContext, type StoreOptions } from "./_context.ts";
-import { makeLastingDirectory, removeIfThere } from "./_directories.ts";
-import { guarded, isFileError } from "./_file_problems.ts";
-import { temporaryPath } from "./_temporary_files.ts";
-import { whileMounted } from "./_while_mounted.ts";
+import { makeLastingDirectory, removeIfThere } from "./files/directories.ts";
+import { guarded, isFileError } from "./files/file_problems.ts";
+import { temporaryPath } from "./files/temporary_files.ts";
+import { whileMounted } from "./mount/mount_guard.ts";
 import { type ClusterSpec, stateFormat } from "./documents.ts";
-import { Layout } from "./layout.ts";
-import { restrictRoot } from "./open_store.ts";
-import { SharedStore } from "./shared_store.ts";
+import { Layout } from "./files/layout.ts";
+import { restrictRoot } from "./shared/open_store.ts";
+import { SharedStore } from "./shared/shared_store.ts";
 import type { Store } from "./store.ts";
 
 /**

@@ -1,12 +1,12 @@
 import { formatServiceRef } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
-import { mergeByTime, parseEvent } from "./_event_lines.ts";
-import { listNames, makeLastingDirectory, readIfThere } from "./_directories.ts";
-import { guarded, isFileError, isRecallTimeout } from "./_file_problems.ts";
+import { mergeByTime, parseEvent } from "./logs/event_lines.ts";
+import { listNames, makeLastingDirectory, readIfThere } from "./files/directories.ts";
+import { guarded, isFileError, isRecallTimeout } from "./files/file_problems.ts";
 import type { StateEvent } from "./documents.ts";
-import { HostEventTail } from "./event_tail.ts";
-import { Layout } from "./layout.ts";
-import { linesBackwards, linesBackwardsIn } from "./_log_backwards.ts";
+import { HostEventTail } from "./logs/event_tail.ts";
+import { Layout } from "./files/layout.ts";
+import { linesBackwards, linesBackwardsIn } from "./logs/read_backwards.ts";
 import type { EventLog, EventQuery, EventTail, TailOptions } from "./store.ts";
 
 /** The log is rotated at this size. */

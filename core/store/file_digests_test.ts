@@ -1,6 +1,6 @@
 import { equal } from "node:assert/strict";
 import { FileDigests } from "./file_digests.ts";
-import { bytesDigest } from "./package_digest.ts";
+import { bytesDigest } from "./packages/package_digest.ts";
 
 const info = {
   kind: "file",

@@ -1,6 +1,11 @@
 import { compareStrings, fail, RecentlyUsed, waitAtMost } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
-import { listNames, makeLastingDirectory, readIfThere, removeIfThere } from "./_directories.ts";
+import {
+  listNames,
+  makeLastingDirectory,
+  readIfThere,
+  removeIfThere,
+} from "./files/directories.ts";
 import type { DocumentCache } from "./_document_cache.ts";
 import {
   epochOf,
@@ -9,13 +14,13 @@ import {
   skipDamaged,
   type SpecCodec,
 } from "./_document_text.ts";
-import { guarded, isFileError } from "./_file_problems.ts";
-import { underLock } from "./_lock.ts";
-import { sweepTemporary, temporaryPath } from "./_temporary_files.ts";
-import { isConflict } from "./change_document.ts";
-import type { Generations, WriteOptions } from "./document_types.ts";
+import { guarded, isFileError } from "./files/file_problems.ts";
+import { underLock } from "./files/lock.ts";
+import { sweepTemporary, temporaryPath } from "./files/temporary_files.ts";
+import { isConflict } from "./documents/change_document.ts";
+import type { Generations, WriteOptions } from "./documents/types.ts";
 import { type StateDocument, stateFormat } from "./documents.ts";
-import { decodeName } from "./layout.ts";
+import { decodeName } from "./files/layout.ts";
 
 /** The newest generations, up to this number, are never pruned. */
 const historyMin = 20;

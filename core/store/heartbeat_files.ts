@@ -1,7 +1,7 @@
 import type { StoreContext } from "./_context.ts";
-import { makeLastingDirectory, readIfThere, removeIfThere } from "./_directories.ts";
-import { guarded, isFileError } from "./_file_problems.ts";
-import type { Layout } from "./layout.ts";
+import { makeLastingDirectory, readIfThere, removeIfThere } from "./files/directories.ts";
+import { guarded, isFileError } from "./files/file_problems.ts";
+import type { Layout } from "./files/layout.ts";
 
 /**
  * Longer than any heartbeat, so that an overwrite covers all of the previous text. Readers of all versions trim the

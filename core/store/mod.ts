@@ -59,13 +59,20 @@ export {
   type UpdateSpec,
 } from "./documents.ts";
 export { nextCursor } from "./events.ts";
-export type { HandEdit } from "./hand_edits.ts";
-export { decodeName, encodeName, Layout } from "./layout.ts";
-export { shortDigest } from "./mirror_files.ts";
-export { isInMemory, isShared, type Mount, mountAt, mountOf, parseMounts } from "./mount_table.ts";
+export type { HandEdit } from "./documents/hand_edits.ts";
+export { decodeName, encodeName, Layout } from "./files/layout.ts";
+export { shortDigest } from "./shared/mirror_files.ts";
+export {
+  isInMemory,
+  isShared,
+  type Mount,
+  mountAt,
+  mountOf,
+  parseMounts,
+} from "./mount/mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./probe_mount.ts";
-export { openHeartbeats, openStore } from "./open_store.ts";
-export { openOwnStore, type OwnStoreOptions } from "./own_store.ts";
+export { openHeartbeats, openStore } from "./shared/open_store.ts";
+export { openOwnStore, type OwnStoreOptions } from "./local/local_store.ts";
 export { fileClock } from "./_file_time.ts";
 export { FileDigests, partBytes, readPieces } from "./file_digests.ts";
 export { sha256 } from "./sha256.ts";
@@ -78,17 +85,11 @@ export {
   type PackageFile,
   packageLimits,
   sizeOfFile,
-} from "./package_digest.ts";
-export type {
-  LeftOfInstance,
-  LeftSpec,
-  ResultsSpec,
-  RunSpec,
-  TaskResult,
-} from "./run_documents.ts";
-export type { FilePart } from "./sent_files.ts";
+} from "./packages/package_digest.ts";
+export type { LeftOfInstance, LeftSpec, ResultsSpec, RunSpec, TaskResult } from "./schemas/runs.ts";
+export type { FilePart } from "./packages/uploaded_files.ts";
 export { isDamaged, skipDamaged } from "./_document_text.ts";
-export { changeDocument, isConflict } from "./change_document.ts";
+export { changeDocument, isConflict } from "./documents/change_document.ts";
 export type {
   AgentSpec,
   AuditLog,
@@ -105,7 +106,7 @@ export type {
   SetAside,
   Store,
 } from "./store.ts";
-export type { Generations, OwnDocument } from "./document_types.ts";
+export type { Generations, OwnDocument } from "./documents/types.ts";
 export { isSure } from "./_stamp.ts";
-export type * from "./mirror_documents.ts";
-export type * from "./upkeep_documents.ts";
+export type * from "./schemas/mirror.ts";
+export type * from "./schemas/maintenance.ts";

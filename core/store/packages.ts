@@ -1,17 +1,17 @@
 import { compareStrings, fail, type JsonObject, ProblemError } from "../base/mod.ts";
 import type { FileInfo } from "../ports/mod.ts";
 import type { StoreContext } from "./_context.ts";
-import { makeLastingDirectory, parentOf, removeTree } from "./_directories.ts";
+import { makeLastingDirectory, parentOf, removeTree } from "./files/directories.ts";
 import { plainCodec } from "./_document_text.ts";
-import { guarded, isFileError } from "./_file_problems.ts";
-import { listAndSweep, temporaryPath } from "./_temporary_files.ts";
-import { changeDocument } from "./change_document.ts";
+import { guarded, isFileError } from "./files/file_problems.ts";
+import { listAndSweep, temporaryPath } from "./files/temporary_files.ts";
+import { changeDocument } from "./documents/change_document.ts";
 import type { PackageRef } from "./documents.ts";
 import { fileNowMs } from "./_file_time.ts";
 import { FileDigests } from "./file_digests.ts";
 import { LinkedGenerations } from "./generations.ts";
-import { decodeName, Layout } from "./layout.ts";
-import { ReplacedDocument } from "./own_document.ts";
+import { decodeName, Layout } from "./files/layout.ts";
+import { ReplacedDocument } from "./documents/replaced_document.ts";
 import {
   checkPackageFiles,
   checkPackagePath,
@@ -19,8 +19,8 @@ import {
   packageDigest,
   type PackageFile,
   packageLimits,
-} from "./package_digest.ts";
-import { type FilePart, largeFile, SentFiles } from "./sent_files.ts";
+} from "./packages/package_digest.ts";
+import { type FilePart, largeFile, SentFiles } from "./packages/uploaded_files.ts";
 import type { CurrentPackage, PackageChooser, Packages, Succession } from "./store.ts";
 
 /** The metadata of one package version, stored as `<name>/<digest>.yaml` next to the directory with its files. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { MemoryState, problemCodeOf, walkCrashes } from "../../tests/support/memory_store.ts";
 import { contextOf, type StoreOptions } from "./_context.ts";
-import { packageDigest, type PackageFile } from "./package_digest.ts";
+import { packageDigest, type PackageFile } from "./packages/package_digest.ts";
 import { DirectoryPackages } from "./packages.ts";
 
 const where = { namespace: "common", kind: "template", name: "hello-world" } as const;

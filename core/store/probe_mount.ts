@@ -1,15 +1,15 @@
 import { formatDurationMs } from "../base/mod.ts";
 import { FileError, type Files, type Processes } from "../ports/mod.ts";
 import { contextOf, type StoreContext, type StoreOptions, uniqueName } from "./_context.ts";
-import { removeTree } from "./_directories.ts";
-import { fileProblem, isFileError } from "./_file_problems.ts";
+import { removeTree } from "./files/directories.ts";
+import { fileProblem, isFileError } from "./files/file_problems.ts";
 import {
   checkOptions,
   type CheckResult as Result,
   checkSquashed,
   deniedByServer,
-} from "./mount_checks.ts";
-import { type Mount, mountAt } from "./mount_table.ts";
+} from "./mount/mount_checks.ts";
+import { type Mount, mountAt } from "./mount/mount_table.ts";
 
 /** The result of one mount check, shown as a line of `khutulun doctor`. */
 export interface MountFinding extends Result {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../tests/support/memory_store.ts";
 import { type FaultRule, MemoryDisk, MemoryFiles } from "../sim/mod.ts";
-import { checkSquashed } from "./mount_checks.ts";
+import { checkSquashed } from "./mount/mount_checks.ts";
 import { probeMount } from "./probe_mount.ts";
 
 /** Runs the mount checks with the given faults, and returns the status of each check. */

@@ -1,5 +1,5 @@
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
-import type { Generations, OwnDocument } from "./document_types.ts";
+import type { Generations, OwnDocument } from "./documents/types.ts";
 import type {
   AbsenceSpec,
   AsideSpec,
@@ -29,13 +29,13 @@ import type {
   TokenSpec,
   TrustedSpec,
 } from "./documents.ts";
-import type { HandEdit } from "./hand_edits.ts";
-import type { LocalMirror } from "./local_mirror.ts";
-import type { MirrorFiles } from "./mirror_files.ts";
-import type { PackageFile } from "./package_digest.ts";
-import type { LeftSpec, ResultsSpec, RunSpec } from "./run_documents.ts";
-import type { FilePart } from "./sent_files.ts";
-import type { UpkeepFiles } from "./upkeep_files.ts";
+import type { HandEdit } from "./documents/hand_edits.ts";
+import type { LocalMirror } from "./local/local_mirror.ts";
+import type { MirrorFiles } from "./shared/mirror_files.ts";
+import type { PackageFile } from "./packages/package_digest.ts";
+import type { LeftSpec, ResultsSpec, RunSpec } from "./schemas/runs.ts";
+import type { FilePart } from "./packages/uploaded_files.ts";
+import type { UpkeepFiles } from "./shared/maintenance_files.ts";
 
 /** The shared storage of a cluster. Every operation may throw a `ProblemError` with a `STATE_…` code. */
 export interface Store {

@@ -1,0 +1,148 @@
+import { parseIp, type Problem, problem, type ProblemParts } from "../../base/mod.ts";
+import { type Clout, hasType, type Value, type Vertex } from "../../clout/mod.ts";
+import { durationMs } from "./values.ts";
+
+/** The settings of a Certificate node. */
+export interface CertificateWish {
+  /** Lowercased and deduplicated. */
+  readonly names: readonly string[];
+  /** Absent if the cluster's certificate authority issues the certificate. */
+  readonly acme?: {
+    readonly directory: string;
+    readonly agrees: boolean;
+    readonly email?: string;
+    readonly port: number;
+    /** External account binding (RFC 8555, section 7.3.4): the key identifier, and the name of the secret with the MAC key. */
+    readonly externalAccount?: { readonly id: string; readonly secret: string };
+    readonly dnsCommand?: readonly string[];
+    /** Secret names, by environment variable. */
+    readonly secretValues: Readonly<Record<string, string>>;
+  };
+  readonly lifeMs?: number;
+}
+
+const certificateType = "org.khutulun:1.0::Certificate";
+const externalAccountProperties = ["external_account_id", "external_account_key"];
+const acmeProperties = ["email", "challenge_port", "dns_command", ...externalAccountProperties];
+const dnsName = /^(\*\.)?([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
+
+/**
+ * Whether a node is a Certificate. A Certificate has no instances; its files are written to the hosts of the nodes that
+ * use it.
+ */
+export function isCertificate(vertex: Pick<Vertex, "types">): boolean {
+  return hasType(vertex, certificateType);
+}
+
+export function certificateWishOf({ properties }: Vertex): CertificateWish {
+  const get = (name: string) => properties.get(name) ?? undefined;
+  const [directory, email, secrets] = [get("acme"), get("email"), get("secret_values")];
+  const [dnsCommand, lifeMs] = [textsOf(get("dns_command")), durationMs(get("lifetime"))];
+  const [id, secret] = [get("external_account_id"), get("external_account_key")];
+  const acme = typeof directory === "string" && {
+    directory,
+    agrees: get("agree_to_terms") === true,
+    ...(typeof email === "string" && { email }),
+    port: Number(get("challenge_port") ?? 80),
+    ...(typeof id === "string" && typeof secret === "string" &&
+      { externalAccount: { id, secret } }),
+    ...(dnsCommand && { dnsCommand }),
+    secretValues: Object.fromEntries(secrets instanceof Map ? secrets : []),
+  };
+  return {
+    names: [...new Set(textsOf(get("names"))?.map((name) => name.toLowerCase()))],
+    ...(acme && { acme }),
+    ...(lifeMs !== undefined && { lifeMs }),
+  };
+}
+
+export interface NamedCertificate {
+  readonly node: string;
+  readonly wish: CertificateWish;
+}
+
+export function certificatesIn(clout: Clout | undefined): NamedCertificate[] {
+  return [...clout?.vertexes.values() ?? []].filter(isCertificate)
+    .map((vertex) => ({ node: vertex.name, wish: certificateWishOf(vertex) }));
+}
+
+/** Validates the Certificate nodes of a graph. */
+export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
+  const all = [...vertexes.values()];
+  return all.filter(isCertificate).flatMap((vertex) => {
+    const where = { subject: vertex.id, ...(vertex.source && { position: vertex.source }) };
+    const what = `Certificate "${vertex.id}" cannot be issued`;
+    const wrong = whyUnknown(vertex) ?? whyWrong(vertex, certificateWishOf(vertex));
+    if (wrong) return [problem("PLAN_CERTIFICATE", { what, where, ...wrong })];
+    if (all.some(({ edges }) => edges.some(({ target }) => target === vertex.id))) return [];
+    return [problem("PLAN_CERTIFICATE", {
+      severity: "warning",
+      what: `Certificate "${vertex.id}" is not issued: no node uses it`,
+      where,
+      fix: `Give a program the requirement: certificate: ${vertex.name}`,
+    })];
+  });
+}
+
+type Wrong = Pick<ProblemParts, "why" | "fix"> | undefined;
+
+function whyUnknown({ properties }: Vertex): Wrong {
+  const isKnown = (name: string) => {
+    const value = properties.get(name) ?? "";
+    return typeof value !== "object" || textsOf(value) !== undefined;
+  };
+  const unknown = ["names", "acme", ...acmeProperties].find((name) => !isKnown(name));
+  return unknown === undefined ? undefined : {
+    why: `The value of "${unknown}" is empty, or is not known before the service runs`,
+    fix: "Use a literal value or an input",
+  };
+}
+
+function whyWrong({ properties }: Vertex, { names, acme, lifeMs }: CertificateWish): Wrong {
+  const wrong = names.find((name) => !dnsName.test(name) && (acme || parseIp(name).length === 0));
+  if (wrong !== undefined) {
+    return {
+      why: `"${wrong}" is not a DNS name`,
+      fix: "Use a name such as shop.example.org. Write international names in punycode (xn--…)",
+    };
+  }
+  const has = (name: string) => (properties.get(name) ?? undefined) !== undefined;
+  if (acme === undefined) {
+    const needless = acmeProperties.find(has);
+    return needless === undefined ? undefined : {
+      why: `"${needless}" applies only to an ACME server`,
+      fix: 'Set "acme" to the directory URL of the server',
+    };
+  }
+  if (!/^https?:$/.test(URL.parse(acme.directory)?.protocol ?? "")) {
+    const fix = "Use a directory URL such as https://acme-v02.api.letsencrypt.org/directory";
+    return { why: `"${acme.directory}" is not an HTTP or HTTPS URL`, fix };
+  }
+  if (lifeMs !== undefined) {
+    return {
+      why: "The ACME server determines the certificate's lifetime",
+      fix: 'Leave out "lifetime"',
+    };
+  }
+  if (externalAccountProperties.some(has) && !acme.externalAccount) {
+    return {
+      why: "An external account binding needs both a key identifier and a key",
+      fix: 'Set both "external_account_id" and "external_account_key"',
+    };
+  }
+  if (acme.dnsCommand && has("challenge_port")) {
+    return {
+      why: "The certificate uses the DNS challenge, which needs no port",
+      fix: 'Leave out "challenge_port"',
+    };
+  }
+  if (!acme.dnsCommand && names.some((name) => name.startsWith("*"))) {
+    return { why: "A wildcard name requires the DNS challenge", fix: 'Add a "dns_command"' };
+  }
+}
+
+function textsOf(value: Value | undefined): string[] | undefined {
+  const isTexts = Array.isArray(value) && value.length > 0 &&
+    value.every((each) => typeof each === "string");
+  return isTexts ? [...value as string[]] : undefined;
+}

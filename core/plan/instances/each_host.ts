@@ -1,0 +1,147 @@
+/** `each_host` nodes, which run one replica on every matching host, like a Kubernetes DaemonSet. */
+import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
+import { whyNotSelected } from "../placement/eligibility.ts";
+import type { HeldData } from "./held_data.ts";
+import { outermost } from "../graph/inside.ts";
+import type { Instance } from "./instance.ts";
+import type { HostInventory } from "../placement/inventory.ts";
+import { partsOfInstanceId } from "./names.ts";
+import { type PlacementPolicies, readPolicies, type SelectorPolicy } from "../policies.ts";
+import { isProgram } from "../graph/node_kinds.ts";
+
+/** The host fields that determine whether a host gets a replica of an `each_host` node. */
+export type CopyHost = Pick<
+  HostInventory,
+  "id" | "name" | "labels" | "liveness" | "isLost" | "isDraining" | "isCordoned"
+>;
+
+/** The replica of an `each_host` node on one host. */
+export interface HostCopy {
+  readonly index: number;
+  readonly host: string;
+  /** The plan succeeds even if this replica cannot be placed, because the replica is new or its host is unreachable. */
+  readonly isOptional: boolean;
+}
+
+/** The existing state from which each host's replica index is derived. */
+export interface KnownCopies {
+  readonly hosts: ReadonlyMap<string, CopyHost>;
+  /** The desired instances, by id. */
+  readonly instances: ReadonlyMap<string, Instance>;
+  /** The instances that their hosts have not removed yet. */
+  readonly tombstones: readonly Instance[];
+  /** The hosts on which each instance has data, by instance id. */
+  readonly held: ReadonlyMap<string, readonly Pick<HeldData, "host">[]>;
+}
+
+/**
+ * Returns one replica of an `each_host` node for every host that its policies allow.
+ *
+ * A host that is down keeps its replica, or gets a replica that starts when the host returns. Replicas never fail over.
+ * A host that had a replica before gets the same index, and thus the same data.
+ */
+export function copiesOnHosts(
+  { id: vertex, name }: Pick<Vertex, "id" | "name">,
+  { placement }: Pick<PlacementPolicies, "placement">,
+  known: KnownCopies,
+): HostCopy[] {
+  const there = [...known.instances.values()].filter((each) => each.vertex === vertex);
+  const isThere = new Set(there.map(({ host }) => host));
+  const selectors = selectorsOf(name, placement);
+  const hosts = [...known.hosts.values()].filter((each) =>
+    mayHave(each, selectors, isThere.has(each.id))
+  );
+  const written = [...known.held].map(([id, [{ host }]]) => ({ ...partsOfInstanceId(id), host }));
+  const indexes = indexesOf(hosts.map(({ id }) => id), [
+    ...there,
+    ...written.filter(({ node }) => node === name),
+    ...known.tombstones.filter((each) => each.vertex === vertex),
+  ]);
+  // If the node has no replica yet, at least one replica must be placed.
+  const first = hosts.some(({ id }) => isThere.has(id))
+    ? undefined
+    : hosts.find(({ liveness }) => liveness === "alive");
+  return hosts.map(({ id: host, liveness }) => ({
+    index: indexes.get(host)!,
+    host,
+    isOptional: liveness !== "alive" || !(isThere.has(host) || host === first?.id),
+  }));
+}
+
+/** Returns the replica index for each host: the host's current or previous index, or else an unused index. */
+function indexesOf(
+  hosts: readonly string[],
+  earlier: readonly { readonly index: number; readonly host: string }[],
+): ReadonlyMap<string, number> {
+  const taken = new Set<number>();
+  const indexes = new Map<string, number>();
+  for (const { index, host } of earlier) {
+    if (!taken.has(index) && !indexes.has(host)) indexes.set(host, index);
+    taken.add(index);
+  }
+  let next = 0;
+  for (const host of hosts) {
+    if (indexes.has(host)) continue;
+    while (taken.has(next)) next++;
+    indexes.set(host, next++);
+  }
+  return indexes;
+}
+
+function mayHave(
+  host: CopyHost,
+  selectors: readonly SelectorPolicy[],
+  isThere: boolean,
+): boolean {
+  if (host.liveness === "left" || host.isLost || host.isDraining) return false;
+  return (isThere || !host.isCordoned) &&
+    selectors.every((each) => whyNotSelected(host, each) === undefined);
+}
+
+function selectorsOf(template: string, all: readonly SelectorPolicy[]): SelectorPolicy[] {
+  return all.filter(({ templates }) => templates.includes(template));
+}
+
+/** Returns the names of the `each_host` node templates. */
+export function nodesOnEachHost(clout: Clout): readonly string[] {
+  // Fast path: most graphs have no `each_host` policy.
+  const isOne = clout.service.policies.some(({ properties }) =>
+    properties.get("each_host") === true
+  );
+  return isOne ? [...readPolicies(new CloutIndex(clout)).eachHost.keys()] : [];
+}
+
+/**
+ * Whether the service must be replanned because a host lacks a replica of an `each_host` node, or has a replica that it
+ * should not have.
+ */
+export function isCopyDue(clout: Clout, instances: readonly Instance[], host: CopyHost): boolean {
+  const nodes = nodesOnEachHost(clout);
+  if (nodes.length === 0) return false;
+  const index = new CloutIndex(clout);
+  const { placement } = readPolicies(index);
+  return nodes.some((name) => {
+    const ids = index.ofTemplate(name).map(({ id }) => id);
+    const isThere = instances.some((each) =>
+      each.host === host.id && each.want !== "absent" && ids.includes(each.vertex)
+    );
+    return mayHave(host, selectorsOf(name, placement), isThere) !== isThere;
+  });
+}
+
+/**
+ * Returns the instances that may need a failover. A host is skipped if all its instances are already stranded and all
+ * its programs belong to `each_host` nodes.
+ */
+export function mayBeTakenOver(clout: Clout, instances: readonly Instance[]): readonly Instance[] {
+  const nodes = nodesOnEachHost(clout);
+  if (nodes.length === 0) return instances;
+  const mayMove = ({ vertex: id, stranded }: Instance) => {
+    const vertex = clout.vertexes.get(id);
+    return !stranded ||
+      isProgram(vertex) && !nodes.includes(outermost(clout, vertex!).name);
+  };
+  const wanted = instances.filter(({ want }) => want !== "absent");
+  const hosts = new Set(wanted.filter(mayMove).map(({ host }) => host));
+  return wanted.filter(({ host }) => hosts.has(host));
+}

@@ -1,0 +1,136 @@
+import { compareStrings, didYouMean, type Problem, problem } from "../../base/mod.ts";
+import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
+import { isCertificate } from "../graph/certificates.ts";
+import { standsFor } from "../graph/external_nodes.ts";
+import { insideEdges } from "../graph/inside.ts";
+import { called, type PlacementPolicies, readPolicies } from "../policies.ts";
+import { followsOf } from "../graph/node_kinds.ts";
+
+/** Replica counts that override the template, by node template. */
+export type Scale = Readonly<Record<string, number>>;
+
+/** A node as listed for scaling. */
+export interface ScalableNode {
+  readonly node: string;
+  /** The desired number of instances. */
+  readonly count: number;
+  /** The smallest count that is accepted. */
+  readonly min?: number;
+  /** The reason why the node cannot be scaled, if any. */
+  readonly why?: string;
+}
+
+/** Returns the nodes of a service that are not followers, sorted by name, and whether each node can be scaled. */
+export function scalableNodes(
+  clout: Clout,
+  { scale = {}, countOf }: {
+    readonly scale?: Scale;
+    /** Returns the instance count of a node that has no Redundancy policy and was not scaled. */
+    readonly countOf: (node: string) => number;
+  },
+): readonly ScalableNode[] {
+  const index = new CloutIndex(clout);
+  const policies = readPolicies(index);
+  const own = [...clout.vertexes.values()].filter((each) =>
+    !each.substitution && !standsFor(each) && !isCertificate(each) && followsOf(each) === undefined
+  );
+  return [...new Set(own.map(({ name }) => name))].sort(compareStrings).map((node) => {
+    const redundancy = policies.redundancy.get(node);
+    const count = copiesWanted(redundancy, scale[node])?.max ?? countOf(node);
+    const refused = whyNotScaled(index, policies, node, count);
+    return {
+      node,
+      count,
+      ...(redundancy && { min: redundancy.min }),
+      ...(refused && { why: refused.why }),
+    };
+  });
+}
+
+/**
+ * Returns a node's minimum and maximum replica counts, or `undefined` if the node has no Redundancy policy and was not
+ * scaled.
+ */
+export function copiesWanted(
+  policy: { readonly min: number; readonly max: number } | undefined,
+  scaled: number | undefined,
+): { readonly min: number; readonly max: number } | undefined {
+  return scaled === undefined
+    ? policy
+    : { min: Math.min(policy?.min ?? scaled, scaled), max: scaled };
+}
+
+export function isCountedElsewhere(vertex: Vertex): boolean {
+  return followsOf(vertex) !== undefined || insideEdges(vertex).length > 0;
+}
+
+/** Validates scale overrides. The node must exist, and its count must not be determined by another setting. */
+export function scaleProblems(
+  index: CloutIndex,
+  policies: PlacementPolicies,
+  scale: Scale,
+): Problem[] {
+  return Object.entries(scale).flatMap(([template, count]) => {
+    const why = whyNotScaled(index, policies, template, count);
+    return why === undefined ? [] : [problem("PLAN_SCALE", {
+      what: `Cannot have ${count} instances of "${template}"`,
+      where: { subject: template },
+      ...why,
+    })];
+  });
+}
+
+const namesShown = 10;
+
+function whyNotScaled(
+  index: CloutIndex,
+  policies: PlacementPolicies,
+  template: string,
+  count: number,
+): { readonly why: string; readonly fix?: string } | undefined {
+  const [vertex] = index.ofTemplate(template);
+  if (vertex === undefined) {
+    const names = [...new Set([...index.clout.vertexes.values()].map(({ name }) => name))];
+    return {
+      why: "The service has no such node",
+      fix: didYouMean(template, names) ?? `It has: ${names.slice(0, namesShown).join(", ")}`,
+    };
+  }
+  if (isCountedElsewhere(vertex)) {
+    return {
+      why: "The node's number of instances is determined by the nodes that it belongs to",
+      fix: "Scale those nodes instead",
+    };
+  }
+  const each = policies.eachHost.get(template);
+  if (each !== undefined) {
+    return {
+      why: `Policy ${called(each)} requires one instance on each host`,
+      fix:
+        `To choose hosts, use "hosts" or "labels" of that policy. Clear the count of an earlier scale command ` +
+        "with: khutulun service deploy NAME TEMPLATE",
+    };
+  }
+  if (vertex.count !== 1) {
+    return {
+      why: `The template sets a fixed number: "count" of "${template}" is ${vertex.count}`,
+      fix: redundancyFor(template, count),
+    };
+  }
+  const min = policies.redundancy.get(template)?.min ?? 0;
+  if (count >= min) return undefined;
+  return { why: `Its Redundancy policy wants at least ${min}`, fix: `Use ${min} or more` };
+}
+
+/** Returns instructions for replacing a fixed `count` with a Redundancy policy, which allows scaling. */
+function redundancyFor(template: string, count: number): string {
+  return [
+    `Use a Redundancy policy instead. In the template, remove "count" from "${template}", and add this to service_template:`,
+    "policies:",
+    `  - ${template}-instances:`,
+    "      type: Redundancy",
+    `      targets: [${template}]`,
+    `      properties: { min: ${Math.min(1, count)}, max: ${Math.max(1, count)} }`,
+    "Then deploy the service again: khutulun service deploy NAME TEMPLATE",
+  ].join("\n");
+}

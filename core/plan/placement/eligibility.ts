@@ -1,0 +1,197 @@
+import { hashText } from "./hash.ts";
+import type { HostRoom } from "./host_state.ts";
+import { type HostInventory, hostName } from "./inventory.ts";
+import { type MachineWish, whyNotMachine } from "../graph/machines.ts";
+import type { Reason } from "./reason.ts";
+import type { SelectorPolicy } from "../policies.ts";
+
+/** An instance's requirements on a host that are independent of other instances. */
+export interface HostDemand {
+  readonly selectors: readonly SelectorPolicy[];
+  readonly commands: readonly string[];
+  readonly machines?: readonly MachineWish[];
+  /** The hosts that hold the instance's data. Normally there is at most one. */
+  readonly dataOn?: readonly string[];
+}
+
+/**
+ * The hosts that satisfy one `HostDemand`, arranged in a hash ring so that each instance starts its search at a
+ * different host.
+ */
+export class Eligible {
+  readonly rooms: readonly HostRoom[];
+  readonly #positions: Uint32Array;
+  readonly #open: ReadonlySet<HostRoom>;
+  readonly #narrowed: ReadonlySet<HostRoom>;
+
+  /** `current` lists the hosts in use. They are preferred if a policy limits the number of hosts. */
+  constructor(
+    readonly demand: HostDemand,
+    /** All hosts, including ineligible hosts. */
+    readonly all: readonly HostRoom[],
+    current: ReadonlySet<string>,
+  ) {
+    const open = all.filter((room) =>
+      whyNotHost(room.host, demand) === undefined || isKept(room.host, demand, current)
+    );
+    this.#open = new Set(open);
+    const narrowed = demand.selectors.reduce<readonly HostRoom[]>(
+      (rooms, selector) => narrow(rooms, selector, current),
+      open,
+    );
+    this.#narrowed = new Set(narrowed);
+    const ring = narrowed.filter((room) => whyNotHost(room.host, demand) === undefined)
+      .map((room) => ({ room, at: hashText(room.host.id) }))
+      .sort((a, b) => a.at - b.at || a.room.index - b.room.index);
+    this.rooms = ring.map(({ room }) => room);
+    this.#positions = Uint32Array.from(ring, ({ at }) => at);
+  }
+
+  /** Whether an instance that is already on the host may stay there. */
+  mayStay(room: HostRoom): boolean {
+    return this.#narrowed.has(room);
+  }
+
+  /** Whether a host would be eligible if it were up and not cordoned. */
+  wouldDo({ host }: HostRoom): boolean {
+    return whyNotFitting(host, this.demand) === undefined;
+  }
+
+  /** Returns the position in the ring at which the search for an instance starts. */
+  startOf(key: string): number {
+    const wanted = hashText(key);
+    let [low, high] = [0, this.#positions.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.#positions[middle] < wanted) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Returns the reason why a host is ineligible, or `undefined` if the host is eligible. */
+  whyNot(room: HostRoom): Reason | undefined {
+    const reason = whyNotHost(room.host, this.demand);
+    if (reason !== undefined) return reason;
+    if (this.#open.has(room) && !this.#narrowed.has(room)) {
+      const [{ name: policy }] = this.demand.selectors;
+      const why = `other hosts were chosen by policy "${policy}"`;
+      return { why, lack: { kind: "choice", policy } };
+    }
+    return undefined;
+  }
+}
+
+/**
+ * Whether existing instances may stay on a host. A cordon, a suspected failure or an outdated agent blocks only new
+ * instances.
+ */
+function isKept(
+  host: HostInventory,
+  demand: HostDemand,
+  current: ReadonlySet<string>,
+): boolean {
+  if (!current.has(host.id) || host.isDraining) return false;
+  if (host.liveness !== "alive" && host.liveness !== "suspect") return false;
+  const open = { ...host, isCordoned: false, liveness: "alive", unknownPlugin: undefined } as const;
+  return whyNotHost(open, demand) === undefined;
+}
+
+/** Applies a policy's `count` or `ratio` limit. Prefers the hosts in use, then chooses by hash. */
+function narrow(
+  rooms: readonly HostRoom[],
+  selector: SelectorPolicy,
+  current: ReadonlySet<string>,
+): readonly HostRoom[] {
+  const part = selector.ratio === undefined
+    ? Infinity
+    : Math.max(1, Math.round(rooms.length * selector.ratio));
+  const count = Math.min(selector.count ?? Infinity, part);
+  if (rooms.length <= count) return rooms;
+  const rank = (room: HostRoom) => hashText(`${selector.name}/${room.host.id}`);
+  return [...rooms].sort((a, b) =>
+    Number(current.has(b.host.id)) - Number(current.has(a.host.id)) || rank(a) - rank(b) ||
+    a.index - b.index
+  ).slice(0, count);
+}
+
+function whyNotHost(host: HostInventory, demand: HostDemand): Reason | undefined {
+  const { liveness, isDraining = false, isCordoned = false } = host;
+  if (liveness !== "alive") {
+    return {
+      why: host.isRestarting ? "its agent restarts" : livenessReasons[liveness],
+      lack: { kind: "away", liveness },
+    };
+  }
+  const other = whyNotFitting(host, demand);
+  if (!isDraining && !isCordoned) return other;
+  return {
+    why: isDraining ? "it is being drained" : "it is cordoned",
+    lack: { kind: "closed", fits: other === undefined },
+  };
+}
+
+/** Returns the reason why a host does not meet a demand, ignoring liveness and cordons. */
+function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefined {
+  const { unknownPlugin: plugin } = host;
+  if (plugin !== undefined) {
+    const why = `its agent is too old to use plugin "${plugin}"`;
+    return { why, lack: { kind: "version", plugin } };
+  }
+  const { dataOn } = demand;
+  const other = dataOn?.find((each) => each !== host.id);
+  if (other !== undefined) {
+    return { why: `its data is on host "${other}"`, lack: { kind: "data", on: other } };
+  }
+  for (const selector of demand.selectors) {
+    const reason = whyNotSelected(host, selector);
+    if (reason !== undefined) return reason;
+  }
+  for (const wish of demand.machines ?? []) {
+    const reason = whyNotMachine(host.machine, wish);
+    if (reason !== undefined) return reason;
+  }
+  const command = demand.commands.find((each) => host.missingCommands?.includes(each));
+  if (command !== undefined) {
+    return { why: `command "${command}" is not installed`, lack: { kind: "command", command } };
+  }
+  for (const command of demand.commands) {
+    const path = host.strayCommands?.get(command);
+    if (path === undefined) continue;
+    const why = `systemd does not find command "${command}", which is "${path}"`;
+    return { why, lack: { kind: "path", command, path } };
+  }
+}
+
+const livenessReasons = {
+  suspect: "it does not answer (it may be down)",
+  dead: "it is down",
+  left: "it has left the cluster",
+} as const;
+
+/** Returns the reason why a Placement policy excludes a host, or `undefined` if the host matches. */
+export function whyNotSelected(
+  host: Pick<HostInventory, "id" | "name" | "labels">,
+  selector: SelectorPolicy,
+): Reason | undefined {
+  const { hosts, labels, name: policy } = selector;
+  if (hosts.length > 0 && !hosts.includes(host.id) && !hosts.includes(hostName(host))) {
+    return {
+      why: `policy "${policy}" wants host ${hosts.map((each) => `"${each}"`).join(" or ")}`,
+      lack: { kind: "name", policy, wanted: hosts },
+    };
+  }
+  for (const [label, values] of labels) {
+    const has = host.labels[label];
+    const isAny = values.length === 0 || values.includes("*");
+    if (has === undefined || !(isAny || values.includes(has))) {
+      const wanted = isAny ? "" : ` "${values.join(`" or "`)}"`;
+      const found = has === undefined ? "the host has no such label" : `the host has "${has}"`;
+      return {
+        why: `policy "${policy}" wants label "${label}"${wanted}, but ${found}`,
+        lack: { kind: "label", policy, label, ...(!isAny && { value: values[0] }) },
+      };
+    }
+  }
+  return undefined;
+}

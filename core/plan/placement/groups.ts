@@ -1,0 +1,105 @@
+import type { HostRoom } from "./host_state.ts";
+import type { Reason } from "./reason.ts";
+import type { DistributionPolicy, Strictness } from "../policies.ts";
+
+/**
+ * An anti-affinity group: members of different sides should be on different hosts.
+ *
+ * To scatter a single node template, each instance is its own side.
+ */
+export class ApartGroup {
+  readonly #byHost = new Map<HostRoom, Map<string, number>>();
+  readonly #totals = new Map<HostRoom, number>();
+
+  constructor(
+    readonly strictness: Strictness,
+    /** The cost of sharing a host, if the rule is not strict. */
+    readonly weight: number,
+    /** The start of a message: `policy "apart" keeps it apart from`. */
+    readonly why: string,
+    /** The policy's name. Empty for the default preference to spread replicas. */
+    readonly policy: string = "",
+  ) {}
+
+  /** Counts the members of other sides on a host. */
+  meetings(room: HostRoom, side: string): number {
+    const total = this.#totals.get(room) ?? 0;
+    return total === 0 ? 0 : total - (this.#byHost.get(room)!.get(side) ?? 0);
+  }
+
+  /** Returns the other sides that are present on a host. */
+  othersOn(room: HostRoom, side: string): string[] {
+    return [...this.#byHost.get(room) ?? []]
+      .filter(([each, count]) => each !== side && count > 0).map(([each]) => each);
+  }
+
+  change(room: HostRoom, side: string, by: 1 | -1): void {
+    const sides = this.#byHost.get(room) ?? new Map<string, number>();
+    this.#byHost.set(room, sides);
+    sides.set(side, (sides.get(side) ?? 0) + by);
+    this.#totals.set(room, (this.#totals.get(room) ?? 0) + by);
+  }
+}
+
+/** Tracks the quotas of a Distribution policy, which divides instances among the values of a host label. */
+export class ShareGroup {
+  readonly #quota: ReadonlyMap<string, number>;
+  readonly #placed = new Map<string, number>();
+
+  constructor(readonly policy: DistributionPolicy, total: number, rooms: readonly HostRoom[]) {
+    this.#quota = quotas(policy, total, rooms);
+  }
+
+  get strictness(): Strictness {
+    return this.policy.strictness;
+  }
+
+  /** Whether the quota for the host's label value is used up. */
+  isFull(room: HostRoom): boolean {
+    const value = room.host.labels[this.policy.label];
+    return value === undefined || (this.#placed.get(value) ?? 0) >= (this.#quota.get(value) ?? 0);
+  }
+
+  change(room: HostRoom, by: 1 | -1): void {
+    const value = room.host.labels[this.policy.label];
+    if (value !== undefined) this.#placed.set(value, (this.#placed.get(value) ?? 0) + by);
+  }
+
+  whyFull(room: HostRoom): Reason {
+    const { label, name: policy } = this.policy;
+    const value = room.host.labels[label];
+    if (value === undefined) {
+      return {
+        why: `policy "${policy}" wants label "${label}", but the host has no such label`,
+        lack: { kind: "label", policy, label },
+      };
+    }
+    return {
+      why: `policy "${policy}" allows ${
+        this.#quota.get(value) ?? 0
+      } instances for "${value}", and they are placed already`,
+      lack: { kind: "share", policy, label },
+    };
+  }
+}
+
+/** Divides a total according to a ratio, by the largest remainder method. Ties are broken by name. */
+function quotas(
+  { label, ratio }: DistributionPolicy,
+  total: number,
+  rooms: readonly HostRoom[],
+): ReadonlyMap<string, number> {
+  const values = [...new Set(rooms.flatMap(({ host }) => host.labels[label] ?? []))].sort();
+  const shares = values.map((value): [string, number] => [
+    value,
+    ratio.size === 0 ? 1 : ratio.get(value) ?? 0,
+  ]);
+  const sum = shares.reduce((all, [, share]) => all + share, 0);
+  if (sum === 0) return new Map();
+  const exact = shares.map(([value, share]) => ({ value, exact: total * share / sum }));
+  const whole = new Map(exact.map(({ value, exact }) => [value, Math.floor(exact)]));
+  const left = total - [...whole.values()].reduce((all, each) => all + each, 0);
+  const byRemainder = [...exact].sort((a, b) => (b.exact % 1) - (a.exact % 1));
+  for (const { value } of byRemainder.slice(0, left)) whole.set(value, whole.get(value)! + 1);
+  return whole;
+}

@@ -1,0 +1,131 @@
+import type { ServiceRef } from "../../base/mod.ts";
+import { hashText } from "./hash.ts";
+import type { Claim, ClaimWanted } from "../instances/instance.ts";
+import type { HostInventory } from "./inventory.ts";
+
+/** An instance that requests a claim. The instance keeps its existing claims if possible. */
+export interface Claimant {
+  readonly id: string;
+  /** The claims that the instance already holds on this host. */
+  readonly held: readonly Claim[];
+  /** Whether the instance replaces an unmanaged program, and may therefore take that program's ports. */
+  readonly replaces?: boolean;
+}
+
+/**
+ * Tracks the free resources and the claims of one host during placement.
+ *
+ * - `others`: claims of other services, which are never available.
+ * - `foreign`: listening sockets of unmanaged programs.
+ * - `own`: the service's current claims. A fixed claim can pass to another instance, but a claim picked from a range
+ *   cannot.
+ * - `planned`: claims assigned by the current plan.
+ */
+export class HostRoom {
+  readonly #others = new Map<string, string>();
+  readonly #foreign = new Map<string, HostInventory["listeners"][number]>();
+  readonly #own = new Map<string, string>();
+  readonly #planned = new Map<string, string>();
+  #cpus: number;
+  #memoryBytes: number;
+  /** The number of instances on the host, across all services. */
+  count: number;
+
+  constructor(readonly host: HostInventory, readonly index: number, ref: ServiceRef) {
+    this.#cpus = host.used?.cpus ?? 0;
+    this.#memoryBytes = host.used?.memoryBytes ?? 0;
+    this.count = host.instances ?? 0;
+    for (const claim of host.claims) {
+      const key = `${claim.kind}/${claim.key}`;
+      const isOwn = claim.namespace === ref.namespace && claim.service === ref.service;
+      if (isOwn) this.#own.set(key, claim.instance);
+      else this.#others.set(key, `instance "${claim.instance}" of service "${claim.service}"`);
+    }
+    for (const each of host.listeners) {
+      const { key } = each;
+      if (!this.#own.has(key) && !this.#others.has(key)) this.#foreign.set(key, each);
+    }
+  }
+
+  /** The host's load: the larger of its CPU and memory utilisation, with the instance count as a tie-breaker. */
+  get load(): number {
+    const { cpus = 0, memoryBytes = 0 } = this.host.capacity ?? {};
+    const part = (used: number, all: number) => all > 0 ? used / all : 0;
+    return Math.max(part(this.#cpus, cpus), part(this.#memoryBytes, memoryBytes)) +
+      this.count / 1_000;
+  }
+
+  get cpusFree(): number {
+    return (this.host.capacity?.cpus ?? Infinity) - this.#cpus;
+  }
+
+  get memoryBytesFree(): number {
+    return (this.host.capacity?.memoryBytes ?? Infinity) - this.#memoryBytes;
+  }
+
+  use(cpus: number, memoryBytes: number, instances: number): void {
+    this.#cpus += cpus;
+    this.#memoryBytes += memoryBytes;
+    this.count += instances;
+  }
+
+  /**
+   * Returns the holder that blocks a fixed claim, or `undefined` if the claim is available. For a replacing instance,
+   * the host checks later that the unmanaged holder is the program being replaced.
+   */
+  holderOf(key: string, { id, replaces = false }: Claimant): string | undefined {
+    const planned = this.#planned.get(key);
+    if (planned !== undefined && planned !== id) return `instance "${planned}" of this service`;
+    return this.#others.get(key) ?? (replaces ? undefined : this.#foreign.get(key)?.holder);
+  }
+
+  /** Returns the systemd unit of the unmanaged program that holds a claim, if known. */
+  unitOf(key: string): string | undefined {
+    return this.#foreign.get(key)?.unit;
+  }
+
+  /**
+   * Finds a free claim that satisfies a request, without reserving the claim. Returns `undefined` if no claim is free.
+   */
+  pick(
+    { name, kind, want }: ClaimWanted,
+    claimant: Claimant,
+    avoid: ReadonlySet<string>,
+  ): Claim | undefined {
+    const { id, held } = claimant;
+    if ("key" in want) {
+      const isFree = this.holderOf(`${kind}/${want.key}`, claimant) === undefined;
+      return isFree ? { kind, key: want.key, name } : undefined;
+    }
+    const [low, high] = want.range;
+    const before = held.find((claim) => claim.name === name && claim.kind === kind);
+    if (before && Number(before.key) >= low && Number(before.key) <= high) {
+      if (this.holderOf(`${kind}/${before.key}`, claimant) === undefined) return before;
+    }
+    const size = high - low + 1;
+    const start = hashText(`${this.host.cluster ?? ""}/${id}/${name}`) % size;
+    for (let offset = 0; offset < size; offset++) {
+      const key = String(low + (start + offset) % size);
+      const at = `${kind}/${key}`;
+      const isTaken = this.#others.has(at) || this.#foreign.has(at) || this.#planned.has(at);
+      if (isTaken || avoid.has(at)) continue;
+      const own = this.#own.get(at);
+      if (own === undefined || own === id) return { kind, key, name };
+    }
+    return undefined;
+  }
+
+  take(claim: Claim, instance: string): void {
+    this.#planned.set(`${claim.kind}/${claim.key}`, instance);
+  }
+
+  giveBack(claim: Claim): void {
+    this.#planned.delete(`${claim.kind}/${claim.key}`);
+  }
+
+  /** Returns the other instance of this service that currently holds a claim, if any. */
+  ownHolder(claim: Claim, instance: string): string | undefined {
+    const own = this.#own.get(`${claim.kind}/${claim.key}`);
+    return own === instance ? undefined : own;
+  }
+}

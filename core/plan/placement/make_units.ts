@@ -1,0 +1,224 @@
+import type { Problem, ServiceRef } from "../../base/mod.ts";
+import { Bundles, byIndex } from "./bundles.ts";
+import { Eligible, type HostDemand } from "./eligibility.ts";
+import { ApartGroup, ShareGroup } from "./groups.ts";
+import { HostRoom } from "./host_state.ts";
+import type { ClaimWanted, Instance } from "../instances/instance.ts";
+import type { WantedInstance } from "../instances/instantiate.ts";
+import type { HostInventory, Resources } from "./inventory.ts";
+import { requestsOf } from "../graph/resources.ts";
+import { machineWish, sourceOfMachine } from "../graph/machines.ts";
+import type { PlacementPolicies } from "../policies.ts";
+import type { Member, Unit } from "./types.ts";
+import { isFound, isWorkload } from "../graph/node_kinds.ts";
+
+/** A plugin's requirements for each instance of a vertex, from its reply to the verb `place`. */
+export interface PlacementNeeds {
+  readonly claims: readonly ClaimWanted[];
+  /** The commands that must be installed on the host. */
+  readonly commands: readonly string[];
+}
+
+export interface UnitsInput {
+  readonly ref: ServiceRef;
+  readonly hosts: readonly HostInventory[];
+  readonly instances: readonly WantedInstance[];
+  readonly policies: PlacementPolicies;
+  readonly needs: ReadonlyMap<string, PlacementNeeds>;
+  /** The existing instances, by id, excluding tombstones. */
+  readonly current: ReadonlyMap<string, Instance>;
+  /** The hosts to which instances are bound by their data, by instance id. */
+  readonly dataOn?: ReadonlyMap<string, readonly string[]>;
+}
+
+/** Groups instances into placement units, and attaches the constraints from the policies. */
+export function makeUnits(input: UnitsInput): { units: Unit[]; problems: Problem[] } {
+  return new UnitMaker(input).make();
+}
+
+class UnitMaker {
+  readonly #input: UnitsInput;
+  readonly #rooms: readonly HostRoom[];
+  readonly #roomOf: ReadonlyMap<string, HostRoom>;
+  readonly #bundles: Bundles;
+  readonly #eligible = new Map<string, Eligible>();
+  readonly #apart = new Map<string, { group: ApartGroup; side: (id: string) => string }[]>();
+  readonly #shares = new Map<string, ShareGroup[]>();
+  readonly #friends = new Map<string, string[]>();
+  readonly #problems: Problem[] = [];
+  readonly #hostsInUse: ReadonlySet<string>;
+
+  constructor(input: UnitsInput) {
+    this.#input = input;
+    this.#rooms = input.hosts.map((host, index) => new HostRoom(host, index, input.ref));
+    this.#roomOf = new Map(this.#rooms.map((room) => [room.host.id, room]));
+    this.#bundles = new Bundles(input.instances, input.policies.colocation);
+    this.#hostsInUse = new Set([...input.current.values()].map(({ host }) => host));
+  }
+
+  make(): { units: Unit[]; problems: Problem[] } {
+    for (const policy of this.#input.policies.colocation) {
+      if (policy.strictness === "strict") continue;
+      for (const together of byIndex(policy, this.#input.instances)) this.#befriend(together);
+    }
+    this.#readGroups();
+    const units = [...this.#bundles.all].map((bundle) => this.#unit(bundle));
+    return { units, problems: this.#problems };
+  }
+
+  #befriend(together: readonly WantedInstance[]): void {
+    for (const each of together) {
+      const friends = this.#friends.get(each.id) ?? [];
+      friends.push(...together.filter((other) => other !== each).map(({ id }) => id));
+      this.#friends.set(each.id, friends);
+    }
+  }
+
+  #readGroups(): void {
+    const { separation, scattering, distribution } = this.#input.policies;
+    const byTemplate = Map.groupBy(this.#input.instances, (each) => each.vertex.name);
+    for (const [template, instances] of byTemplate) {
+      if (instances.length < 2 || instances.some((each) => each.follows)) continue;
+      this.#keepApart(
+        [template],
+        new ApartGroup("preferred", 1, "it should not share a host with"),
+      );
+    }
+    for (const { name, templates, strictness } of separation) {
+      const why = `policy "${name}" keeps it apart from`;
+      this.#keepApart(templates, new ApartGroup(strictness, 100, why, name));
+    }
+    for (const { name, templates, strictness } of scattering) {
+      for (const template of templates) {
+        const why = `policy "${name}" keeps it apart from`;
+        this.#keepApart([template], new ApartGroup(strictness, 100, why, name));
+      }
+    }
+    for (const policy of distribution) {
+      const total = policy.templates
+        .reduce((sum, each) => sum + (byTemplate.get(each)?.length ?? 0), 0);
+      const group = new ShareGroup(policy, total, this.#rooms);
+      for (const template of policy.templates) push(this.#shares, template, group);
+    }
+  }
+
+  /** With a single template, each instance is its own side. With several templates, each template is one side. */
+  #keepApart(templates: readonly string[], group: ApartGroup): void {
+    for (const template of templates) {
+      const side = templates.length === 1 ? (id: string) => id : () => template;
+      push(this.#apart, template, { group, side });
+    }
+  }
+
+  #unit(bundle: readonly WantedInstance[]): Unit {
+    const replaces = bundle.some(({ vertex }) =>
+      isWorkload(vertex) && vertex.properties.has("replaces") || isFound(vertex)
+    );
+    const members = bundle.map((each) => this.#member(each, replaces));
+    const templates = [...new Set(bundle.map((each) => each.vertex.name))];
+    const home = bundle.find((each) => each.home !== undefined)?.home;
+    const current = home === undefined
+      ? this.#currentOf(bundle) ?? this.#roomWithData(bundle)
+      : this.#roomOf.get(home);
+    const isThere = bundle.some(({ id }) => this.#input.current.has(id));
+    return {
+      key: bundle[0].id,
+      // An existing `each_host` replica is not interchangeable with a new replica on another host.
+      kind: home !== undefined && isThere ? `${kindOf(bundle)}\n${home}` : kindOf(bundle),
+      members,
+      cpus: sum(bundle, "cpus"),
+      memoryBytes: sum(bundle, "memoryBytes"),
+      eligible: this.#eligibleFor(bundle, templates, home === undefined ? undefined : current),
+      apart: bundle.flatMap(({ id, vertex }) =>
+        (this.#apart.get(vertex.name) ?? []).map(({ group, side }) => ({ group, side: side(id) }))
+      ),
+      shares: bundle.flatMap(({ vertex }) => this.#shares.get(vertex.name) ?? []),
+      friends: bundle.flatMap(({ id }) => this.#friends.get(id) ?? [])
+        .map((id) => this.#bundles.of(id)[0].id),
+      ...(current && { current }),
+      isWhole: bundle.every(({ id }) =>
+        current !== undefined && this.#input.current.get(id)?.host === current.host.id
+      ),
+      isOfHost: home !== undefined,
+      ...sourceOfMachine(bundle.map(({ vertex }) => vertex)),
+      isBound: bundle.some(({ id }) => this.#input.dataOn?.has(id)),
+      isOptional: bundle.every((each) => each.isOptional),
+    };
+  }
+
+  #member({ id, vertex }: WantedInstance, replaces: boolean): Member {
+    return {
+      id,
+      claims: this.#input.needs.get(vertex.id)?.claims ?? [],
+      held: this.#input.current.get(id)?.claims ?? [],
+      replaces,
+    };
+  }
+
+  /** Returns the host that currently has most members of the bundle. */
+  #currentOf(bundle: readonly WantedInstance[]): HostRoom | undefined {
+    const hosts = bundle.flatMap(({ id }) => this.#input.current.get(id)?.host ?? []);
+    const counts = Map.groupBy(hosts, (host) => host);
+    const [most] = [...counts].sort((a, b) => b[1].length - a[1].length);
+    return most && this.#roomOf.get(most[0]);
+  }
+
+  /** Returns the host that already has data for new instances, for example after scaling down and up again. */
+  #roomWithData(bundle: readonly WantedInstance[]): HostRoom | undefined {
+    const [host] = bundle.flatMap(({ id }) => this.#input.dataOn?.get(id) ?? []);
+    return host === undefined ? undefined : this.#roomOf.get(host);
+  }
+
+  /** If `home` is set, it is the only candidate host. */
+  #eligibleFor(
+    bundle: readonly WantedInstance[],
+    templates: readonly string[],
+    home: HostRoom | undefined,
+  ): Eligible {
+    const { policies, needs, dataOn } = this.#input;
+    const bound = [...new Set(bundle.flatMap(({ id }) => dataOn?.get(id) ?? []))].sort();
+    const kind = [kindOf(bundle), ...bound].join("\n");
+    const known = home === undefined ? this.#eligible.get(kind) : undefined;
+    if (known) return known;
+    const machines = bundle.flatMap(({ vertex }) => machineWish(vertex) ?? []);
+    const demand: HostDemand = {
+      selectors: policies.placement.filter((selector) =>
+        selector.templates.some((each) => templates.includes(each))
+      ),
+      commands: [...new Set(bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.commands ?? []))],
+      ...(machines.length > 0 && { machines }),
+      ...(bound.length > 0 && { dataOn: bound }),
+    };
+    if (home !== undefined) {
+      const isThere = bundle.some(({ id }) => this.#input.current.has(id));
+      return new Eligible(demand, [home], isThere ? this.#hostsInUse : new Set());
+    }
+    const same = [...this.#eligible.values()].find((each) => isSameDemand(each.demand, demand));
+    const eligible = same ?? new Eligible(demand, this.#rooms, this.#hostsInUse);
+    this.#eligible.set(kind, eligible);
+    return eligible;
+  }
+}
+
+function kindOf(bundle: readonly WantedInstance[]): string {
+  if (bundle.length === 1) return bundle[0].vertex.id;
+  return [...new Set(bundle.map(({ vertex }) => vertex.id))].join("\n");
+}
+
+function sum(bundle: readonly WantedInstance[], resource: keyof Resources): number {
+  return bundle.reduce((all, { vertex }) => all + requestsOf(vertex)[resource], 0);
+}
+
+function isSameDemand(a: HostDemand, b: HostDemand): boolean {
+  return a.dataOn?.join("\n") === b.dataOn?.join("\n") &&
+    a.commands.join("\n") === b.commands.join("\n") &&
+    a.machines === undefined && b.machines === undefined &&
+    a.selectors.length === b.selectors.length &&
+    a.selectors.every((each, index) => each === b.selectors[index]);
+}
+
+function push<T>(map: Map<string, T[]>, key: string, item: T): void {
+  const items = map.get(key);
+  if (items) items.push(item);
+  else map.set(key, [item]);
+}

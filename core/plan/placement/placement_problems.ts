@@ -1,0 +1,75 @@
+/** Explains why instances cannot be placed. */
+import { type Problem, problem, type Where } from "../../base/mod.ts";
+import { fixFor } from "./suggest_fix.ts";
+import type { HostRoom } from "./host_state.ts";
+import { hostName } from "./inventory.ts";
+import type { HostReason, RefusedUnit, Unit } from "./types.ts";
+
+/** Returns the problem for a unit that cannot be placed, with the reason for each host. */
+export function refusal({ unit, reasons }: RefusedUnit): Problem {
+  const only = reasons.length === 1 ? ` on host "${nameOf(reasons[0].host)}"` : "";
+  return problem("PLAN_REFUSED", {
+    severity: unit.isOptional ? "warning" : "error",
+    what: `Cannot place ${namesOf(unit)}${only}`,
+    where: { ...subjectsOf(unit), ...(unit.source && { position: unit.source }) },
+    ...causeOf(reasons),
+  });
+}
+
+/** Returns the warning for a unit that stays on its host because no other host can take the unit. */
+export function staying({ unit, reasons }: RefusedUnit): Problem {
+  const { host } = unit.current!;
+  return problem("PLAN_STAYS", {
+    severity: "warning",
+    what: `Cannot move ${namesOf(unit)} away from host "${hostName(host)}"`,
+    where: { host: host.id, ...subjectsOf(unit) },
+    ...causeOf(reasons),
+  });
+}
+
+function subjectsOf({ key, members }: Unit): Pick<Where, "subject" | "subjects"> {
+  return { subject: key, ...(members.length > 1 && { subjects: members.map(({ id }) => id) }) };
+}
+
+function namesOf({ members }: Unit): string {
+  const names = members.map(({ id }) => `"${id}"`);
+  return names.length === 1 ? `instance ${names[0]}` : `instances ${names.join(", ")} together`;
+}
+
+function causeOf(reasons: readonly HostReason[]): Pick<Problem, "why" | "fix"> {
+  const why = reasons.length === 0
+    ? "The cluster has no hosts"
+    : reasons.length === 1
+    ? sentence(reasons[0].why)
+    : byReason(reasons).join("; ");
+  return { why, fix: fixFor(reasons) };
+}
+
+/** Whether a problem reports instances that cannot be placed. */
+export function isRefusal({ code }: Problem): boolean {
+  return code === "PLAN_REFUSED" || code === "PLAN_STAYS" || code === "PLAN_DATA_STAYS";
+}
+
+const hostsNamedMax = 5;
+
+/** Formats each distinct reason together with the hosts that it applies to. */
+function byReason(reasons: readonly HostReason[]): string[] {
+  return [...Map.groupBy(reasons, ({ why }) => why)].map(([why, hosts]) => {
+    const names = hosts.slice(0, hostsNamedMax).map(({ host }) => `"${nameOf(host)}"`);
+    const more = hosts.length > names.length ? ` and ${hosts.length - names.length} more` : "";
+    return `Host${hosts.length > 1 ? "s" : ""} ${names.join(", ")}${more}: ${why}`;
+  });
+}
+
+function nameOf({ host }: HostRoom): string {
+  return hostName(host);
+}
+
+function sentence(text: string): string {
+  return text[0].toUpperCase() + text.slice(1);
+}
+
+/** Whether a problem concerns the given instance. */
+export function isAbout({ where }: Problem, instance: string): boolean {
+  return where?.subject === instance || (where?.subjects?.includes(instance) ?? false);
+}

@@ -1,0 +1,184 @@
+import { didYouMean, type Problem, problem, type ProblemParts } from "../../base/mod.ts";
+import { type Clout, CloutIndex, type Policy, type Value } from "../../clout/mod.ts";
+import { parseCalendar } from "../schedules/calendar.ts";
+import { isDirectoryNode, mayHoldData } from "../instances/held_data.ts";
+import { whereOf } from "../policies.ts";
+import { scheduleFix } from "../schedules/schedule.ts";
+import { storageOf } from "../graph/storage.ts";
+
+export type BackupTool = "restic" | "borg" | "tar";
+
+/** The settings of a Backup policy. */
+export interface BackupRule {
+  readonly policy: string;
+  /** The names of the targeted node templates. */
+  readonly templates: readonly string[];
+  readonly to: string;
+  readonly schedule: string;
+  readonly keep: number;
+  /** The number of days, weeks and months whose newest backup is kept in addition. */
+  readonly keepDaily: number;
+  readonly keepWeekly: number;
+  readonly keepMonthly: number;
+  /** If absent, the tool is detected from the repository at `to`. */
+  readonly tool?: BackupTool;
+  /** The name of a secret. */
+  readonly password?: string;
+  readonly environment: Readonly<Record<string, string>>;
+  /** Secret names, by environment variable. */
+  readonly secretValues: Readonly<Record<string, string>>;
+  /** Hook commands. Their arguments may contain values that only the host can resolve. */
+  readonly before?: Value;
+  readonly after?: Value;
+  readonly check?: Value;
+  readonly node?: string;
+  readonly stops: boolean;
+}
+
+const backupType = "org.khutulun:1.0::Backup";
+
+/** Properties that must be known at plan time. */
+const fixed = ["to", "schedule", "tool", "password", "node"] as const;
+
+export function hasBackups(clout: Clout): boolean {
+  return backupPolicies(clout).length > 0;
+}
+
+export function readBackups(clout: Clout): readonly BackupRule[] {
+  const policies = backupPolicies(clout);
+  if (policies.length === 0) return [];
+  const index = new CloutIndex(clout);
+  return policies.map((policy) => ruleOf(policy, index));
+}
+
+/** Validates the Backup policies of a graph. */
+export function backupProblems(clout: Clout): readonly Problem[] {
+  const policies = backupPolicies(clout);
+  if (policies.length === 0) return [];
+  const index = new CloutIndex(clout);
+  const rules = policies.map((policy) => ruleOf(policy, index));
+  return policies.flatMap((policy, at) => {
+    const wrong = whyUnknown(policy) ?? whyNoPlace(rules[at]) ??
+      whyNoTargets(rules[at], index) ?? whyTwice(rules[at], rules.slice(0, at));
+    if (wrong === undefined) return [];
+    const what = `Policy "${policy.name}" cannot make backups`;
+    return [problem("PLAN_POLICY", { what, where: whereOf(policy), ...wrong })];
+  });
+}
+
+type Wrong = Pick<ProblemParts, "why" | "fix"> | undefined;
+
+function whyUnknown({ properties }: Policy): Wrong {
+  const unknown = fixed.find((name) => typeof (properties.get(name) ?? "") !== "string");
+  if (unknown === undefined) return undefined;
+  return {
+    why: `The value of "${unknown}" is not known before the service runs`,
+    fix: "Use a literal value or an input",
+  };
+}
+
+function whyNoPlace({ to, schedule, tool, password }: BackupRule): Wrong {
+  if (schedule !== "by-hand" && parseCalendar(schedule) === undefined) {
+    return { why: `"${schedule}" is not a schedule`, fix: scheduleFix(schedule).fix };
+  }
+  if (!to.startsWith("/") && (tool === "tar" || toolOfAddress(to) === undefined)) {
+    return {
+      why: `"${to}" is not an absolute path${tool === "tar" ? "" : ", nor a repository"}`,
+      fix:
+        "Use a folder such as /mnt/backup. For other destinations, see: khutulun type show Backup",
+    };
+  }
+  if (tool === "restic" && password === undefined) {
+    return { why: "restic needs a password", fix: 'Name a secret in "password"' };
+  }
+  if (tool === "tar" && password !== undefined) {
+    return { why: "tar does not encrypt", fix: 'Leave out "password", or use restic or borg' };
+  }
+}
+
+function whyNoTargets({ templates, node }: BackupRule, index: CloutIndex): Wrong {
+  const all = [...index.clout.vertexes.values()];
+  const directories = [...new Set(all.filter(mayHoldData).map(({ name }) => name))];
+  const fix = directories.length > 0
+    ? `Write targets: [ ${directories.join(", ")} ]`
+    : "Give the service a Directory for its data";
+  if (templates.length === 0) return { why: "It has no targets", fix };
+  const targets = templates.flatMap((name) => index.ofTemplate(name));
+  const wrong = targets.find((each) => !mayHoldData(each));
+  if (wrong) {
+    const why = isDirectoryNode(wrong) ? "is scratch or shared" : "is not a Directory";
+    return { why: `"${wrong.name}" ${why}, so it has no local data to back up`, fix };
+  }
+  const ids = new Set(targets.map(({ id }) => id));
+  const users = all.filter(({ edges }) => edges.some(({ target }) => ids.has(target)))
+    .map(({ name }) => name);
+  if (node === undefined || users.includes(node)) return undefined;
+  return {
+    why: `Node "${node}" uses none of the policy's targets`,
+    fix: didYouMean(node, users) ?? 'Leave out "node"',
+  };
+}
+
+/**
+ * Rejects two policies with the same directory and destination, because each policy would prune the other's backups.
+ */
+function whyTwice({ to, templates }: BackupRule, earlier: readonly BackupRule[]): Wrong {
+  const other = earlier.find((each) =>
+    each.to === to && each.templates.some((name) => templates.includes(name))
+  );
+  return other && {
+    why: `Policy "${other.policy}" backs up the same directory to "${to}"`,
+    fix: "Use a different destination for each policy",
+  };
+}
+
+function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
+  const get = (name: string) => policy.properties.get(name) ?? undefined;
+  const text = (name: string) => typeof get(name) === "string" ? get(name) as string : undefined;
+  const to = (text("to") ?? "").replace(/(?<=^\/.*[^/])\/+$/, "");
+  return {
+    policy: policy.name,
+    templates: index.templatesOf(policy).map((name) => directoryMeant(name, index)),
+    to,
+    schedule: text("schedule") ?? "by-hand",
+    keep: Number(get("keep")) || Infinity,
+    keepDaily: periodsOf(get("keep_daily")),
+    keepWeekly: periodsOf(get("keep_weekly")),
+    keepMonthly: periodsOf(get("keep_monthly")),
+    tool: text("tool") as BackupTool | undefined ?? toolOfAddress(to),
+    password: text("password"),
+    environment: textsOf(get("environment")),
+    secretValues: textsOf(get("secret_values")),
+    before: get("before"),
+    after: get("after"),
+    check: get("check"),
+    node: text("node"),
+    stops: typeof get("stop") === "boolean" ? get("stop") as boolean : get("before") === undefined,
+  };
+}
+
+/** Reads a retention count. An unresolved count means unlimited, so that no backup is deleted. */
+function periodsOf(value: Value | undefined): number {
+  const count = Number(value ?? 0);
+  return Number.isNaN(count) ? Infinity : count;
+}
+
+/** If a target is a machine, returns the directory that holds the machine's disk or file tree. */
+function directoryMeant(template: string, index: CloutIndex): string {
+  const [vertex] = index.ofTemplate(template);
+  return index.clout.vertexes.get((vertex && storageOf(vertex)) ?? "")?.name ?? template;
+}
+
+function toolOfAddress(to: string): BackupTool | undefined {
+  if (/^(sftp|rest|s3|b2|azure|gs|swift|rclone):/.test(to)) return "restic";
+  return /^(ssh:\/\/|[\w.-]+@[\w.-]+:)/.test(to) ? "borg" : undefined;
+}
+
+function textsOf(value: Value | undefined): Record<string, string> {
+  const entries = value instanceof Map ? [...value] : [];
+  return Object.fromEntries(entries.filter(([, each]) => typeof each === "string"));
+}
+
+export function backupPolicies({ service }: Clout): readonly Policy[] {
+  return service.policies.filter(({ types }) => types.includes(backupType));
+}

@@ -1,0 +1,355 @@
+import { type Problem, problem } from "../../base/mod.ts";
+import { Bundles } from "../placement/bundles.ts";
+import type { WantedInstance } from "../instances/instantiate.ts";
+import type { HostInventory } from "../placement/inventory.ts";
+import {
+  called,
+  type GroupPolicy,
+  type NamedPolicy,
+  type PlacementPolicies,
+  type SelectorPolicy,
+  whereOf,
+} from "../policies.ts";
+
+export interface ContradictionsInput {
+  readonly instances: readonly WantedInstance[];
+  readonly policies: PlacementPolicies;
+  /** Used only to map host names to ids. */
+  readonly hosts: readonly HostInventory[];
+}
+
+/** With more instances than this, the matching check is skipped and the placer detects any shortage of hosts. */
+const matchedMax = 500;
+
+/** A strict anti-affinity rule: instances with different `sideOf` values must be on different hosts. */
+interface ApartRule {
+  readonly policy: GroupPolicy;
+  readonly templates: readonly string[];
+  readonly sideOf: (instance: WantedInstance) => string;
+}
+
+/** A policy's constraint on a host: the allowed host ids, or the allowed values of a label. */
+interface Wish {
+  readonly policy: NamedPolicy;
+  readonly values: ReadonlySet<string>;
+}
+
+/**
+ * An instance or node that needs a host of its own. `hosts` lists the hosts that policies allow, and is absent if all
+ * hosts are allowed.
+ */
+interface Apart {
+  readonly name: string;
+  readonly selectors: readonly SelectorPolicy[];
+  readonly hosts?: ReadonlySet<string>;
+}
+
+/**
+ * Finds strict policies of a service that contradict each other, so that no cluster could satisfy them. Each problem
+ * names the policies and their positions.
+ *
+ * The check has no false positives. It misses some cases (ratios, combinations of many policies), which the placer then
+ * reports per host.
+ */
+export function contradictions(input: ContradictionsInput): Problem[] {
+  return new ContradictionFinder(input).find();
+}
+
+class ContradictionFinder {
+  readonly #policies: PlacementPolicies;
+  readonly #instances: readonly WantedInstance[];
+  readonly #bundles: Bundles;
+  readonly #idsOf: ReadonlyMap<string, readonly string[]>;
+  readonly #problems = new Map<string, Problem>();
+
+  constructor({ instances, policies, hosts }: ContradictionsInput) {
+    this.#policies = policies;
+    this.#instances = instances;
+    this.#bundles = new Bundles(instances, policies.colocation);
+    this.#idsOf = new Map(
+      [...Map.groupBy(hosts, ({ id, name }) => name ?? id)]
+        .map(([name, named]) => [name, named.map(({ id }) => id)]),
+    );
+  }
+
+  find(): Problem[] {
+    const rules = apartRules(this.#policies);
+    const seen = new Set<string>();
+    for (const bundle of this.#bundles.all) {
+      for (const rule of rules) this.#metInside(bundle, rule);
+      const templates = templatesOf(bundle).join("\n");
+      if (!seen.has(templates)) this.#noHostOf(bundle);
+      seen.add(templates);
+    }
+    for (const rule of rules) {
+      const parts = this.#partsOf(rule);
+      this.#tooManyForCount(rule, parts);
+      this.#tooManyForHosts(rule, parts);
+    }
+    return [...this.#problems.values()];
+  }
+
+  /** Reports instances that must share a host but must also be on different hosts. */
+  #metInside(bundle: readonly WantedInstance[], rule: ApartRule): void {
+    if (bundle.length < 2) return;
+    const { policy, templates, sideOf } = rule;
+    const [one, ...others] = bundle.filter(({ vertex }) => templates.includes(vertex.name));
+    const other = others.find((each) => sideOf(each) !== sideOf(one));
+    if (other === undefined) return;
+    const ties = this.#bundles.ties(one, other);
+    const node = ties.find(({ isNode }) => isNode);
+    const pair = `"${one.id}" and "${other.id}"`;
+    const together = ties.length === 0
+      ? `"${one.id}" is always on the host of "${other.id}", because one belongs to the other`
+      : `${listed(ties)} ${ties.length > 1 ? "keep" : "keeps"} ${pair} on one host`;
+    this.#add([policy, ...ties], {
+      why: `${together}, and ${called(policy)} keeps them on different hosts`,
+      fix: ties.length === 0
+        ? `Take "${one.vertex.name}" or "${other.vertex.name}" out of the targets of ` +
+          `"${policy.name}", or give it the mode "preferred"`
+        : node !== undefined
+        ? `Give "${policy.name}" the mode "preferred", or take "${node.name}" from one of them`
+        : 'Remove one of these policies, or give one the mode "preferred"',
+    });
+  }
+
+  /** Reports a bundle whose policies have no host in common. */
+  #noHostOf(bundle: readonly WantedInstance[]): void {
+    const templates = templatesOf(bundle);
+    const [who, where] = templates.length > 1
+      ? [`${quoted(templates)}, which are on one host`, "leave them no host in common"]
+      : [`"${templates[0]}"`, "leave it no host"];
+    const selectors = this.#selectorsOf(bundle);
+    const hosts = contraries(selectors.flatMap((each) => this.#hostWish(each) ?? []));
+    const byLabel = Map.groupBy(
+      labelWishes(selectors, this.#policies, templates),
+      ({ label }) => label,
+    );
+    for (const [label, wishes] of [["", hosts], ...labelsOf(byLabel)] as const) {
+      if (wishes.length === 0) continue;
+      const of = label === "" ? "host" : `label "${label}"`;
+      const wants = wishes.map(({ policy, values }) =>
+        `${called(policy)} wants ${of} ${
+          quoted([...values].map((each) => this.#nameOf(each)), "or")
+        }`
+      );
+      this.#add(wishes.map(({ policy }) => policy), {
+        why: `For ${who}, ${wants.join(", and ")}: they ${where}`,
+        fix: templates.length > 1
+          ? "Give these policies a host or value in common, or do not keep the nodes together"
+          : "Remove one of these policies, or give them a host or value in common",
+      });
+    }
+  }
+
+  /** Reports more separated instances than the host `count` of a Placement policy allows. */
+  #tooManyForCount({ policy }: ApartRule, parts: readonly Apart[]): void {
+    for (const selector of this.#policies.placement) {
+      const of = parts.filter(({ selectors }) => selectors.includes(selector));
+      if (selector.count === undefined || of.length <= selector.count) continue;
+      const hosts = `${selector.count} host${selector.count > 1 ? "s" : ""}`;
+      this.#add([policy, selector], {
+        why: `${called(policy)} needs ${of.length} separate hosts (${namesOf(of)}), and ${
+          called(selector)
+        } allows ${hosts}`,
+        fix:
+          `Raise the count of "${selector.name}" to ${of.length} or more, reduce the number of ` +
+          `instances, or give "${policy.name}" the mode "preferred"`,
+      });
+    }
+  }
+
+  /** Reports more separated instances than the number of hosts that Placement policies name. */
+  #tooManyForHosts({ policy }: ApartRule, parts: readonly Apart[]): void {
+    const bound = parts.filter(({ hosts }) => hosts !== undefined);
+    // An instance with no allowed host is reported by a separate check.
+    if (bound.length > matchedMax || bound.some(({ hosts }) => hosts!.size === 0)) return;
+    const crowd = crowdOf(bound);
+    if (crowd.length === 0) return;
+    const hosts = new Set(crowd.flatMap((each) => [...each.hosts!]));
+    const naming = [...new Set(crowd.flatMap(({ selectors }) => selectors))]
+      .filter((each) => each.hosts.length > 0);
+    const names = [...hosts].slice(0, namesMax).map((host) => this.#nameOf(host));
+    const others = hosts.size > namesMax ? ` and ${hosts.size - namesMax} more` : "";
+    const allow = naming.length > 1 ? "allow" : "allows";
+    this.#add([policy, ...naming], {
+      why: `${called(policy)} needs ${crowd.length} separate hosts (${namesOf(crowd)}), and ${
+        listed(naming)
+      } ${allow} host${hosts.size > 1 ? "s" : ""} ${quoted(names)}${others} only`,
+      fix: `Let ${naming.length > 1 ? "one of them" : `"${naming[0].name}"`} name more hosts, ` +
+        `reduce the number of instances, or give "${policy.name}" the mode "preferred"`,
+    });
+  }
+
+  /**
+   * Returns the members that a rule certainly separates. For a single template, these are all its instances. For
+   * several templates, these are the instance with the fewest allowed hosts from each template.
+   */
+  #partsOf({ templates, sideOf }: ApartRule): Apart[] {
+    const parts = new Map<string, Apart>();
+    for (const each of this.#instances) {
+      if (each.isOptional || !templates.includes(each.vertex.name)) continue;
+      const selectors = this.#selectorsOf(this.#bundles.of(each.id));
+      const wishes = selectors.flatMap((selector) => this.#hostWish(selector)?.values ?? []);
+      const hosts = wishes.reduce<ReadonlySet<string> | undefined>(
+        (all, values) => all?.intersection(values) ?? values,
+        undefined,
+      );
+      const side = sideOf(each);
+      const known = parts.get(side);
+      const size = (it: ReadonlySet<string> | undefined) => it?.size ?? Infinity;
+      if (known && size(known.hosts) <= size(hosts)) continue;
+      parts.set(side, { name: side, selectors, ...(hosts && { hosts }) });
+    }
+    return [...parts.values()];
+  }
+
+  #selectorsOf(bundle: readonly WantedInstance[]): SelectorPolicy[] {
+    const templates = templatesOf(bundle);
+    return this.#policies.placement.filter((selector) =>
+      selector.templates.some((each) => templates.includes(each))
+    );
+  }
+
+  /** Returns the hosts that a policy allows, with host names resolved to ids. */
+  #hostWish(policy: SelectorPolicy): Wish | undefined {
+    if (policy.hosts.length === 0) return undefined;
+    return {
+      policy,
+      values: new Set(policy.hosts.flatMap((host) => this.#idsOf.get(host) ?? host)),
+    };
+  }
+
+  #nameOf(id: string): string {
+    return [...this.#idsOf].find(([, ids]) => ids.includes(id))?.[0] ?? id;
+  }
+
+  /** Adds a problem, at most once per set of policies. */
+  #add(policies: readonly NamedPolicy[], { why, fix }: { why: string; fix: string }): void {
+    const names = policies.map(({ name }) => name);
+    const key = names.toSorted().join("\n");
+    if (this.#problems.has(key)) return;
+    const [first, ...others] = names;
+    this.#problems.set(
+      key,
+      problem("PLAN_POLICY", {
+        what: others.length > 0
+          ? `Cannot apply policy "${first}" together with ${
+            quoted(others)
+          }: they contradict each other`
+          : `Cannot apply policy "${first}": it separates nodes that belong together`,
+        where: whereOf(policies[0]),
+        why,
+        fix,
+      }),
+    );
+  }
+}
+
+function apartRules({ separation, scattering }: PlacementPolicies): ApartRule[] {
+  const isStrict = ({ strictness }: GroupPolicy) => strictness === "strict";
+  return [
+    ...separation.filter(isStrict).map((policy): ApartRule => ({
+      policy,
+      templates: policy.templates,
+      sideOf: policy.templates.length === 1 ? ({ id }) => id : ({ vertex }) => vertex.name,
+    })),
+    ...scattering.filter(isStrict).flatMap((policy) =>
+      policy.templates.map((template): ApartRule => ({
+        policy,
+        templates: [template],
+        sideOf: ({ id }) => id,
+      }))
+    ),
+  ];
+}
+
+/**
+ * Returns the label constraints: the values that a Placement policy lists, and the values that have a share in a strict
+ * Distribution policy.
+ */
+function labelWishes(
+  selectors: readonly SelectorPolicy[],
+  { distribution }: PlacementPolicies,
+  templates: readonly string[],
+): (Wish & { readonly label: string })[] {
+  const chosen = selectors.flatMap((policy) =>
+    [...policy.labels].filter(([, values]) => values.length > 0 && !values.includes("*"))
+      .map(([label, values]) => ({ policy, label, values: new Set(values) }))
+  );
+  const shared = distribution
+    .filter(({ strictness, ratio }) => strictness === "strict" && ratio.size > 0)
+    .filter((policy) => policy.templates.some((each) => templates.includes(each)))
+    .map((policy) => {
+      const values = [...policy.ratio].filter(([, share]) => share > 0).map(([value]) => value);
+      return { policy, label: policy.label, values: new Set(values) };
+    });
+  return [...chosen, ...shared];
+}
+
+function labelsOf(byLabel: ReadonlyMap<string, readonly Wish[]>): [string, readonly Wish[]][] {
+  return [...byLabel].map(([label, wishes]) => [label, contraries(wishes)]);
+}
+
+/**
+ * Returns constraints that cannot be satisfied together: a conflicting pair if possible, otherwise all constraints.
+ * Returns an empty list if the constraints are satisfiable.
+ */
+function contraries(wishes: readonly Wish[]): readonly Wish[] {
+  for (const [at, one] of wishes.entries()) {
+    const other = wishes.slice(at + 1).find(({ values }) => values.isDisjointFrom(one.values));
+    if (other) return [one, other];
+  }
+  if (wishes.length < 3) return [];
+  const common = wishes.map(({ values }) => values).reduce((all, each) => all.intersection(each));
+  return common.size === 0 ? wishes : [];
+}
+
+/**
+ * Bipartite matching (Kuhn's algorithm): returns a subset of members that has fewer allowed hosts than members, or an
+ * empty list if every member can get its own host. By Hall's theorem, exactly one of the two cases applies.
+ */
+function crowdOf(parts: readonly Apart[]): readonly Apart[] {
+  const holder = new Map<string, Apart>();
+  for (const part of parts) {
+    const tried = new Set<string>();
+    if (!findHost(part, holder, tried)) {
+      return parts.filter((each) =>
+        each === part || [...tried].some((host) => holder.get(host) === each)
+      );
+    }
+  }
+  return [];
+}
+
+/** Searches for an augmenting path that gives the member a host. Every visited host is added to `tried`. */
+function findHost(part: Apart, holder: Map<string, Apart>, tried: Set<string>): boolean {
+  for (const host of part.hosts!) {
+    if (tried.has(host)) continue;
+    tried.add(host);
+    const other = holder.get(host);
+    if (other !== undefined && !findHost(other, holder, tried)) continue;
+    holder.set(host, part);
+    return true;
+  }
+  return false;
+}
+
+function templatesOf(bundle: readonly WantedInstance[]): string[] {
+  return [...new Set(bundle.map(({ vertex }) => vertex.name))];
+}
+
+const namesMax = 5;
+
+function namesOf(parts: readonly Apart[]): string {
+  const more = parts.length > namesMax ? ` and ${parts.length - namesMax} more` : "";
+  return parts.slice(0, namesMax).map(({ name }) => `"${name}"`).join(", ") + more;
+}
+
+function listed(policies: readonly NamedPolicy[]): string {
+  return policies.map(called).join(" and ");
+}
+
+function quoted(words: Iterable<string>, by = "and"): string {
+  return [...words].map((each) => `"${each}"`).join(` ${by} `);
+}

@@ -1,0 +1,44 @@
+import { sameJson } from "../../base/mod.ts";
+import type { Clout } from "../../clout/mod.ts";
+import { certificatesIn, type CertificateWish } from "../graph/certificates.ts";
+import type { InstanceChange, ServicePlan } from "./service_plan.ts";
+
+/**
+ * Adds the instances that get another certificate to the changes of a plan, and returns the ids of those that restart for it.
+ *
+ * No step shows this change: the restart or reload follows when the certificate has been issued.
+ */
+export function withCertificateChanges(
+  { changes, instances }: Pick<ServicePlan, "changes" | "instances">,
+  { before, clout }: { readonly before: Clout | undefined; readonly clout: Clout },
+): { readonly changes: readonly InstanceChange[]; readonly restarting: ReadonlySet<string> } {
+  const earlier = new Map(certificatesIn(before).map(({ node, wish }) => [node, wish]));
+  const replaced = certificatesIn(clout).filter(({ node, wish }) =>
+    earlier.has(node) && !sameJson(identityOf(earlier.get(node)!), identityOf(wish))
+  );
+  const restarting = new Set<string>();
+  if (replaced.length === 0) return { changes, restarting };
+  const all = changes.map((each): InstanceChange => {
+    const instance = instances.find(({ id, want }) => id === each.id && want === "running");
+    const vertex = instance && clout.vertexes.get(instance.vertex);
+    const used = replaced.filter(({ node }) =>
+      vertex?.edges.some(({ target }) => clout.vertexes.get(target)?.name === node)
+    );
+    if (used.length === 0 || each.change !== "unchanged" && each.change !== "update") return each;
+    const reloads = typeof vertex!.properties.get("reload_signal") === "string";
+    if (!reloads) restarting.add(each.id);
+    const reasons = used.map(({ node, wish: { names, acme } }) =>
+      `it ${reloads ? "reloads" : "restarts"} when ${
+        URL.parse(acme?.directory ?? "")?.host ?? "the cluster"
+      } has issued certificate "${node}" for ${names.join(", ")}`
+    );
+    const others = each.change === "update" ? each.reasons : [];
+    return { ...each, change: "update", reasons: [...others, ...reasons] };
+  });
+  return { changes: all, restarting };
+}
+
+/** The properties whose change requires another certificate. */
+function identityOf({ names, acme, lifeMs }: CertificateWish): (string | number)[] {
+  return [acme?.directory ?? "", lifeMs ?? 0, ...names.toSorted()];
+}

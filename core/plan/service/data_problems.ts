@@ -1,0 +1,66 @@
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
+import type { HeldData } from "../instances/held_data.ts";
+import { type HostInventory, hostName, isAway } from "../placement/inventory.ts";
+
+/** Returns the warning that an instance is bound to the host that has its data, with the ways to resolve this. */
+export function boundToHost(
+  ref: ServiceRef,
+  instance: string,
+  host: HostInventory,
+  held: readonly HeldData[],
+): Problem {
+  const name = hostName(host);
+  const isDown = isAway(host);
+  const service = formatServiceRef(ref);
+  const [directory = held[0]] = held.filter((each) => each.host === host.id);
+  const { id, vertex } = directory.directory;
+  return problem("PLAN_DATA_STAYS", {
+    severity: "warning",
+    what: isDown
+      ? `Instance "${instance}" waits for host "${name}", which has its data`
+      : `Instance "${instance}" stays on host "${name}", which has its data`,
+    where: { host: host.id, subject: instance },
+    why: host.liveness === "left" || host.isLost
+      ? `Host "${name}" has left the cluster, and has the only copy of ${id}`
+      : isDown
+      ? `Host "${name}" is down, and has the only copy of ${id}`
+      : `Host "${name}" is being drained, and has the only copy of ${id}`,
+    fix: isDown
+      ? [
+        `Start host "${name}": ${instance} then continues automatically. If the host does not return:`,
+        `khutulun data restore ${service} ${id} --from BACKUP --to HOST --confirm`,
+        `khutulun data restore ${service} ${id} --empty --to HOST   (starts without its data)`,
+        `If the instance needs no data from earlier runs: set property "content" of node "${vertex}" to "scratch"`,
+      ].join("\n")
+      : [
+        `To move it with its data: khutulun service move ${service} ${instance}`,
+        `To move all instances with their data: khutulun host drain ${name} --with-data`,
+      ].join("\n"),
+  });
+}
+
+/** Returns the warning that a moved instance starts without its data. */
+export function startsEmpty(ref: ServiceRef, id: string, from: string, to: string): Problem {
+  return problem("PLAN_DATA_LEFT", {
+    severity: "warning",
+    what: `${id} starts empty on host "${to}"`,
+    where: { subject: id },
+    why: `Its data is set aside on host "${from}"`,
+    fix: `To restore the data: khutulun data restore ${formatServiceRef(ref)} ${id}`,
+  });
+}
+
+/** Returns the warning that an `each_host` instance is removed from a host and leaves its data there. */
+export function staysBehind(instance: string, host: HostInventory): Problem {
+  const name = hostName(host);
+  return problem("PLAN_DATA_LEFT", {
+    severity: "warning",
+    what: `${instance} leaves host "${name}", and its data stays there`,
+    where: { subject: instance },
+    why:
+      "The node has one instance on each host, and these instances do not take over each other's data",
+    fix: host.isDraining || host.isLost
+      ? `To continue there with its data: khutulun host uncordon ${name}`
+      : `It continues there with its data once its policies allow host "${name}" again`,
+  });
+}

@@ -1,0 +1,52 @@
+import type { Clout } from "../../clout/mod.ts";
+import type { Instance } from "../instances/instance.ts";
+import { leadsToAll } from "../links.ts";
+import type { HostPlan, InstanceChange, ServicePlan } from "./service_plan.ts";
+import { Targets } from "../instances/targets.ts";
+
+/** The maximum number of changed dependencies listed per instance. */
+const namedMax = 3;
+
+const changedHow: Readonly<Record<InstanceChange["change"], string>> = {
+  create: "is new",
+  update: "changes",
+  move: "moves",
+  remove: "is removed",
+  unchanged: "changes",
+};
+
+/**
+ * Adds the changes that only the host plans reveal. An instance with an unchanged definition may still restart, because
+ * a dependency moved or a template file changed.
+ */
+export function changesToldBySteps(
+  { changes, instances }: Pick<ServicePlan, "changes" | "instances">,
+  hosts: readonly Pick<HostPlan, "steps">[],
+  clout: Clout | undefined,
+): readonly InstanceChange[] {
+  const steps = hosts.flatMap((each) => each.steps);
+  const begun = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
+  const written = new Set(steps.filter((each) => "write" in each.do).map(({ item }) => item));
+  const isTold = ({ id, change }: InstanceChange) => change === "unchanged" && begun.has(id);
+  if (!changes.some(isTold)) return changes;
+  const changing = new Map(
+    changes.filter((each) => each.change !== "unchanged" || begun.has(each.id))
+      .map(({ id, change }) => [id, change]),
+  );
+  const targets = clout && new Targets(clout, instances);
+  const usedBy = (source: Instance) =>
+    (clout?.vertexes.get(source.vertex)?.edges ?? []).flatMap((edge) =>
+      (leadsToAll(edge) ? targets!.copies(edge) : targets!.of(source, edge)).map(({ id }) => id)
+    );
+  return changes.map((each): InstanceChange => {
+    const source = instances.find(({ id, want }) => id === each.id && want === "running");
+    if (!isTold(each) || source === undefined) return each;
+    const causes = [...new Set(usedBy(source))].filter((id) => changing.has(id));
+    const reasons = causes.length === 0
+      ? [written.has(each.id) ? "its files on the host change" : "it is started on its host"]
+      : causes.slice(0, namedMax).map((id) =>
+        `${id}, which it uses, ${changedHow[changing.get(id)!]}`
+      );
+    return { ...each, change: "update", reasons };
+  });
+}

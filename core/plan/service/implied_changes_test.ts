@@ -1,0 +1,53 @@
+import assert from "node:assert/strict";
+import { graph, host, plan } from "../_shop.ts";
+import type { Effect, Step } from "../step.ts";
+import { changesToldBySteps } from "./implied_changes.ts";
+
+const shop = graph({ db: {}, web: { to: { connection: "db" } }, job: {} });
+const before = plan(shop, [host("a"), host("b")]);
+
+function step(item: string, gate: "start" | undefined, effect: Effect): Step {
+  const rest = { why: "", needs: [], owns: [], timeoutMs: 1 };
+  return {
+    key: `${item} ${JSON.stringify(effect)}`,
+    item,
+    do: effect,
+    ...gate && { gate },
+    ...rest,
+  };
+}
+
+const write: Effect = { write: { path: "/unit", mode: "0644", text: "" } };
+const start: Effect = { exec: { argv: ["start"] } };
+
+Deno.test("withImpliedChanges() reports the restart of an instance whose definition is unchanged, with the cause", () => {
+  const hosts = before.instances.map((each) =>
+    each.id === "db-0" ? { ...each, host: "gone" } : each
+  );
+  const after = plan(shop, [host("a"), host("b")], { before: { clout: shop, instances: hosts } });
+  const steps = [
+    step("web-0", undefined, write),
+    step("web-0", "start", start),
+    step("job-0", undefined, write),
+    step("job-0", "start", start),
+  ];
+  const told = changesToldBySteps(after, [{ steps }], shop);
+  assert.deepEqual(
+    told.map(({ id, change, reasons }) => [id, change, reasons[0]]),
+    [
+      ["db-0", "move", `host "gone" no longer exists`],
+      ["job-0", "update", "its files on the host change"],
+      ["web-0", "update", "db-0, which it uses, moves"],
+    ],
+  );
+});
+
+Deno.test("withImpliedChanges() reports no change for an instance that is not restarted", () => {
+  const again = plan(shop, [host("a"), host("b")], {
+    before: { clout: shop, instances: before.instances },
+  });
+  const steps = [step("web-0", undefined, write)];
+  assert.equal(changesToldBySteps(again, [{ steps }], shop), again.changes);
+  const [, job] = changesToldBySteps(again, [{ steps: [step("job-0", "start", start)] }], shop);
+  assert.deepEqual(job.reasons, ["it is started on its host"]);
+});

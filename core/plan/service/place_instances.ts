@@ -1,0 +1,103 @@
+import type { Problem } from "../../base/mod.ts";
+import type { Clout } from "../../clout/mod.ts";
+import type { CurrentService } from "./current_service.ts";
+import { type HeldData, mayHoldData } from "../instances/held_data.ts";
+import type { Claim } from "../instances/instance.ts";
+import type { Wanted, WantedInstance } from "../instances/instantiate.ts";
+import { isAway } from "../placement/inventory.ts";
+import { place } from "../place.ts";
+import type { PlacementPolicies } from "../policies.ts";
+import type { ServicePlanInput } from "./service_plan.ts";
+import type { Placement } from "../placement/types.ts";
+import { makeUnits } from "../placement/make_units.ts";
+
+/** A graph with its policies and desired instances, before placement. */
+export interface WantedService extends Wanted {
+  readonly clout: Clout;
+  readonly policies: PlacementPolicies;
+}
+
+/** An instance with its chosen host. */
+export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "index"> {
+  readonly host: string;
+  readonly claims: readonly Claim[];
+  /** Messages about the claims that the instance takes over from other instances. */
+  readonly handed: readonly string[];
+  /** The instance waits for its host, which is down. */
+  readonly isStranded: boolean;
+}
+
+/** Chooses a host for each instance, except for host followers. */
+export function placeWanted(
+  wanted: WantedService,
+  input: ServicePlanInput,
+  now: CurrentService,
+): { readonly placement: Placement; readonly placed: PlacedInstance[]; problems: Problem[] } {
+  const { units, problems } = makeUnits({
+    ref: input.ref,
+    hosts: [...now.hosts.values()],
+    instances: wanted.instances,
+    policies: wanted.policies,
+    needs: input.needs ?? new Map(),
+    current: now.instances,
+    dataOn: boundHosts(wanted, input, now),
+  });
+  const placement = place(units, { isAsBefore: input.isAsBefore });
+  return { placement, placed: placedInstances(wanted.instances, placement), problems };
+}
+
+/** Returns the hosts to which instances are bound by their data or by a user's choice. */
+function boundHosts(
+  { clout, instances }: WantedService,
+  { restores = [], sentTo, unbound }: ServicePlanInput,
+  { held }: CurrentService,
+): ReadonlyMap<string, readonly string[]> {
+  return new Map([
+    ...hostsWithData(clout, instances, held),
+    ...restores.flatMap(({ users, host }) => users.map((id) => [id, [host]] as const)),
+    ...[...sentTo ?? []].map(([id, host]) => [id, [host]] as const),
+  ].filter(([id]) => !unbound?.has(id)));
+}
+
+function placedInstances(
+  instances: readonly WantedInstance[],
+  { places, staying }: Placement,
+): PlacedInstance[] {
+  const stranded = new Set(
+    staying.filter(({ unit }) => isAway(unit.current!.host)).map(({ unit }) => unit.key),
+  );
+  const found = new Map<string, Omit<PlacedInstance, "id" | "vertex" | "index">>();
+  for (const [key, { room, claims }] of places) {
+    for (const [id, each] of claims) {
+      const handed = each.flatMap((claim) => {
+        const holder = room.ownHolder(claim, id);
+        return holder === undefined
+          ? []
+          : [`takes ${claim.kind} ${claim.key} over from "${holder}"`];
+      });
+      found.set(id, { host: room.host.id, claims: each, handed, isStranded: stranded.has(key) });
+    }
+  }
+  return instances.flatMap(({ id, vertex, index }) => {
+    const place = found.get(id);
+    return place ? [{ id, vertex, index, ...place }] : [];
+  });
+}
+
+/** Returns the hosts to which instances are bound by their data, by instance id. */
+function hostsWithData(
+  clout: Clout,
+  instances: readonly WantedInstance[],
+  newest: ReadonlyMap<string, readonly HeldData[]>,
+): Map<string, readonly string[]> {
+  const bound = new Map<string, readonly string[]>();
+  for (const { id, vertex } of instances) {
+    const used = new Set(vertex.edges.map(({ target }) => target));
+    const hosts = (newest.get(id) ?? []).filter(({ directory }) => {
+      const node = clout.vertexes.get(directory.vertex);
+      return used.has(directory.vertex) && node !== undefined && mayHoldData(node);
+    }).map(({ host }) => host);
+    if (hosts.length > 0) bound.set(id, [...new Set(hosts)]);
+  }
+  return bound;
+}

@@ -1,0 +1,173 @@
+import { type Problem, problem } from "../../base/mod.ts";
+import type { Clout, Vertex } from "../../clout/mod.ts";
+import type { CurrentService } from "./current_service.ts";
+import { startsEmpty } from "./data_problems.ts";
+import { describeChanges } from "./describe_changes.ts";
+import type { Instance } from "../instances/instance.ts";
+import type { PlacedInstance, WantedService } from "./place_instances.ts";
+import { describeRules } from "../running.ts";
+import type {
+  InstanceChange,
+  Realisation,
+  RestoredData,
+  ServicePlanInput,
+} from "./service_plan.ts";
+import { stopsOf } from "../instances/stopped.ts";
+import { isProgram } from "../graph/node_kinds.ts";
+
+/** Converts placed instances into `Instance` records, and describes how each instance changes. */
+export class InstancePlanner {
+  readonly instances: Instance[] = [];
+  readonly changes: InstanceChange[] = [];
+  readonly problems: Problem[] = [];
+  readonly #clout: Clout;
+  readonly #policies: WantedService["policies"];
+  readonly #input: ServicePlanInput;
+  readonly #now: CurrentService;
+  readonly #describe: ReturnType<typeof describeChanges>;
+  readonly #stopOf: ReturnType<typeof stopsOf>;
+  readonly #realisations = new Map<string, Realisation | undefined>();
+
+  constructor({ clout, policies }: WantedService, input: ServicePlanInput, now: CurrentService) {
+    this.#clout = clout;
+    this.#policies = policies;
+    this.#input = input;
+    this.#now = now;
+    this.#describe = describeChanges(input.before?.clout, input.comparable ?? clout);
+    this.#stopOf = stopsOf(input.before, input.stops);
+  }
+
+  add(placed: PlacedInstance): void {
+    const realisation = this.#realise(placed.vertex);
+    if (!realisation) return;
+    const causes = this.#causesOf(placed);
+    const instance = this.#instanceOf(placed, realisation, causes);
+    this.instances.push(instance);
+    const { id, host } = placed;
+    const { movedFrom, restored } = causes;
+    if (movedFrom && !restored && this.#now.hasData(movedFrom)) {
+      const [from, to] = [movedFrom.host, host].map((each) => this.#now.nameOf(each));
+      this.problems.push(startsEmpty(this.#input.ref, id, from, to));
+    }
+    this.changes.push({ id, host, ...this.#changeOf(placed, instance, causes) });
+  }
+
+  #causesOf({ id, host }: PlacedInstance): Causes {
+    const { restart, restores = [] } = this.#input;
+    const before = this.#now.instances.get(id);
+    return {
+      before,
+      movedFrom: before?.host === host ? undefined : before,
+      isRestarted: before !== undefined && (restart?.has(id) ?? false),
+      restored: restores.find((each) => each.item === id && each.host === host),
+      usesRestored: restores.some(({ users }) => users.includes(id)),
+    };
+  }
+
+  #instanceOf(
+    { id, vertex, index, host, claims, isStranded }: PlacedInstance,
+    { plugin, digest }: Realisation,
+    { before, movedFrom, isRestarted, restored, usesRestored }: Causes,
+  ): Instance {
+    // A directory that is used again keeps its existing data.
+    const known = before ??
+      this.#now.tombstones.find((each) => each.id === id && each.host === host);
+    const restores = restored?.copy ?? (movedFrom || isRestarted ? undefined : known?.restores);
+    const moves = this.#input.moves?.has(id) ? this.#input.moves.get(id) : before?.moves;
+    const stopped = isProgram(vertex) ? this.#stopOf(id) : undefined;
+    const isStarted = before?.want === "stopped" && stopped === undefined;
+    return {
+      id,
+      vertex: vertex.id,
+      index,
+      host,
+      epoch: before && !movedFrom ? before.epoch : this.#now.nextEpochOf(id),
+      want: stopped ? "stopped" : "running",
+      revision: this.#input.revisions?.get(id) ??
+        (before?.revision ?? 1) + (isRestarted || usesRestored || isStarted ? 1 : 0),
+      plugin,
+      pluginDigest: digest,
+      claims,
+      ...(restores !== undefined && { restores }),
+      ...(moves && !movedFrom && { moves }),
+      ...(stopped && { stopped }),
+      ...(isStranded && { stranded: true }),
+    };
+  }
+
+  #changeOf(
+    placed: PlacedInstance,
+    instance: Instance,
+    { before, movedFrom, isRestarted, restored, usesRestored }: Causes,
+  ): Pick<InstanceChange, "change" | "reasons"> {
+    const { vertex, handed } = placed;
+    if (!before) return { change: "create", reasons: [this.#whyNew(placed), ...handed] };
+    const reasons = [
+      ...(movedFrom ? [this.#whyMoved(movedFrom)] : []),
+      ...(isRestarted ? ["a restart was requested"] : []),
+      ...(restored
+        ? ["its data is restored"]
+        : usesRestored
+        ? ["it uses data that is restored"]
+        : []),
+      ...this.#describe(before, instance),
+      ...describeRules(this.#input.before?.clout, this.#clout, vertex.name),
+      ...handed,
+    ];
+    return { change: movedFrom ? "move" : reasons.length > 0 ? "update" : "unchanged", reasons };
+  }
+
+  #whyNew({ vertex, host, isStranded }: PlacedInstance): string {
+    if (this.#policies.eachHost.has(vertex.name)) {
+      return isStranded
+        ? `new instance, one on each host; host "${
+          this.#now.nameOf(host)
+        }" is down: it starts there later`
+        : "new instance, one on each host";
+    }
+    return this.#now.hosts.size === 1 ? "new instance; only one host available" : "new instance";
+  }
+
+  #whyMoved({ host }: Instance): string {
+    const inventory = this.#now.hosts.get(host);
+    const name = this.#now.nameOf(host);
+    if (this.#input.sentTo) return "a move was requested";
+    if (!inventory) return `host "${name}" no longer exists`;
+    if (inventory.liveness === "dead") return `host "${name}" is down`;
+    if (inventory.liveness === "left") return `host "${name}" has left the cluster`;
+    if (inventory.isDraining) return `host "${name}" is being drained`;
+    return `it no longer fits on host "${name}"`;
+  }
+
+  #realise(vertex: Vertex): Realisation | undefined {
+    if (this.#realisations.has(vertex.id)) return this.#realisations.get(vertex.id);
+    const delegate = this.#policies.delegation.get(vertex.name);
+    const realisation = this.#input.realise(vertex, delegate);
+    this.#realisations.set(vertex.id, realisation);
+    if (!realisation) this.problems.push(noPlugin(vertex, delegate));
+    return realisation;
+  }
+}
+
+/** The causes of an instance's change, other than changes to the graph. */
+interface Causes {
+  /** The current instance. Absent for a new instance. */
+  readonly before?: Instance;
+  /** The current instance, if it is on a different host. */
+  readonly movedFrom?: Instance;
+  readonly isRestarted: boolean;
+  /** For a directory, the data to restore into the directory. */
+  readonly restored?: RestoredData;
+  readonly usesRestored: boolean;
+}
+
+function noPlugin(vertex: Vertex, delegate: string | undefined): Problem {
+  return problem("PLAN_NO_PLUGIN", {
+    what: `No plugin supports node "${vertex.id}" of type "${vertex.types[0]}"`,
+    where: { subject: vertex.id, ...(vertex.source && { position: vertex.source }) },
+    why: delegate === undefined
+      ? "No plugin is registered for this type, or for a type that it is derived from"
+      : `Its policy names plugin "${delegate}", which is not registered`,
+    fix: "Register a plugin for it (khutulun plugin register), or use another type",
+  });
+}

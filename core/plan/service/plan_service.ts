@@ -1,0 +1,90 @@
+import { compareStrings, hasErrors } from "../../base/mod.ts";
+import { type Clout, CloutIndex } from "../../clout/mod.ts";
+import { CurrentService } from "./current_service.ts";
+import type { Instance } from "../instances/instance.ts";
+import { instantiate } from "../instances/instantiate.ts";
+import { compareInstanceIds } from "../instances/names.ts";
+import { withOneHost } from "../policies/single_host.ts";
+import { placeWanted } from "./place_instances.ts";
+import { planFollowers } from "./plan_followers.ts";
+import { InstancePlanner } from "./plan_instances.ts";
+import { planLinks } from "./plan_links.ts";
+import { graphProblems, placementProblems, stoppedProblems } from "./plan_problems.ts";
+import { planRemovals } from "./plan_removals.ts";
+import { readPolicies } from "../policies.ts";
+import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
+
+/** The result of one planning phase. */
+type Planned = Pick<ServicePlan, "instances" | "changes" | "problems">;
+
+/**
+ * Plans a service: its instances, their hosts and claims, and the changes from the current state. The function is pure
+ * and deterministic.
+ *
+ * Instances keep their host and claims if possible. An instance that cannot be placed causes a problem with a reason
+ * for each host, and any error rejects the whole plan. An instance that waits for its host causes only a warning, and
+ * the rest of the service still changes.
+ */
+export function planService(input: ServicePlanInput): ServicePlan {
+  const now = new CurrentService(input);
+  const wanted = input.clout
+    ? planWanted(input.clout, input, now)
+    : { instances: [], changes: [], problems: [] };
+  const others = hasErrors(wanted.problems)
+    ? { instances: keepAsIs(wanted.instances, now), changes: [] }
+    : planRemovals(wanted.instances, input, now);
+  return {
+    ref: input.ref,
+    baseGeneration: input.baseGeneration,
+    instances: [...wanted.instances, ...others.instances].sort(compareInstances),
+    changes: [...wanted.changes, ...others.changes].sort((a, b) =>
+      compareInstanceIds(a.id, b.id) || compareStrings(a.host, b.host)
+    ),
+    problems: wanted.problems,
+  };
+}
+
+/**
+ * Plans the desired instances: expand the graph, place the instances, add host followers, then resolve relationships.
+ */
+function planWanted(clout: Clout, input: ServicePlanInput, now: CurrentService): Planned {
+  const index = new CloutIndex(clout);
+  const given = readPolicies(index);
+  const found = instantiate(index, given, input.scale, now);
+  const policies = withOneHost(given, clout, found.hostFollowers);
+  const wanted = { clout, policies, ...found };
+  const problems = graphProblems(wanted, input, now);
+  if (hasErrors(problems)) return { instances: [], changes: [], problems };
+
+  const { placement, placed, problems: unitProblems } = placeWanted(wanted, input, now);
+  const planner = new InstancePlanner(wanted, input, now);
+  for (const each of placed) planner.add(each);
+  const followers = planFollowers(wanted.hostFollowers, planner, input, now);
+  const { instances, changes } = planLinks(
+    clout,
+    planner,
+    { followers, wanted: wanted.instances, held: now.held },
+    input.before,
+  );
+  return {
+    instances,
+    changes,
+    problems: [
+      ...problems,
+      ...unitProblems,
+      ...planner.problems,
+      ...placementProblems(placement, input, now),
+      ...stoppedProblems(instances, input),
+    ],
+  };
+}
+
+/** Returns the existing instances for a rejected plan, which changes no instance but can still be displayed. */
+function keepAsIs(wanted: readonly Instance[], now: CurrentService): Instance[] {
+  const ids = new Set(wanted.map(({ id }) => id));
+  return [...[...now.instances.values()].filter(({ id }) => !ids.has(id)), ...now.tombstones];
+}
+
+function compareInstances(a: Instance, b: Instance): number {
+  return compareInstanceIds(a.id, b.id) || a.epoch - b.epoch || compareStrings(a.host, b.host);
+}

@@ -1,0 +1,179 @@
+import { type Problem, problem, sameJson } from "../../base/mod.ts";
+import { circle, topologicalOrder } from "../graph/dependency_order.ts";
+import { type Released, releaseLast, type Replaced, replaceLast } from "./removal_order.ts";
+import type { HostPlan, Wait } from "../service/service_plan.ts";
+import { isLasting, type Step } from "../step.ts";
+
+/**
+ * Builds a host plan from the steps that plugins returned: merges steps with equal keys and sorts the steps
+ * topologically, staying as close as possible to the given order.
+ *
+ * - A step runs after its `needs`.
+ * - A step with the gate `start` runs after the steps of the items that it waits for, except shared steps such as
+ *   `daemon-reload`.
+ * - A step with the gate `stop` runs after the stop steps of the items that it waits for, but not after their cleanup.
+ * - `released` resources are removed after their former users have restarted.
+ * - `replaced` programs are stopped after all long downloads have finished.
+ *
+ * Steps in a cycle, and their dependents, are omitted and reported as a problem.
+ */
+export function arrangeHostPlan(
+  parts: Omit<HostPlan, "steps"> & { readonly steps: readonly Step[] },
+  released: Released = { items: new Set(), users: new Set() },
+  replaced: Replaced = { going: new Set(), programs: new Set(), coming: new Set() },
+): HostPlan {
+  const { merged: asked, shared, problems } = mergeSteps(parts.host, parts.steps);
+  const before = gateNeeds(asked, parts.waits, shared);
+  const needsOf = ({ key, needs }: Step) => [...needs, ...before.get(key) ?? []];
+  const releasing = withMore(asked, releaseLast(asked, needsOf, released));
+  const merged = withMore(releasing, replaceLast(releasing, needsOf, shared, replaced));
+  const byKey = new Map(merged.map((step) => [step.key, step]));
+  const missing = merged.flatMap((step) => missingNeeds(parts.host, step, byKey));
+  const { order, cycle } = topologicalOrder(
+    [...byKey.keys()],
+    (key) => needsOf(byKey.get(key)!),
+  );
+  return {
+    ...parts,
+    steps: order.map((key) => byKey.get(key)!),
+    waits: presentWaits(parts.waits, merged),
+    problems: [
+      ...parts.problems,
+      ...problems,
+      ...missing,
+      ...(cycle ? [cycleProblem(parts.host, cycle, byKey)] : []),
+    ],
+  };
+}
+
+/** Adds dependencies to steps. `needs` is keyed by step key. */
+function withMore(
+  steps: readonly Step[],
+  needs: ReadonlyMap<string, readonly string[]>,
+): readonly Step[] {
+  return steps.map((step) => {
+    const more = needs.get(step.key);
+    return more ? { ...step, needs: union(step.needs, more) } : step;
+  });
+}
+
+interface Merged {
+  readonly merged: readonly Step[];
+  /** The keys of steps that several items requested. */
+  readonly shared: ReadonlySet<string>;
+  readonly problems: readonly Problem[];
+}
+
+/**
+ * Merges steps with equal keys. The merged step has the position of the first step, and the union of `needs` and
+ * `owns`.
+ */
+function mergeSteps(host: string, steps: readonly Step[]): Merged {
+  const merged = new Map<string, Step>();
+  const shared = new Set<string>();
+  const problems: Problem[] = [];
+  for (const step of steps) {
+    const known = merged.get(step.key);
+    if (known === undefined) {
+      merged.set(step.key, step);
+      continue;
+    }
+    if (
+      !sameJson(known.do, step.do) || known.gate !== step.gate || known.sole !== step.sole
+    ) {
+      problems.push(conflictProblem(host, known, step));
+      continue;
+    }
+    if (known.item !== step.item) shared.add(step.key);
+    merged.set(step.key, {
+      ...known,
+      needs: union(known.needs, step.needs),
+      owns: union(known.owns, step.owns),
+      timeoutMs: Math.max(known.timeoutMs, step.timeoutMs),
+      ...((step.sole || isLasting(step)) && known.item !== step.item && {
+        besides: union(known.besides ?? [], [step.item]),
+      }),
+    });
+  }
+  return { merged: [...merged.values()], shared, problems };
+}
+
+/** Converts gates to dependencies: returns, for each gated step, the step keys of the items that the step waits for. */
+function gateNeeds(
+  steps: readonly Step[],
+  waits: readonly Wait[],
+  shared: ReadonlySet<string>,
+): ReadonlyMap<string, readonly string[]> {
+  const starting = keysByItem(steps.filter(({ key }) => !shared.has(key)));
+  const stopping = keysByItem(steps.filter(({ gate }) => gate === "stop"));
+  const awaited = new Map<string, readonly string[]>();
+  for (const wait of waits) {
+    const at = `${wait.gate} ${wait.item}`;
+    awaited.set(at, union(awaited.get(at) ?? [], wait.for));
+  }
+  const needs = new Map<string, readonly string[]>();
+  for (const { key, gate, item } of steps) {
+    const items = gate ? awaited.get(`${gate} ${item}`) ?? [] : [];
+    const byItem = gate === "stop" ? stopping : starting;
+    needs.set(key, items.flatMap((each) => each === item ? [] : byItem.get(each) ?? []));
+  }
+  return needs;
+}
+
+function keysByItem(steps: readonly Step[]): ReadonlyMap<string, readonly string[]> {
+  const byItem = new Map<string, string[]>();
+  for (const { item, key } of steps) {
+    const keys = byItem.get(item);
+    if (keys) keys.push(key);
+    else byItem.set(item, [key]);
+  }
+  return byItem;
+}
+
+/** Drops the waits of items that have no matching gated step. */
+function presentWaits(waits: readonly Wait[], steps: readonly Step[]): Wait[] {
+  const gated = new Set(steps.flatMap(({ gate, item }) => gate ? [`${gate} ${item}`] : []));
+  return waits.filter(({ gate, item }) => gated.has(`${gate} ${item}`));
+}
+
+function missingNeeds(
+  host: string,
+  step: Step,
+  byKey: ReadonlyMap<string, Step>,
+): Problem[] {
+  return step.needs.filter((need) => !byKey.has(need)).map((need) =>
+    problem("PLAN_STEP_CONFLICT", {
+      what: `Cannot order step "${step.key}" of "${step.item}"`,
+      where: { host, subject: step.item },
+      why: `It needs step "${need}", which does not exist`,
+      fix: "This is a defect of the plugin that made the step",
+    })
+  );
+}
+
+function conflictProblem(host: string, one: Step, other: Step): Problem {
+  return problem("PLAN_STEP_CONFLICT", {
+    what: `Cannot merge step "${one.key}" of "${one.item}" and of "${other.item}"`,
+    where: { host, subject: other.item },
+    why: "Steps with the same key must have the same effect, but these steps differ",
+    fix: "This is a defect of the plugin that made the steps",
+  });
+}
+
+function cycleProblem(
+  host: string,
+  cycle: readonly string[],
+  byKey: ReadonlyMap<string, Step>,
+): Problem {
+  const items = [...new Set(cycle.map((key) => byKey.get(key)!.item))];
+  return problem("PLAN_STEP_CYCLE", {
+    what: `Cannot order the steps of ${items.map((item) => `"${item}"`).join(", ")}`,
+    where: { host, ...(items.length === 1 && { subject: items[0] }) },
+    why: `The steps have a dependency cycle: ${circle(cycle)}`,
+    fix: "Remove one of the requirements between these nodes",
+  });
+}
+
+function union<T>(a: readonly T[], b: readonly T[]): readonly T[] {
+  return [...new Set([...a, ...b])];
+}

@@ -1,0 +1,140 @@
+import { type JsonObject, ProblemError } from "../../base/mod.ts";
+import { writeYaml } from "../../yaml/mod.ts";
+import type { StoreContext } from "../_context.ts";
+import { makeLastingDirectory, parentOf, readIfThere } from "../files/directories.ts";
+import type { DocumentCache } from "../_document_cache.ts";
+import {
+  checkFormat,
+  damaged,
+  decodeSpec,
+  isDamaged,
+  parseObject,
+  type SpecCodec,
+} from "../_document_text.ts";
+import { guarded, isFileError } from "../files/file_problems.ts";
+import { sealText } from "./checksum.ts";
+import { replaceFile } from "../files/temporary_files.ts";
+import type { OwnDocument } from "./types.ts";
+import { stateFormat } from "../documents.ts";
+
+/** How missing parent directories of a document are handled. */
+export type ParentRule =
+  /** Create all missing parents. */
+  | "make"
+  /** Create only the immediate parent, so that a write cannot recreate a removed service. */
+  | "make-last";
+
+export interface ReplacedDocumentOptions {
+  readonly parents?: ParentRule;
+  /** The file mode. Defaults to `0o644`. */
+  readonly mode?: number;
+  /** Omit the envelope, for files that users may write by hand: `cluster.yaml`, `agent.yaml`. */
+  readonly isBare?: boolean;
+  /** Replaces the default fix that is shown if the file is damaged. */
+  readonly damagedFix?: string;
+  /** Shared by all documents of a store. Callers must not modify the returned documents. */
+  readonly cache?: DocumentCache;
+}
+
+/** A single-file document that its only writer replaces atomically. */
+export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
+  readonly #context: StoreContext;
+  readonly #path: string;
+  readonly #codec: SpecCodec<Spec>;
+  readonly #options: ReplacedDocumentOptions;
+
+  constructor(
+    context: StoreContext,
+    path: string,
+    codec: SpecCodec<Spec>,
+    options: ReplacedDocumentOptions = {},
+  ) {
+    this.#context = context;
+    this.#path = path;
+    this.#codec = codec;
+    this.#options = options;
+  }
+
+  read(): Promise<Spec | undefined> {
+    return guarded(this.#context, `read "${this.#path}"`, async () => {
+      const { cache } = this.#options;
+      // Stat before reading: if the file is replaced in between, the cache entry is merely invalid rather than stale.
+      const info = cache && await this.#context.files.stat(this.#path);
+      if (cache && !info) return undefined;
+      const known = info && cache?.get(this.#path, info);
+      if (known) return known as Spec;
+      const text = await readIfThere(this.#context, this.#path);
+      if (text === undefined) return undefined;
+      const spec = this.#parse(text);
+      if (info) cache?.put(this.#path, info, spec);
+      return spec;
+    });
+  }
+
+  write(spec: Spec): Promise<void> {
+    return guarded(this.#context, `write "${this.#path}"`, async () => {
+      const text = this.#format(spec);
+      const { lasting, root } = this.#context;
+      const parent = parentOf(this.#path);
+      // The creator of the directory may have crashed before syncing it.
+      const isDoubtful = parent.startsWith(`${root}/`) && !lasting.has(parent);
+      if (isDoubtful && this.#options.parents !== "make-last") await this.#makeParents();
+      try {
+        await replaceFile(this.#context, this.#path, text, this.#options.mode);
+      } catch (error) {
+        if (!isFileError(error, "ENOENT")) throw error;
+        await this.#makeParents();
+        await replaceFile(this.#context, this.#path, text, this.#options.mode);
+      }
+    });
+  }
+
+  remove(): Promise<void> {
+    return guarded(this.#context, `remove "${this.#path}"`, async () => {
+      const { files } = this.#context;
+      try {
+        await files.remove(this.#path);
+        // Otherwise a power loss can restore the document.
+        await files.syncDirectory(parentOf(this.#path));
+      } catch (error) {
+        if (!isFileError(error, "ENOENT")) throw error;
+      }
+    });
+  }
+
+  async #makeParents(): Promise<void> {
+    const parent = parentOf(this.#path);
+    if (this.#options.parents !== "make-last") {
+      return await makeLastingDirectory(this.#context, parent);
+    }
+    await this.#context.files.makeDirectory(parent).catch((error) => {
+      if (!isFileError(error, "EEXIST")) throw error;
+    });
+  }
+
+  #format(spec: Spec): string {
+    const json = this.#codec.encode(spec);
+    if (this.#options.isBare) return writeYaml(json);
+    const { writer } = this.#context;
+    return sealText(writeYaml({ format: stateFormat, kind: this.#codec.kind, writer, spec: json }));
+  }
+
+  #parse(text: string): Spec {
+    try {
+      return this.#decode(text);
+    } catch (error) {
+      const { damagedFix: fix } = this.#options;
+      throw isDamaged(error) && fix ? new ProblemError({ ...error.problem, fix }) : error;
+    }
+  }
+
+  #decode(text: string): Spec {
+    const json = parseObject(text, this.#path);
+    if (this.#options.isBare) return decodeSpec(this.#codec, json, this.#path);
+    checkFormat(json.format, this.#path);
+    if (json.kind !== this.#codec.kind || typeof json.spec !== "object" || json.spec === null) {
+      damaged(this.#path, `The file is not a document of kind "${this.#codec.kind}"`);
+    }
+    return this.#codec.decode(json.spec as JsonObject);
+  }
+}

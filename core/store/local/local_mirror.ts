@@ -1,0 +1,83 @@
+/**
+ * The local half of the mirror: `index.json`, `services/<ns>/<name>.json` and `templates/<ns>/<name>.json`. A damaged file counts as
+ * missing, because the next save replaces it.
+ */
+import type { ServiceRef } from "../../base/mod.ts";
+import type { StoreContext } from "../_context.ts";
+import {
+  makeLastingDirectory,
+  parentOf,
+  readIfThere,
+  removeIfThere,
+  removeTree,
+} from "../files/directories.ts";
+import { guarded } from "../files/file_problems.ts";
+import { servicesIn } from "./service_files.ts";
+import type { OwnDocument } from "../documents/types.ts";
+import { encodeName } from "../files/layout.ts";
+import type { MirrorEntry, MirrorIndex, TemplateCopy } from "../schemas/mirror.ts";
+
+export class LocalMirror {
+  readonly #context: StoreContext;
+  readonly #directory: string;
+
+  constructor(context: StoreContext) {
+    this.#context = context;
+    this.#directory = `${context.root}/mirror`;
+  }
+
+  index(): OwnDocument<MirrorIndex> {
+    return this.#document(`${this.#directory}/index.json`);
+  }
+
+  entry(ref: ServiceRef): OwnDocument<MirrorEntry> {
+    return this.#document(this.#path("services", ref));
+  }
+
+  template(ref: ServiceRef): OwnDocument<TemplateCopy> {
+    return this.#document(this.#path("templates", ref));
+  }
+
+  services(): Promise<ServiceRef[]> {
+    return servicesIn(this.#context, `${this.#directory}/services`, ".json");
+  }
+
+  clear(): Promise<void> {
+    const what = `remove "${this.#directory}"`;
+    return guarded(this.#context, what, () => removeTree(this.#context, this.#directory));
+  }
+
+  #path(kind: string, { namespace, service }: ServiceRef): string {
+    return `${this.#directory}/${kind}/${encodeName(namespace)}/${encodeName(service)}.json`;
+  }
+
+  #document<Spec>(path: string): OwnDocument<Spec> {
+    const context = this.#context;
+    // The name is fixed, so the next write removes the file that a crash has left.
+    const temporary = `${path}.new`;
+    return {
+      read: () =>
+        guarded(context, `read "${path}"`, async () => {
+          const text = await readIfThere(context, path);
+          try {
+            return text === undefined ? undefined : JSON.parse(text) as Spec;
+          } catch {
+            return undefined;
+          }
+        }),
+      write: (spec) =>
+        guarded(context, `write "${path}"`, async () => {
+          await makeLastingDirectory(context, parentOf(path), 0o700);
+          await removeIfThere(context, temporary);
+          await context.files.writeNew(temporary, JSON.stringify(spec), { mode: 0o600 });
+          await context.files.rename(temporary, path);
+          await context.files.syncDirectory(parentOf(path));
+        }),
+      remove: () =>
+        guarded(context, `remove "${path}"`, async () => {
+          await removeIfThere(context, temporary);
+          await removeIfThere(context, path);
+        }),
+    };
+  }
+}

@@ -1,0 +1,51 @@
+import { fail } from "../../base/mod.ts";
+import type { StoreContext } from "../_context.ts";
+import { readIfThere } from "../files/directories.ts";
+import { checkFormat, damaged, parseObject } from "../_document_text.ts";
+import { guarded } from "../files/file_problems.ts";
+import type { ClusterSpec } from "../documents.ts";
+import { Layout } from "../files/layout.ts";
+
+/** Reads `cluster.yaml`. Each reason for a missing or unreadable file has its own problem code. */
+export function readCluster(context: StoreContext): Promise<ClusterSpec> {
+  const path = new Layout(context.root).cluster;
+  return guarded(context, `read "${path}"`, async () => {
+    // Opening the directory clears the NFS client's negative cache entry for the file.
+    await context.files.statMany([context.root]);
+    const text = await readIfThere(context, path);
+    if (text === undefined) return await explainAbsence(context);
+    const json = parseObject(text, path);
+    checkFormat(json.format, path);
+    const { id, name, mode, format, created } = json;
+    const isWhole = [id, name, created].every((each) => typeof each === "string") &&
+      (mode === "system" || mode === "user");
+    if (!isWhole) damaged(path, "The id, name, mode or time of creation of the cluster is missing");
+    return { id, name, mode, format, created } as unknown as ClusterSpec;
+  });
+}
+
+async function explainAbsence(context: StoreContext): Promise<never> {
+  const { root, files, writer } = context;
+  const where = { host: writer.host, subject: root };
+  if (!(await files.stat(root))) {
+    fail("STATE_MISSING", {
+      what: `Cannot open the state in "${root}": directory not found`,
+      where,
+      fix: "Check the path; for a new cluster: khutulun seed",
+    });
+  }
+  if ((await files.list(root)).length === 0) {
+    fail("STATE_EMPTY", {
+      what: `Cannot open the state in "${root}": the directory is empty`,
+      where,
+      why: "Its file system is probably not mounted",
+      fix: "Mount the shared file system there; for a new cluster: khutulun seed",
+    });
+  }
+  fail("STATE_NOT_A_CLUSTER", {
+    what: `Cannot open the state in "${root}": it has no cluster.yaml`,
+    where,
+    why: "The directory has other files, or khutulun seed was interrupted",
+    fix: "Check the path; for a new cluster: khutulun seed, in an empty directory",
+  });
+}

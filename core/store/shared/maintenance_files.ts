@@ -1,0 +1,128 @@
+import type { JsonObject, ServiceRef } from "../../base/mod.ts";
+import type { StoreContext } from "../_context.ts";
+import { listNames } from "../files/directories.ts";
+import type { DocumentCache } from "../_document_cache.ts";
+import { plainCodec, type SpecCodec } from "../_document_text.ts";
+import { guarded } from "../files/file_problems.ts";
+import type { Generations } from "../documents/types.ts";
+import {
+  documentsIn,
+  LinkedGenerations,
+  removeDocument,
+  type SeenGenerations,
+} from "../generations.ts";
+import { encodeName, type Layout } from "../files/layout.ts";
+import type {
+  AlertsSpec,
+  BackupQueueSpec,
+  BackupsSpec,
+  FailuresSpec,
+  FolderSpec,
+  KeySpec,
+  RebootSpec,
+  ReceiversSpec,
+  RotationSpec,
+  StateBackupsSpec,
+} from "../schemas/maintenance.ts";
+
+/** Access to the maintenance documents. Agents of earlier versions do not read these documents. */
+export class UpkeepFiles {
+  readonly #context: StoreContext;
+  readonly #layout: Layout;
+  readonly #known: { readonly seen: SeenGenerations; readonly cache: DocumentCache };
+
+  constructor(
+    context: StoreContext,
+    layout: Layout,
+    known: { readonly seen: SeenGenerations; readonly cache: DocumentCache },
+  ) {
+    this.#context = context;
+    this.#layout = layout;
+    this.#known = known;
+  }
+
+  /** Lists the folders that were applied. */
+  folders(): Promise<string[]> {
+    return this.#namesIn(this.#layout.upkeep("folders"));
+  }
+
+  folder(name: string): Generations<FolderSpec> {
+    return this.#generations(this.#layout.upkeep("folders"), name, "folder");
+  }
+
+  receivers(): Generations<ReceiversSpec> {
+    return this.#generations(this.#layout.upkeep("receivers"), "receivers");
+  }
+
+  alerts(): Generations<AlertsSpec> {
+    return this.#generations(this.#layout.upkeep("alerts"), "alerts");
+  }
+
+  /** Lists the names of the certificate keys. */
+  keys(): Promise<string[]> {
+    return this.#namesIn(this.#layout.upkeep("keys"));
+  }
+
+  key(name: string): Generations<KeySpec> {
+    return this.#generations(this.#layout.upkeep("keys"), name, "key");
+  }
+
+  /** A missing key is not an error. */
+  removeKey(name: string): Promise<void> {
+    const directory = this.#layout.upkeep("keys");
+    return guarded(this.#context, `remove key "${name}"`, async () => {
+      this.#known.seen.delete(`${directory}/${encodeName(name)}`);
+      await removeDocument(this.#context, directory, encodeName(name));
+    });
+  }
+
+  rotation(): Generations<RotationSpec> {
+    return this.#generations(this.#layout.upkeep("rotation"), "rotation");
+  }
+
+  reboot(): Generations<RebootSpec> {
+    return this.#generations(this.#layout.upkeep("reboot"), "reboot");
+  }
+
+  failures(): Generations<FailuresSpec> {
+    return this.#generations(this.#layout.upkeep("failures"), "failures");
+  }
+
+  stateBackups(): Generations<StateBackupsSpec> {
+    return this.#generations(this.#layout.upkeep("state-backups"), "schedules", "state-backups");
+  }
+
+  backupQueue(): Generations<BackupQueueSpec> {
+    return this.#generations(this.#layout.upkeep("backups"), "queue", "backup-queue");
+  }
+
+  /** The document is removed with its service. A write after the removal is a conflict. */
+  backups(ref: ServiceRef): Pick<Generations<BackupsSpec>, "newest" | "write"> {
+    const backups = this.#generations<BackupsSpec>(this.#layout.service(ref), "backups");
+    return {
+      newest: () => backups.newest(),
+      write: (spec, base, given) => backups.write(spec, base, { ...given, isPart: true }),
+    };
+  }
+
+  #generations<Spec>(directory: string, name: string, kind = name): Generations<Spec> {
+    const codec = codecOf<Spec>(kind);
+    return new LinkedGenerations(this.#context, directory, encodeName(name), codec, this.#known);
+  }
+
+  #namesIn(directory: string): Promise<string[]> {
+    return guarded(
+      this.#context,
+      `list "${directory}"`,
+      async () => documentsIn(await listNames(this.#context, directory)),
+    );
+  }
+}
+
+/** Returns a codec that omits `undefined` fields. */
+function codecOf<Spec>(kind: string): SpecCodec<Spec> {
+  return {
+    ...plainCodec<Spec>(kind),
+    encode: (spec) => JSON.parse(JSON.stringify(spec)) as JsonObject,
+  };
+}

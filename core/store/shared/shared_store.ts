@@ -1,0 +1,454 @@
+import {
+  compareStrings,
+  type Json,
+  type JsonObject,
+  RecentlyUsed,
+  type ServiceRef,
+} from "../../base/mod.ts";
+import { cloutToJson, jsonToClout } from "../../clout/mod.ts";
+import { readCluster } from "./cluster_file.ts";
+import { type StoreContext, uniqueName } from "../_context.ts";
+import { listNames, removeTree } from "../files/directories.ts";
+import { DocumentCache } from "../_document_cache.ts";
+import { plainCodec, type SpecCodec } from "../_document_text.ts";
+import { guarded, isFileError } from "../files/file_problems.ts";
+import { rescueKept, ServiceRemoval } from "./service_removal.ts";
+import { stampsOf } from "../_stamp.ts";
+import { listAndSweep } from "../files/temporary_files.ts";
+import { HostAuditLog } from "../logs/audit_log.ts";
+import { type ClaimLists, LinkedClaims } from "./claims.ts";
+import type { Generations, OwnDocument } from "../documents/types.ts";
+import {
+  type AbsenceSpec,
+  type ClusterSpec,
+  type GraphSpec,
+  type HostDataSpec,
+  type HostSpec,
+  type HostWantedSpec,
+  isAskedByPerson,
+  type JobRequestsSpec,
+  type JobsSpec,
+  type ObservedSpec,
+  type RelocationSpec,
+  type ReportedSpec,
+  type SealSpec,
+  type SecretRef,
+  type SecretSpec,
+  type ServiceSpec,
+  type StateDocument,
+  type TokenSpec,
+  type TrustedSpec,
+} from "../documents.ts";
+import { HostEventLog } from "../events.ts";
+import {
+  documentsIn,
+  LinkedGenerations,
+  removeDocument,
+  type SeenGenerations,
+} from "../generations.ts";
+import { type HandEdit, handEditsIn } from "../documents/hand_edits.ts";
+import { HeartbeatFiles } from "../heartbeat_files.ts";
+import { decodeName, encodeName, Layout } from "../files/layout.ts";
+import { MirrorFiles } from "./mirror_files.ts";
+import { ReplacedDocument } from "../documents/replaced_document.ts";
+import { DirectoryPackages } from "../packages.ts";
+import { RunFiles } from "./run_files.ts";
+import type { AuditLog, Claims, EventLog, Packages, RunStore, Store } from "../store.ts";
+import { UpkeepFiles } from "./maintenance_files.ts";
+
+const graphCodec: SpecCodec<GraphSpec> = {
+  kind: "clout",
+  encode: ({ serviceGeneration, profiles, previous, trial, instances, clout, isRemoved }) => ({
+    serviceGeneration,
+    ...(profiles && { profiles }),
+    ...(previous !== undefined && { previous }),
+    ...(trial !== undefined && { trial }),
+    ...(isRemoved && { isRemoved }),
+    instances,
+    clout: cloutToJson(clout),
+  }),
+  decode: (json) => ({
+    serviceGeneration: json.serviceGeneration as number,
+    ...(json.profiles !== undefined && { profiles: json.profiles as GraphSpec["profiles"] }),
+    ...(json.previous !== undefined && { previous: json.previous as number }),
+    ...(json.trial !== undefined && { trial: json.trial as number }),
+    instances: json.instances as readonly JsonObject[],
+    clout: jsonToClout(json.clout as Json),
+    ...(json.isRemoved === true && { isRemoved: true as const }),
+  }),
+};
+
+/** Cache limits: the number of documents whose newest generation is remembered, and the number of claim listings. */
+const seenMax = 50_000;
+const claimListsMax = 4_096;
+
+/** Implements `Store` as files under one directory. */
+export class SharedStore implements Store {
+  readonly events: EventLog;
+  readonly packages: Packages;
+  readonly audit: AuditLog;
+  readonly runs: RunStore;
+  readonly upkeep: UpkeepFiles;
+  readonly mirror: MirrorFiles;
+  readonly #context: StoreContext;
+  readonly #layout: Layout;
+  readonly #seen: SeenGenerations = new RecentlyUsed({ entriesMax: seenMax });
+  readonly #cache = new DocumentCache();
+  readonly #claimLists: ClaimLists = new RecentlyUsed({ entriesMax: claimListsMax });
+  readonly #removal: ServiceRemoval;
+  readonly #heartbeats: HeartbeatFiles;
+
+  constructor(context: StoreContext) {
+    this.#context = context;
+    this.#layout = new Layout(context.root);
+    this.#heartbeats = new HeartbeatFiles(context, this.#layout);
+    this.events = new HostEventLog(context);
+    this.packages = new DirectoryPackages(context);
+    this.#removal = new ServiceRemoval(
+      context,
+      this.#layout,
+      this.#seen,
+      (ref) => this.#generations(this.#layout.service(ref), "clout", graphCodec),
+    );
+    this.audit = new HostAuditLog(context);
+    const known = { seen: this.#seen, cache: this.#cache };
+    this.runs = new RunFiles(context, this.#layout, known);
+    this.upkeep = new UpkeepFiles(context, this.#layout, known);
+    this.mirror = new MirrorFiles(context, this.#layout, known);
+  }
+
+  cluster(): Promise<ClusterSpec> {
+    return readCluster(this.#context);
+  }
+
+  namespaces(): Promise<string[]> {
+    return this.#names(this.#layout.namespaces);
+  }
+
+  async services(namespace?: string): Promise<ServiceRef[]> {
+    const namespaces = namespace === undefined ? await this.namespaces() : [namespace];
+    const found: ServiceRef[] = [];
+    for (const each of namespaces) {
+      const above = this.#layout.services(each);
+      for (const name of await this.#fileNames(above, { withHidden: true })) {
+        // Any reader completes an interrupted removal.
+        if (this.#removal.isRemains(name)) {
+          await this.#removal.sweep(above, name).catch(() => {});
+        } else if (!name.startsWith(".")) {
+          found.push({ namespace: each, service: decodeName(name) });
+        }
+      }
+    }
+    return found.sort((a, b) =>
+      compareStrings(a.namespace, b.namespace) || compareStrings(a.service, b.service)
+    );
+  }
+
+  stamps(refs: readonly ServiceRef[]): Promise<(string | undefined)[]> {
+    // Every write of a service's documents creates or replaces an entry in one of these directories.
+    const directories = refs.map((ref) => {
+      const path = this.#layout.service(ref);
+      return [path, `${path}/observed`];
+    });
+    return guarded(
+      this.#context,
+      "check for changed services",
+      () => stampsOf(this.#context, directories),
+    );
+  }
+
+  asked(ref: ServiceRef): Generations<ServiceSpec> {
+    const codec = plainCodec<ServiceSpec>("service");
+    return this.#generations(this.#layout.service(ref), "service", codec, isAskedByPerson);
+  }
+
+  graph(ref: ServiceRef): Generations<GraphSpec> {
+    return this.#removal.graphs(ref);
+  }
+
+  relocation(ref: ServiceRef): Generations<RelocationSpec> {
+    return this.#generations(this.#layout.service(ref), "relocation", plainCodec("relocation"));
+  }
+
+  observed(ref: ServiceRef, host: string): OwnDocument<ObservedSpec> {
+    const path = `${this.#layout.service(ref)}/observed/${encodeName(host)}.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec<ObservedSpec>("observed"), {
+      parents: "make-last",
+      cache: this.#cache,
+    });
+  }
+
+  reported(ref: ServiceRef, host: string): OwnDocument<ReportedSpec> {
+    const path = `${this.#layout.service(ref)}/reported/${encodeName(host)}.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec<ReportedSpec>("reported"), {
+      parents: "make-last",
+      cache: this.#cache,
+    });
+  }
+
+  jobs(ref: ServiceRef, host: string): OwnDocument<JobsSpec> {
+    const path = `${this.#layout.service(ref)}/jobs/${encodeName(host)}.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec<JobsSpec>("jobs"), {
+      parents: "make-last",
+      cache: this.#cache,
+    });
+  }
+
+  jobHosts(ref: ServiceRef): Promise<string[]> {
+    return this.#writersIn(`${this.#layout.service(ref)}/jobs`);
+  }
+
+  jobRequests(ref: ServiceRef): Generations<JobRequestsSpec> {
+    return this.#generations(this.#layout.service(ref), "job", plainCodec("job"));
+  }
+
+  observers(ref: ServiceRef): Promise<string[]> {
+    return this.#writersIn(`${this.#layout.service(ref)}/observed`);
+  }
+
+  /** Returns the hosts that have a `<host>.yaml` document in a directory. */
+  async #writersIn(directory: string): Promise<string[]> {
+    return (await this.#fileNames(directory)).filter((name) => name.endsWith(".yaml"))
+      .map((name) => decodeName(name.slice(0, -".yaml".length)));
+  }
+
+  async removeService(
+    ref: ServiceRef,
+    decidedOn: StateDocument<GraphSpec> | undefined,
+  ): Promise<void> {
+    await this.#removal.remove(ref, decidedOn);
+    await this.removeTrusted(ref);
+  }
+
+  kept(ref: ServiceRef): string {
+    return `${this.#layout.service(ref)}/kept`;
+  }
+
+  removeKept(ref: ServiceRef, name: string): Promise<void> {
+    const path = `${this.kept(ref)}/${name}`;
+    return guarded(this.#context, `delete "${path}"`, async () => {
+      await rescueKept(this.#context, this.#layout, this.kept(ref), [name]);
+      await removeTree(this.#context, path);
+    });
+  }
+
+  async rescued(): Promise<string[]> {
+    const { rescued } = this.#layout;
+    const names = await this.#fileNames(rescued);
+    return names.map((name) => `${rescued}/${name}`);
+  }
+
+  hosts(): Promise<string[]> {
+    return this.#names(this.#layout.hosts);
+  }
+
+  host(host: string): OwnDocument<HostSpec> {
+    const path = `${this.#layout.host(host)}/host.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec<HostSpec>("host"));
+  }
+
+  removeHost(host: string): Promise<void> {
+    return guarded(this.#context, `remove host "${host}"`, async () => {
+      const path = this.#layout.host(host);
+      for (const name of ["wanted", "absence", "mirror/sequence"]) {
+        this.#seen.delete(`${path}/${name}`);
+      }
+      await this.#removeWhole(path, this.#layout.hosts);
+    });
+  }
+
+  wanted(host: string): Generations<HostWantedSpec> {
+    return this.#generations(this.#layout.host(host), "wanted", plainCodec("wanted"));
+  }
+
+  absence(host: string): Generations<AbsenceSpec> {
+    return this.#generations(this.#layout.host(host), "absence", plainCodec("absence"));
+  }
+
+  beat(host: string, sequence: number, words?: string): Promise<void> {
+    return this.#heartbeats.write(host, sequence, words);
+  }
+
+  heartbeat(host: string): Promise<string | undefined> {
+    return this.#heartbeats.read(host);
+  }
+
+  claims(host: string): Claims {
+    return new LinkedClaims(this.#context, this.#layout.claims(host), this.#claimLists);
+  }
+
+  listeners(
+    host: string,
+  ): OwnDocument<
+    { readonly listeners: readonly { key: string; holder: string; unit?: string }[] }
+  > {
+    const path = `${this.#layout.host(host)}/listeners.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec("listeners"));
+  }
+
+  data(host: string): OwnDocument<HostDataSpec> {
+    const path = `${this.#layout.host(host)}/data.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec<HostDataSpec>("data"), {
+      cache: this.#cache,
+    });
+  }
+
+  async handEdits(): Promise<HandEdit[]> {
+    const directories: string[] = [];
+    for (const ref of await this.services()) {
+      const path = this.#layout.service(ref);
+      directories.push(path, `${path}/observed`);
+    }
+    for (const host of await this.hosts()) directories.push(this.#layout.host(host));
+    const edits: HandEdit[] = [];
+    for (const each of directories) {
+      edits.push(
+        ...await guarded(
+          this.#context,
+          `read "${each}"`,
+          () => handEditsIn(this.#context, each),
+        ),
+      );
+    }
+    return edits;
+  }
+
+  tokens(): Promise<string[]> {
+    return this.#documents(this.#layout.tokens);
+  }
+
+  token(id: string): Generations<TokenSpec> {
+    return this.#generations(this.#layout.tokens, encodeName(id), plainCodec("token"));
+  }
+
+  removeToken(id: string): Promise<void> {
+    return this.#removeDocument(`join token "${id}"`, this.#layout.tokens, encodeName(id));
+  }
+
+  async secrets(namespace?: string): Promise<SecretRef[]> {
+    const namespaces = namespace === undefined
+      ? await this.#names(this.#layout.secrets)
+      : [namespace];
+    const found: SecretRef[] = [];
+    for (const each of namespaces) {
+      const names = await this.#documents(this.#layout.secretsOf(each));
+      found.push(...names.map((name) => ({ namespace: each, name })));
+    }
+    return found;
+  }
+
+  async trustedServices(): Promise<ServiceRef[]> {
+    const found: ServiceRef[] = [];
+    for (const namespace of await this.#names(this.#layout.trusted)) {
+      const names = await this.#names(this.#layout.trustedOf(namespace));
+      found.push(...names.map((service) => ({ namespace, service })));
+    }
+    return found;
+  }
+
+  trusted(ref: ServiceRef): Generations<TrustedSpec> {
+    return this.#generations(this.#trustedAt(ref), "nodes", plainCodec("trusted"));
+  }
+
+  removeTrusted(ref: ServiceRef): Promise<void> {
+    return guarded(
+      this.#context,
+      `remove the certificate authorities of service "${ref.service}"`,
+      async () => {
+        const path = this.#trustedAt(ref);
+        this.#seen.delete(`${path}/nodes`);
+        await this.#removeWhole(path, this.#layout.trustedOf(ref.namespace));
+      },
+    );
+  }
+
+  /** Each service has its own directory, because every read would otherwise list the files of all services. */
+  #trustedAt({ namespace, service }: ServiceRef): string {
+    return `${this.#layout.trustedOf(namespace)}/${encodeName(service)}`;
+  }
+
+  secret({ namespace, name }: SecretRef): Generations<SecretSpec> {
+    const directory = this.#layout.secretsOf(namespace);
+    return this.#generations(directory, encodeName(name), plainCodec("secret"));
+  }
+
+  removeSecret({ namespace, name }: SecretRef): Promise<void> {
+    const directory = this.#layout.secretsOf(namespace);
+    return this.#removeDocument(`secret "${name}"`, directory, encodeName(name));
+  }
+
+  #removeDocument(what: string, directory: string, own: string): Promise<void> {
+    return guarded(this.#context, `remove ${what}`, async () => {
+      this.#seen.delete(`${directory}/${own}`);
+      await removeDocument(this.#context, directory, own);
+    });
+  }
+
+  sealOf(host: string): OwnDocument<SealSpec> {
+    const path = `${this.#layout.host(host)}/seal.yaml`;
+    return new ReplacedDocument(this.#context, path, plainCodec<SealSpec>("seal"));
+  }
+
+  /** Lists the versioned documents in a directory. */
+  async #documents(directory: string): Promise<string[]> {
+    return documentsIn(await this.#fileNames(directory));
+  }
+
+  /** Removes the files that interrupted writes and removals left behind. */
+  async sweep(): Promise<void> {
+    await listAndSweep(this.#context, this.#layout.root);
+    await this.#removeRemains(this.#layout.hosts);
+    for (const namespace of await this.#names(this.#layout.trusted)) {
+      await this.#removeRemains(this.#layout.trustedOf(namespace));
+    }
+    for (const namespace of await this.namespaces()) {
+      await this.#removal.sweepAll(this.#layout.services(namespace));
+    }
+  }
+
+  #generations<Spec>(
+    directory: string,
+    name: string,
+    codec: SpecCodec<Spec>,
+    isKept?: (spec: Spec) => boolean,
+  ): Generations<Spec> {
+    return new LinkedGenerations(this.#context, directory, name, codec, {
+      seen: this.#seen,
+      cache: this.#cache,
+      isKept,
+    });
+  }
+
+  /** Renames a directory before deleting it, so that a partly deleted directory is never listed. */
+  async #removeWhole(path: string, above: string): Promise<void> {
+    try {
+      await this.#context.files.rename(path, `${above}/.removed-${uniqueName(this.#context)}`);
+      await this.#context.files.syncDirectory(above);
+    } catch (error) {
+      if (!isFileError(error, "ENOENT")) throw error;
+    }
+    await this.#removeRemains(above);
+  }
+
+  async #removeRemains(above: string): Promise<void> {
+    const names = await this.#context.files.list(above).catch(() => []);
+    for (const name of names) {
+      if (name.startsWith(".removed-")) await removeTree(this.#context, `${above}/${name}`);
+    }
+  }
+
+  async #names(directory: string): Promise<string[]> {
+    return (await this.#fileNames(directory)).map(decodeName);
+  }
+
+  #fileNames(
+    directory: string,
+    options: { readonly withHidden?: boolean } = {},
+  ): Promise<string[]> {
+    return guarded(
+      this.#context,
+      `list "${directory}"`,
+      () => listNames(this.#context, directory, options),
+    );
+  }
+}
