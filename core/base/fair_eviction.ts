@@ -5,18 +5,18 @@
  * This prevents a client from locking others out by holding all slots. `held` lists each slot with its holder's
  * address, oldest first.
  */
-export function whoGivesWay<Place>(
-  held: Iterable<readonly [place: Place, address: string]>,
+export function whoGivesWay<Slot>(
+  held: Iterable<readonly [place: Slot, address: string]>,
   newcomer: string,
-): Place | undefined {
-  const places = new Map<string, Place[]>();
+): Slot | undefined {
+  const slotsByNetwork = new Map<string, Slot[]>();
   for (const [place, address] of held) {
     const network = networkOf(address);
-    places.set(network, [...places.get(network) ?? [], place]);
+    slotsByNetwork.set(network, [...slotsByNetwork.get(network) ?? [], place]);
   }
-  let most: readonly Place[] = [];
-  for (const each of places.values()) if (each.length > most.length) most = each;
-  const own = places.get(networkOf(newcomer))?.length ?? 0;
+  let most: readonly Slot[] = [];
+  for (const each of slotsByNetwork.values()) if (each.length > most.length) most = each;
+  const own = slotsByNetwork.get(networkOf(newcomer))?.length ?? 0;
   return most.length > own + 1 ? most[0] : undefined;
 }
 

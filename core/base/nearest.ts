@@ -11,12 +11,12 @@
 export function nearest(word: string, candidates: Iterable<string>): string | undefined {
   const limit = word.length > 1 ? Math.max(1, Math.floor(word.length / 3)) : 0;
   const lower = word.toLowerCase();
-  const letters = new Letters(lower);
+  const letters = new LetterCounts(lower);
   let best: string | undefined;
   let bestDistance = limit;
   let longer: string | undefined;
   for (const candidate of candidates) {
-    if (best === undefined && isBeginning(lower, candidate) && isShorter(candidate, longer)) {
+    if (best === undefined && isPrefix(lower, candidate) && isShorter(candidate, longer)) {
       longer = candidate;
     }
     if (Math.abs(candidate.length - word.length) > bestDistance) continue;
@@ -34,10 +34,10 @@ export function nearest(word: string, candidates: Iterable<string>): string | un
 }
 
 /** The minimum length of a word that is completed as a prefix. */
-const beginningMin = 3;
+const prefixLengthMin = 3;
 
-function isBeginning(lower: string, candidate: string): boolean {
-  return lower.length >= beginningMin && candidate.length > lower.length &&
+function isPrefix(lower: string, candidate: string): boolean {
+  return lower.length >= prefixLengthMin && candidate.length > lower.length &&
     candidate.slice(0, lower.length).toLowerCase() === lower;
 }
 
@@ -59,7 +59,7 @@ export function didYouMean(word: string, candidates: Iterable<string>): string |
 }
 
 /** A histogram of a word's letters. Characters with the same low seven bits share a bucket. */
-class Letters {
+class LetterCounts {
   readonly #counts = new Int32Array(128);
   readonly #length: number;
 

@@ -76,12 +76,14 @@ export function hasErrors(problems: readonly Problem[]): boolean {
  *       why:  Node type "Process" requires it
  *       fix:  Assign "port" in properties
  */
-export function formatProblem(it: Problem): string {
-  const head = it.where ? `${formatWhere(it.where)}: ${it.code}` : it.code;
-  const lines = [it.severity === "warning" ? `${head} (warning)` : head];
-  lines.push(`  what: ${it.what}`);
-  if (it.why) lines.push(`  why:  ${it.why}`);
-  if (it.fix) lines.push(`  fix:  ${it.fix}`);
-  if (it.cause) lines.push(...formatProblem(it.cause).split("\n").map((line) => `    ${line}`));
+export function formatProblem(shown: Problem): string {
+  const head = shown.where ? `${formatWhere(shown.where)}: ${shown.code}` : shown.code;
+  const lines = [shown.severity === "warning" ? `${head} (warning)` : head];
+  lines.push(`  what: ${shown.what}`);
+  if (shown.why) lines.push(`  why:  ${shown.why}`);
+  if (shown.fix) lines.push(`  fix:  ${shown.fix}`);
+  if (shown.cause) {
+    lines.push(...formatProblem(shown.cause).split("\n").map((line) => `    ${line}`));
+  }
   return lines.join("\n");
 }

@@ -1,5 +1,5 @@
 /** Limits of an `LruCache`. The caller chooses the unit of the weights. */
-export interface RecentlyUsedBounds {
+export interface LruCacheLimits {
   readonly entriesMax: number;
   readonly weightMax?: number;
 }
@@ -9,12 +9,12 @@ export interface RecentlyUsedBounds {
  * heavier than the weight limit is not cached.
  */
 export class RecentlyUsed<Value> {
-  readonly #bounds: Required<RecentlyUsedBounds>;
+  readonly #bounds: Required<LruCacheLimits>;
   /** Ordered from least to most recently used. */
   readonly #entries = new Map<string, { readonly value: Value; readonly weight: number }>();
   #weight = 0;
 
-  constructor({ entriesMax, weightMax = Infinity }: RecentlyUsedBounds) {
+  constructor({ entriesMax, weightMax = Infinity }: LruCacheLimits) {
     this.#bounds = { entriesMax, weightMax };
   }
 

@@ -1,7 +1,7 @@
 import { dnsTypes } from "./dns_query.ts";
 
 /** Options for a DNS query in tests. */
-export interface Asking {
+export interface QueryOptions {
   readonly type?: number;
   readonly class?: number;
   readonly flags?: number;
@@ -11,8 +11,8 @@ export interface Asking {
 }
 
 /** Encodes a DNS query. */
-export function writeQuestion(name: string, asking: Asking = {}): Uint8Array {
-  const { type = dnsTypes.a, flags = 0x0100, bytesMax, ednsVersion = 0 } = asking;
+export function writeQuestion(name: string, options: QueryOptions = {}): Uint8Array {
+  const { type = dnsTypes.a, flags = 0x0100, bytesMax, ednsVersion = 0 } = options;
   const word = (value: number) => [value >> 8, value & 255];
   const labels = name.split(".").filter((label) => label !== "")
     .flatMap((label) => [label.length, ...new TextEncoder().encode(label)]);
@@ -29,7 +29,7 @@ export function writeQuestion(name: string, asking: Asking = {}): Uint8Array {
     ...labels,
     0,
     ...word(type),
-    ...word(asking.class ?? 1),
+    ...word(options.class ?? 1),
     ...opt,
   ]);
 }
@@ -37,7 +37,7 @@ export function writeQuestion(name: string, asking: Asking = {}): Uint8Array {
 /** A decoded DNS reply for tests. Records are strings such as `web.shop.home.khutulun.internal A 10.0.0.1`. */
 export interface ReadReply {
   readonly code: number;
-  readonly isCut: boolean;
+  readonly isTruncated: boolean;
   readonly question: string;
   readonly answers: readonly string[];
   readonly authority: readonly string[];
@@ -78,7 +78,7 @@ export function readReply(bytes: Uint8Array): ReadReply {
   const flags = view.getUint16(2);
   return {
     code: flags & 15,
-    isCut: (flags & 0x0200) !== 0,
+    isTruncated: (flags & 0x0200) !== 0,
     question,
     answers: records(view.getUint16(6)),
     authority: records(view.getUint16(8)),

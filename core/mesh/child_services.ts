@@ -26,7 +26,7 @@ export interface Parent {
 }
 
 /** An existing service that has the name requested for a child service. */
-export interface Namesake {
+export interface ExistingService {
   /** The parent service, if the existing service is a child. */
   readonly parent?: string;
 }
@@ -39,7 +39,7 @@ export function refuseChild(
   service: string,
   request: ChildRequest,
   proposer: Proposer,
-  { parent, namesake }: { readonly parent: Parent; readonly namesake?: Namesake },
+  { parent, namesake }: { readonly parent: Parent; readonly namesake?: ExistingService },
 ): Refusal | undefined {
   const wrong = reasonProblem(request.why);
   if (wrong) return { problem: wrong };
@@ -47,7 +47,7 @@ export function refuseChild(
   const foreign = refuseTemplate(what, request.template, proposer, parent.controls);
   if (foreign) return foreign;
   if (namesake) {
-    return namesake.parent === parent.service ? undefined : taken(what, service, parent);
+    return namesake.parent === parent.service ? undefined : nameTaken(what, service, parent);
   }
   const why = parent.depth >= depthMax
     ? `"${parent.service}" is already nested two levels deep, which is the limit`
@@ -71,7 +71,7 @@ export function refuseDeletion(
   proposer: Proposer,
   { parent, namesake }: {
     readonly parent: Omit<Parent, "depth" | "children">;
-    readonly namesake: Namesake;
+    readonly namesake: ExistingService;
   },
 ): Refusal | undefined {
   const wrong = reasonProblem(why);
@@ -117,7 +117,7 @@ function refuseTemplate(
   };
 }
 
-function taken(what: string, service: string, parent: Parent): Refusal {
+function nameTaken(what: string, service: string, parent: Parent): Refusal {
   return {
     problem: problem("MESH_CONFLICT", {
       what,

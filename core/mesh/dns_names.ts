@@ -4,19 +4,19 @@ import type { Copy, ServiceView } from "./view.ts";
 /** The DNS names of a service, computed once per view and reused for many queries. */
 export interface NamedService {
   /** By DNS label: `web` resolves to the node's serving replicas, and `web-0` to that one replica. */
-  readonly names: ReadonlyMap<string, NamedCopies>;
+  readonly names: ReadonlyMap<string, NamedReplicas>;
   /** For each node that has no DNS name, a message that explains why. */
   readonly unnamed: ReadonlyMap<string, string>;
 }
 
 /** The replicas that a DNS name resolves to. */
-export interface NamedCopies {
-  readonly copies: readonly NamedCopy[];
+export interface NamedReplicas {
+  readonly copies: readonly NamedReplica[];
   /** The DNS labels of all the node's ports. */
   readonly ports: ReadonlySet<string>;
 }
 
-export interface NamedCopy {
+export interface NamedReplica {
   /** For example `web-0`. */
   readonly label: string;
   readonly address: string;
@@ -25,7 +25,7 @@ export interface NamedCopy {
 }
 
 /** A candidate DNS name, before collisions are resolved. */
-interface WantedName extends NamedCopies {
+interface CandidateName extends NamedReplicas {
   readonly label: string;
   readonly node: string;
 }
@@ -37,7 +37,7 @@ export function nameService({ to, all }: Pick<ServiceView, "to" | "all">): Named
   const wanted = Object.entries(all).flatMap(([node, copies]) =>
     namesOf(node, copies, new Set(to[node]?.map(({ instance }) => instance)))
   );
-  const names = new Map<string, NamedCopies>();
+  const names = new Map<string, NamedReplicas>();
   const unnamed = new Map<string, string>();
   for (const [label, users] of Map.groupBy(wanted, ({ label }) => label)) {
     if (users.length === 1 && isDnsLabel(label)) {
@@ -45,7 +45,7 @@ export function nameService({ to, all }: Pick<ServiceView, "to" | "all">): Named
       continue;
     }
     // Keep the first reason per node, which concerns the node's own name rather than a replica's name.
-    const why = whyNot(label, users);
+    const why = describeMissingName(label, users);
     for (const { node } of users) if (!unnamed.has(node)) unnamed.set(node, why);
   }
   return { names, unnamed };
@@ -56,7 +56,7 @@ function namesOf(
   node: string,
   copies: readonly Copy[],
   working: ReadonlySet<string>,
-): WantedName[] {
+): CandidateName[] {
   const label = labelOf(node);
   const named = copies.map(({ instance, index, address, ports }) => ({
     instance,
@@ -78,7 +78,7 @@ export function labelOf(name: string): string {
   return name.toLowerCase().replaceAll(/[^a-z0-9]/g, "-").replaceAll(/^-+|-+$/g, "");
 }
 
-function whyNot(label: string, users: readonly WantedName[]): string {
+function describeMissingName(label: string, users: readonly CandidateName[]): string {
   const nodes = [...new Set(users.map(({ node }) => `"${node}"`))];
   return nodes.length > 1
     ? `Nodes ${nodes.join(" and ")} would share the DNS name "${label}"`

@@ -1,6 +1,6 @@
 /** DNS response codes (RFC 1035, section 4.1.1; RFC 6891, section 9). */
 export const dnsCodes = {
-  done: 0,
+  noError: 0,
   malformed: 1,
   failed: 2,
   noSuchName: 3,

@@ -16,7 +16,7 @@ export type DnsRecord =
 export interface DnsReply {
   readonly code: number;
   /** Whether the name is in the cluster's zone. Sets the authoritative flag. */
-  readonly isOurs: boolean;
+  readonly isAuthoritative: boolean;
   readonly answers?: readonly DnsRecord[];
   /** The authority section, whose SOA record gives the TTL of a negative answer. */
   readonly authority?: readonly DnsRecord[];
@@ -25,7 +25,7 @@ export interface DnsReply {
 }
 
 /** The TTL is short, because the set of serving replicas can change at any time. */
-const keptSeconds = 1;
+const ttlSeconds = 1;
 
 const authoritativeFlag = 0x0400;
 const truncatedFlag = 0x0200;
@@ -38,7 +38,7 @@ const datagramBytesMax = 1_232;
 const datagramBytesMin = 512;
 const streamBytesMax = 65_535;
 /** Compression pointers have 14 bits. */
-const pointedMax = 0x3fff;
+const pointerOffsetMax = 0x3fff;
 
 /** Returns the maximum size of the reply to a query. */
 export function replyBytesMax({ edns }: DnsQuery, over: "udp" | "tcp"): number {
@@ -54,15 +54,16 @@ export function writeReply(query: DnsQuery, reply: DnsReply, bytesMax: number): 
   const { id, flags, question, edns } = query;
   const writer = new MessageWriter(bytesMax - (edns ? optBytes : 0));
   writer.unsigned(id, 2).bytes(new Uint8Array(headerBytes - 2)).bytes(question);
-  writer.point(query.labels, headerBytes);
+  writer.registerName(query.labels, headerBytes);
   const { answers = [], authority = [], additional = [] } = reply;
   const answered = writer.records(answers);
-  const isCut = answered < answers.length;
-  const authorities = isCut ? 0 : writer.records(authority);
-  const added = isCut ? 0 : writer.records(additional);
+  const isTruncated = answered < answers.length;
+  const authorities = isTruncated ? 0 : writer.records(authority);
+  const added = isTruncated ? 0 : writer.records(additional);
   if (edns) writer.opt(reply.code >> 4, edns.isDnssecOk);
   const head = isReplyFlag | (flags & (opcodeFlags | recursionDesiredFlag)) |
-    (reply.isOurs ? authoritativeFlag : 0) | (isCut ? truncatedFlag : 0) | (reply.code & 15);
+    (reply.isAuthoritative ? authoritativeFlag : 0) | (isTruncated ? truncatedFlag : 0) |
+    (reply.code & 15);
   const counts = [question.length > 0 ? 1 : 0, answered, authorities, added + (edns ? 1 : 0)];
   return writer.finish([head, ...counts]);
 }
@@ -97,9 +98,9 @@ class MessageWriter {
    * Registers a name and its suffixes as compression targets. `written` is the number of labels written uncompressed at
    * `start`.
    */
-  point(labels: readonly string[], start: number, written = labels.length): void {
+  registerName(labels: readonly string[], start: number, written = labels.length): void {
     let at = start;
-    for (let index = 0; index < written && at <= pointedMax; index++) {
+    for (let index = 0; index < written && at <= pointerOffsetMax; index++) {
       const key = labels.slice(index).join(".");
       if (!this.#names.has(key)) this.#names.set(key, at);
       at += labels[index].length + 1;
@@ -136,7 +137,7 @@ class MessageWriter {
 
   #record(record: DnsRecord): void {
     this.#name(record.name);
-    this.unsigned(typeOf(record), 2).unsigned(classInternet, 2).unsigned(keptSeconds, 4);
+    this.unsigned(typeOf(record), 2).unsigned(classInternet, 2).unsigned(ttlSeconds, 4);
     const lengthAt = this.#length;
     this.unsigned(0, 2);
     if ("address" in record) this.bytes(record.address);
@@ -151,7 +152,7 @@ class MessageWriter {
   /** Writes SRV data with a fixed priority and weight. The target must not be compressed (RFC 2782). */
   #service({ port, target }: Extract<DnsRecord, { port: number }>): void {
     this.unsigned(0, 2).unsigned(1, 2).unsigned(port, 2);
-    this.point(target, this.#length);
+    this.registerName(target, this.#length);
     for (const label of target) this.#label(label);
     this.unsigned(0, 1);
   }
@@ -160,7 +161,7 @@ class MessageWriter {
     this.#name(zone);
     this.#name(["hostmaster", ...zone]);
     // Serial, refresh, retry, expire, and the TTL of negative answers.
-    for (const value of [1, 3_600, 600, 86_400, keptSeconds]) this.unsigned(value, 4);
+    for (const value of [1, 3_600, 600, 86_400, ttlSeconds]) this.unsigned(value, 4);
   }
 
   /** Writes a name, compressing any suffix that the message already contains. */
@@ -170,12 +171,12 @@ class MessageWriter {
       const known = this.#names.get(labels.slice(index).join("."));
       if (known !== undefined) {
         this.unsigned(0xc000 | known, 2);
-        return this.point(labels, start, index);
+        return this.registerName(labels, start, index);
       }
       this.#label(labels[index]);
     }
     this.unsigned(0, 1);
-    this.point(labels, start);
+    this.registerName(labels, start);
   }
 
   #label(label: string): void {

@@ -8,7 +8,7 @@ import {
 } from "../base/mod.ts";
 import { dnsCodes, type DnsQuery, dnsTypes } from "./dns_query.ts";
 import { type DnsRecord, type DnsReply, typeOf } from "./dns_reply.ts";
-import type { NamedCopies, NamedService } from "./dns_names.ts";
+import type { NamedReplicas, NamedService } from "./dns_names.ts";
 
 /** The data that must be loaded to answer a DNS query. */
 export interface NameSubject {
@@ -79,20 +79,20 @@ export class Zone {
    * @param turn A number from 0 to 1 that differs per query and rotates the answers (round robin).
    */
   answer(query: DnsQuery, known: KnownNames | undefined, turn: number): DnsReply {
-    if (query.fault !== undefined) return { code: query.fault, isOurs: false };
+    if (query.fault !== undefined) return { code: query.fault, isAuthoritative: false };
     const asked = this.#read(query);
-    if (asked === undefined) return { code: dnsCodes.refused, isOurs: false };
-    if (known === undefined) return { code: dnsCodes.failed, isOurs: false };
+    if (asked === undefined) return { code: dnsCodes.refused, isAuthoritative: false };
+    if (known === undefined) return { code: dnsCodes.failed, isAuthoritative: false };
     const found = this.#find(query, asked, known);
-    const isMeant = (record: DnsRecord) =>
+    const isRequestedType = (record: DnsRecord) =>
       query.type === dnsTypes.any || query.type === typeOf(record);
-    const answers = turned(found?.filter(isMeant) ?? [], turn);
+    const answers = rotated(found?.filter(isRequestedType) ?? [], turn);
     const authority = answers.length === 0
       ? [{ name: this.#labels, isAuthority: true } as const]
       : [];
     return {
-      code: found === undefined ? dnsCodes.noSuchName : dnsCodes.done,
-      isOurs: true,
+      code: found === undefined ? dnsCodes.noSuchName : dnsCodes.noError,
+      isAuthoritative: true,
       answers: answers.some((each) => "address" in each) ? answers.slice(0, addressesMax) : answers,
       authority,
       additional: this.#targets(answers, known),
@@ -103,7 +103,7 @@ export class Zone {
    * Strips the zone from the queried name and splits off SRV labels (`_http._tcp`). Returns `undefined` for names in
    * other zones.
    */
-  #read({ labels }: DnsQuery): AskedName | undefined {
+  #read({ labels }: DnsQuery): QueriedName | undefined {
     const length = labels.length - this.#labels.length;
     if (length < 0 || this.#labels.some((label, at) => labels[length + at] !== label)) {
       return undefined;
@@ -114,7 +114,7 @@ export class Zone {
     return { port: own.slice(0, at), path: own.slice(at) };
   }
 
-  #find({ labels }: DnsQuery, { port, path }: AskedName, known: KnownNames): Found {
+  #find({ labels }: DnsQuery, { port, path }: QueriedName, known: KnownNames): Found {
     if (path.length === 0) {
       return port.length === 0 ? [{ name: this.#labels, isAuthority: true }] : undefined;
     }
@@ -141,7 +141,7 @@ export class Zone {
     name: readonly string[],
     asked: readonly string[],
     ref: ServiceRef,
-    { copies, ports }: NamedCopies,
+    { copies, ports }: NamedReplicas,
   ): Found {
     const protocol = asked.at(-1);
     if (asked.length > 2 || (protocol !== "_tcp" && protocol !== "_udp")) return undefined;
@@ -170,7 +170,7 @@ export class Zone {
   }
 }
 
-interface AskedName {
+interface QueriedName {
   readonly port: readonly string[];
   readonly path: readonly string[];
 }
@@ -189,7 +189,7 @@ function addressRecords(name: readonly string[], addresses: readonly string[]): 
     .filter(({ address }) => address.length > 0);
 }
 
-function turned<T>(list: readonly T[], turn: number): readonly T[] {
+function rotated<T>(list: readonly T[], turn: number): readonly T[] {
   assert(turn >= 0 && turn < 1, "the rotation is at least 0 and below 1");
   const start = Math.floor(turn * list.length);
   return [...list.slice(start), ...list.slice(0, start)];

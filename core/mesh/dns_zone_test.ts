@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Asking, type ReadReply, readReply, writeQuestion } from "./_dns_examples.ts";
+import { type QueryOptions, type ReadReply, readReply, writeQuestion } from "./_dns_examples.ts";
 import { copy } from "./_examples.ts";
 import { dnsTypes, readQuery } from "./dns_query.ts";
 import { replyBytesMax, writeReply } from "./dns_reply.ts";
@@ -24,7 +24,7 @@ function lookUp({ services, alone }: ReturnType<Zone["subjectOf"]>): KnownNames 
   };
 }
 
-interface Way extends Asking {
+interface Way extends QueryOptions {
   readonly turn?: number;
   readonly over?: "udp" | "tcp";
   readonly known?: (subject: ReturnType<Zone["subjectOf"]>) => KnownNames | undefined;
@@ -142,15 +142,15 @@ Deno.test("writeReply() fits the addresses into 512 bytes, and truncates longer 
   const known = () => ({ services: new Map([["shop", named]]) });
   const name = `${label}.shop.home.khutulun.internal`;
   const addresses = ask(name, { type: dnsTypes.aaaa, known, bytesMax: 0 });
-  assert.equal(addresses.isCut, false);
+  assert.equal(addresses.isTruncated, false);
   assert.equal(addresses.answers.length, 8);
   assert.ok(addresses.bytes.length <= 512);
   const ports = (way: Way) => ask(`_http._tcp.${name}`, { type: dnsTypes.srv, known, ...way });
   const cut = ports({ bytesMax: 65_535 });
-  assert.ok(cut.isCut && cut.bytes.length <= 1_232 && cut.answers.length > 0);
+  assert.ok(cut.isTruncated && cut.bytes.length <= 1_232 && cut.answers.length > 0);
   assert.deepEqual(cut.additional, ["OPT 1232 0"]);
   const whole = ports({ over: "tcp" });
-  assert.equal(whole.isCut, false);
+  assert.equal(whole.isTruncated, false);
   assert.equal(whole.answers.length, 60);
   assert.equal(whole.additional.length, 60);
   assert.equal(

@@ -22,7 +22,7 @@ export interface PlacedService {
 }
 
 /** A port that an instance has reserved. */
-export interface ReachedPort {
+export interface ReservedPort {
   /** The name of the port's node. */
   readonly name: string;
   /** Absent until the port is claimed. */
@@ -32,7 +32,7 @@ export interface ReachedPort {
 }
 
 /** Returns the ports that an instance has reserved, in the order of its requirements. */
-export function portsOf(service: PlacedService, instance: Instance): readonly ReachedPort[] {
+export function portsOf(service: PlacedService, instance: Instance): readonly ReservedPort[] {
   const { clout, relatedTo, attributes } = service;
   return relatedTo(instance).filter(({ edge }) => hasType(edge, reservesType)).map(({ target }) => {
     const { port, address } = attributes.get(target.id) ?? {};
@@ -45,7 +45,7 @@ export function portsOf(service: PlacedService, instance: Instance): readonly Re
 }
 
 /** Returns the port that a relationship uses: the port named by its `port_name` property, or else the first port. */
-export function portMeant<T extends ReachedPort>(edge: Edge, ports: readonly T[]): T | undefined {
+export function portMeant<T extends ReservedPort>(edge: Edge, ports: readonly T[]): T | undefined {
   const name = edge.properties.get("port_name");
   return typeof name === "string" ? ports.find((each) => each.name === name) : ports[0];
 }
@@ -55,14 +55,14 @@ export function showsCopies(edge: Edge): boolean {
   return hasType(edge, connectionType) || hasType(edge, watchType);
 }
 
-const placeNames: ReadonlySet<string> = new Set(["address", "port", "endpoints"]);
+const endpointAttributes: ReadonlySet<string> = new Set(["address", "port", "endpoints"]);
 
 /**
  * Whether an attribute of a relationship is a built-in endpoint attribute, rather than an attribute that the template
  * defines.
  */
 export function tellsPlace(edge: Edge, name: string): boolean {
-  return placeNames.has(name) && showsCopies(edge) && !ownNames(edge).has(name);
+  return endpointAttributes.has(name) && showsCopies(edge) && !ownNames(edge).has(name);
 }
 
 /**
@@ -77,10 +77,10 @@ export function endpointsOf(
 ): readonly string[] | undefined {
   const endpoints: string[] = [];
   for (const { edge, target } of related) {
-    const meant = portMeant(edge, portsOf(service, target));
-    if (meant === undefined) continue;
-    if (meant.port === undefined || meant.address === undefined) return undefined;
-    endpoints.push(formatEndpoint({ host: meant.address, port: meant.port }));
+    const targetPort = portMeant(edge, portsOf(service, target));
+    if (targetPort === undefined) continue;
+    if (targetPort.port === undefined || targetPort.address === undefined) return undefined;
+    endpoints.push(formatEndpoint({ host: targetPort.address, port: targetPort.port }));
   }
   return endpoints;
 }

@@ -12,20 +12,22 @@ export interface CopiesElsewhere {
 /** Selects the external replicas that a relationship targets, each with the port that the relationship names. */
 export function ledElsewhere(edge: Edge, { to, all }: CopiesElsewhere): CopiesElsewhere {
   const name = edge.properties.get("port_name");
-  const meant = (copies: readonly Copy[]) =>
+  const withNamedPort = (copies: readonly Copy[]) =>
     typeof name === "string"
       ? copies.map(({ port: _, ...copy }) => ({
         ...copy,
         ...(copy.ports[name] !== undefined && { port: copy.ports[name] }),
       }))
       : copies;
-  if (leadsToAll(edge)) return { to: meant(to), all: meant(all) };
+  if (leadsToAll(edge)) return { to: withNamedPort(to), all: withNamedPort(all) };
   // The other service controls scaling, so choose the first replica, which is removed last.
   const first = all.slice(0, 1);
   const serving = to.filter(({ instance }) => instance === first[0]?.instance);
   return {
-    to: meant(serving.length > 0 ? serving : first.map((copy) => ({ ...copy, doubtful: true }))),
-    all: meant(first),
+    to: withNamedPort(
+      serving.length > 0 ? serving : first.map((copy) => ({ ...copy, doubtful: true })),
+    ),
+    all: withNamedPort(first),
   };
 }
 

@@ -26,7 +26,7 @@ const waitMsMin = 1_000;
  * Returns the changes after the last change by a user. A user's change resets the rate limit, because a program may
  * have to correct the value a second later, for example if the chosen database fails.
  */
-export function sincePerson(changes: readonly PastChange[]): readonly PastChange[] {
+export function sinceLastUserChange(changes: readonly PastChange[]): readonly PastChange[] {
   const last = changes.findLastIndex(({ isProposed, isRolledBack }) =>
     !isProposed && !isRolledBack
   );
@@ -37,9 +37,9 @@ export function sincePerson(changes: readonly PastChange[]): readonly PastChange
  * Returns the minimum delay before the last of `changes`, which are ordered oldest first. The delay is `everyMs`, and
  * grows exponentially with each change that reverts another writer's change.
  */
-export function leastMs(everyMs: number, changes: readonly PastChange[]): number {
+export function minimumIntervalMs(everyMs: number, changes: readonly PastChange[]): number {
   const recent = changes.filter(({ ageMs }) => ageMs <= recentMs);
-  const undone = recent.filter((_, at) => isUndoing(recent, at)).length;
+  const undone = recent.filter((_, at) => isRevert(recent, at)).length;
   const leastMs = Math.max(everyMs, waitMsMin);
   return Math.max(leastMs, Math.min(leastMs * factor ** undone, waitMsMax));
 }
@@ -49,14 +49,14 @@ export function leastMs(everyMs: number, changes: readonly PastChange[]): number
  * first, or an empty list if the latest change is not a repeated revert.
  */
 export function rivalsOf<T extends Omit<PastChange, "ageMs">>(changes: readonly T[]): readonly T[] {
-  const undone = changes.filter((_, at) => isUndoing(changes, at));
+  const undone = changes.filter((_, at) => isRevert(changes, at));
   if (undone.length < 2 || undone.at(-1) !== changes.at(-1)) return [];
   const last = new Map(changes.map((each) => [each.by, each]));
   return changes.filter((each) => last.get(each.by) === each).reverse();
 }
 
 /** Whether a change restores a value that another writer had replaced. */
-function isUndoing(changes: readonly Omit<PastChange, "ageMs">[], at: number): boolean {
+function isRevert(changes: readonly Omit<PastChange, "ageMs">[], at: number): boolean {
   const { by, to } = changes[at];
   return changes.slice(0, at).some((earlier) =>
     earlier.by !== by && sameJson(shortOf(earlier.from), shortOf(to))
@@ -64,11 +64,11 @@ function isUndoing(changes: readonly Omit<PastChange, "ageMs">[], at: number): b
 }
 
 /** Longer values are recorded as a length and a hash. */
-const wholeCharactersMax = 100;
+const storedCharactersMax = 100;
 
 /** Returns a value in the form stored in the change history: a long value is replaced by its length and hash. */
 export function shortOf(value: Json): Json {
   const text = stableJson(value);
-  if (text.length <= wholeCharactersMax) return value;
+  if (text.length <= storedCharactersMax) return value;
   return `${text.length} characters, ${hashText(text).toString(16)}`;
 }

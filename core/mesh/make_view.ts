@@ -45,7 +45,7 @@ export interface KnownService extends ObservedService {
  * its turn in a rolling update keeps serving. Changes to the graph apply immediately, whereas changes of readiness are
  * damped.
  */
-export function takesNewWork(service: ObservedService, instance: Instance): boolean {
+export function acceptsTraffic(service: ObservedService, instance: Instance): boolean {
   return instance.want === "running" && isServing(service, instance);
 }
 
@@ -59,7 +59,11 @@ export function viewFrom(service: KnownService, instance: Instance): View {
   const { generation, asOf, inputs, addresses, attributes, clout, elsewhere, ref } = service;
   const ends = service.relatedTo(instance).filter(({ edge }) => showsCopies(edge));
   const edges = clout.vertexes.get(instance.vertex)?.edges.filter(showsCopies) ?? [];
-  const { to, all } = seenCopies(service, edges.map(({ target }) => nameOf(service, target)), ends);
+  const { to, all } = groupReplicas(
+    service,
+    edges.map(({ target }) => nameOf(service, target)),
+    ends,
+  );
   for (const edge of edges) {
     const copies = elsewhere?.get(edge.target);
     if (copies === undefined) continue;
@@ -100,7 +104,7 @@ export function copiesOfAll(service: ObservedService): Pick<ServiceView, "to" | 
   );
   const names = new Set(nodes.map(({ name }) => name));
   const ends = instances.filter((each) => names.has(nodeOf(each))).map((target) => ({ target }));
-  return seenCopies(service, names, ends);
+  return groupReplicas(service, names, ends);
 }
 
 type End = Pick<Related, "target"> & Partial<Related>;
@@ -110,7 +114,7 @@ type End = Pick<Related, "target"> & Partial<Related>;
  * replica is serving, `to` lists all replicas that should be running, because the reported status may be wrong or
  * stale.
  */
-function seenCopies(
+function groupReplicas(
   service: ObservedService,
   nodes: Iterable<string>,
   ends: readonly End[],
@@ -126,9 +130,9 @@ function seenCopies(
   const moving = service.instances.filter(({ handsOver }) => handsOver);
   for (const node of nodes) {
     const copies = (byNode.get(node) ?? []).sort((a, b) => a.target.index - b.target.index)
-      .map(({ target, edge }) => ({ target, edge, copy: copyAt(service, { target, edge }) }));
+      .map(({ target, edge }) => ({ target, edge, copy: replicaAt(service, { target, edge }) }));
     const serving = copies.flatMap(({ copy, ...end }) =>
-      takesNewWork(service, end.target) ? copy : predecessorAt(service, end, moving) ?? []
+      acceptsTraffic(service, end.target) ? copy : predecessorAt(service, end, moving) ?? []
     );
     const running = copies.filter(({ target }) => target.want === "running");
     all[node] = copies.map(({ copy }) => copy);
@@ -151,22 +155,22 @@ function predecessorAt(
   }
   // Relationships target the ports on the new host, which have the same ids as the ports on the previous host.
   const attributes = service.attributesOn(previous.host);
-  return copyAt({ ...service, attributes }, { target: previous, edge });
+  return replicaAt({ ...service, attributes }, { target: previous, edge });
 }
 
 function nodeOf({ id }: Instance): string {
   return partsOfInstanceId(id).node;
 }
 
-function copyAt(service: ObservedService, { target, edge }: End): Copy {
+function replicaAt(service: ObservedService, { target, edge }: End): Copy {
   const ports = portsOf(service, target);
-  const meant = edge ? portMeant(edge, ports) : ports[0];
+  const targetPort = edge ? portMeant(edge, ports) : ports[0];
   return {
     instance: target.id,
     index: target.index,
     host: target.host,
-    address: meant?.address ?? service.addresses.get(target.host) ?? "",
-    ...(meant?.port !== undefined && { port: meant.port }),
+    address: targetPort?.address ?? service.addresses.get(target.host) ?? "",
+    ...(targetPort?.port !== undefined && { port: targetPort.port }),
     ports: portNumbers(service, target),
     phase: service.phaseOf(target),
     attributes: service.attributes.get(target.id) ?? {},

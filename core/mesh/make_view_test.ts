@@ -3,7 +3,7 @@ import type { JsonObject } from "../base/mod.ts";
 import { jsonToClout } from "../clout/mod.ts";
 import { type Instance, Targets } from "../plan/mod.ts";
 import { type KnownService, viewFrom, viewOfAll } from "./make_view.ts";
-import type { CopiesByNode, Copy } from "./view.ts";
+import type { Copy, ReplicasByNode } from "./view.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
@@ -62,7 +62,7 @@ function shop(
   return { service, front: instances[0] };
 }
 
-function ids(copies: CopiesByNode): Record<string, string[]> {
+function ids(copies: ReplicasByNode): Record<string, string[]> {
   return Object.fromEntries(
     Object.entries(copies).map(([node, each]) => [
       node,

@@ -28,10 +28,10 @@ export {
   tellsPlace,
 } from "./endpoints.ts";
 export {
+  acceptsTraffic,
   copiesOfAll,
   type KnownService,
   type ObservedService,
-  takesNewWork,
   viewFrom,
   viewOfAll,
 } from "./make_view.ts";
@@ -48,8 +48,8 @@ export {
 } from "./propose.ts";
 export {
   type ChildRequest,
+  type ExistingService,
   mergeInputs,
-  type Namesake,
   type Parent,
   refuseChild,
   refuseDeletion,
@@ -59,10 +59,10 @@ export { type DnsQuery, readQuery } from "./dns_query.ts";
 export { type DnsRecord, type DnsReply, replyBytesMax, writeReply } from "./dns_reply.ts";
 export {
   labelOf,
-  type NamedCopies,
-  type NamedCopy,
+  type NamedReplica,
+  type NamedReplicas,
   type NamedService,
   nameService,
 } from "./dns_names.ts";
 export { type KnownNames, type NameSubject, Zone } from "./dns_zone.ts";
-export type { CopiesByNode, Copy, ServiceView, View, ViewedSelf } from "./view.ts";
+export type { Copy, ReplicasByNode, ServiceView, View, ViewedSelf } from "./view.ts";

@@ -7,7 +7,7 @@ import {
   sameJson,
 } from "../base/mod.ts";
 import type { ControlRule } from "../plan/mod.ts";
-import { leastMs, type PastChange, sincePerson } from "./input_rate_limit.ts";
+import { minimumIntervalMs, type PastChange, sinceLastUserChange } from "./input_rate_limit.ts";
 
 /** The maximum length of a proposal's reason. */
 const whyCharactersMax = 200;
@@ -75,7 +75,7 @@ export function decide(
     !controls.some((each) => each.templates.includes(template) && each.inputs.includes(name))
   );
   if (foreign !== undefined) return { problem: notAllowed(foreign, template) };
-  const valueOf = (name: string) => own(service.inputs, name);
+  const valueOf = (name: string) => ownValue(service.inputs, name);
   const changed = names.filter((name) => !isSame(proposal.inputs[name], valueOf(name)));
   const others = Object.keys(proposal.if).filter((name) =>
     !isSame(proposal.if[name], valueOf(name)) && (changed.includes(name) || !names.includes(name))
@@ -169,10 +169,10 @@ export function tooSoon(
   wanted: PastChange,
   { before: all, everyMs }: { readonly before: readonly PastChange[]; readonly everyMs: number },
 ): Refusal | undefined {
-  const before = sincePerson(all);
+  const before = sinceLastUserChange(all);
   const last = before.at(-1);
   if (last === undefined) return undefined;
-  const waitMs = leastMs(everyMs, [...before, wanted]);
+  const waitMs = minimumIntervalMs(everyMs, [...before, wanted]);
   if (last.ageMs >= waitMs) return undefined;
   const retryAfterMs = Math.ceil(waitMs - last.ageMs);
   const rival = before.findLast((each) => each.by !== wanted.by)?.by;
@@ -200,7 +200,7 @@ function isScalar(value: Json): boolean {
 }
 
 /** Returns an own property of an object, or `null` if the property is missing. */
-function own(object: JsonObject, name: string): Json {
+function ownValue(object: JsonObject, name: string): Json {
   return Object.hasOwn(object, name) ? object[name] : null;
 }
 

@@ -1,16 +1,16 @@
 import type { Instance } from "../plan/mod.ts";
 
 /** A replica must be unhealthy for this long before it loses traffic, so that a brief failure causes no reload. */
-const leavesAfterMs = 1_000;
+const removeAfterMs = 1_000;
 
 /** A recovered replica must be healthy for this long before it gets traffic again. */
-const returnsAfterMs = 5_000;
+const restoreAfterMs = 5_000;
 
 /** A replica that was removed this many times within `flapWindowMs` must then stay healthy for `flapWindowMs`. */
 const lossesMax = 3;
-const restlessMs = 60_000;
+const flapWindowMs = 60_000;
 
-interface Known {
+interface ReplicaState {
   /** Whether the replica gets traffic. */
   isServing: boolean;
   /** The monotonic time since which the replica's readiness has differed from `isServing`. */
@@ -27,7 +27,7 @@ type Placed = Pick<Instance, "id" | "epoch">;
  * all load balancers reload on every crash.
  */
 export class Steadiness {
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, ReplicaState>();
 
   /**
    * Records the current readiness of a service's instances and forgets all other instances. Returns the delay until the
@@ -41,7 +41,7 @@ export class Steadiness {
     const keys = new Set(instances.map(keyOf));
     for (const key of this.#known.keys()) if (!keys.has(key)) this.#known.delete(key);
     const waits = instances.flatMap((each) =>
-      this.#noteOne(keyOf(each), isReady(each), nowMs) ?? []
+      this.#recordOne(keyOf(each), isReady(each), nowMs) ?? []
     );
     return waits.length > 0 ? Math.min(...waits) : undefined;
   }
@@ -51,7 +51,7 @@ export class Steadiness {
     return this.#known.get(keyOf(instance))?.isServing ?? false;
   }
 
-  #noteOne(key: string, isReady: boolean, nowMs: number): number | undefined {
+  #recordOne(key: string, isReady: boolean, nowMs: number): number | undefined {
     const known = this.#known.get(key);
     if (known === undefined) {
       this.#known.set(key, { isServing: isReady, losses: [] });
@@ -76,9 +76,9 @@ function keyOf({ id, epoch }: Placed): string {
 }
 
 /** Returns the damping delay of the next transition. A new replica gets traffic as soon as it is ready. */
-function waitMs({ isServing, losses }: Known): number {
-  if (isServing) return leavesAfterMs;
+function waitMs({ isServing, losses }: ReplicaState): number {
+  if (isServing) return removeAfterMs;
   if (losses.length === 0) return 0;
-  const isRestless = losses.length === lossesMax && losses.at(-1)! - losses[0] < restlessMs;
-  return isRestless ? restlessMs : returnsAfterMs;
+  const isFlapping = losses.length === lossesMax && losses.at(-1)! - losses[0] < flapWindowMs;
+  return isFlapping ? flapWindowMs : restoreAfterMs;
 }

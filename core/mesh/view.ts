@@ -17,9 +17,9 @@ export interface View {
   readonly inputs: JsonObject;
   readonly self: ViewedSelf;
   /** The replicas that should get new traffic. */
-  readonly to: CopiesByNode;
+  readonly to: ReplicasByNode;
   /** All desired replicas, in any phase, for programs such as autoscalers. */
-  readonly all: CopiesByNode;
+  readonly all: ReplicasByNode;
 }
 
 /** The viewing instance's own details. */
@@ -35,7 +35,7 @@ export interface ViewedSelf {
 }
 
 /** Replicas by node template name. Each list is sorted by `index`. */
-export type CopiesByNode = Readonly<Record<string, readonly Copy[]>>;
+export type ReplicasByNode = Readonly<Record<string, readonly Copy[]>>;
 
 /** A replica of a node, as it appears in the views of other instances. */
 export interface Copy {

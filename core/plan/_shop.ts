@@ -151,7 +151,7 @@ export function withClaims(
 }
 
 /** Summarises a plan as one line per change, with the instance, host and claims. */
-export function inShort(service: ServicePlan): string[] {
+export function summarize(service: ServicePlan): string[] {
   return service.changes.map(({ change, id, host }) => {
     const instance = service.instances.find((each) =>
       each.id === id && each.host === host && (change === "remove") === (each.want === "absent")

@@ -27,7 +27,7 @@ export function targetOf(
   all: readonly Instance[],
 ): Instance | undefined {
   const wanted = all.filter((each) => each.want !== "absent");
-  const named = source.links?.[keyOf(edge)];
+  const named = source.links?.[linkKey(edge)];
   if (source.want === "absent" && isInside(edge)) {
     const around = all.find(({ id, index, host, want }) =>
       want === "absent" && host === source.host &&
@@ -82,9 +82,9 @@ export function keepLinks(
       const all = now.get(edge.target) ?? [];
       const last = old && lastTarget(old, edge, before.clout, then);
       const hasMoved = old?.host !== instance.host;
-      const chosen = lead(instance, edge, all, { id: last, hasMoved, withData });
+      const chosen = chooseTarget(instance, edge, all, { id: last, hasMoved, withData });
       if (chosen === undefined) continue;
-      if (chosen.id !== targetOf(instance, edge, all)?.id) links[keyOf(edge)] = chosen.id;
+      if (chosen.id !== targetOf(instance, edge, all)?.id) links[linkKey(edge)] = chosen.id;
       if (last !== undefined && chosen.id !== last) {
         const reason = `its requirement "${edge.name}" changes from ${last} to ${chosen.id}`;
         relinked.push({ source: instance.id, reason });
@@ -98,7 +98,7 @@ export function keepLinks(
 }
 
 /** Returns the previous target of a requirement if it is still suitable, or else a new target. */
-function lead(
+function chooseTarget(
   source: Instance,
   edge: Edge,
   all: readonly Instance[],
@@ -135,7 +135,7 @@ function lastTarget(
 }
 
 /** Returns the key of a requirement in `Instance.links`. */
-export function keyOf({ name, index }: Pick<Edge, "name" | "index">): string {
+export function linkKey({ name, index }: Pick<Edge, "name" | "index">): string {
   return `${name}.${index}`;
 }
 

@@ -61,7 +61,7 @@ export {
 export { insideEdges, isInside, outermost } from "./graph/inside.ts";
 export { hashText } from "./placement/hash.ts";
 export { followsOf, isProgram, isWorkload } from "./graph/node_kinds.ts";
-export { fewestCopies } from "./instances/instantiate.ts";
+export { minimumReplicas } from "./instances/instantiate.ts";
 export {
   type HeldClaim,
   type HostInventory,
@@ -95,7 +95,7 @@ export type { Released, Replaced } from "./steps/removal_order.ts";
 export type {
   HostPlan,
   InstanceChange,
-  Realisation,
+  PluginBinding,
   RestoredData,
   ServicePlan,
   ServicePlanInput,
@@ -135,7 +135,7 @@ export { askedBy, stoppedBy, type StopRequests } from "./instances/stopped.ts";
 export { Targets } from "./instances/targets.ts";
 export { changesToldBySteps } from "./service/implied_changes.ts";
 export { commonCommand, joinSteps, splitTogether } from "./steps/batching.ts";
-export { readUpdateRules, type TurnPeer, type UpdateRule, whyNotYet } from "./turns.ts";
+export { readUpdateRules, type UpdatePeer, type UpdateRule, whyNotYet } from "./turns.ts";
 export { isAbout, isRefusal } from "./placement/placement_problems.ts";
 export type { PlacementNeeds } from "./placement/make_units.ts";
 export { hostZone, toLocal } from "./schedules/time_zone.ts";

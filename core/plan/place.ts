@@ -1,9 +1,15 @@
-import type { HostRoom } from "./placement/host_state.ts";
+import type { HostState } from "./placement/host_state.ts";
 import type { Claim } from "./instances/instance.ts";
 import { isAway } from "./placement/inventory.ts";
 import { compareInstanceIds } from "./instances/names.ts";
 import type { Reason } from "./placement/reason.ts";
-import type { HostReason, Place, Placement, RefusedUnit, Unit } from "./placement/types.ts";
+import type {
+  HostReason,
+  Place,
+  Placement,
+  PlacementUnit,
+  UnplacedUnit,
+} from "./placement/types.ts";
 
 /**
  * Up to `exhaustiveHostsMax` hosts, all hosts are scored. In larger clusters, `choicesMin` fitting hosts are sampled
@@ -35,18 +41,18 @@ export interface PlaceOptions {
  * 4. An existing unit that cannot be placed stays on its host, and the other units are placed around it.
  */
 export function place(
-  units: readonly Unit[],
+  units: readonly PlacementUnit[],
   { isAsBefore = false }: PlaceOptions = {},
 ): Placement {
   const placer = new Placer(units);
   // An `each_host` unit is not checked while its host is unreachable.
-  const silent = units.filter(({ isOfHost, current }) =>
+  const silent = units.filter(({ isEachHost: isOfHost, current }) =>
     isOfHost && current!.host.liveness !== "alive"
   );
-  const staying = placer.letStay(silent.map((unit) => ({ unit, reasons: [] })), isAsBefore);
+  const staying = placer.leaveInPlace(silent.map((unit) => ({ unit, reasons: [] })), isAsBefore);
   for (;;) {
     const refused = placer.placeAll();
-    const more = placer.letStay(refused, isAsBefore);
+    const more = placer.leaveInPlace(refused, isAsBefore);
     if (more.length === 0) return { places: placer.places, refused, staying };
     staying.push(...more);
   }
@@ -54,28 +60,28 @@ export function place(
 
 class Placer {
   /** The units to place, excluding units that were left on their current host. */
-  #units: readonly Unit[];
+  #units: readonly PlacementUnit[];
   readonly #avoid: ReadonlySet<string>;
   readonly places = new Map<string, Place>();
   #tries = 0;
 
-  constructor(units: readonly Unit[]) {
-    this.#units = inOrder(units);
+  constructor(units: readonly PlacementUnit[]) {
+    this.#units = byPriority(units);
     this.#avoid = fixedKeys(units);
   }
 
   /** Places as many units as possible, and returns the units that cannot be placed. */
-  placeAll(): RefusedUnit[] {
-    if (this.#placeInTurn().length === 0) return [];
+  placeAll(): UnplacedUnit[] {
+    if (this.#placeGreedily().length === 0) return [];
     if (this.#units.length <= searchUnitsMax && this.#search()) return [];
-    const refused = this.#placeInTurn();
-    return this.#sparing(refused).map((unit) => ({ unit, reasons: this.#reasons(unit) }));
+    const refused = this.#placeGreedily();
+    return this.#markDispensable(refused).map((unit) => ({ unit, reasons: this.#reasons(unit) }));
   }
 
   /** Greedy placement, starting with the units that can stay on their host. Returns the units that cannot be placed. */
-  #placeInTurn(): Unit[] {
+  #placeGreedily(): PlacementUnit[] {
     this.#clear();
-    const refused: Unit[] = [];
+    const refused: PlacementUnit[] = [];
     const movers = this.#units.filter((unit) => !this.#stay(unit));
     for (const unit of movers) {
       const place = this.#best(unit);
@@ -89,7 +95,7 @@ class Placer {
    * Replicas are interchangeable: an unplaced required replica becomes optional if an optional replica of the same kind
    * was placed.
    */
-  #sparing(refused: readonly Unit[]): Unit[] {
+  #markDispensable(refused: readonly PlacementUnit[]): PlacementUnit[] {
     const spare = this.#units.filter(({ key, isOptional }) => isOptional && this.places.has(key));
     return refused.map((unit) => {
       const other = spare.findIndex(({ kind }) => !unit.isOptional && kind === unit.kind);
@@ -110,21 +116,21 @@ class Placer {
    * Leaves unplaceable units on their current host if allowed, and returns these units. The other units must then be
    * placed again. If no unit stays, the previous placement is restored.
    */
-  letStay(refused: readonly RefusedUnit[], isAsBefore: boolean): RefusedUnit[] {
-    const able = refused.filter(({ unit }) => mayWait(unit, isAsBefore));
+  leaveInPlace(refused: readonly UnplacedUnit[], isAsBefore: boolean): UnplacedUnit[] {
+    const able = refused.filter(({ unit }) => mayStayUnplaced(unit, isAsBefore));
     if (able.length === 0) return [];
     this.#clear();
     const staying = able.filter(({ unit }) => {
-      const room = unit.current!;
+      const hostState = unit.current!;
       const place = isAsBefore && unit.isWhole
-        ? { room, claims: heldBy(unit) }
-        : this.#fitAt(unit, room);
+        ? { hostState, claims: heldBy(unit) }
+        : this.#fitAt(unit, hostState);
       if (place) this.#assign(unit, place);
       return place !== undefined;
     });
     const done = new Set(staying.map(({ unit }) => unit.key));
     if (done.size > 0) this.#units = this.#units.filter(({ key }) => !done.has(key));
-    else this.#placeInTurn();
+    else this.#placeGreedily();
     return staying;
   }
 
@@ -140,40 +146,40 @@ class Placer {
     return false;
   }
 
-  #candidates(unit: Unit): Place[] {
-    const rooms = unit.current && !unit.eligible.rooms.includes(unit.current)
-      ? [unit.current, ...unit.eligible.rooms]
-      : unit.eligible.rooms;
-    return rooms.flatMap((room) => this.#placeAt(unit, room) ?? [])
-      .map((place) => ({ place, cost: this.#cost(unit, place.room) }))
+  #candidates(unit: PlacementUnit): Place[] {
+    const hostStates = unit.current && !unit.eligible.hostStates.includes(unit.current)
+      ? [unit.current, ...unit.eligible.hostStates]
+      : unit.eligible.hostStates;
+    return hostStates.flatMap((hostState) => this.#placeAt(unit, hostState) ?? [])
+      .map((place) => ({ place, cost: this.#cost(unit, place.hostState) }))
       .sort((a, b) =>
-        Number(b.place.room === unit.current) - Number(a.place.room === unit.current) ||
-        compareCosts(a.cost, b.cost) || a.place.room.index - b.place.room.index
+        Number(b.place.hostState === unit.current) - Number(a.place.hostState === unit.current) ||
+        compareCosts(a.cost, b.cost) || a.place.hostState.index - b.place.hostState.index
       ).map(({ place }) => place);
   }
 
-  #stay(unit: Unit): boolean {
+  #stay(unit: PlacementUnit): boolean {
     const place = unit.current && this.#placeAt(unit, unit.current);
     if (!place) return false;
     this.#assign(unit, place);
     return true;
   }
 
-  #best(unit: Unit): Place | undefined {
-    const { rooms } = unit.eligible;
+  #best(unit: PlacementUnit): Place | undefined {
+    const { hostStates } = unit.eligible;
     const start = unit.eligible.startOf(unit.key);
     let best: Place | undefined;
     let bestCost: Cost = [Infinity, Infinity];
     let found = 0;
-    for (let offset = 0; offset < rooms.length; offset++) {
-      const room = rooms[(start + offset) % rooms.length];
-      const place = this.#placeAt(unit, room);
+    for (let offset = 0; offset < hostStates.length; offset++) {
+      const hostState = hostStates[(start + offset) % hostStates.length];
+      const place = this.#placeAt(unit, hostState);
       if (!place) continue;
       found++;
-      const cost = this.#cost(unit, room);
+      const cost = this.#cost(unit, hostState);
       if (compareCosts(cost, bestCost) < 0) [best, bestCost] = [place, cost];
       const isEnough = found >= (bestCost[0] === 0 ? choicesMin : choicesMax);
-      if (isEnough && rooms.length > exhaustiveHostsMax) break;
+      if (isEnough && hostStates.length > exhaustiveHostsMax) break;
     }
     return best;
   }
@@ -182,70 +188,77 @@ class Placer {
    * Returns the unit's claims on a host without reserving them, or `undefined` if the unit does not fit or may not stay
    * there.
    */
-  #placeAt(unit: Unit, room: HostRoom): Place | undefined {
-    const isOpen = room !== unit.current || unit.eligible.mayStay(room);
-    return isOpen ? this.#fitAt(unit, room) : undefined;
+  #placeAt(unit: PlacementUnit, hostState: HostState): Place | undefined {
+    const isOpen = hostState !== unit.current || unit.eligible.mayStay(hostState);
+    return isOpen ? this.#fitAt(unit, hostState) : undefined;
   }
 
   /** Like `#placeAt`, but ignores whether the host is eligible. */
-  #fitAt(unit: Unit, room: HostRoom): Place | undefined {
-    if (unit.cpus > room.cpusFree || unit.memoryBytes > room.memoryBytesFree) return undefined;
+  #fitAt(unit: PlacementUnit, hostState: HostState): Place | undefined {
+    if (unit.cpus > hostState.cpusFree || unit.memoryBytes > hostState.memoryBytesFree) {
+      return undefined;
+    }
     for (const { group, side } of unit.apart) {
-      if (group.strictness === "strict" && group.meetings(room, side) > 0) return undefined;
+      if (group.strictness === "strict" && group.conflicts(hostState, side) > 0) return undefined;
     }
     for (const group of unit.shares) {
-      if (group.strictness === "strict" && group.isFull(room)) return undefined;
+      if (group.strictness === "strict" && group.isFull(hostState)) return undefined;
     }
-    const claims = this.#claimsAt(unit, room);
-    return claims && { room, claims };
+    const claims = this.#claimsAt(unit, hostState);
+    return claims && { hostState, claims };
   }
 
-  #claimsAt(unit: Unit, room: HostRoom): ReadonlyMap<string, readonly Claim[]> | undefined {
+  #claimsAt(
+    unit: PlacementUnit,
+    hostState: HostState,
+  ): ReadonlyMap<string, readonly Claim[]> | undefined {
     const all = new Map<string, readonly Claim[]>();
     const taken: Claim[] = [];
     for (const member of unit.members) {
       const claims: Claim[] = [];
-      const held = room === unit.current ? member.held : [];
+      const held = hostState === unit.current ? member.held : [];
       for (const wanted of member.claims) {
-        const claim = room.pick(wanted, { ...member, held }, this.#avoid);
+        const claim = hostState.pick(wanted, { ...member, held }, this.#avoid);
         if (claim) {
-          room.take(claim, member.id);
+          hostState.take(claim, member.id);
           taken.push(claim);
           claims.push(claim);
         }
       }
       all.set(member.id, claims);
     }
-    for (const claim of taken) room.giveBack(claim);
+    for (const claim of taken) hostState.release(claim);
     const wanted = unit.members.reduce((sum, { claims }) => sum + claims.length, 0);
     return taken.length === wanted ? all : undefined;
   }
 
-  #cost(unit: Unit, room: HostRoom): Cost {
+  #cost(unit: PlacementUnit, hostState: HostState): Cost {
     let against = 0;
-    for (const { group, side } of unit.apart) against += group.weight * group.meetings(room, side);
-    for (const group of unit.shares) if (group.isFull(room)) against += 100;
-    for (const friend of unit.friends) {
-      const place = this.places.get(friend);
-      if (place && place.room !== room) against += 100;
+    for (const { group, side } of unit.apart) {
+      against += group.weight * group.conflicts(hostState, side);
     }
-    return [against, room.load];
+    for (const group of unit.shares) if (group.isFull(hostState)) against += 100;
+    for (const friend of unit.preferredWith) {
+      const place = this.places.get(friend);
+      if (place && place.hostState !== hostState) against += 100;
+    }
+    return [against, hostState.load];
   }
 
-  #assign(unit: Unit, place: Place): void {
-    const { room, claims } = place;
-    room.use(unit.cpus, unit.memoryBytes, unit.members.length);
-    for (const [id, each] of claims) for (const claim of each) room.take(claim, id);
-    for (const { group, side } of unit.apart) group.change(room, side, 1);
-    for (const group of unit.shares) group.change(room, 1);
+  #assign(unit: PlacementUnit, place: Place): void {
+    const { hostState, claims } = place;
+    hostState.use(unit.cpus, unit.memoryBytes, unit.members.length);
+    for (const [id, each] of claims) for (const claim of each) hostState.take(claim, id);
+    for (const { group, side } of unit.apart) group.change(hostState, side, 1);
+    for (const group of unit.shares) group.change(hostState, 1);
     this.places.set(unit.key, place);
   }
 
-  #unassign(unit: Unit, { room, claims }: Place): void {
-    room.use(-unit.cpus, -unit.memoryBytes, -unit.members.length);
-    for (const each of claims.values()) for (const claim of each) room.giveBack(claim);
-    for (const { group, side } of unit.apart) group.change(room, side, -1);
-    for (const group of unit.shares) group.change(room, -1);
+  #unassign(unit: PlacementUnit, { hostState, claims }: Place): void {
+    hostState.use(-unit.cpus, -unit.memoryBytes, -unit.members.length);
+    for (const each of claims.values()) for (const claim of each) hostState.release(claim);
+    for (const { group, side } of unit.apart) group.change(hostState, side, -1);
+    for (const group of unit.shares) group.change(hostState, -1);
     this.places.delete(unit.key);
   }
 
@@ -256,51 +269,51 @@ class Placer {
     }
   }
 
-  #reasons(unit: Unit): HostReason[] {
+  #reasons(unit: PlacementUnit): HostReason[] {
     return unit.eligible.all.map((host) => ({ host, ...this.#whyNot(unit, host) }));
   }
 
-  #whyNot(unit: Unit, room: HostRoom): Reason {
-    const reason = unit.eligible.whyNot(room);
-    if (reason?.lack.kind !== "closed") return reason ?? this.#whyNoRoom(unit, room);
+  #whyNot(unit: PlacementUnit, hostState: HostState): Reason {
+    const reason = unit.eligible.whyNot(hostState);
+    if (reason?.lack.kind !== "closed") return reason ?? this.#whyNoCapacity(unit, hostState);
     // Do not suggest undoing the drain of the unit's own host. On a host that is only cordoned, the rejected unit is a
     // new replica whose data is already there, so uncordoning is a valid fix.
-    const isFreed = room === unit.current && room.host.isDraining === true;
-    const fits = reason.lack.fits && !isFreed && this.#fitAt(unit, room) !== undefined;
+    const isFreed = hostState === unit.current && hostState.host.isDraining === true;
+    const fits = reason.lack.fits && !isFreed && this.#fitAt(unit, hostState) !== undefined;
     return { ...reason, lack: { kind: "closed", fits } };
   }
 
-  #whyNoRoom(unit: Unit, room: HostRoom): Reason {
+  #whyNoCapacity(unit: PlacementUnit, hostState: HostState): Reason {
     const { cpus, memoryBytes } = unit;
-    if (cpus > room.cpusFree) {
+    if (cpus > hostState.cpusFree) {
       return {
-        why: `it has ${round(room.cpusFree)} of the ${cpus} required processors`,
-        lack: { kind: "cpus", short: cpus - room.cpusFree },
+        why: `it has ${round(hostState.cpusFree)} of the ${cpus} required processors`,
+        lack: { kind: "cpus", short: cpus - hostState.cpusFree },
       };
     }
-    if (memoryBytes > room.memoryBytesFree) {
-      const [free, wanted] = [room.memoryBytesFree, memoryBytes].map(mebibytes);
+    if (memoryBytes > hostState.memoryBytesFree) {
+      const [free, wanted] = [hostState.memoryBytesFree, memoryBytes].map(mebibytes);
       return {
         why: `it has ${free} of the ${wanted} of required memory`,
-        lack: { kind: "memory", short: memoryBytes - room.memoryBytesFree },
+        lack: { kind: "memory", short: memoryBytes - hostState.memoryBytesFree },
       };
     }
     for (const { group, side } of unit.apart) {
-      if (group.strictness === "strict" && group.meetings(room, side) > 0) {
-        const others = group.othersOn(room, side).map((each) => `"${each}"`).join(", ");
+      if (group.strictness === "strict" && group.conflicts(hostState, side) > 0) {
+        const others = group.othersOn(hostState, side).map((each) => `"${each}"`).join(", ");
         return { why: `${group.why} ${others}`, lack: { kind: "apart", policy: group.policy } };
       }
     }
     for (const group of unit.shares) {
-      if (group.strictness === "strict" && group.isFull(room)) return group.whyFull(room);
+      if (group.strictness === "strict" && group.isFull(hostState)) return group.whyFull(hostState);
     }
-    return this.#whyNoClaim(unit, room);
+    return this.#whyNoClaim(unit, hostState);
   }
 
-  #whyNoClaim(unit: Unit, room: HostRoom): Reason {
+  #whyNoClaim(unit: PlacementUnit, hostState: HostState): Reason {
     for (const member of unit.members) {
       for (const wanted of member.claims) {
-        if (room.pick(wanted, member, this.#avoid)) continue;
+        if (hostState.pick(wanted, member, this.#avoid)) continue;
         const { kind, want } = wanted;
         if ("range" in want) {
           const range = want.range.join(" to ");
@@ -313,10 +326,10 @@ class Placer {
           ? `${kind} port ${want.key}`
           : `${kind} "${want.key}"`;
         const key = `${kind}/${want.key}`;
-        const isForeign = room.holderOf(key, { ...member, replaces: true }) === undefined;
-        const unit = room.unitOf(key);
+        const isForeign = hostState.holderOf(key, { ...member, replaces: true }) === undefined;
+        const unit = hostState.unitOf(key);
         return {
-          why: `${what} is held by ${room.holderOf(key, member)}`,
+          why: `${what} is held by ${hostState.holderOf(key, member)}`,
           lack: isForeign
             ? { kind: "foreign", what, ...(unit !== undefined && { unit }) }
             : { kind: "claim", what },
@@ -328,21 +341,22 @@ class Placer {
 }
 
 /** Whether a unit that cannot be placed may stay on its current host, provided that the host has capacity. */
-function mayWait(unit: Unit, isAsBefore: boolean): boolean {
-  const { current, eligible, isWhole, isOptional, isBound, isOfHost } = unit;
+function mayStayUnplaced(unit: PlacementUnit, isAsBefore: boolean): boolean {
+  const { current, eligible, isWhole, isOptional, isBound, isEachHost: isOfHost } = unit;
   if (current === undefined) return false;
   if (isOfHost) return current.host.liveness !== "alive" || isAsBefore && isWhole;
   const { isDraining = false, isLost = false } = current.host;
   if (isBound) {
-    return isAsBefore || ((isAway(current.host) || isDraining) && eligible.wouldDo(current));
+    return isAsBefore ||
+      ((isAway(current.host) || isDraining) && eligible.fitsIfAvailable(current));
   }
   if (!isWhole) return false;
   // An optional unit must not block a drain, and does not wait for a lost host.
   if (isAsBefore) return !isOptional || !(isDraining || isLost);
-  return !isOptional && (isAway(current.host) || isDraining) && eligible.wouldDo(current);
+  return !isOptional && (isAway(current.host) || isDraining) && eligible.fitsIfAvailable(current);
 }
 
-function heldBy({ members }: Unit): ReadonlyMap<string, readonly Claim[]> {
+function heldBy({ members }: PlacementUnit): ReadonlyMap<string, readonly Claim[]> {
   return new Map(members.map(({ id, held }) => [id, held]));
 }
 
@@ -354,18 +368,18 @@ function compareCosts(a: Cost, b: Cost): number {
 }
 
 /** Sorts units by priority: required units, fewest eligible hosts, most fixed claims, largest size, then id. */
-function inOrder(units: readonly Unit[]): readonly Unit[] {
+function byPriority(units: readonly PlacementUnit[]): readonly PlacementUnit[] {
   const fixed = new Map(units.map((unit) => [unit, fixedKeys([unit]).size]));
   return [...units].sort((a, b) =>
     Number(a.isOptional) - Number(b.isOptional) ||
-    a.eligible.rooms.length - b.eligible.rooms.length ||
+    a.eligible.hostStates.length - b.eligible.hostStates.length ||
     fixed.get(b)! - fixed.get(a)! ||
     b.memoryBytes - a.memoryBytes || b.cpus - a.cpus || compareInstanceIds(a.key, b.key)
   );
 }
 
 /** Returns the fixed claims of the units, which must not be picked from a range for other instances. */
-function fixedKeys(units: readonly Unit[]): Set<string> {
+function fixedKeys(units: readonly PlacementUnit[]): Set<string> {
   const keys = new Set<string>();
   for (const unit of units) {
     for (const { claims } of unit.members) {

@@ -65,7 +65,7 @@ export interface SelectorPolicy extends NamedPolicy {
 }
 
 /** The policy types that the agent and plugins implement, rather than the placer. */
-const carriedOutElsewhere = [
+const runtimePolicyTypes = [
   "Backup",
   "Control",
   "HealthCheck",
@@ -74,7 +74,7 @@ const carriedOutElsewhere = [
   "Restart",
   "Update",
 ];
-const carriedOutHere = [
+const placementPolicyTypes = [
   "Redundancy",
   "Colocation",
   "Separation",
@@ -84,7 +84,7 @@ const carriedOutHere = [
   "Delegation",
 ];
 
-const carriedOut = [...carriedOutHere, ...carriedOutElsewhere];
+const supportedPolicyTypes = [...placementPolicyTypes, ...runtimePolicyTypes];
 
 /** Reads the placement policies of a graph. An unsupported policy type causes a warning. */
 export function readPolicies(index: CloutIndex): PlacementPolicies {
@@ -105,7 +105,7 @@ class PolicyReader implements PlacementPolicies {
   readonly problems: Problem[] = [];
   readonly #index: CloutIndex;
   /** For settings that a template can have only once, the policy that set the value. */
-  readonly #given = new Map<string, { readonly policy: Policy; readonly what: string }>();
+  readonly #assigned = new Map<string, { readonly policy: Policy; readonly what: string }>();
 
   constructor(index: CloutIndex) {
     this.#index = index;
@@ -131,9 +131,9 @@ class PolicyReader implements PlacementPolicies {
         return this.#placement(policy, common);
       case "Delegation": {
         const plugin = text(policy.properties.get("plugin"));
-        if (plugin === undefined) return this.#wrong(policy, `it has no "plugin"`);
+        if (plugin === undefined) return this.#reportInvalid(policy, `it has no "plugin"`);
         for (const template of templates) {
-          this.#give(policy, "Delegation", template, `plugin "${plugin}"`);
+          this.#assign(policy, "Delegation", template, `plugin "${plugin}"`);
           this.delegation.set(template, plugin);
         }
       }
@@ -143,13 +143,13 @@ class PolicyReader implements PlacementPolicies {
   #kindOf(policy: Policy): string | undefined {
     const kinds = policy.types.filter((type) => type.startsWith(`${profile}::`))
       .map((type) => type.slice(profile.length + 2));
-    const kind = kinds.find((each) => carriedOutHere.includes(each));
-    if (kind || kinds.some((each) => carriedOutElsewhere.includes(each))) return kind;
+    const kind = kinds.find((each) => placementPolicyTypes.includes(each));
+    if (kind || kinds.some((each) => runtimePolicyTypes.includes(each))) return kind;
     this.problems.push(problem("PLAN_POLICY_UNKNOWN", {
       severity: "warning",
       what: `Policy "${policy.name}" has no effect: type "${policy.types[0]}" is not supported`,
       where: whereOf(policy),
-      fix: didYouMean(policy.types[0]?.split("::").at(-1) ?? "", carriedOut) ??
+      fix: didYouMean(policy.types[0]?.split("::").at(-1) ?? "", supportedPolicyTypes) ??
         `Use a policy type of profile "${profile}", or one derived from it`,
     }));
     return undefined;
@@ -159,15 +159,15 @@ class PolicyReader implements PlacementPolicies {
     const min = integer(policy.properties.get("min")) ?? 1;
     const max = integer(policy.properties.get("max")) ?? min;
     if (min < 0 || max < min || max > 1_000_000) {
-      return this.#wrong(policy, `"min" is ${min} and "max" is ${max}`);
+      return this.#reportInvalid(policy, `"min" is ${min} and "max" is ${max}`);
     }
     for (const template of templates) {
-      this.#giveNumber(policy, template, min === max ? `${min}` : `${min} to ${max}`);
+      this.#assignCount(policy, template, min === max ? `${min}` : `${min} to ${max}`);
       this.redundancy.set(template, { min, max });
     }
   }
 
-  #giveNumber(policy: Policy, template: string, number: string): void {
+  #assignCount(policy: Policy, template: string, number: string): void {
     if (this.#index.ofTemplate(template).some((vertex) => vertex.count !== 1)) {
       this.problems.push(problem("PLAN_COUNT_TWICE", {
         what: `The number of instances of "${template}" is set twice`,
@@ -175,16 +175,16 @@ class PolicyReader implements PlacementPolicies {
         fix: "Leave one of them out",
       }));
     }
-    this.#give(policy, "Redundancy", template, number);
+    this.#assign(policy, "Redundancy", template, number);
   }
 
   #distribution(policy: Policy, common: NamedPolicy): void {
     const label = text(policy.properties.get("label"));
-    if (label === undefined) return this.#wrong(policy, `it has no "label"`);
+    if (label === undefined) return this.#reportInvalid(policy, `it has no "label"`);
     const ratio = [...mapOf(policy.properties.get("ratio"))]
       .map(([value, share]): [string, number] => [value, number(share) ?? 0]);
     if (ratio.length > 0 && !ratio.some(([, share]) => share > 0)) {
-      return this.#wrong(policy, `no share of its "ratio" is above 0`);
+      return this.#reportInvalid(policy, `no share of its "ratio" is above 0`);
     }
     this.distribution.push({
       ...common,
@@ -197,9 +197,9 @@ class PolicyReader implements PlacementPolicies {
   #placement(policy: Policy, common: NamedPolicy): void {
     const count = integer(policy.properties.get("count"));
     const ratio = number(policy.properties.get("ratio"));
-    if (count !== undefined && count < 1) return this.#wrong(policy, `"count" is ${count}`);
+    if (count !== undefined && count < 1) return this.#reportInvalid(policy, `"count" is ${count}`);
     if (ratio !== undefined && !(ratio > 0 && ratio <= 1)) {
-      return this.#wrong(policy, `"ratio" is ${ratio}, not above 0 and at most 1`);
+      return this.#reportInvalid(policy, `"ratio" is ${ratio}, not above 0 and at most 1`);
     }
     const labels = [...mapOf(policy.properties.get("labels"))]
       .map(([label, value]): [string, string[]] => [label, texts(value)]);
@@ -212,7 +212,7 @@ class PolicyReader implements PlacementPolicies {
     });
     if (policy.properties.get("each_host") !== true) return;
     for (const template of common.templates) {
-      this.#giveNumber(policy, template, "one on each host");
+      this.#assignCount(policy, template, "one on each host");
       this.eachHost.set(template, common);
     }
   }
@@ -221,20 +221,22 @@ class PolicyReader implements PlacementPolicies {
    * Records the value that a policy sets for a template, and reports a conflict if another policy set a different
    * value.
    */
-  #give(policy: Policy, kind: string, template: string, what: string): void {
+  #assign(policy: Policy, kind: string, template: string, what: string): void {
     const key = `${kind}/${template}`;
-    const other = this.#given.get(key);
-    this.#given.set(key, { policy, what });
+    const other = this.#assigned.get(key);
+    this.#assigned.set(key, { policy, what });
     if (other === undefined || other.what === what) return;
     this.problems.push(problem("PLAN_POLICY", {
       what: `Cannot apply policy "${policy.name}" together with policy "${other.policy.name}"`,
       where: whereOf(policy),
-      why: `${called(policy)} gives "${template}" ${what}, ${called(other.policy)} ${other.what}`,
+      why: `${formatPolicy(policy)} gives "${template}" ${what}, ${
+        formatPolicy(other.policy)
+      } ${other.what}`,
       fix: `Take "${template}" out of the targets of one of them, or give both the same value`,
     }));
   }
 
-  #wrong(policy: Policy, why: string): void {
+  #reportInvalid(policy: Policy, why: string): void {
     this.problems.push(problem("PLAN_POLICY", {
       what: `Cannot apply policy "${policy.name}": ${why}`,
       where: whereOf(policy),
@@ -249,7 +251,7 @@ export function whereOf({ name, source }: Pick<Policy, "name" | "source">): Wher
 }
 
 /** Formats a policy's name and position: `"apart" (shop.yaml:12:5)`. */
-export function called({ name, source }: Pick<Policy, "name" | "source">): string {
+export function formatPolicy({ name, source }: Pick<Policy, "name" | "source">): string {
   return source ? `"${name}" (${formatPosition(source)})` : `"${name}"`;
 }
 

@@ -40,12 +40,12 @@ const withinDefaultMs = 5 * 60_000;
 
 /** Reads the Restart and Isolation policies. The result is cached per graph, because graphs are immutable. */
 export function readRunningRules(clout: Clout): RunningRules {
-  let rules = known.get(clout);
-  if (rules === undefined) known.set(clout, rules = new RuleReader(clout));
+  let rules = rulesCache.get(clout);
+  if (rules === undefined) rulesCache.set(clout, rules = new RuleReader(clout));
   return rules;
 }
 
-const known = new WeakMap<Clout, RunningRules>();
+const rulesCache = new WeakMap<Clout, RunningRules>();
 
 class RuleReader implements RunningRules {
   readonly restart = new Map<string, RestartRule>();
@@ -57,25 +57,25 @@ class RuleReader implements RunningRules {
     this.#clout = clout;
     for (const policy of clout.service.policies) {
       if (policy.types.includes(restartType)) {
-        this.#enter(policy, this.restart, restartRule(policy));
+        this.#add(policy, this.restart, restartRule(policy));
       } else if (policy.types.includes(isolationType)) {
-        this.#enter(policy, this.isolation, isolationRule(policy));
+        this.#add(policy, this.isolation, isolationRule(policy));
       }
     }
   }
 
-  #enter<T extends { readonly policy: string }>(
+  #add<T extends { readonly policy: string }>(
     policy: Policy,
     rules: Map<string, T>,
     rule: T | string,
   ): void {
-    if (typeof rule === "string") return this.#wrong(policy, rule);
+    if (typeof rule === "string") return this.#reportInvalid(policy, rule);
     for (const template of this.#targetsOf(policy)) {
       const other = rules.get(template);
       const why = other === undefined
         ? this.#whyNot(template, rule)
         : `policy "${other.policy}" has the same type, and also applies to "${template}"`;
-      if (why !== undefined) return this.#wrong(policy, why);
+      if (why !== undefined) return this.#reportInvalid(policy, why);
       rules.set(template, rule);
     }
   }
@@ -100,7 +100,7 @@ class RuleReader implements RunningRules {
     return [...new Set(names)];
   }
 
-  #wrong(policy: Policy, why: string): void {
+  #reportInvalid(policy: Policy, why: string): void {
     this.problems.push(problem("PLAN_POLICY", {
       what: `Cannot apply policy "${policy.name}": ${why}`,
       where: whereOf(policy),
@@ -164,8 +164,8 @@ export function stoppedByPolicy(
 /** Describes how the Restart and Isolation settings of a node differ between two graphs. */
 export function describeRules(before: Clout | undefined, after: Clout, template: string): string[] {
   if (before === undefined || before === after) return [];
-  const said = (clout: Clout) => ruledProperties(clout, template);
-  const [old, now] = [said(before), said(after)];
+  const propertiesIn = (clout: Clout) => ruledProperties(clout, template);
+  const [old, now] = [propertiesIn(before), propertiesIn(after)];
   return [...new Set([...Object.keys(old), ...Object.keys(now)])]
     .filter((key) => stableJson(old[key] ?? null) !== stableJson(now[key] ?? null))
     .map((key) => {

@@ -23,7 +23,7 @@ export interface UpdateRule {
 
 const updateType = "org.khutulun:1.0::Update";
 
-const usual = { pauseMs: 0, minUptimeMs: 3_000, rollback: true };
+const defaults = { pauseMs: 0, minUptimeMs: 3_000, rollback: true };
 
 /**
  * Returns the rolling update rule of each node template. Values in `given` override the Update policy. New instances
@@ -50,7 +50,14 @@ export function readUpdateRules(
       const { name } = vertex;
       const min = redundancy.get(outermost(clout, vertex).name)?.min ?? 0;
       const together = spansHosts(vertex) && { parallel: Infinity };
-      return [name, { ...usual, ...policies.get(name), ...given, ...together, isUptimeAsked, min }];
+      return [name, {
+        ...defaults,
+        ...policies.get(name),
+        ...given,
+        ...together,
+        isUptimeAsked,
+        min,
+      }];
     }),
   );
 }
@@ -59,14 +66,14 @@ function readPolicy({ properties }: Policy): Partial<UpdateRule> {
   const parallel = properties.get("parallel");
   return {
     parallel: typeof parallel === "bigint" ? Math.max(1, Number(parallel)) : 1,
-    pauseMs: durationMs(properties.get("pause")) ?? usual.pauseMs,
-    minUptimeMs: durationMs(properties.get("min_uptime")) ?? usual.minUptimeMs,
+    pauseMs: durationMs(properties.get("pause")) ?? defaults.pauseMs,
+    minUptimeMs: durationMs(properties.get("min_uptime")) ?? defaults.minUptimeMs,
     rollback: properties.get("rollback") !== false,
   };
 }
 
 /** The update status of one replica of the node being updated. */
-export interface TurnPeer {
+export interface UpdatePeer {
   readonly id: string;
   readonly index: number;
   /** The replica is serving, in any generation. */
@@ -84,24 +91,24 @@ export interface TurnPeer {
  */
 export function whyNotYet(
   id: string,
-  peers: readonly TurnPeer[],
+  peers: readonly UpdatePeer[],
   rule: Pick<UpdateRule, "parallel" | "min">,
 ): WaitReason | undefined {
   const self = peers.find((each) => each.id === id);
   if (self === undefined) return undefined;
-  const away = peers.filter((each) =>
+  const unavailable = peers.filter((each) =>
     each !== self && !each.isDone && (each.index < self.index || !each.isReady)
   );
-  if (away.length < awayMax(peers.length, rule)) return undefined;
-  const names = away.slice(0, 3).map((each) => each.id).join(", ");
+  if (unavailable.length < maxUnavailable(peers.length, rule)) return undefined;
+  const names = unavailable.slice(0, 3).map((each) => each.id).join(", ");
   const why = `it waits for its turn: ${names} ${
-    away.length === 1 ? "is" : "are"
+    unavailable.length === 1 ? "is" : "are"
   } not ready after the change yet`;
   return { code: "WAIT_TURN", why };
 }
 
 /** Returns the maximum number of a node's instances that may be unavailable during a rolling update. */
-export function awayMax(count: number, rule: Pick<UpdateRule, "parallel" | "min">): number {
+export function maxUnavailable(count: number, rule: Pick<UpdateRule, "parallel" | "min">): number {
   const { parallel = Math.floor(count / 4), min } = rule;
   return Math.max(1, Math.min(parallel, count - min));
 }

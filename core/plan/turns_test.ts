@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { graph } from "./_shop.ts";
-import { readUpdateRules, type TurnPeer, whyNotYet } from "./turns.ts";
+import { readUpdateRules, type UpdatePeer, whyNotYet } from "./turns.ts";
 
 /**
  * Parses replica states such as `web-0 web-1! web-2-`: `!` is updated, `-` is not ready, and no suffix is ready but
  * outdated.
  */
-function peers(text: string): TurnPeer[] {
+function peers(text: string): UpdatePeer[] {
   return text.split(" ").map((each) => {
     const id = each.replace(/[!-]$/, "");
     const index = Number(id.split("-")[1]);

@@ -8,7 +8,7 @@ import {
 import type { Clout } from "../clout/mod.ts";
 import type { Outcome } from "./outcomes.ts";
 
-export interface AbsenceInput {
+export interface DowntimeEstimateInput {
   readonly outcome: Outcome;
   readonly clout: Clout;
   /** Whether the instance's host fails, as opposed to being drained. */
@@ -51,7 +51,7 @@ export interface Absence {
   readonly startMs?: number;
 }
 
-export function absenceOf(input: AbsenceInput): Absence {
+export function absenceOf(input: DowntimeEstimateInput): Absence {
   const { outcome, clout, isLost, isRebooted, movesData, others, startMs, knownMs } = input;
   const { from, to, left, instance } = outcome;
   if (from === undefined) return { awayMs: 0, reason: "new" };
@@ -61,14 +61,14 @@ export function absenceOf(input: AbsenceInput): Absence {
   if (others > 0 && !isJob) return { awayMs: 0, reason: "others", others };
   const isLeft = to.length === 0 || left === "waits";
   if (isLeft) return isLost || isRebooted ? { reason: "waits" } : { awayMs: 0, reason: "runs-on" };
-  const isAlone = isExclusive(clout, instance);
+  const mustRunOnce = isExclusive(clout, instance);
   const start = startMs === undefined ? {} : { startMs };
   if (!isLost && movesData) return { awayMs: startMs ?? 0, reason: "data", ...start };
-  if (!isLost && !isAlone) return { awayMs: 0, reason: "runs-on" };
-  const waitMs = !isLost ? 0 : isAlone ? exclusiveWaitMs(stopMsOf(clout, instance)) : knownMs;
+  if (!isLost && !mustRunOnce) return { awayMs: 0, reason: "runs-on" };
+  const waitMs = !isLost ? 0 : mustRunOnce ? exclusiveWaitMs(stopMsOf(clout, instance)) : knownMs;
   return {
     awayMs: waitMs + (startMs ?? 0),
-    reason: isAlone ? "exclusive" : "lost",
+    reason: mustRunOnce ? "exclusive" : "lost",
     ...(waitMs > 0 && { waitMs }),
     ...start,
   };

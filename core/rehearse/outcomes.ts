@@ -1,13 +1,13 @@
 import type { Problem, ServiceRef } from "../base/mod.ts";
 import {
   compareInstanceIds,
-  fewestCopies,
   type HostInventory,
   type Instance,
   isAbout,
   isAway,
   isProgram,
   isRefusal,
+  minimumReplicas,
   nodesOnEachHost,
   outermost,
 } from "../plan/mod.ts";
@@ -45,7 +45,7 @@ export function outcomesOf(
   const [first] = plays;
   return first.services.flatMap((_, at) => {
     const services = plays.map(({ services }) => services[at]);
-    const ends = services.map((each) => endsOf(each, left));
+    const ends = services.map((each) => resultsOf(each, left));
     const ids = new Set(ends.flatMap((each) => [...each.keys()]));
     return [...ids].sort(compareInstanceIds).flatMap((id) => {
       const each = ends.flatMap((all) => all.get(id) ?? []);
@@ -58,7 +58,7 @@ export function outcomesOf(
 }
 
 /** The result for one instance in one simulated order. */
-interface End {
+interface InstanceResult {
   readonly instance: Instance;
   readonly from?: string;
   readonly to?: string;
@@ -66,7 +66,7 @@ interface End {
   readonly problem?: Problem;
 }
 
-function joined(ref: ServiceRef, ends: readonly End[]): Outcome {
+function joined(ref: ServiceRef, ends: readonly InstanceResult[]): Outcome {
   const counts = Map.groupBy(ends.flatMap(({ to }) => to ?? []), (host) => host);
   const to = [...counts].sort(([, a], [, b]) => b.length - a.length).map(([host]) => host);
   const { instance, from } = ends[0];
@@ -82,7 +82,10 @@ function joined(ref: ServiceRef, ends: readonly End[]): Outcome {
 }
 
 /** Returns the result for each program that is desired before or after the changes. */
-function endsOf(played: PlayedService, left: ReadonlySet<string>): ReadonlyMap<string, End> {
+function resultsOf(
+  played: PlayedService,
+  left: ReadonlySet<string>,
+): ReadonlyMap<string, InstanceResult> {
   const { clout, problems } = played;
   const wanted = (instances: readonly Instance[]) =>
     new Map(
@@ -92,7 +95,7 @@ function endsOf(played: PlayedService, left: ReadonlySet<string>): ReadonlyMap<s
     );
   const [before, after] = [wanted(played.before), wanted(played.instances)];
   const isSpare = sparesOf(played, [...after.values()].filter(({ host }) => !left.has(host)));
-  const ends = new Map<string, End>();
+  const ends = new Map<string, InstanceResult>();
   for (const [id, instance] of new Map([...before, ...after])) {
     const there = before.get(id);
     const to = after.get(id)?.host;
@@ -116,7 +119,7 @@ function sparesOf(
   { clout, scale }: PlayedService,
   placed: readonly Instance[],
 ): (instance: Instance) => boolean {
-  const fewest = fewestCopies(clout, scale);
+  const fewest = minimumReplicas(clout, scale);
   const onEachHost = nodesOnEachHost(clout);
   const nodeOf = ({ vertex }: Instance) => outermost(clout, clout.vertexes.get(vertex)!).name;
   const counts = Map.groupBy(placed, nodeOf);

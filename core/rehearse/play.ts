@@ -73,8 +73,8 @@ export function* play(input: RehearsalInput, order: number): Generator<void, Pla
   }
   let waiting = input.services.filter((each) => !hasErrors(found.get(each)?.problems ?? []));
   for (let tries = 0; tries < triesMax && waiting.length > 0; tries++) {
-    for (const turn of turnsOf(waiting, input.changes, order)) {
-      turn(world, found);
+    for (const action of actionsOf(waiting, input.changes, order)) {
+      action(world, found);
       yield;
     }
     const stuck = waiting.filter((each) => isStuck(each, input.changes, found.get(each)!));
@@ -103,7 +103,7 @@ function deploy(
 /**
  * Returns the data directories that a service will hold once it has started, which bind its instances to their hosts.
  */
-function writtenBy({ clout, instances }: Placed): readonly HeldData[] {
+function dataHeldBy({ clout, instances }: Placed): readonly HeldData[] {
   return instances.flatMap((directory) => {
     const node = clout.vertexes.get(directory.vertex);
     if (node === undefined || !mayHoldData(node) || directory.want === "absent") return [];
@@ -115,27 +115,27 @@ function writtenBy({ clout, instances }: Placed): readonly HeldData[] {
   });
 }
 
-type Turn = (world: World, found: Map<RehearsedService, PlayedService>) => void;
+type Action = (world: World, found: Map<RehearsedService, PlayedService>) => void;
 
 /**
  * Returns the simulated actions in time order. A host reads the state, plans a service, and writes the plan slightly
  * later, without seeing the writes of other hosts in between.
  */
-function turnsOf(
+function actionsOf(
   services: readonly RehearsedService[],
   changes: HostChanges,
   order: number,
-): readonly Turn[] {
+): readonly Action[] {
   const random = (text: string, below: number) => hashText(`${order} ${text}`) % below;
-  const events: { readonly at: number; readonly turn: Turn }[] = [];
+  const events: { readonly at: number; readonly turn: Action }[] = [];
   const byHost = Map.groupBy(services, (each) => placerOf(each, changes));
   for (const [host, own] of byHost) {
     let at = byHost.size === 1 ? 0 : random(host, seenWithin);
     for (const service of own) {
       const name = formatServiceRef(service.placing.ref);
       let planned: PlayedService;
-      const read: Turn = (world) => planned = placeAgain(service, changes, world);
-      const write: Turn = (world, found) => {
+      const read: Action = (world) => planned = replan(service, changes, world);
+      const write: Action = (world, found) => {
         const { before = planned.before } = found.get(service) ?? {};
         found.set(service, { ...planned, before });
         world.put(planned);
@@ -145,7 +145,7 @@ function turnsOf(
       events.push({ at, turn: write });
     }
   }
-  return events.sort((a, b) => a.at - b.at).map(({ turn }) => turn);
+  return events.sort((a, b) => a.at - b.at).map(({ turn: action }) => action);
 }
 
 /**
@@ -162,7 +162,7 @@ function placerOf({ placing, hosts }: RehearsedService, changes: HostChanges): s
   return isLost && !changes.isGivenUp ? takeoverOrder(placing.ref, alive)[0] ?? "" : "";
 }
 
-function placeAgain(
+function replan(
   { placing, hosts, countsRequests, isDeployed }: RehearsedService,
   changes: HostChanges,
   world: World,
@@ -173,7 +173,7 @@ function placeAgain(
   const { instances, problems } = planService({
     ...placing,
     ...(placed && { before: placed, comparable: placed.clout, removed: [], isAsBefore: true }),
-    ...(isDeployed && placed && { held: writtenBy(placed) }),
+    ...(isDeployed && placed && { held: dataHeldBy(placed) }),
     ...(isGivenUp && { forget: lose }),
     hosts: world.hostsFor(ref, hostsAfter(hosts, changes), countsRequests),
   });

@@ -8,8 +8,8 @@ import { isProgram, requestsOf } from "../plan/mod.ts";
 export function withMemory(clout: Clout, bytes: ReadonlyMap<string, number>): Clout {
   const vertexes = [...clout.vertexes].map(([id, vertex]) => {
     const used = bytes.get(id);
-    const isSilent = isProgram(vertex) && requestsOf(vertex).memoryBytes === 0;
-    if (used === undefined || !isSilent) return [id, vertex] as const;
+    const hasNoRequest = isProgram(vertex) && requestsOf(vertex).memoryBytes === 0;
+    if (used === undefined || !hasNoRequest) return [id, vertex] as const;
     const memory = new Scalar(BigInt(Math.ceil(used)), "B");
     return [id, {
       ...vertex,

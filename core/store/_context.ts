@@ -1,5 +1,5 @@
 import type { Clock, Files, Locks, Random } from "../ports/mod.ts";
-import { KnownSince } from "./_known_since.ts";
+import { ObservedAge } from "./_known_since.ts";
 
 /** The dependencies and caches that all parts of a store share. */
 export interface StoreContext {
@@ -14,11 +14,11 @@ export interface StoreContext {
   /** How long to wait for a lock before continuing without the lock. */
   readonly lockWaitMs: number;
   /** The directories that are known to be synced to disk. */
-  readonly lasting: Set<string>;
+  readonly syncedDirectories: Set<string>;
   readonly fileTime: FileTime;
   /** Whether the state was on NFS when its mount was last checked. */
   readonly isOnNfs: () => boolean;
-  readonly knownSince: KnownSince;
+  readonly observedAge: ObservedAge;
 }
 
 export interface StoreOptions {
@@ -55,17 +55,17 @@ export function contextOf(options: StoreOptions): StoreContext {
     writer,
     lockWaitMs,
     root: trimmed,
-    lasting: new Set(),
+    syncedDirectories: new Set(),
     fileTime: {},
     isOnNfs: () => false,
-    knownSince: new KnownSince(clock),
+    observedAge: new ObservedAge(clock),
   };
 }
 
 /** The cached measurement of a file system's clock. */
 export interface FileTime {
   /** The monotonic time of the last measurement, if any. */
-  lookedMs?: number;
+  measuredMs?: number;
   /**
    * The offset from the monotonic clock to the file system's clock. Resolves to `undefined` if no file could be
    * written.

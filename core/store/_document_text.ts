@@ -1,6 +1,6 @@
 import { fail, type Json, type JsonObject, ProblemError } from "../base/mod.ts";
 import { parseData, writeYaml } from "../yaml/mod.ts";
-import { sealText } from "./documents/checksum.ts";
+import { withChecksum } from "./documents/checksum.ts";
 import { type StateDocument, stateFormat } from "./documents.ts";
 
 /** Encodes and decodes one kind of document. */
@@ -26,7 +26,7 @@ export function formatDocument<Spec>(
 ): string {
   const { format, kind, generation, epoch, writer, spec } = document;
   const json = { format, kind, generation, epoch, writer, spec: codec.encode(spec) };
-  return sealText(writeYaml(json));
+  return withChecksum(writeYaml(json));
 }
 
 /** Parses a document. Invalid text throws a `STATE_…` problem that names the file. */

@@ -15,11 +15,11 @@ export async function fileNowMs(
   context: Pick<StoreContext, "clock" | "files" | "fileTime" | "random" | "root" | "writer">,
 ): Promise<number | undefined> {
   const { clock, fileTime } = context;
-  const agoMs = clock.monotonicMs() - (fileTime.lookedMs ?? -Infinity);
+  const agoMs = clock.monotonicMs() - (fileTime.measuredMs ?? -Infinity);
   if (agoMs >= (fileTime.hasFailed ? retryMs : validMs)) {
-    fileTime.lookedMs = clock.monotonicMs();
+    fileTime.measuredMs = clock.monotonicMs();
     fileTime.hasFailed = false;
-    fileTime.offsetMs = look(context).catch((error) => {
+    fileTime.offsetMs = measureOffset(context).catch((error) => {
       if (!(error instanceof FileError || error instanceof ProblemError)) throw error;
       fileTime.hasFailed = true;
       return undefined;
@@ -37,7 +37,7 @@ export function fileClock(
   return () => fileNowMs(context);
 }
 
-async function look(
+async function measureOffset(
   context: Pick<StoreContext, "clock" | "files" | "random" | "root" | "writer">,
 ): Promise<number | undefined> {
   const { clock, files, root } = context;

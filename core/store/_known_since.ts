@@ -8,7 +8,7 @@ const knownMax = 10_000;
  * Measures on the monotonic clock how long this process has seen files and documents unchanged. Cleanup uses this age
  * instead of mtimes, because a file server's clock may jump forward and make new files look old.
  */
-export class KnownSince {
+export class ObservedAge {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #files = new RecentlyUsed<{ readonly state: string; readonly sinceMs: number }>({
     entriesMax: knownMax,

@@ -8,10 +8,10 @@ const settlesMs = 10_000;
 const staleMsMax = 70_000;
 
 /** The suffix of a stamp that was taken while listings could still be stale. */
-const unsure = " unsure";
+const unsettledSuffix = " unsure";
 
 /** The maximum number of directories per `statMany` call. */
-const looksMax = 4_096;
+const statBatchMax = 4_096;
 
 /**
  * Returns a change stamp for each group of directories. The stamp changes whenever an entry in the group is created,
@@ -30,7 +30,7 @@ export async function stampsOf(
   const nowMs = await fileNowMs(context);
   const marks = new Float64Array(paths.length * 2);
   for (let done = 0; done < paths.length;) {
-    const found = await context.files.statMany(paths.slice(done, done + looksMax));
+    const found = await context.files.statMany(paths.slice(done, done + statBatchMax));
     marks.set(found, done * 2);
     done += found.length / 2;
   }
@@ -41,11 +41,11 @@ export async function stampsOf(
       nowMs !== undefined && !found.some((each) => each.modifiedMs > nowMs - ageMs);
     if (!isOlder(settlesMs) || Number.isNaN(found[0].inode)) return undefined;
     const text = found.map((each) => `${each.inode} ${each.modifiedMs}`).join();
-    return isOlder(staleMsMax) ? text : text + unsure;
+    return isOlder(staleMsMax) ? text : text + unsettledSuffix;
   });
 }
 
 /** Whether a stamp was taken when listings could no longer be stale, so that later reads include all earlier writes. */
 export function isSure(stamp: string): boolean {
-  return !stamp.endsWith(unsure);
+  return !stamp.endsWith(unsettledSuffix);
 }

@@ -2,7 +2,7 @@ import { commonNamespace, defaultNamespace, fail } from "../base/mod.ts";
 import { writeYaml } from "../yaml/mod.ts";
 import { readCluster } from "./shared/cluster_file.ts";
 import { contextOf, type StoreContext, type StoreOptions } from "./_context.ts";
-import { makeLastingDirectory, removeIfThere } from "./files/directories.ts";
+import { makeDurableDirectory, removeIfThere } from "./files/directories.ts";
 import { guarded, isFileError } from "./files/file_problems.ts";
 import { temporaryPath } from "./files/temporary_files.ts";
 import { whileMounted } from "./mount/mount_guard.ts";
@@ -25,15 +25,15 @@ export function createCluster(
   const context = contextOf(options);
   const layout = new Layout(context.root);
   return guarded(context, `create a cluster in "${context.root}"`, async () => {
-    await makeLastingDirectory(context, context.root);
-    await refuseStrangers(context, layout);
+    await makeDurableDirectory(context, context.root);
+    await requireEmptyDirectory(context, layout);
     for (const path of [layout.secrets, layout.tokens, layout.audit]) {
-      await makeLastingDirectory(context, path, 0o700);
+      await makeDurableDirectory(context, path, 0o700);
     }
     for (const name of [commonNamespace, defaultNamespace]) {
-      await makeLastingDirectory(context, layout.services(name));
+      await makeDurableDirectory(context, layout.services(name));
     }
-    await makeLastingDirectory(context, layout.hosts);
+    await makeDurableDirectory(context, layout.hosts);
     await restrictRoot(context);
     const id = cluster.id ?? newId(context);
     await linkCluster(context, layout, {
@@ -48,7 +48,7 @@ export function createCluster(
 }
 
 /** The entries that a seed creates before `cluster.yaml`, and entries that file systems create themselves. */
-const harmless = new Set([
+const allowedEntries = new Set([
   "secrets",
   "tokens",
   "audit",
@@ -58,7 +58,7 @@ const harmless = new Set([
   ".snapshot",
 ]);
 
-async function refuseStrangers(context: StoreContext, layout: Layout): Promise<void> {
+async function requireEmptyDirectory(context: StoreContext, layout: Layout): Promise<void> {
   const { files, root, writer } = context;
   if (await files.stat(layout.cluster)) {
     const { name, id } = await readCluster(context);
@@ -69,15 +69,15 @@ async function refuseStrangers(context: StoreContext, layout: Layout): Promise<v
       fix: "Name another directory; to add this host to that cluster: khutulun join",
     });
   }
-  const strangers = (await files.list(root)).filter((name) =>
-    !harmless.has(name) && !name.endsWith(".tmp")
+  const unexpected = (await files.list(root)).filter((name) =>
+    !allowedEntries.has(name) && !name.endsWith(".tmp")
   );
-  if (strangers.length === 0) return;
+  if (unexpected.length === 0) return;
   fail("STATE_NOT_A_CLUSTER", {
     what: `Cannot create a cluster in "${root}": the directory is not empty`,
     where: { host: writer.host, subject: root },
-    why: `It holds "${strangers[0]}"${
-      strangers.length > 1 ? ` and ${strangers.length - 1} more` : ""
+    why: `It holds "${unexpected[0]}"${
+      unexpected.length > 1 ? ` and ${unexpected.length - 1} more` : ""
     }`,
     fix: "Name an empty directory, or one that does not exist yet",
   });
@@ -97,7 +97,7 @@ async function linkCluster(
     await files.syncDirectory(root);
   } catch (error) {
     if (!isFileError(error, "EEXIST")) throw error;
-    if ((await files.stat(temporary))?.links !== 2) await refuseStrangers(context, layout);
+    if ((await files.stat(temporary))?.links !== 2) await requireEmptyDirectory(context, layout);
   } finally {
     await removeIfThere(context, temporary).catch(() => {});
   }

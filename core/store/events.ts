@@ -1,7 +1,7 @@
 import { formatServiceRef } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
 import { mergeByTime, parseEvent } from "./logs/event_lines.ts";
-import { listNames, makeLastingDirectory, readIfThere } from "./files/directories.ts";
+import { listNames, makeDurableDirectory, readIfThere } from "./files/directories.ts";
 import { guarded, isFileError, isRecallTimeout } from "./files/file_problems.ts";
 import type { StateEvent } from "./documents.ts";
 import { HostEventTail } from "./logs/event_tail.ts";
@@ -34,7 +34,7 @@ export class HostEventLog implements EventLog {
   readonly #context: StoreContext;
   readonly #layout: Layout;
   #sequence: number | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  #lastWrite: Promise<unknown> = Promise.resolve();
   /** The next batch, which collects the events that arrive while the previous append is in progress. */
   #next: { readonly events: TimedEvent[]; readonly written: Promise<StateEvent[]> } | undefined;
 
@@ -44,7 +44,7 @@ export class HostEventLog implements EventLog {
   }
 
   async append(event: NewEvent): Promise<StateEvent> {
-    this.#next ??= this.#begin();
+    this.#next ??= this.#startBatch();
     const { events, written } = this.#next;
     const index =
       events.push({ ...event, at: new Date(this.#context.clock.nowMs()).toISOString() }) - 1;
@@ -52,13 +52,13 @@ export class HostEventLog implements EventLog {
   }
 
   /** Starts a batch. Batches are written in sequence, so that ids increase in line order. */
-  #begin(): { events: TimedEvent[]; written: Promise<StateEvent[]> } {
+  #startBatch(): { events: TimedEvent[]; written: Promise<StateEvent[]> } {
     const events: TimedEvent[] = [];
-    const written = this.#turn.then(() => {
+    const written = this.#lastWrite.then(() => {
       this.#next = undefined;
       return guarded(this.#context, "write an event", () => this.#appendWhenFree(events));
     });
-    this.#turn = written.catch(() => {});
+    this.#lastWrite = written.catch(() => {});
     return { events, written };
   }
 
@@ -101,7 +101,7 @@ export class HostEventLog implements EventLog {
     const path = `${directory}/events.jsonl`;
     let lead = "";
     if (this.#sequence === undefined) {
-      await makeLastingDirectory(this.#context, directory);
+      await makeDurableDirectory(this.#context, directory);
       const text = await readIfThere(this.#context, path) ?? "";
       // Terminate a line that a crash truncated, so that it does not corrupt the next line.
       if (text !== "" && !text.endsWith("\n")) lead = "\n";

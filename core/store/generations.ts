@@ -2,7 +2,7 @@ import { compareStrings, fail, RecentlyUsed, waitAtMost } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
 import {
   listNames,
-  makeLastingDirectory,
+  makeDurableDirectory,
   readIfThere,
   removeIfThere,
 } from "./files/directories.ts";
@@ -16,7 +16,7 @@ import {
 } from "./_document_text.ts";
 import { guarded, isFileError } from "./files/file_problems.ts";
 import { underLock } from "./files/lock.ts";
-import { sweepTemporary, temporaryPath } from "./files/temporary_files.ts";
+import { removeAbandonedFiles, temporaryPath } from "./files/temporary_files.ts";
 import { isConflict } from "./documents/change_document.ts";
 import type { Generations, WriteOptions } from "./documents/types.ts";
 import { type StateDocument, stateFormat } from "./documents.ts";
@@ -97,7 +97,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   newest(): Promise<StateDocument<Spec> | undefined> {
     return guarded(this.#context, `read "${this.#base}"`, async () => {
       const found = await this.#listed();
-      const isBehind = await this.#climb(found?.generation ?? 0);
+      const isBehind = await this.#probeNewer(found?.generation ?? 0);
       return isBehind ? await this.#listed() : found;
     });
   }
@@ -120,7 +120,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   }
 
   /** Probes by name for consecutive generations above `from`, and records the highest. Returns whether any exist. */
-  async #climb(from: number): Promise<boolean> {
+  async #probeNewer(from: number): Promise<boolean> {
     let generation = from;
     while (
       generation < from + behindMax &&
@@ -151,15 +151,15 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
       const generation = base + 1;
       const document = { format: stateFormat, kind, generation, epoch, writer, spec };
       const text = formatDocument(this.#codec, document);
-      if (base === 0 && !options.isPart) await makeLastingDirectory(this.#context, this.#directory);
+      if (base === 0 && !options.isPart) await makeDurableDirectory(this.#context, this.#directory);
       const lock = `${this.#directory}/.${this.#name}.lock`;
       try {
-        await underLock(this.#context, lock, () => this.#make(text, base, options.read));
+        await underLock(this.#context, lock, () => this.#create(text, base, options.read));
       } catch (error) {
         // The directory of the base generation was removed in the meantime.
         if ((base > 0 || options.isPart) && isFileError(error, "ENOENT")) this.#conflict(base);
         // Record the conflicting generation, so that a retry sees it even if the listing is stale.
-        if (isConflict(error)) await this.#climb(base).catch(() => {});
+        if (isConflict(error)) await this.#probeNewer(base).catch(() => {});
         throw error;
       }
       this.#seen.set(this.#base, { generation, epoch });
@@ -168,7 +168,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     });
   }
 
-  async #make(text: string, base: number, read?: StateDocument<unknown>): Promise<void> {
+  async #create(text: string, base: number, read?: StateDocument<unknown>): Promise<void> {
     const { files } = this.#context;
     const path = this.#path(base + 1);
     // Fast path: if the generation already exists, skip writing the temporary file.
@@ -184,9 +184,9 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     }
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
-    await this.#checkPlace(base + 1, names);
+    await this.#checkContiguous(base + 1, names);
     // The write is complete. If the cleanup fails, the next write repeats it.
-    const cleanup = this.#tidy(text, base + 1, names).catch(() => {});
+    const cleanup = this.#cleanUp(text, base + 1, names).catch(() => {});
     await waitAtMost(this.#context.clock, cleanupWaitMs, cleanup);
   }
 
@@ -229,7 +229,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
    * caused a pruned number to be reused. A gap below it means that the document was deleted and recreated. Without a
    * gap, any higher generations were built on this write.
    */
-  async #checkPlace(generation: number, names: readonly string[]): Promise<void> {
+  async #checkContiguous(generation: number, names: readonly string[]): Promise<void> {
     const above = this.#generationsIn(names).filter((each) => each > generation);
     const isGapless = above.every((each, index) => each === generation + 1 + index);
     const isBuiltOn = generation === 1 || names.includes(`${this.#name}.${generation - 1}`) ||
@@ -259,14 +259,14 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     return text === undefined ? this.#conflict(base) : epochOf(text, this.#path(base));
   }
 
-  async #tidy(text: string, generation: number, names: readonly string[]): Promise<void> {
-    await this.#copyForPeople(text);
-    await sweepTemporary(this.#context, this.#directory, names);
+  async #cleanUp(text: string, generation: number, names: readonly string[]): Promise<void> {
+    await this.#writeReadableCopy(text);
+    await removeAbandonedFiles(this.#context, this.#directory, names);
     const old = this.#generationsIn(names).slice(0, -historyMin);
     if (old.length === 0) return;
-    const { knownSince } = this.#context;
+    const { observedAge: knownSince } = this.#context;
     const oldMax = knownSince.oldGeneration(this.#base, generation, this.#historyMs);
-    for (const each of await this.#withoutKept(old.filter((each) => each <= oldMax))) {
+    for (const each of await this.#prunable(old.filter((each) => each <= oldMax))) {
       await removeIfThere(this.#context, this.#path(each));
     }
   }
@@ -275,7 +275,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
    * Returns the old generations to prune now. The successor of a protected generation is kept too. Otherwise a writer
    * that was paused for hours would find its base generation present and its target number free.
    */
-  async #withoutKept(old: readonly number[]): Promise<readonly number[]> {
+  async #prunable(old: readonly number[]): Promise<readonly number[]> {
     const isKept = this.#isKept;
     if (isKept === undefined) return old.slice(0, removedMax);
     const first = old.slice(0, removedMax + 2 * keptMax);
@@ -286,7 +286,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
   }
 
   /** Writes the readable `.yaml` copy. The copy is not synced, because no program reads it. */
-  async #copyForPeople(text: string): Promise<void> {
+  async #writeReadableCopy(text: string): Promise<void> {
     const { files } = this.#context;
     const path = `${this.#base}.yaml`;
     const temporary = temporaryPath(this.#context, path);

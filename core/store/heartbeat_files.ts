@@ -1,5 +1,5 @@
 import type { StoreContext } from "./_context.ts";
-import { makeLastingDirectory, readIfThere, removeIfThere } from "./files/directories.ts";
+import { makeDurableDirectory, readIfThere, removeIfThere } from "./files/directories.ts";
 import { guarded, isFileError } from "./files/file_problems.ts";
 import type { Layout } from "./files/layout.ts";
 
@@ -38,7 +38,7 @@ export class HeartbeatFiles {
         await files.replace(path, text, { temporary });
       } catch (error) {
         if (!isFileError(error, "ENOENT")) throw error;
-        await makeLastingDirectory(this.#context, directory);
+        await makeDurableDirectory(this.#context, directory);
         await files.replace(path, text, { temporary });
       }
       this.#isBeatWhole = true;

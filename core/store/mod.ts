@@ -72,7 +72,7 @@ export {
 } from "./mount/mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./probe_mount.ts";
 export { openHeartbeats, openStore } from "./shared/open_store.ts";
-export { openOwnStore, type OwnStoreOptions } from "./local/local_store.ts";
+export { type LocalStoreOptions, openOwnStore } from "./local/local_store.ts";
 export { fileClock } from "./_file_time.ts";
 export { FileDigests, partBytes, readPieces } from "./file_digests.ts";
 export { sha256 } from "./sha256.ts";

@@ -1,7 +1,7 @@
 import { compareStrings, fail, type JsonObject, ProblemError } from "../base/mod.ts";
 import type { FileInfo } from "../ports/mod.ts";
 import type { StoreContext } from "./_context.ts";
-import { makeLastingDirectory, parentOf, removeTree } from "./files/directories.ts";
+import { makeDurableDirectory, parentOf, removeTree } from "./files/directories.ts";
 import { plainCodec } from "./_document_text.ts";
 import { guarded, isFileError } from "./files/file_problems.ts";
 import { listAndSweep, temporaryPath } from "./files/temporary_files.ts";
@@ -20,7 +20,7 @@ import {
   type PackageFile,
   packageLimits,
 } from "./packages/package_digest.ts";
-import { type FilePart, largeFile, SentFiles } from "./packages/uploaded_files.ts";
+import { type FilePart, largeFile, UploadedFiles } from "./packages/uploaded_files.ts";
 import type { CurrentPackage, PackageChooser, Packages, Succession } from "./store.ts";
 
 /** The metadata of one package version, stored as `<name>/<digest>.yaml` next to the directory with its files. */
@@ -52,12 +52,12 @@ export class DirectoryPackages implements Packages {
   readonly #context: StoreContext;
   readonly #layout: Layout;
   readonly #digests: FileDigests;
-  readonly #sent: SentFiles;
+  readonly #sent: UploadedFiles;
 
   constructor(context: StoreContext) {
     this.#context = context;
     this.#digests = new FileDigests(context.files, () => fileNowMs(context));
-    this.#sent = new SentFiles(context, this.#digests);
+    this.#sent = new UploadedFiles(context, this.#digests);
     this.#layout = new Layout(context.root);
   }
 
@@ -76,7 +76,7 @@ export class DirectoryPackages implements Packages {
         const registered = new Date(this.#context.clock.nowMs()).toISOString();
         await this.#facts(ref).write({ digest: ref.digest, facts, registered });
       }
-      await this.#point(where, (current) => chosen(ref.digest, by, current));
+      await this.#updateCurrent(where, (current) => afterRegistration(ref.digest, by, current));
       return ref;
     });
   }
@@ -168,11 +168,12 @@ export class DirectoryPackages implements Packages {
     return guarded(this.#context, `remove ${describe(ref)}`, async () => {
       const others = (await this.#registered(ref)).filter(({ digest }) => digest !== ref.digest)
         .sort((a, b) => compareStrings(a.registered, b.registered));
-      const heir = others.at(-1);
-      if (!heir) return await this.#discard(this.#layout.package(ref));
-      await this.#point(
+      const successor = others.at(-1);
+      if (!successor) return await this.#discard(this.#layout.package(ref));
+      await this.#updateCurrent(
         ref,
-        (current) => current?.digest === ref.digest ? { ...current, digest: heir.digest } : current,
+        (current) =>
+          current?.digest === ref.digest ? { ...current, digest: successor.digest } : current,
       );
       await this.#facts(ref).remove();
       await this.#discard(this.#directory(ref));
@@ -183,8 +184,8 @@ export class DirectoryPackages implements Packages {
   async #putFiles(ref: PackageRef, files: ReadonlyMap<string, PackageFile>): Promise<void> {
     const directory = this.#directory(ref);
     const isThere = await this.#context.files.stat(directory) !== undefined;
-    if (isThere && await this.#isWhole(ref)) return;
-    await makeLastingDirectory(this.#context, parentOf(directory));
+    if (isThere && await this.#isIntact(ref)) return;
+    await makeDurableDirectory(this.#context, parentOf(directory));
     const temporary = temporaryPath(this.#context, directory);
     try {
       await this.#context.files.makeDirectory(temporary);
@@ -195,7 +196,7 @@ export class DirectoryPackages implements Packages {
     } catch (error) {
       await removeTree(this.#context, temporary).catch(() => {});
       // Tolerate a concurrent upload of the same package.
-      if (!isFileError(error, "EEXIST", "ENOTEMPTY") || !(await this.#isWhole(ref))) throw error;
+      if (!isFileError(error, "EEXIST", "ENOTEMPTY") || !(await this.#isIntact(ref))) throw error;
     }
     await this.#context.files.syncDirectory(parentOf(directory));
   }
@@ -218,7 +219,7 @@ export class DirectoryPackages implements Packages {
   }
 
   /** Whether a package exists and matches its digest. Read errors are thrown, because they do not prove damage. */
-  async #isWhole(ref: PackageRef): Promise<boolean> {
+  async #isIntact(ref: PackageRef): Promise<boolean> {
     try {
       await this.files(ref);
       return true;
@@ -273,7 +274,7 @@ export class DirectoryPackages implements Packages {
   }
 
   /** Updates the digest that a package name refers to, by compare-and-swap. */
-  async #point(
+  async #updateCurrent(
     where: Omit<PackageRef, "digest">,
     choose: (current: CurrentSpec | undefined) => CurrentSpec | undefined,
   ): Promise<void> {
@@ -323,7 +324,11 @@ function isLarge(kind: PackageRef["kind"], name: string, { sizeBytes }: FileInfo
 }
 
 /** Returns the `current` document after a digest is registered. That digest no longer counts as replaced. */
-function chosen(digest: string, by: PackageChooser, current: CurrentSpec | undefined): CurrentSpec {
+function afterRegistration(
+  digest: string,
+  by: PackageChooser,
+  current: CurrentSpec | undefined,
+): CurrentSpec {
   if (current === undefined) return { digest, by };
   if (current.digest === digest) return current;
   const before = successionIn(current);

@@ -35,7 +35,7 @@ import type { MirrorFiles } from "./shared/mirror_files.ts";
 import type { PackageFile } from "./packages/package_digest.ts";
 import type { LeftSpec, ResultsSpec, RunSpec } from "./schemas/runs.ts";
 import type { FilePart } from "./packages/uploaded_files.ts";
-import type { UpkeepFiles } from "./shared/maintenance_files.ts";
+import type { MaintenanceFiles } from "./shared/maintenance_files.ts";
 
 /** The shared storage of a cluster. Every operation may throw a `ProblemError` with a `STATE_…` code. */
 export interface Store {
@@ -89,7 +89,7 @@ export interface Store {
   readonly events: EventLog;
   readonly packages: Packages;
   readonly runs: RunStore;
-  readonly upkeep: UpkeepFiles;
+  readonly upkeep: MaintenanceFiles;
   readonly mirror: MirrorFiles;
 
   hosts(): Promise<string[]>;
@@ -359,7 +359,7 @@ export interface Owned {
 }
 
 /** A resource that the given items no longer need. */
-export interface GivenUp {
+export interface ReleasedResource {
   readonly items: readonly string[];
   readonly resource: string;
 }
@@ -378,7 +378,7 @@ export interface Ledger {
    *
    * Removals of one kind (`other:image:…`) are serialised, because two resources may be names of the same object.
    */
-  giveUp(ref: ServiceRef, given: GivenUp, remove: () => Promise<void>): Promise<boolean>;
+  giveUp(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean>;
   /** Returns the resources of each item of a service. */
   of(ref: ServiceRef): Promise<ReadonlyMap<string, readonly string[]>>;
   services(): Promise<ServiceRef[]>;

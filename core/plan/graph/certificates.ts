@@ -72,8 +72,8 @@ export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
   return all.filter(isCertificate).flatMap((vertex) => {
     const where = { subject: vertex.id, ...(vertex.source && { position: vertex.source }) };
     const what = `Certificate "${vertex.id}" cannot be issued`;
-    const wrong = whyUnknown(vertex) ?? whyWrong(vertex, certificateWishOf(vertex));
-    if (wrong) return [problem("PLAN_CERTIFICATE", { what, where, ...wrong })];
+    const invalid = checkResolved(vertex) ?? checkSettings(vertex, certificateWishOf(vertex));
+    if (invalid) return [problem("PLAN_CERTIFICATE", { what, where, ...invalid })];
     if (all.some(({ edges }) => edges.some(({ target }) => target === vertex.id))) return [];
     return [problem("PLAN_CERTIFICATE", {
       severity: "warning",
@@ -84,9 +84,9 @@ export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
   });
 }
 
-type Wrong = Pick<ProblemParts, "why" | "fix"> | undefined;
+type ValidationError = Pick<ProblemParts, "why" | "fix"> | undefined;
 
-function whyUnknown({ properties }: Vertex): Wrong {
+function checkResolved({ properties }: Vertex): ValidationError {
   const isKnown = (name: string) => {
     const value = properties.get(name) ?? "";
     return typeof value !== "object" || textsOf(value) !== undefined;
@@ -98,11 +98,14 @@ function whyUnknown({ properties }: Vertex): Wrong {
   };
 }
 
-function whyWrong({ properties }: Vertex, { names, acme, lifeMs }: CertificateWish): Wrong {
-  const wrong = names.find((name) => !dnsName.test(name) && (acme || parseIp(name).length === 0));
-  if (wrong !== undefined) {
+function checkSettings(
+  { properties }: Vertex,
+  { names, acme, lifeMs }: CertificateWish,
+): ValidationError {
+  const invalid = names.find((name) => !dnsName.test(name) && (acme || parseIp(name).length === 0));
+  if (invalid !== undefined) {
     return {
-      why: `"${wrong}" is not a DNS name`,
+      why: `"${invalid}" is not a DNS name`,
       fix: "Use a name such as shop.example.org. Write international names in punycode (xn--…)",
     };
   }

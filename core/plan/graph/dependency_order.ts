@@ -54,14 +54,14 @@ export function dependencyProblem(clout: Clout): Problem | undefined {
   return problem("PLAN_DEPENDENCY_CYCLE", {
     what: `Cannot order nodes ${[...cycle].sort(compareStrings).map((id) => `"${id}"`).join(", ")}`,
     ...(position && { where: { position } }),
-    why: `The nodes have a dependency cycle: ${circle(cycle)}`,
+    why: `The nodes have a dependency cycle: ${formatCycle(cycle)}`,
     fix:
       "Remove one of these requirements, or use a relationship type that is not derived from Dependency",
   });
 }
 
 /** Formats a cycle: `a → b → a`. */
-export function circle(cycle: readonly string[]): string {
+export function formatCycle(cycle: readonly string[]): string {
   return [...cycle, cycle[0]].join(" → ");
 }
 

@@ -8,7 +8,7 @@ import { number } from "./values.ts";
 const profile = "org.oasis-open.simple:2.0::";
 
 /** The requirements of a `Compute` node on its host. */
-export interface MachineWish {
+export interface MachineRequirements {
   readonly node: string;
   /** The properties of the node's `os` capability. */
   readonly os: ReadonlyMap<string, string>;
@@ -38,7 +38,9 @@ export function machineSize(vertex: WithCapabilities): Resources | undefined {
 }
 
 /** Returns the host requirements of a Compute node, or `undefined` if any host is acceptable. */
-export function machineWish(vertex: WithCapabilities & { name: string }): MachineWish | undefined {
+export function machineRequirements(
+  vertex: WithCapabilities & { name: string },
+): MachineRequirements | undefined {
   const given = isMachine(vertex) && vertex.capabilities.get("os")?.properties;
   if (!given) return undefined;
   const os = [...given].flatMap(([name, value]) =>
@@ -59,7 +61,7 @@ export function sourceOfMachine(vertexes: readonly Vertex[]): Pick<Vertex, "sour
  */
 export function whyNotMachine(
   { architecture, distributions, version }: Machine = {},
-  { node, os }: MachineWish,
+  { node, os }: MachineRequirements,
 ): Reason | undefined {
   const known: Readonly<Record<string, readonly string[] | undefined>> = {
     type: ["linux"],
@@ -102,7 +104,7 @@ const ignored: Readonly<Record<string, readonly string[]>> = {
  * Warns about Simple Profile nodes and properties that have no effect: machines, disks and networks that Khutulun does
  * not create, and software without scripts.
  */
-export function notMade({ vertexes }: Clout): readonly Problem[] {
+export function simpleProfileWarnings({ vertexes }: Clout): readonly Problem[] {
   return [...vertexes.values()].flatMap((vertex) => {
     if (!hasType(vertex, `${profile}Root`) || vertex.substitution) return [];
     return isMachine(vertex) ? ignoredOf(vertex) : hasScript(vertex) ? [] : [withoutScript(vertex)];
@@ -120,7 +122,7 @@ function withoutScript(vertex: Vertex): Problem {
   return problem("PLAN_NOT_MADE", {
     severity: "warning",
     what: `Node "${vertex.id}" has no effect`,
-    where: whereIs(vertex),
+    where: locationOf(vertex),
     why: `A node of type "${type}" is created by its scripts, and this node has no scripts`,
     fix: 'Add scripts (interface "Standard"), or remove the node if the resource already exists',
   });
@@ -128,14 +130,16 @@ function withoutScript(vertex: Vertex): Problem {
 
 function ignoredOf(vertex: Vertex): readonly Problem[] {
   const names = Object.entries(ignored).flatMap(([capability, properties]) =>
-    properties.filter((each) => says(vertex.capabilities.get(capability)?.properties.get(each)))
+    properties.filter((each) =>
+      isSignificant(vertex.capabilities.get(capability)?.properties.get(each))
+    )
   );
   if (names.length === 0) return [];
   const listed = names.map((each) => `"${each}"`).join(" and ");
   return [problem("PLAN_NOT_MADE", {
     severity: "warning",
     what: `${listed} of node "${vertex.id}" will have no effect`,
-    where: whereIs(vertex),
+    where: locationOf(vertex),
     why:
       "Khutulun does not create a machine for a Compute node, but uses any matching host of the cluster",
     fix: "Remove this, or choose hosts with a Placement policy of org.khutulun:1.0",
@@ -143,10 +147,10 @@ function ignoredOf(vertex: Vertex): readonly Problem[] {
 }
 
 /** Whether a property is set to a value other than 1, which is the instance count in any case. */
-function says(value: Value | undefined): boolean {
+function isSignificant(value: Value | undefined): boolean {
   return value !== undefined && value !== 1n;
 }
 
-function whereIs({ id, source }: Vertex) {
+function locationOf({ id, source }: Vertex) {
   return { subject: id, ...(source && { position: source }) };
 }

@@ -11,13 +11,13 @@ const workloadType = "org.khutulun:1.0::Workload";
 const firstWorkloadType = "org.khutulun:1.0::Process";
 
 /** Whether a node or instance runs a program, and so can have secrets and Restart or Isolation policies. */
-export function isWorkload(it: { readonly types: readonly string[] }): boolean {
-  return hasType(it, workloadType) || hasType(it, firstWorkloadType);
+export function isWorkload(node: { readonly types: readonly string[] }): boolean {
+  return hasType(node, workloadType) || hasType(node, firstWorkloadType);
 }
 
 /** Whether a node represents a systemd unit that already exists on its host, including the unit's ports. */
-export function isFound(it: { readonly types: readonly string[] }): boolean {
-  return hasType(it, "org.khutulun:1.0::Unit");
+export function isExistingUnit(node: { readonly types: readonly string[] }): boolean {
+  return hasType(node, "org.khutulun:1.0::Unit");
 }
 
 /** Whether a change only adds the base type `Workload` to a node, which is not a change that the user made. */

@@ -11,7 +11,7 @@ const limits = { memory: "memory_limit", cpus: "cpu_limit" } as const;
 type Resource = keyof typeof limits;
 
 /** Returns the amount of a resource to reserve for an instance: the request, capped by the limit. */
-function setAside(vertex: Pick<Vertex, "properties" | "types">, resource: Resource): number {
+function reservedAmount(vertex: Pick<Vertex, "properties" | "types">, resource: Resource): number {
   return Math.min(number(vertex.properties.get(resource)) ?? 0, limitOf(vertex, resource));
 }
 
@@ -21,7 +21,7 @@ function limitOf(vertex: Pick<Vertex, "properties" | "types">, resource: Resourc
 }
 
 /** Warns about nodes whose resource request exceeds their limit, because one of the two values is a mistake. */
-export function beyondLimits({ vertexes }: Clout): readonly Problem[] {
+export function resourceLimitWarnings({ vertexes }: Clout): readonly Problem[] {
   return [...vertexes.values()].flatMap((vertex) =>
     (["memory", "cpus"] as const).flatMap((name) => {
       const limit = limits[name];
@@ -46,8 +46,8 @@ export function requestsOf(
   vertex: Pick<Vertex, "capabilities" | "properties" | "types">,
 ): Required<Resources> {
   const { cpus, memoryBytes } = machineSize(vertex) ?? {
-    cpus: setAside(vertex, "cpus"),
-    memoryBytes: setAside(vertex, "memory"),
+    cpus: reservedAmount(vertex, "cpus"),
+    memoryBytes: reservedAmount(vertex, "memory"),
   };
   return { cpus: cpus ?? 0, memoryBytes: memoryBytes ?? 0 };
 }

@@ -10,7 +10,7 @@ const namedMax = 5;
  * Warns about operations, workflows and triggers that Khutulun does not run. Without the warning, a service could
  * appear complete although, for example, its database tables were never created.
  */
-export function neverRun(clout: Clout): readonly Problem[] {
+export function unsupportedOperationWarnings(clout: Clout): readonly Problem[] {
   const { workflows = [], policies } = clout.service;
   const nodes = [...clout.vertexes.values()];
   const called = new Set(

@@ -59,7 +59,7 @@ function countsOf(
 ): Record<"relationships" | "endpoints" | "pairs", Count> {
   const byVertex = countBy(vertexes);
   const byNode = countBy(vertexes.flatMap((each) => clout.vertexes.get(each)?.name ?? []));
-  const copiesOf = ({ target, isExact }: Edge) =>
+  const replicasOf = ({ target, isExact }: Edge) =>
     (isExact ? byVertex.get(target) : byNode.get(clout.vertexes.get(target)?.name ?? "")) ?? 0;
   let relationships: Count = { count: 0, what: "" };
   let endpoints: Count = { count: 0, what: "" };
@@ -75,7 +75,7 @@ function countsOf(
       };
     }
     for (const edge of edges) {
-      const copies = leadsToAll(edge) ? copiesOf(edge) : 1;
+      const copies = leadsToAll(edge) ? replicasOf(edge) : 1;
       pairs += sources * copies;
       if (copies <= endpoints.count) continue;
       const what = `Requirement "${edgeKey(edge)}" of "${name}" targets too many replicas`;

@@ -16,7 +16,7 @@ export type CopyHost = Pick<
 >;
 
 /** The replica of an `each_host` node on one host. */
-export interface HostCopy {
+export interface HostReplica {
   readonly index: number;
   readonly host: string;
   /** The plan succeeds even if this replica cannot be placed, because the replica is new or its host is unreachable. */
@@ -24,7 +24,7 @@ export interface HostCopy {
 }
 
 /** The existing state from which each host's replica index is derived. */
-export interface KnownCopies {
+export interface ExistingReplicas {
   readonly hosts: ReadonlyMap<string, CopyHost>;
   /** The desired instances, by id. */
   readonly instances: ReadonlyMap<string, Instance>;
@@ -40,16 +40,16 @@ export interface KnownCopies {
  * A host that is down keeps its replica, or gets a replica that starts when the host returns. Replicas never fail over.
  * A host that had a replica before gets the same index, and thus the same data.
  */
-export function copiesOnHosts(
+export function replicasOnHosts(
   { id: vertex, name }: Pick<Vertex, "id" | "name">,
   { placement }: Pick<PlacementPolicies, "placement">,
-  known: KnownCopies,
-): HostCopy[] {
+  known: ExistingReplicas,
+): HostReplica[] {
   const there = [...known.instances.values()].filter((each) => each.vertex === vertex);
   const isThere = new Set(there.map(({ host }) => host));
   const selectors = selectorsOf(name, placement);
   const hosts = [...known.hosts.values()].filter((each) =>
-    mayHave(each, selectors, isThere.has(each.id))
+    shouldHaveReplica(each, selectors, isThere.has(each.id))
   );
   const written = [...known.held].map(([id, [{ host }]]) => ({ ...partsOfInstanceId(id), host }));
   const indexes = indexesOf(hosts.map(({ id }) => id), [
@@ -88,7 +88,7 @@ function indexesOf(
   return indexes;
 }
 
-function mayHave(
+function shouldHaveReplica(
   host: CopyHost,
   selectors: readonly SelectorPolicy[],
   isThere: boolean,
@@ -125,7 +125,7 @@ export function isCopyDue(clout: Clout, instances: readonly Instance[], host: Co
     const isThere = instances.some((each) =>
       each.host === host.id && each.want !== "absent" && ids.includes(each.vertex)
     );
-    return mayHave(host, selectorsOf(name, placement), isThere) !== isThere;
+    return shouldHaveReplica(host, selectorsOf(name, placement), isThere) !== isThere;
   });
 }
 

@@ -1,9 +1,9 @@
 import { type Problem, problem } from "../../base/mod.ts";
 import type { CurrentService } from "../service/current_service.ts";
-import { staysBehind } from "../service/data_problems.ts";
+import { dataStaysOnHost } from "../service/data_problems.ts";
 import type { WantedInstance } from "./instantiate.ts";
 import { partsOfInstanceId } from "./names.ts";
-import { called, type NamedPolicy, type PlacementPolicies, whereOf } from "../policies.ts";
+import { formatPolicy, type NamedPolicy, type PlacementPolicies, whereOf } from "../policies.ts";
 
 interface EachHostInput {
   readonly instances: readonly WantedInstance[];
@@ -48,7 +48,7 @@ export function eachHostProblems(
         severity: "warning",
         what: `"${template}" runs on no host`,
         where: whereOf(policy),
-        why: `No schedulable host matches policy ${called(policy)}`,
+        why: `No schedulable host matches policy ${formatPolicy(policy)}`,
         fix: `Label or uncordon a host: "${template}" then starts there automatically`,
       })
     ),
@@ -57,7 +57,7 @@ export function eachHostProblems(
         what: `Cannot move "${id}" to another host`,
         where: { subject: id },
         why: `Policy ${
-          called(policies.eachHost.get(vertex.name)!)
+          formatPolicy(policies.eachHost.get(vertex.name)!)
         } requires one instance on each host`,
         fix: "To free its host, drain it: khutulun host drain HOST",
       })
@@ -73,14 +73,16 @@ function whyNotOnEach(
   const few = placement.find((each) => isOfIt(each) && (each.count ?? each.ratio) !== undefined);
   if (few !== undefined) {
     return {
-      why: `Policy ${called(few)} allows only some of the hosts that match`,
+      why: `Policy ${formatPolicy(few)} allows only some of the hosts that match`,
       fix: `Remove "count" and "ratio" from it; to choose hosts, use "hosts" or "labels"`,
     };
   }
   const shared = distribution.find((each) => isOfIt(each) && each.strictness === "strict");
   if (shared !== undefined) {
     return {
-      why: `Policy ${called(shared)} limits its instances for each value of "${shared.label}"`,
+      why: `Policy ${
+        formatPolicy(shared)
+      } limits its instances for each value of "${shared.label}"`,
       fix: `Take "${template}" out of its targets, or give it the mode "preferred"`,
     };
   }
@@ -90,7 +92,7 @@ function whyNotOnEach(
   if (tie === undefined) return undefined;
   const other = tie.templates.find((each) => !eachHost.has(each))!;
   return {
-    why: `${called(tie)} keeps it on one host with "${other}", which is not on each host`,
+    why: `${formatPolicy(tie)} keeps it on one host with "${other}", which is not on each host`,
     fix: tie.isNode
       ? `Give "${template}" another node in place of "${tie.name}", or run "${other}" on each host too`
       : `Take "${template}" out of the targets of "${tie.name}", or give it the mode "preferred"`,
@@ -107,6 +109,6 @@ export function dataLeftBehind(
     const isGoing = policies.eachHost.has(partsOfInstanceId(id).node) &&
       !wanted.has(`${vertex} ${host}`);
     const known = hosts.get(host);
-    return isGoing && known !== undefined && held.has(id) ? [staysBehind(id, known)] : [];
+    return isGoing && known !== undefined && held.has(id) ? [dataStaysOnHost(id, known)] : [];
   });
 }

@@ -1,6 +1,6 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import type { Clout } from "../../clout/mod.ts";
-import { graph, host, inShort, type NodeOptions, plan } from "../_shop.ts";
+import { graph, host, type NodeOptions, plan, summarize } from "../_shop.ts";
 import type { HeldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
 import type { HostInventory } from "../placement/inventory.ts";
@@ -157,7 +157,7 @@ Deno.test("planService() removes retained data if no node can use it any more", 
   const kept = next(before, three, { held, scale: { db: 2 } });
   ok(!kept.instances.some(({ id }) => id === "data-2"));
   const gone = plan(graph({ db: {} }), three, { before, held });
-  ok(inShort(gone).includes(`remove data-2 @${at}`));
+  ok(summarize(gone).includes(`remove data-2 @${at}`));
   const deleted = plan(undefined, three, { before, held });
   const tombstone = deleted.instances.find(({ id }) => id === "data-2")!;
   deepEqual([tombstone.want, tombstone.host, tombstone.epoch, tombstone.rests], [

@@ -7,7 +7,7 @@ import type { Clout, Vertex } from "../../clout/mod.ts";
 import { type HeldData, mayHoldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
 import type { HostFollower } from "./instantiate.ts";
-import { keyOf, targetOf } from "../links.ts";
+import { linkKey, targetOf } from "../links.ts";
 import { compareInstanceIds, instanceId } from "./names.ts";
 import { spansHosts } from "../policies/single_host.ts";
 
@@ -48,7 +48,7 @@ export function placeFollowers(
   known: KnownFollowers,
 ): FollowerPlace[] {
   const isOfUser = mayHoldData(vertex) && vertex.properties.get("path") === undefined;
-  const copies = isOfUser ? new OfUsers(vertex, known) : new OfHosts(vertex, known);
+  const copies = isOfUser ? new PerUserIndexes(vertex, known) : new PerHostIndexes(vertex, known);
   const places = new Map<number, { readonly host: string; readonly users: Instance[] }>();
   const sorted = [...users].sort((a, b) =>
     (isOfUser ? 0 : compareStrings(a.host, b.host)) || compareInstanceIds(a.id, b.id)
@@ -88,8 +88,14 @@ export function linksToFollowers(
       for (const user of users) {
         for (const edge of clout.vertexes.get(user.vertex)!.edges) {
           if (edge.target !== target) continue;
-          const usual = targetOf({ ...user, links: undefined }, edge, all.get(target) ?? []);
-          if (usual?.id !== id) links.set(user.id, { ...links.get(user.id), [keyOf(edge)]: id });
+          const defaultTarget = targetOf(
+            { ...user, links: undefined },
+            edge,
+            all.get(target) ?? [],
+          );
+          if (defaultTarget?.id !== id) {
+            links.set(user.id, { ...links.get(user.id), [linkKey(edge)]: id });
+          }
         }
       }
     }
@@ -111,12 +117,12 @@ interface Indexes {
  * One follower instance per host, with a stable index. If the node spans hosts, an index is reused only after its host
  * has removed the instance, because addresses are derived from the index.
  */
-class OfHosts implements Indexes {
+class PerHostIndexes implements Indexes {
   readonly #byHost: ReadonlyMap<string, number>;
   readonly #taken: ReadonlySet<number>;
 
   constructor(vertex: Vertex, { before }: KnownFollowers) {
-    const there = copiesBefore(vertex, before);
+    const there = existingInstances(vertex, before);
     const all = spansHosts(vertex)
       ? before?.instances.filter((each) => each.vertex === vertex.id) ?? []
       : [];
@@ -137,7 +143,7 @@ class OfHosts implements Indexes {
 /**
  * One follower instance per user. Users from different nodes share an instance if they have the same index and host.
  */
-class OfUsers implements Indexes {
+class PerUserIndexes implements Indexes {
   readonly #vertex: Vertex;
   readonly #known: KnownFollowers;
   readonly #there: readonly Instance[];
@@ -147,7 +153,7 @@ class OfUsers implements Indexes {
   constructor(vertex: Vertex, known: KnownFollowers) {
     this.#vertex = vertex;
     this.#known = known;
-    this.#there = copiesBefore(vertex, known.before);
+    this.#there = existingInstances(vertex, known.before);
     const held = [...known.held.values()].flat().map(({ directory }) => directory);
     this.#taken = new Set(
       held.filter((each) => each.vertex === vertex.id).map(({ index }) => index),
@@ -175,7 +181,7 @@ class OfUsers implements Indexes {
   }
 }
 
-function copiesBefore(vertex: Vertex, before: KnownFollowers["before"]): readonly Instance[] {
+function existingInstances(vertex: Vertex, before: KnownFollowers["before"]): readonly Instance[] {
   return before?.instances.filter((each) => each.vertex === vertex.id && each.want !== "absent") ??
     [];
 }

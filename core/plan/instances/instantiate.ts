@@ -1,13 +1,13 @@
 import { type Problem, problem } from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
-import { copiesOnHosts, type KnownCopies } from "./each_host.ts";
+import { type ExistingReplicas, replicasOnHosts } from "./each_host.ts";
 import { standsFor } from "../graph/external_nodes.ts";
 import { insideEdges, insideProblem } from "../graph/inside.ts";
 import { instanceId } from "./names.ts";
 import { topologicalOrder } from "../graph/dependency_order.ts";
 import { type PlacementPolicies, readPolicies } from "../policies.ts";
-import { copiesWanted, isCountedElsewhere, type Scale, scaleProblems } from "./scale.ts";
+import { hasDerivedCount, replicaRange, type Scale, scaleProblems } from "./scale.ts";
 import { followsOf } from "../graph/node_kinds.ts";
 
 /** A desired instance that has no host yet. */
@@ -50,7 +50,7 @@ export function instantiate(
   index: CloutIndex,
   policies: PlacementPolicies,
   scale: Scale = {},
-  known: KnownCopies = nothingKnown,
+  known: ExistingReplicas = noExistingReplicas,
 ): Wanted {
   const problems: Problem[] = scaleProblems(index, policies, scale);
   const byVertex = new Map<string, readonly WantedInstance[]>();
@@ -69,7 +69,7 @@ export function instantiate(
       byVertex.set(vertex.id, instancesOnHosts(vertex, policies, known));
     } else byVertex.set(vertex.id, ownInstances(vertex, policies, scale[vertex.name]));
     const isCounted = policies.redundancy.has(vertex.name) || policies.eachHost.has(vertex.name);
-    if (isCounted && isCountedElsewhere(vertex)) problems.push(cannotBeCounted(vertex));
+    if (isCounted && hasDerivedCount(vertex)) problems.push(cannotBeCounted(vertex));
   }
   followTargets(inner, byVertex, problems);
   const followed = followInstances(index, followers, byVertex, problems);
@@ -82,7 +82,7 @@ function ownInstances(
   policies: PlacementPolicies,
   scaled: number | undefined,
 ): WantedInstance[] {
-  const redundancy = copiesWanted(policies.redundancy.get(vertex.name), scaled);
+  const redundancy = replicaRange(policies.redundancy.get(vertex.name), scaled);
   if (!redundancy) {
     const id = instanceId(vertex.name, vertex.index);
     return [{ id, vertex, index: vertex.index, isOptional: false }];
@@ -96,27 +96,27 @@ function ownInstances(
 }
 
 /** Returns the minimum replica count of each node template that has a Redundancy policy or was scaled. */
-export function fewestCopies(clout: Clout, scale: Scale = {}): ReadonlyMap<string, number> {
+export function minimumReplicas(clout: Clout, scale: Scale = {}): ReadonlyMap<string, number> {
   const { redundancy } = readPolicies(new CloutIndex(clout));
   const names = new Set([...redundancy.keys(), ...Object.keys(scale)]);
   return new Map([...names].map((name) => [
     name,
-    copiesWanted(redundancy.get(name), scale[name])!.min,
+    replicaRange(redundancy.get(name), scale[name])!.min,
   ]));
 }
 
 function instancesOnHosts(
   vertex: Vertex,
   policies: PlacementPolicies,
-  known: KnownCopies,
+  known: ExistingReplicas,
 ): WantedInstance[] {
-  return copiesOnHosts(vertex, policies, known).map(({ index, host, isOptional }) => ({
+  return replicasOnHosts(vertex, policies, known).map(({ index, host, isOptional }) => ({
     ...{ id: instanceId(vertex.name, index), vertex, index, isOptional },
     home: host,
   }));
 }
 
-const nothingKnown: KnownCopies = {
+const noExistingReplicas: ExistingReplicas = {
   hosts: new Map(),
   instances: new Map(),
   tombstones: [],

@@ -3,7 +3,7 @@ import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
 import { standsFor } from "../graph/external_nodes.ts";
 import { insideEdges } from "../graph/inside.ts";
-import { called, type PlacementPolicies, readPolicies } from "../policies.ts";
+import { formatPolicy, type PlacementPolicies, readPolicies } from "../policies.ts";
 import { followsOf } from "../graph/node_kinds.ts";
 
 /** Replica counts that override the template, by node template. */
@@ -36,7 +36,7 @@ export function scalableNodes(
   );
   return [...new Set(own.map(({ name }) => name))].sort(compareStrings).map((node) => {
     const redundancy = policies.redundancy.get(node);
-    const count = copiesWanted(redundancy, scale[node])?.max ?? countOf(node);
+    const count = replicaRange(redundancy, scale[node])?.max ?? countOf(node);
     const refused = whyNotScaled(index, policies, node, count);
     return {
       node,
@@ -51,7 +51,7 @@ export function scalableNodes(
  * Returns a node's minimum and maximum replica counts, or `undefined` if the node has no Redundancy policy and was not
  * scaled.
  */
-export function copiesWanted(
+export function replicaRange(
   policy: { readonly min: number; readonly max: number } | undefined,
   scaled: number | undefined,
 ): { readonly min: number; readonly max: number } | undefined {
@@ -60,7 +60,7 @@ export function copiesWanted(
     : { min: Math.min(policy?.min ?? scaled, scaled), max: scaled };
 }
 
-export function isCountedElsewhere(vertex: Vertex): boolean {
+export function hasDerivedCount(vertex: Vertex): boolean {
   return followsOf(vertex) !== undefined || insideEdges(vertex).length > 0;
 }
 
@@ -96,7 +96,7 @@ function whyNotScaled(
       fix: didYouMean(template, names) ?? `It has: ${names.slice(0, namesShown).join(", ")}`,
     };
   }
-  if (isCountedElsewhere(vertex)) {
+  if (hasDerivedCount(vertex)) {
     return {
       why: "The node's number of instances is determined by the nodes that it belongs to",
       fix: "Scale those nodes instead",
@@ -105,7 +105,7 @@ function whyNotScaled(
   const each = policies.eachHost.get(template);
   if (each !== undefined) {
     return {
-      why: `Policy ${called(each)} requires one instance on each host`,
+      why: `Policy ${formatPolicy(each)} requires one instance on each host`,
       fix:
         `To choose hosts, use "hosts" or "labels" of that policy. Clear the count of an earlier scale command ` +
         "with: khutulun service deploy NAME TEMPLATE",

@@ -23,7 +23,7 @@ export class Targets {
       const target = targetOf(source, edge, this.#byVertex.get(edge.target) ?? []);
       return target ? [target] : [];
     }
-    const copies = this.copies(edge);
+    const copies = this.replicas(edge);
     const wanted = copies.filter(({ want }) => want !== "absent");
     return wanted.length > 0 ? wanted : copies;
   }
@@ -32,7 +32,7 @@ export class Targets {
    * Returns all replicas of a relationship's target node in index order, including tombstones. If the template names
    * one specific vertex, returns only the replicas of that vertex.
    */
-  copies({ target, isExact }: Edge): readonly Instance[] {
+  replicas({ target, isExact }: Edge): readonly Instance[] {
     if (isExact) return this.#byVertex.get(target) ?? [];
     const nodeOf = (vertex: string) => this.#clout.vertexes.get(vertex)?.name;
     const node = nodeOf(target);

@@ -1,7 +1,7 @@
 import { hashText } from "./hash.ts";
-import type { HostRoom } from "./host_state.ts";
+import type { HostState } from "./host_state.ts";
 import { type HostInventory, hostName } from "./inventory.ts";
-import { type MachineWish, whyNotMachine } from "../graph/machines.ts";
+import { type MachineRequirements, whyNotMachine } from "../graph/machines.ts";
 import type { Reason } from "./reason.ts";
 import type { SelectorPolicy } from "../policies.ts";
 
@@ -9,7 +9,7 @@ import type { SelectorPolicy } from "../policies.ts";
 export interface HostDemand {
   readonly selectors: readonly SelectorPolicy[];
   readonly commands: readonly string[];
-  readonly machines?: readonly MachineWish[];
+  readonly machines?: readonly MachineRequirements[];
   /** The hosts that hold the instance's data. Normally there is at most one. */
   readonly dataOn?: readonly string[];
 }
@@ -18,42 +18,43 @@ export interface HostDemand {
  * The hosts that satisfy one `HostDemand`, arranged in a hash ring so that each instance starts its search at a
  * different host.
  */
-export class Eligible {
-  readonly rooms: readonly HostRoom[];
+export class EligibleHosts {
+  readonly hostStates: readonly HostState[];
   readonly #positions: Uint32Array;
-  readonly #open: ReadonlySet<HostRoom>;
-  readonly #narrowed: ReadonlySet<HostRoom>;
+  readonly #open: ReadonlySet<HostState>;
+  readonly #narrowed: ReadonlySet<HostState>;
 
   /** `current` lists the hosts in use. They are preferred if a policy limits the number of hosts. */
   constructor(
     readonly demand: HostDemand,
     /** All hosts, including ineligible hosts. */
-    readonly all: readonly HostRoom[],
+    readonly all: readonly HostState[],
     current: ReadonlySet<string>,
   ) {
-    const open = all.filter((room) =>
-      whyNotHost(room.host, demand) === undefined || isKept(room.host, demand, current)
+    const open = all.filter((hostState) =>
+      whyNotHost(hostState.host, demand) === undefined ||
+      keepsInstances(hostState.host, demand, current)
     );
     this.#open = new Set(open);
-    const narrowed = demand.selectors.reduce<readonly HostRoom[]>(
-      (rooms, selector) => narrow(rooms, selector, current),
+    const narrowed = demand.selectors.reduce<readonly HostState[]>(
+      (hostStates, selector) => narrow(hostStates, selector, current),
       open,
     );
     this.#narrowed = new Set(narrowed);
-    const ring = narrowed.filter((room) => whyNotHost(room.host, demand) === undefined)
-      .map((room) => ({ room, at: hashText(room.host.id) }))
-      .sort((a, b) => a.at - b.at || a.room.index - b.room.index);
-    this.rooms = ring.map(({ room }) => room);
+    const ring = narrowed.filter((hostState) => whyNotHost(hostState.host, demand) === undefined)
+      .map((hostState) => ({ hostState, at: hashText(hostState.host.id) }))
+      .sort((a, b) => a.at - b.at || a.hostState.index - b.hostState.index);
+    this.hostStates = ring.map(({ hostState }) => hostState);
     this.#positions = Uint32Array.from(ring, ({ at }) => at);
   }
 
   /** Whether an instance that is already on the host may stay there. */
-  mayStay(room: HostRoom): boolean {
-    return this.#narrowed.has(room);
+  mayStay(hostState: HostState): boolean {
+    return this.#narrowed.has(hostState);
   }
 
   /** Whether a host would be eligible if it were up and not cordoned. */
-  wouldDo({ host }: HostRoom): boolean {
+  fitsIfAvailable({ host }: HostState): boolean {
     return whyNotFitting(host, this.demand) === undefined;
   }
 
@@ -70,10 +71,10 @@ export class Eligible {
   }
 
   /** Returns the reason why a host is ineligible, or `undefined` if the host is eligible. */
-  whyNot(room: HostRoom): Reason | undefined {
-    const reason = whyNotHost(room.host, this.demand);
+  whyNot(hostState: HostState): Reason | undefined {
+    const reason = whyNotHost(hostState.host, this.demand);
     if (reason !== undefined) return reason;
-    if (this.#open.has(room) && !this.#narrowed.has(room)) {
+    if (this.#open.has(hostState) && !this.#narrowed.has(hostState)) {
       const [{ name: policy }] = this.demand.selectors;
       const why = `other hosts were chosen by policy "${policy}"`;
       return { why, lack: { kind: "choice", policy } };
@@ -86,7 +87,7 @@ export class Eligible {
  * Whether existing instances may stay on a host. A cordon, a suspected failure or an outdated agent blocks only new
  * instances.
  */
-function isKept(
+function keepsInstances(
   host: HostInventory,
   demand: HostDemand,
   current: ReadonlySet<string>,
@@ -99,17 +100,17 @@ function isKept(
 
 /** Applies a policy's `count` or `ratio` limit. Prefers the hosts in use, then chooses by hash. */
 function narrow(
-  rooms: readonly HostRoom[],
+  hostStates: readonly HostState[],
   selector: SelectorPolicy,
   current: ReadonlySet<string>,
-): readonly HostRoom[] {
+): readonly HostState[] {
   const part = selector.ratio === undefined
     ? Infinity
-    : Math.max(1, Math.round(rooms.length * selector.ratio));
+    : Math.max(1, Math.round(hostStates.length * selector.ratio));
   const count = Math.min(selector.count ?? Infinity, part);
-  if (rooms.length <= count) return rooms;
-  const rank = (room: HostRoom) => hashText(`${selector.name}/${room.host.id}`);
-  return [...rooms].sort((a, b) =>
+  if (hostStates.length <= count) return hostStates;
+  const rank = (hostState: HostState) => hashText(`${selector.name}/${hostState.host.id}`);
+  return [...hostStates].sort((a, b) =>
     Number(current.has(b.host.id)) - Number(current.has(a.host.id)) || rank(a) - rank(b) ||
     a.index - b.index
   ).slice(0, count);
@@ -147,8 +148,8 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
     const reason = whyNotSelected(host, selector);
     if (reason !== undefined) return reason;
   }
-  for (const wish of demand.machines ?? []) {
-    const reason = whyNotMachine(host.machine, wish);
+  for (const requirements of demand.machines ?? []) {
+    const reason = whyNotMachine(host.machine, requirements);
     if (reason !== undefined) return reason;
   }
   const command = demand.commands.find((each) => host.missingCommands?.includes(each));

@@ -1,4 +1,4 @@
-import type { HostRoom } from "./host_state.ts";
+import type { HostState } from "./host_state.ts";
 import type { Reason } from "./reason.ts";
 import type { DistributionPolicy, Strictness } from "../policies.ts";
 
@@ -7,9 +7,9 @@ import type { DistributionPolicy, Strictness } from "../policies.ts";
  *
  * To scatter a single node template, each instance is its own side.
  */
-export class ApartGroup {
-  readonly #byHost = new Map<HostRoom, Map<string, number>>();
-  readonly #totals = new Map<HostRoom, number>();
+export class AntiAffinityGroup {
+  readonly #byHost = new Map<HostState, Map<string, number>>();
+  readonly #totals = new Map<HostState, number>();
 
   constructor(
     readonly strictness: Strictness,
@@ -22,32 +22,36 @@ export class ApartGroup {
   ) {}
 
   /** Counts the members of other sides on a host. */
-  meetings(room: HostRoom, side: string): number {
-    const total = this.#totals.get(room) ?? 0;
-    return total === 0 ? 0 : total - (this.#byHost.get(room)!.get(side) ?? 0);
+  conflicts(hostState: HostState, side: string): number {
+    const total = this.#totals.get(hostState) ?? 0;
+    return total === 0 ? 0 : total - (this.#byHost.get(hostState)!.get(side) ?? 0);
   }
 
   /** Returns the other sides that are present on a host. */
-  othersOn(room: HostRoom, side: string): string[] {
-    return [...this.#byHost.get(room) ?? []]
+  othersOn(hostState: HostState, side: string): string[] {
+    return [...this.#byHost.get(hostState) ?? []]
       .filter(([each, count]) => each !== side && count > 0).map(([each]) => each);
   }
 
-  change(room: HostRoom, side: string, by: 1 | -1): void {
-    const sides = this.#byHost.get(room) ?? new Map<string, number>();
-    this.#byHost.set(room, sides);
+  change(hostState: HostState, side: string, by: 1 | -1): void {
+    const sides = this.#byHost.get(hostState) ?? new Map<string, number>();
+    this.#byHost.set(hostState, sides);
     sides.set(side, (sides.get(side) ?? 0) + by);
-    this.#totals.set(room, (this.#totals.get(room) ?? 0) + by);
+    this.#totals.set(hostState, (this.#totals.get(hostState) ?? 0) + by);
   }
 }
 
 /** Tracks the quotas of a Distribution policy, which divides instances among the values of a host label. */
-export class ShareGroup {
+export class DistributionGroup {
   readonly #quota: ReadonlyMap<string, number>;
   readonly #placed = new Map<string, number>();
 
-  constructor(readonly policy: DistributionPolicy, total: number, rooms: readonly HostRoom[]) {
-    this.#quota = quotas(policy, total, rooms);
+  constructor(
+    readonly policy: DistributionPolicy,
+    total: number,
+    hostStates: readonly HostState[],
+  ) {
+    this.#quota = quotas(policy, total, hostStates);
   }
 
   get strictness(): Strictness {
@@ -55,19 +59,19 @@ export class ShareGroup {
   }
 
   /** Whether the quota for the host's label value is used up. */
-  isFull(room: HostRoom): boolean {
-    const value = room.host.labels[this.policy.label];
+  isFull(hostState: HostState): boolean {
+    const value = hostState.host.labels[this.policy.label];
     return value === undefined || (this.#placed.get(value) ?? 0) >= (this.#quota.get(value) ?? 0);
   }
 
-  change(room: HostRoom, by: 1 | -1): void {
-    const value = room.host.labels[this.policy.label];
+  change(hostState: HostState, by: 1 | -1): void {
+    const value = hostState.host.labels[this.policy.label];
     if (value !== undefined) this.#placed.set(value, (this.#placed.get(value) ?? 0) + by);
   }
 
-  whyFull(room: HostRoom): Reason {
+  whyFull(hostState: HostState): Reason {
     const { label, name: policy } = this.policy;
-    const value = room.host.labels[label];
+    const value = hostState.host.labels[label];
     if (value === undefined) {
       return {
         why: `policy "${policy}" wants label "${label}", but the host has no such label`,
@@ -87,9 +91,9 @@ export class ShareGroup {
 function quotas(
   { label, ratio }: DistributionPolicy,
   total: number,
-  rooms: readonly HostRoom[],
+  hostStates: readonly HostState[],
 ): ReadonlyMap<string, number> {
-  const values = [...new Set(rooms.flatMap(({ host }) => host.labels[label] ?? []))].sort();
+  const values = [...new Set(hostStates.flatMap(({ host }) => host.labels[label] ?? []))].sort();
   const shares = values.map((value): [string, number] => [
     value,
     ratio.size === 0 ? 1 : ratio.get(value) ?? 0,

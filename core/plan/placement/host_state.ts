@@ -21,7 +21,7 @@ export interface Claimant {
  *   cannot.
  * - `planned`: claims assigned by the current plan.
  */
-export class HostRoom {
+export class HostState {
   readonly #others = new Map<string, string>();
   readonly #foreign = new Map<string, HostInventory["listeners"][number]>();
   readonly #own = new Map<string, string>();
@@ -119,7 +119,7 @@ export class HostRoom {
     this.#planned.set(`${claim.kind}/${claim.key}`, instance);
   }
 
-  giveBack(claim: Claim): void {
+  release(claim: Claim): void {
     this.#planned.delete(`${claim.kind}/${claim.key}`);
   }
 

@@ -1,16 +1,16 @@
 import type { Problem, ServiceRef } from "../../base/mod.ts";
 import { Bundles, byIndex } from "./bundles.ts";
-import { Eligible, type HostDemand } from "./eligibility.ts";
-import { ApartGroup, ShareGroup } from "./groups.ts";
-import { HostRoom } from "./host_state.ts";
+import { EligibleHosts, type HostDemand } from "./eligibility.ts";
+import { AntiAffinityGroup, DistributionGroup } from "./groups.ts";
+import { HostState } from "./host_state.ts";
 import type { ClaimWanted, Instance } from "../instances/instance.ts";
 import type { WantedInstance } from "../instances/instantiate.ts";
 import type { HostInventory, Resources } from "./inventory.ts";
 import { requestsOf } from "../graph/resources.ts";
-import { machineWish, sourceOfMachine } from "../graph/machines.ts";
+import { machineRequirements, sourceOfMachine } from "../graph/machines.ts";
 import type { PlacementPolicies } from "../policies.ts";
-import type { Member, Unit } from "./types.ts";
-import { isFound, isWorkload } from "../graph/node_kinds.ts";
+import type { Member, PlacementUnit } from "./types.ts";
+import { isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
 
 /** A plugin's requirements for each instance of a vertex, from its reply to the verb `place`. */
 export interface PlacementNeeds {
@@ -32,45 +32,47 @@ export interface UnitsInput {
 }
 
 /** Groups instances into placement units, and attaches the constraints from the policies. */
-export function makeUnits(input: UnitsInput): { units: Unit[]; problems: Problem[] } {
-  return new UnitMaker(input).make();
+export function makeUnits(input: UnitsInput): { units: PlacementUnit[]; problems: Problem[] } {
+  return new UnitBuilder(input).make();
 }
 
-class UnitMaker {
+class UnitBuilder {
   readonly #input: UnitsInput;
-  readonly #rooms: readonly HostRoom[];
-  readonly #roomOf: ReadonlyMap<string, HostRoom>;
+  readonly #hostStates: readonly HostState[];
+  readonly #hostStateOf: ReadonlyMap<string, HostState>;
   readonly #bundles: Bundles;
-  readonly #eligible = new Map<string, Eligible>();
-  readonly #apart = new Map<string, { group: ApartGroup; side: (id: string) => string }[]>();
-  readonly #shares = new Map<string, ShareGroup[]>();
-  readonly #friends = new Map<string, string[]>();
+  readonly #eligible = new Map<string, EligibleHosts>();
+  readonly #apart = new Map<string, { group: AntiAffinityGroup; side: (id: string) => string }[]>();
+  readonly #shares = new Map<string, DistributionGroup[]>();
+  readonly #preferredWith = new Map<string, string[]>();
   readonly #problems: Problem[] = [];
   readonly #hostsInUse: ReadonlySet<string>;
 
   constructor(input: UnitsInput) {
     this.#input = input;
-    this.#rooms = input.hosts.map((host, index) => new HostRoom(host, index, input.ref));
-    this.#roomOf = new Map(this.#rooms.map((room) => [room.host.id, room]));
+    this.#hostStates = input.hosts.map((host, index) => new HostState(host, index, input.ref));
+    this.#hostStateOf = new Map(
+      this.#hostStates.map((hostState) => [hostState.host.id, hostState]),
+    );
     this.#bundles = new Bundles(input.instances, input.policies.colocation);
     this.#hostsInUse = new Set([...input.current.values()].map(({ host }) => host));
   }
 
-  make(): { units: Unit[]; problems: Problem[] } {
+  make(): { units: PlacementUnit[]; problems: Problem[] } {
     for (const policy of this.#input.policies.colocation) {
       if (policy.strictness === "strict") continue;
-      for (const together of byIndex(policy, this.#input.instances)) this.#befriend(together);
+      for (const together of byIndex(policy, this.#input.instances)) this.#preferTogether(together);
     }
     this.#readGroups();
     const units = [...this.#bundles.all].map((bundle) => this.#unit(bundle));
     return { units, problems: this.#problems };
   }
 
-  #befriend(together: readonly WantedInstance[]): void {
+  #preferTogether(together: readonly WantedInstance[]): void {
     for (const each of together) {
-      const friends = this.#friends.get(each.id) ?? [];
+      const friends = this.#preferredWith.get(each.id) ?? [];
       friends.push(...together.filter((other) => other !== each).map(({ id }) => id));
-      this.#friends.set(each.id, friends);
+      this.#preferredWith.set(each.id, friends);
     }
   }
 
@@ -81,45 +83,45 @@ class UnitMaker {
       if (instances.length < 2 || instances.some((each) => each.follows)) continue;
       this.#keepApart(
         [template],
-        new ApartGroup("preferred", 1, "it should not share a host with"),
+        new AntiAffinityGroup("preferred", 1, "it should not share a host with"),
       );
     }
     for (const { name, templates, strictness } of separation) {
       const why = `policy "${name}" keeps it apart from`;
-      this.#keepApart(templates, new ApartGroup(strictness, 100, why, name));
+      this.#keepApart(templates, new AntiAffinityGroup(strictness, 100, why, name));
     }
     for (const { name, templates, strictness } of scattering) {
       for (const template of templates) {
         const why = `policy "${name}" keeps it apart from`;
-        this.#keepApart([template], new ApartGroup(strictness, 100, why, name));
+        this.#keepApart([template], new AntiAffinityGroup(strictness, 100, why, name));
       }
     }
     for (const policy of distribution) {
       const total = policy.templates
         .reduce((sum, each) => sum + (byTemplate.get(each)?.length ?? 0), 0);
-      const group = new ShareGroup(policy, total, this.#rooms);
+      const group = new DistributionGroup(policy, total, this.#hostStates);
       for (const template of policy.templates) push(this.#shares, template, group);
     }
   }
 
   /** With a single template, each instance is its own side. With several templates, each template is one side. */
-  #keepApart(templates: readonly string[], group: ApartGroup): void {
+  #keepApart(templates: readonly string[], group: AntiAffinityGroup): void {
     for (const template of templates) {
       const side = templates.length === 1 ? (id: string) => id : () => template;
       push(this.#apart, template, { group, side });
     }
   }
 
-  #unit(bundle: readonly WantedInstance[]): Unit {
+  #unit(bundle: readonly WantedInstance[]): PlacementUnit {
     const replaces = bundle.some(({ vertex }) =>
-      isWorkload(vertex) && vertex.properties.has("replaces") || isFound(vertex)
+      isWorkload(vertex) && vertex.properties.has("replaces") || isExistingUnit(vertex)
     );
     const members = bundle.map((each) => this.#member(each, replaces));
     const templates = [...new Set(bundle.map((each) => each.vertex.name))];
     const home = bundle.find((each) => each.home !== undefined)?.home;
     const current = home === undefined
-      ? this.#currentOf(bundle) ?? this.#roomWithData(bundle)
-      : this.#roomOf.get(home);
+      ? this.#currentOf(bundle) ?? this.#hostWithData(bundle)
+      : this.#hostStateOf.get(home);
     const isThere = bundle.some(({ id }) => this.#input.current.has(id));
     return {
       key: bundle[0].id,
@@ -133,13 +135,13 @@ class UnitMaker {
         (this.#apart.get(vertex.name) ?? []).map(({ group, side }) => ({ group, side: side(id) }))
       ),
       shares: bundle.flatMap(({ vertex }) => this.#shares.get(vertex.name) ?? []),
-      friends: bundle.flatMap(({ id }) => this.#friends.get(id) ?? [])
+      preferredWith: bundle.flatMap(({ id }) => this.#preferredWith.get(id) ?? [])
         .map((id) => this.#bundles.of(id)[0].id),
       ...(current && { current }),
       isWhole: bundle.every(({ id }) =>
         current !== undefined && this.#input.current.get(id)?.host === current.host.id
       ),
-      isOfHost: home !== undefined,
+      isEachHost: home !== undefined,
       ...sourceOfMachine(bundle.map(({ vertex }) => vertex)),
       isBound: bundle.some(({ id }) => this.#input.dataOn?.has(id)),
       isOptional: bundle.every((each) => each.isOptional),
@@ -156,31 +158,31 @@ class UnitMaker {
   }
 
   /** Returns the host that currently has most members of the bundle. */
-  #currentOf(bundle: readonly WantedInstance[]): HostRoom | undefined {
+  #currentOf(bundle: readonly WantedInstance[]): HostState | undefined {
     const hosts = bundle.flatMap(({ id }) => this.#input.current.get(id)?.host ?? []);
     const counts = Map.groupBy(hosts, (host) => host);
     const [most] = [...counts].sort((a, b) => b[1].length - a[1].length);
-    return most && this.#roomOf.get(most[0]);
+    return most && this.#hostStateOf.get(most[0]);
   }
 
   /** Returns the host that already has data for new instances, for example after scaling down and up again. */
-  #roomWithData(bundle: readonly WantedInstance[]): HostRoom | undefined {
+  #hostWithData(bundle: readonly WantedInstance[]): HostState | undefined {
     const [host] = bundle.flatMap(({ id }) => this.#input.dataOn?.get(id) ?? []);
-    return host === undefined ? undefined : this.#roomOf.get(host);
+    return host === undefined ? undefined : this.#hostStateOf.get(host);
   }
 
   /** If `home` is set, it is the only candidate host. */
   #eligibleFor(
     bundle: readonly WantedInstance[],
     templates: readonly string[],
-    home: HostRoom | undefined,
-  ): Eligible {
+    home: HostState | undefined,
+  ): EligibleHosts {
     const { policies, needs, dataOn } = this.#input;
     const bound = [...new Set(bundle.flatMap(({ id }) => dataOn?.get(id) ?? []))].sort();
     const kind = [kindOf(bundle), ...bound].join("\n");
     const known = home === undefined ? this.#eligible.get(kind) : undefined;
     if (known) return known;
-    const machines = bundle.flatMap(({ vertex }) => machineWish(vertex) ?? []);
+    const machines = bundle.flatMap(({ vertex }) => machineRequirements(vertex) ?? []);
     const demand: HostDemand = {
       selectors: policies.placement.filter((selector) =>
         selector.templates.some((each) => templates.includes(each))
@@ -191,10 +193,10 @@ class UnitMaker {
     };
     if (home !== undefined) {
       const isThere = bundle.some(({ id }) => this.#input.current.has(id));
-      return new Eligible(demand, [home], isThere ? this.#hostsInUse : new Set());
+      return new EligibleHosts(demand, [home], isThere ? this.#hostsInUse : new Set());
     }
     const same = [...this.#eligible.values()].find((each) => isSameDemand(each.demand, demand));
-    const eligible = same ?? new Eligible(demand, this.#rooms, this.#hostsInUse);
+    const eligible = same ?? new EligibleHosts(demand, this.#hostStates, this.#hostsInUse);
     this.#eligible.set(kind, eligible);
     return eligible;
   }

@@ -1,12 +1,12 @@
 /** Explains why instances cannot be placed. */
 import { type Problem, problem, type Where } from "../../base/mod.ts";
-import { fixFor } from "./suggest_fix.ts";
-import type { HostRoom } from "./host_state.ts";
+import { suggestFix } from "./suggest_fix.ts";
+import type { HostState } from "./host_state.ts";
 import { hostName } from "./inventory.ts";
-import type { HostReason, RefusedUnit, Unit } from "./types.ts";
+import type { HostReason, PlacementUnit, UnplacedUnit } from "./types.ts";
 
 /** Returns the problem for a unit that cannot be placed, with the reason for each host. */
-export function refusal({ unit, reasons }: RefusedUnit): Problem {
+export function placementFailure({ unit, reasons }: UnplacedUnit): Problem {
   const only = reasons.length === 1 ? ` on host "${nameOf(reasons[0].host)}"` : "";
   return problem("PLAN_REFUSED", {
     severity: unit.isOptional ? "warning" : "error",
@@ -17,7 +17,7 @@ export function refusal({ unit, reasons }: RefusedUnit): Problem {
 }
 
 /** Returns the warning for a unit that stays on its host because no other host can take the unit. */
-export function staying({ unit, reasons }: RefusedUnit): Problem {
+export function stuckOnHost({ unit, reasons }: UnplacedUnit): Problem {
   const { host } = unit.current!;
   return problem("PLAN_STAYS", {
     severity: "warning",
@@ -27,11 +27,11 @@ export function staying({ unit, reasons }: RefusedUnit): Problem {
   });
 }
 
-function subjectsOf({ key, members }: Unit): Pick<Where, "subject" | "subjects"> {
+function subjectsOf({ key, members }: PlacementUnit): Pick<Where, "subject" | "subjects"> {
   return { subject: key, ...(members.length > 1 && { subjects: members.map(({ id }) => id) }) };
 }
 
-function namesOf({ members }: Unit): string {
+function namesOf({ members }: PlacementUnit): string {
   const names = members.map(({ id }) => `"${id}"`);
   return names.length === 1 ? `instance ${names[0]}` : `instances ${names.join(", ")} together`;
 }
@@ -42,7 +42,7 @@ function causeOf(reasons: readonly HostReason[]): Pick<Problem, "why" | "fix"> {
     : reasons.length === 1
     ? sentence(reasons[0].why)
     : byReason(reasons).join("; ");
-  return { why, fix: fixFor(reasons) };
+  return { why, fix: suggestFix(reasons) };
 }
 
 /** Whether a problem reports instances that cannot be placed. */
@@ -61,7 +61,7 @@ function byReason(reasons: readonly HostReason[]): string[] {
   });
 }
 
-function nameOf({ host }: HostRoom): string {
+function nameOf({ host }: HostState): string {
   return hostName(host);
 }
 

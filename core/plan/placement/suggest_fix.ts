@@ -5,17 +5,17 @@ import type { Lack } from "./reason.ts";
  * A suggested fix. A lower `rank` means less effort. Within a rank, a lower `close` means that the host is closer to
  * fitting.
  */
-interface Way {
+interface Fix {
   readonly rank: number;
   readonly close?: number;
   readonly text: string;
 }
 
-const waysMax = 2;
+const fixesMax = 2;
 const join = "khutulun cluster token create, then khutulun join TOKEN there";
 
 /** Suggests how to make instances placeable. The easiest fix comes first, for the host that is closest to fitting. */
-export function fixFor(
+export function suggestFix(
   reasons: readonly { readonly host: { readonly host: HostInventory }; readonly lack: Lack }[],
 ): string {
   const names = reasons.map(({ host: { host } }) => host.name ?? host.id);
@@ -23,21 +23,21 @@ export function fixFor(
     host.id
   );
   // Suggest fixes for hosts that are excluded by name or by data only if there are no other hosts.
-  const meant = reasons.filter(({ lack }) => lack.kind !== "name" && lack.kind !== "data");
-  const ways = (meant.length > 0 ? meant : reasons).map(({ host: { host }, lack }) =>
+  const fixable = reasons.filter(({ lack }) => lack.kind !== "name" && lack.kind !== "data");
+  const fixes = (fixable.length > 0 ? fixable : reasons).map(({ host: { host }, lack }) =>
     lack.kind === "data" && alive.includes(lack.on)
-      ? unite
-      : wayOf(lack, host.name ?? host.id, names)
+      ? moveDataTogether
+      : fixOf(lack, host.name ?? host.id, names)
   );
-  const ranked = Map.groupBy(ways, ({ rank }) => rank);
-  const best = [...ranked].sort(([a], [b]) => a - b).slice(0, waysMax).map(([, of]) =>
+  const ranked = Map.groupBy(fixes, ({ rank }) => rank);
+  const best = [...ranked].sort(([a], [b]) => a - b).slice(0, fixesMax).map(([, of]) =>
     of.reduce((nearest, each) => (each.close ?? 0) < (nearest.close ?? 0) ? each : nearest).text
   );
   const text = best.length > 0 ? best.join(", or ") : `add a host (${join})`;
   return text[0].toUpperCase() + text.slice(1);
 }
 
-function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
+function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
   switch (lack.kind) {
     case "closed":
       return lack.fits
@@ -47,7 +47,7 @@ function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
         }
         : addHost;
     case "away":
-      return wayBack(lack.liveness, host);
+      return fixForLiveness(lack.liveness, host);
     case "label": {
       const command = `khutulun host label ${host} ${lack.label}=${lack.value ?? "VALUE"}`;
       return { rank: 2, text: `label a host for policy "${lack.policy}" (${command})` };
@@ -94,7 +94,7 @@ function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
       };
     case "cpus":
     case "memory":
-      return wayToRoom(lack, host);
+      return fixForCapacity(lack, host);
     case "apart":
       return {
         rank: 7,
@@ -105,7 +105,7 @@ function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
     case "data":
       return { rank: 8, text: `start host "${lack.on}" again, which has its data` };
     case "name":
-      return wayToNamed(lack, hosts);
+      return fixForHostName(lack, hosts);
     case "nothing":
       return {
         rank: 4,
@@ -115,22 +115,25 @@ function wayOf(lack: Lack, host: string, hosts: readonly string[]): Way {
 }
 
 /** The fix for instances that must share a host but have data on different live hosts. */
-const unite: Way = {
+const moveDataTogether: Fix = {
   rank: 8,
   text:
     "move them to one host with their data first (khutulun service move SERVICE INSTANCE --to HOST)",
 };
 
-const addHost: Way = { rank: 9, text: `add a host (${join})` };
+const addHost: Fix = { rank: 9, text: `add a host (${join})` };
 
-function wayBack(liveness: "suspect" | "dead" | "left", host: string): Way {
+function fixForLiveness(liveness: "suspect" | "dead" | "left", host: string): Fix {
   if (liveness === "suspect") {
     return { rank: 1, text: `wait until host "${host}" answers again, or is down` };
   }
   return liveness === "dead" ? { rank: 8, text: `start host "${host}" again` } : addHost;
 }
 
-function wayToRoom({ kind, short }: { kind: "cpus" | "memory"; short: number }, host: string): Way {
+function fixForCapacity(
+  { kind, short }: { kind: "cpus" | "memory"; short: number },
+  host: string,
+): Fix {
   const cpus = Math.ceil(short * 100) / 100;
   const amount = kind === "cpus"
     ? `${cpus} processor${cpus === 1 ? "" : "s"}`
@@ -142,10 +145,10 @@ function wayToRoom({ kind, short }: { kind: "cpus" | "memory"; short: number }, 
   };
 }
 
-function wayToNamed(
+function fixForHostName(
   { policy, wanted }: { readonly policy: string; readonly wanted: readonly string[] },
   hosts: readonly string[],
-): Way {
+): Fix {
   const missing = wanted.map((each) => `"${each}"`).join(" or ");
   const named = hosts.slice(0, 3).map((each) => `"${each}"`).join(", ");
   return {

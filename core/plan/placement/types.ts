@@ -1,7 +1,7 @@
 import type { SourcePosition } from "../../base/mod.ts";
-import type { Eligible } from "./eligibility.ts";
-import type { ApartGroup, ShareGroup } from "./groups.ts";
-import type { HostRoom } from "./host_state.ts";
+import type { EligibleHosts } from "./eligibility.ts";
+import type { AntiAffinityGroup, DistributionGroup } from "./groups.ts";
+import type { HostState } from "./host_state.ts";
 import type { Claim, ClaimWanted } from "../instances/instance.ts";
 import type { Reason } from "./reason.ts";
 
@@ -16,7 +16,7 @@ export interface Member {
 }
 
 /** A group of instances that are placed on one host together, usually one instance and its followers. */
-export interface Unit {
+export interface PlacementUnit {
   /** The id of the first member. */
   readonly key: string;
   /** The vertex ids of the members. Units of the same kind are interchangeable replicas. */
@@ -24,18 +24,18 @@ export interface Unit {
   readonly members: readonly Member[];
   readonly cpus: number;
   readonly memoryBytes: number;
-  readonly eligible: Eligible;
-  readonly apart: readonly { readonly group: ApartGroup; readonly side: string }[];
-  readonly shares: readonly ShareGroup[];
+  readonly eligible: EligibleHosts;
+  readonly apart: readonly { readonly group: AntiAffinityGroup; readonly side: string }[];
+  readonly shares: readonly DistributionGroup[];
   /** The keys of the units that should preferably share the host. */
-  readonly friends: readonly string[];
+  readonly preferredWith: readonly string[];
   /** The host that currently has the unit or its data. */
-  readonly current?: HostRoom;
+  readonly current?: HostState;
   /** Whether all members are on the current host. Only then can the unit stay there if it cannot be placed. */
   readonly isWhole: boolean;
   readonly isOptional: boolean;
   /** Whether the unit belongs to an `each_host` node, and can only be placed on `current`. */
-  readonly isOfHost: boolean;
+  readonly isEachHost: boolean;
   /** The source position of the unit's Compute node, if any. */
   readonly source?: SourcePosition;
   /** Whether the unit has data on `current`. The unit then waits for that host even if the unit is optional. */
@@ -44,7 +44,7 @@ export interface Unit {
 
 /** The host chosen for a unit, with the claims of each member. */
 export interface Place {
-  readonly room: HostRoom;
+  readonly hostState: HostState;
   readonly claims: ReadonlyMap<string, readonly Claim[]>;
 }
 
@@ -52,18 +52,18 @@ export interface Placement {
   /** By unit key, including the units in `staying`. */
   readonly places: ReadonlyMap<string, Place>;
   /** The units that cannot be placed and have no host. */
-  readonly refused: readonly RefusedUnit[];
+  readonly refused: readonly UnplacedUnit[];
   /** The units that cannot be placed and stay on their current host. */
-  readonly staying: readonly RefusedUnit[];
+  readonly staying: readonly UnplacedUnit[];
 }
 
 /** A unit that cannot be placed, with the reason for each host. */
-export interface RefusedUnit {
-  readonly unit: Unit;
+export interface UnplacedUnit {
+  readonly unit: PlacementUnit;
   readonly reasons: readonly HostReason[];
 }
 
 /** The reason why one host cannot take a unit. */
 export interface HostReason extends Reason {
-  readonly host: HostRoom;
+  readonly host: HostState;
 }

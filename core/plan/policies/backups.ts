@@ -38,7 +38,7 @@ export interface BackupRule {
 const backupType = "org.khutulun:1.0::Backup";
 
 /** Properties that must be known at plan time. */
-const fixed = ["to", "schedule", "tool", "password", "node"] as const;
+const planTimeProperties = ["to", "schedule", "tool", "password", "node"] as const;
 
 export function hasBackups(clout: Clout): boolean {
   return backupPolicies(clout).length > 0;
@@ -58,18 +58,20 @@ export function backupProblems(clout: Clout): readonly Problem[] {
   const index = new CloutIndex(clout);
   const rules = policies.map((policy) => ruleOf(policy, index));
   return policies.flatMap((policy, at) => {
-    const wrong = whyUnknown(policy) ?? whyNoPlace(rules[at]) ??
-      whyNoTargets(rules[at], index) ?? whyTwice(rules[at], rules.slice(0, at));
-    if (wrong === undefined) return [];
+    const invalid = checkResolved(policy) ?? checkDestination(rules[at]) ??
+      checkTargets(rules[at], index) ?? checkDuplicate(rules[at], rules.slice(0, at));
+    if (invalid === undefined) return [];
     const what = `Policy "${policy.name}" cannot make backups`;
-    return [problem("PLAN_POLICY", { what, where: whereOf(policy), ...wrong })];
+    return [problem("PLAN_POLICY", { what, where: whereOf(policy), ...invalid })];
   });
 }
 
-type Wrong = Pick<ProblemParts, "why" | "fix"> | undefined;
+type ValidationError = Pick<ProblemParts, "why" | "fix"> | undefined;
 
-function whyUnknown({ properties }: Policy): Wrong {
-  const unknown = fixed.find((name) => typeof (properties.get(name) ?? "") !== "string");
+function checkResolved({ properties }: Policy): ValidationError {
+  const unknown = planTimeProperties.find((name) =>
+    typeof (properties.get(name) ?? "") !== "string"
+  );
   if (unknown === undefined) return undefined;
   return {
     why: `The value of "${unknown}" is not known before the service runs`,
@@ -77,7 +79,7 @@ function whyUnknown({ properties }: Policy): Wrong {
   };
 }
 
-function whyNoPlace({ to, schedule, tool, password }: BackupRule): Wrong {
+function checkDestination({ to, schedule, tool, password }: BackupRule): ValidationError {
   if (schedule !== "by-hand" && parseCalendar(schedule) === undefined) {
     return { why: `"${schedule}" is not a schedule`, fix: scheduleFix(schedule).fix };
   }
@@ -96,7 +98,7 @@ function whyNoPlace({ to, schedule, tool, password }: BackupRule): Wrong {
   }
 }
 
-function whyNoTargets({ templates, node }: BackupRule, index: CloutIndex): Wrong {
+function checkTargets({ templates, node }: BackupRule, index: CloutIndex): ValidationError {
   const all = [...index.clout.vertexes.values()];
   const directories = [...new Set(all.filter(mayHoldData).map(({ name }) => name))];
   const fix = directories.length > 0
@@ -104,10 +106,10 @@ function whyNoTargets({ templates, node }: BackupRule, index: CloutIndex): Wrong
     : "Give the service a Directory for its data";
   if (templates.length === 0) return { why: "It has no targets", fix };
   const targets = templates.flatMap((name) => index.ofTemplate(name));
-  const wrong = targets.find((each) => !mayHoldData(each));
-  if (wrong) {
-    const why = isDirectoryNode(wrong) ? "is scratch or shared" : "is not a Directory";
-    return { why: `"${wrong.name}" ${why}, so it has no local data to back up`, fix };
+  const invalid = targets.find((each) => !mayHoldData(each));
+  if (invalid) {
+    const why = isDirectoryNode(invalid) ? "is scratch or shared" : "is not a Directory";
+    return { why: `"${invalid.name}" ${why}, so it has no local data to back up`, fix };
   }
   const ids = new Set(targets.map(({ id }) => id));
   const users = all.filter(({ edges }) => edges.some(({ target }) => ids.has(target)))
@@ -122,7 +124,10 @@ function whyNoTargets({ templates, node }: BackupRule, index: CloutIndex): Wrong
 /**
  * Rejects two policies with the same directory and destination, because each policy would prune the other's backups.
  */
-function whyTwice({ to, templates }: BackupRule, earlier: readonly BackupRule[]): Wrong {
+function checkDuplicate(
+  { to, templates }: BackupRule,
+  earlier: readonly BackupRule[],
+): ValidationError {
   const other = earlier.find((each) =>
     each.to === to && each.templates.some((name) => templates.includes(name))
   );
@@ -138,7 +143,7 @@ function ruleOf(policy: Policy, index: CloutIndex): BackupRule {
   const to = (text("to") ?? "").replace(/(?<=^\/.*[^/])\/+$/, "");
   return {
     policy: policy.name,
-    templates: index.templatesOf(policy).map((name) => directoryMeant(name, index)),
+    templates: index.templatesOf(policy).map((name) => targetDirectory(name, index)),
     to,
     schedule: text("schedule") ?? "by-hand",
     keep: Number(get("keep")) || Infinity,
@@ -164,7 +169,7 @@ function periodsOf(value: Value | undefined): number {
 }
 
 /** If a target is a machine, returns the directory that holds the machine's disk or file tree. */
-function directoryMeant(template: string, index: CloutIndex): string {
+function targetDirectory(template: string, index: CloutIndex): string {
   const [vertex] = index.ofTemplate(template);
   return index.clout.vertexes.get((vertex && storageOf(vertex)) ?? "")?.name ?? template;
 }

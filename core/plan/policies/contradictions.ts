@@ -3,7 +3,7 @@ import { Bundles } from "../placement/bundles.ts";
 import type { WantedInstance } from "../instances/instantiate.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import {
-  called,
+  formatPolicy,
   type GroupPolicy,
   type NamedPolicy,
   type PlacementPolicies,
@@ -22,14 +22,14 @@ export interface ContradictionsInput {
 const matchedMax = 500;
 
 /** A strict anti-affinity rule: instances with different `sideOf` values must be on different hosts. */
-interface ApartRule {
+interface AntiAffinityRule {
   readonly policy: GroupPolicy;
   readonly templates: readonly string[];
   readonly sideOf: (instance: WantedInstance) => string;
 }
 
 /** A policy's constraint on a host: the allowed host ids, or the allowed values of a label. */
-interface Wish {
+interface HostConstraint {
   readonly policy: NamedPolicy;
   readonly values: ReadonlySet<string>;
 }
@@ -38,7 +38,7 @@ interface Wish {
  * An instance or node that needs a host of its own. `hosts` lists the hosts that policies allow, and is absent if all
  * hosts are allowed.
  */
-interface Apart {
+interface SeparatedMember {
   readonly name: string;
   readonly selectors: readonly SelectorPolicy[];
   readonly hosts?: ReadonlySet<string>;
@@ -73,24 +73,24 @@ class ContradictionFinder {
   }
 
   find(): Problem[] {
-    const rules = apartRules(this.#policies);
+    const rules = antiAffinityRules(this.#policies);
     const seen = new Set<string>();
     for (const bundle of this.#bundles.all) {
-      for (const rule of rules) this.#metInside(bundle, rule);
+      for (const rule of rules) this.#checkColocatedButSeparated(bundle, rule);
       const templates = templatesOf(bundle).join("\n");
-      if (!seen.has(templates)) this.#noHostOf(bundle);
+      if (!seen.has(templates)) this.#checkCommonHost(bundle);
       seen.add(templates);
     }
     for (const rule of rules) {
       const parts = this.#partsOf(rule);
-      this.#tooManyForCount(rule, parts);
-      this.#tooManyForHosts(rule, parts);
+      this.#checkHostCount(rule, parts);
+      this.#checkNamedHosts(rule, parts);
     }
     return [...this.#problems.values()];
   }
 
   /** Reports instances that must share a host but must also be on different hosts. */
-  #metInside(bundle: readonly WantedInstance[], rule: ApartRule): void {
+  #checkColocatedButSeparated(bundle: readonly WantedInstance[], rule: AntiAffinityRule): void {
     if (bundle.length < 2) return;
     const { policy, templates, sideOf } = rule;
     const [one, ...others] = bundle.filter(({ vertex }) => templates.includes(vertex.name));
@@ -103,7 +103,7 @@ class ContradictionFinder {
       ? `"${one.id}" is always on the host of "${other.id}", because one belongs to the other`
       : `${listed(ties)} ${ties.length > 1 ? "keep" : "keeps"} ${pair} on one host`;
     this.#add([policy, ...ties], {
-      why: `${together}, and ${called(policy)} keeps them on different hosts`,
+      why: `${together}, and ${formatPolicy(policy)} keeps them on different hosts`,
       fix: ties.length === 0
         ? `Take "${one.vertex.name}" or "${other.vertex.name}" out of the targets of ` +
           `"${policy.name}", or give it the mode "preferred"`
@@ -114,26 +114,28 @@ class ContradictionFinder {
   }
 
   /** Reports a bundle whose policies have no host in common. */
-  #noHostOf(bundle: readonly WantedInstance[]): void {
+  #checkCommonHost(bundle: readonly WantedInstance[]): void {
     const templates = templatesOf(bundle);
     const [who, where] = templates.length > 1
       ? [`${quoted(templates)}, which are on one host`, "leave them no host in common"]
       : [`"${templates[0]}"`, "leave it no host"];
     const selectors = this.#selectorsOf(bundle);
-    const hosts = contraries(selectors.flatMap((each) => this.#hostWish(each) ?? []));
+    const hosts = conflictingConstraints(
+      selectors.flatMap((each) => this.#hostConstraint(each) ?? []),
+    );
     const byLabel = Map.groupBy(
-      labelWishes(selectors, this.#policies, templates),
+      labelConstraints(selectors, this.#policies, templates),
       ({ label }) => label,
     );
-    for (const [label, wishes] of [["", hosts], ...labelsOf(byLabel)] as const) {
-      if (wishes.length === 0) continue;
+    for (const [label, constraints] of [["", hosts], ...labelsOf(byLabel)] as const) {
+      if (constraints.length === 0) continue;
       const of = label === "" ? "host" : `label "${label}"`;
-      const wants = wishes.map(({ policy, values }) =>
-        `${called(policy)} wants ${of} ${
+      const wants = constraints.map(({ policy, values }) =>
+        `${formatPolicy(policy)} wants ${of} ${
           quoted([...values].map((each) => this.#nameOf(each)), "or")
         }`
       );
-      this.#add(wishes.map(({ policy }) => policy), {
+      this.#add(constraints.map(({ policy }) => policy), {
         why: `For ${who}, ${wants.join(", and ")}: they ${where}`,
         fix: templates.length > 1
           ? "Give these policies a host or value in common, or do not keep the nodes together"
@@ -143,14 +145,14 @@ class ContradictionFinder {
   }
 
   /** Reports more separated instances than the host `count` of a Placement policy allows. */
-  #tooManyForCount({ policy }: ApartRule, parts: readonly Apart[]): void {
+  #checkHostCount({ policy }: AntiAffinityRule, parts: readonly SeparatedMember[]): void {
     for (const selector of this.#policies.placement) {
       const of = parts.filter(({ selectors }) => selectors.includes(selector));
       if (selector.count === undefined || of.length <= selector.count) continue;
       const hosts = `${selector.count} host${selector.count > 1 ? "s" : ""}`;
       this.#add([policy, selector], {
-        why: `${called(policy)} needs ${of.length} separate hosts (${namesOf(of)}), and ${
-          called(selector)
+        why: `${formatPolicy(policy)} needs ${of.length} separate hosts (${namesOf(of)}), and ${
+          formatPolicy(selector)
         } allows ${hosts}`,
         fix:
           `Raise the count of "${selector.name}" to ${of.length} or more, reduce the number of ` +
@@ -160,22 +162,24 @@ class ContradictionFinder {
   }
 
   /** Reports more separated instances than the number of hosts that Placement policies name. */
-  #tooManyForHosts({ policy }: ApartRule, parts: readonly Apart[]): void {
+  #checkNamedHosts({ policy }: AntiAffinityRule, parts: readonly SeparatedMember[]): void {
     const bound = parts.filter(({ hosts }) => hosts !== undefined);
     // An instance with no allowed host is reported by a separate check.
     if (bound.length > matchedMax || bound.some(({ hosts }) => hosts!.size === 0)) return;
-    const crowd = crowdOf(bound);
-    if (crowd.length === 0) return;
-    const hosts = new Set(crowd.flatMap((each) => [...each.hosts!]));
-    const naming = [...new Set(crowd.flatMap(({ selectors }) => selectors))]
+    const unmatched = unmatchableMembers(bound);
+    if (unmatched.length === 0) return;
+    const hosts = new Set(unmatched.flatMap((each) => [...each.hosts!]));
+    const naming = [...new Set(unmatched.flatMap(({ selectors }) => selectors))]
       .filter((each) => each.hosts.length > 0);
     const names = [...hosts].slice(0, namesMax).map((host) => this.#nameOf(host));
     const others = hosts.size > namesMax ? ` and ${hosts.size - namesMax} more` : "";
     const allow = naming.length > 1 ? "allow" : "allows";
     this.#add([policy, ...naming], {
-      why: `${called(policy)} needs ${crowd.length} separate hosts (${namesOf(crowd)}), and ${
-        listed(naming)
-      } ${allow} host${hosts.size > 1 ? "s" : ""} ${quoted(names)}${others} only`,
+      why: `${formatPolicy(policy)} needs ${unmatched.length} separate hosts (${
+        namesOf(unmatched)
+      }), and ${listed(naming)} ${allow} host${hosts.size > 1 ? "s" : ""} ${
+        quoted(names)
+      }${others} only`,
       fix: `Let ${naming.length > 1 ? "one of them" : `"${naming[0].name}"`} name more hosts, ` +
         `reduce the number of instances, or give "${policy.name}" the mode "preferred"`,
     });
@@ -185,13 +189,15 @@ class ContradictionFinder {
    * Returns the members that a rule certainly separates. For a single template, these are all its instances. For
    * several templates, these are the instance with the fewest allowed hosts from each template.
    */
-  #partsOf({ templates, sideOf }: ApartRule): Apart[] {
-    const parts = new Map<string, Apart>();
+  #partsOf({ templates, sideOf }: AntiAffinityRule): SeparatedMember[] {
+    const parts = new Map<string, SeparatedMember>();
     for (const each of this.#instances) {
       if (each.isOptional || !templates.includes(each.vertex.name)) continue;
       const selectors = this.#selectorsOf(this.#bundles.of(each.id));
-      const wishes = selectors.flatMap((selector) => this.#hostWish(selector)?.values ?? []);
-      const hosts = wishes.reduce<ReadonlySet<string> | undefined>(
+      const constraints = selectors.flatMap((selector) =>
+        this.#hostConstraint(selector)?.values ?? []
+      );
+      const hosts = constraints.reduce<ReadonlySet<string> | undefined>(
         (all, values) => all?.intersection(values) ?? values,
         undefined,
       );
@@ -212,7 +218,7 @@ class ContradictionFinder {
   }
 
   /** Returns the hosts that a policy allows, with host names resolved to ids. */
-  #hostWish(policy: SelectorPolicy): Wish | undefined {
+  #hostConstraint(policy: SelectorPolicy): HostConstraint | undefined {
     if (policy.hosts.length === 0) return undefined;
     return {
       policy,
@@ -246,16 +252,16 @@ class ContradictionFinder {
   }
 }
 
-function apartRules({ separation, scattering }: PlacementPolicies): ApartRule[] {
+function antiAffinityRules({ separation, scattering }: PlacementPolicies): AntiAffinityRule[] {
   const isStrict = ({ strictness }: GroupPolicy) => strictness === "strict";
   return [
-    ...separation.filter(isStrict).map((policy): ApartRule => ({
+    ...separation.filter(isStrict).map((policy): AntiAffinityRule => ({
       policy,
       templates: policy.templates,
       sideOf: policy.templates.length === 1 ? ({ id }) => id : ({ vertex }) => vertex.name,
     })),
     ...scattering.filter(isStrict).flatMap((policy) =>
-      policy.templates.map((template): ApartRule => ({
+      policy.templates.map((template): AntiAffinityRule => ({
         policy,
         templates: [template],
         sideOf: ({ id }) => id,
@@ -268,11 +274,11 @@ function apartRules({ separation, scattering }: PlacementPolicies): ApartRule[] 
  * Returns the label constraints: the values that a Placement policy lists, and the values that have a share in a strict
  * Distribution policy.
  */
-function labelWishes(
+function labelConstraints(
   selectors: readonly SelectorPolicy[],
   { distribution }: PlacementPolicies,
   templates: readonly string[],
-): (Wish & { readonly label: string })[] {
+): (HostConstraint & { readonly label: string })[] {
   const chosen = selectors.flatMap((policy) =>
     [...policy.labels].filter(([, values]) => values.length > 0 && !values.includes("*"))
       .map(([label, values]) => ({ policy, label, values: new Set(values) }))
@@ -287,30 +293,34 @@ function labelWishes(
   return [...chosen, ...shared];
 }
 
-function labelsOf(byLabel: ReadonlyMap<string, readonly Wish[]>): [string, readonly Wish[]][] {
-  return [...byLabel].map(([label, wishes]) => [label, contraries(wishes)]);
+function labelsOf(
+  byLabel: ReadonlyMap<string, readonly HostConstraint[]>,
+): [string, readonly HostConstraint[]][] {
+  return [...byLabel].map(([label, constraints]) => [label, conflictingConstraints(constraints)]);
 }
 
 /**
  * Returns constraints that cannot be satisfied together: a conflicting pair if possible, otherwise all constraints.
  * Returns an empty list if the constraints are satisfiable.
  */
-function contraries(wishes: readonly Wish[]): readonly Wish[] {
-  for (const [at, one] of wishes.entries()) {
-    const other = wishes.slice(at + 1).find(({ values }) => values.isDisjointFrom(one.values));
+function conflictingConstraints(constraints: readonly HostConstraint[]): readonly HostConstraint[] {
+  for (const [at, one] of constraints.entries()) {
+    const other = constraints.slice(at + 1).find(({ values }) => values.isDisjointFrom(one.values));
     if (other) return [one, other];
   }
-  if (wishes.length < 3) return [];
-  const common = wishes.map(({ values }) => values).reduce((all, each) => all.intersection(each));
-  return common.size === 0 ? wishes : [];
+  if (constraints.length < 3) return [];
+  const common = constraints.map(({ values }) => values).reduce((all, each) =>
+    all.intersection(each)
+  );
+  return common.size === 0 ? constraints : [];
 }
 
 /**
  * Bipartite matching (Kuhn's algorithm): returns a subset of members that has fewer allowed hosts than members, or an
  * empty list if every member can get its own host. By Hall's theorem, exactly one of the two cases applies.
  */
-function crowdOf(parts: readonly Apart[]): readonly Apart[] {
-  const holder = new Map<string, Apart>();
+function unmatchableMembers(parts: readonly SeparatedMember[]): readonly SeparatedMember[] {
+  const holder = new Map<string, SeparatedMember>();
   for (const part of parts) {
     const tried = new Set<string>();
     if (!findHost(part, holder, tried)) {
@@ -323,7 +333,11 @@ function crowdOf(parts: readonly Apart[]): readonly Apart[] {
 }
 
 /** Searches for an augmenting path that gives the member a host. Every visited host is added to `tried`. */
-function findHost(part: Apart, holder: Map<string, Apart>, tried: Set<string>): boolean {
+function findHost(
+  part: SeparatedMember,
+  holder: Map<string, SeparatedMember>,
+  tried: Set<string>,
+): boolean {
   for (const host of part.hosts!) {
     if (tried.has(host)) continue;
     tried.add(host);
@@ -341,13 +355,13 @@ function templatesOf(bundle: readonly WantedInstance[]): string[] {
 
 const namesMax = 5;
 
-function namesOf(parts: readonly Apart[]): string {
+function namesOf(parts: readonly SeparatedMember[]): string {
   const more = parts.length > namesMax ? ` and ${parts.length - namesMax} more` : "";
   return parts.slice(0, namesMax).map(({ name }) => `"${name}"`).join(", ") + more;
 }
 
 function listed(policies: readonly NamedPolicy[]): string {
-  return policies.map(called).join(" and ");
+  return policies.map(formatPolicy).join(" and ");
 }
 
 function quoted(words: Iterable<string>, by = "and"): string {

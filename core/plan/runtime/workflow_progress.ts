@@ -149,7 +149,7 @@ function stepProgress(
     }
     if (state === "done") continue;
     if (state === "failed") {
-      for (const { id } of tasksOf([{ ...nothing, activities: activities.slice(index + 1) }])) {
+      for (const { id } of tasksOf([{ ...emptyStep, activities: activities.slice(index + 1) }])) {
         leftOut.add(id);
       }
     }
@@ -158,7 +158,7 @@ function stepProgress(
   return { state: "done" };
 }
 
-const nothing: RunStep = { name: "", activities: [], onSuccess: [], onFailure: [] };
+const emptyStep: RunStep = { name: "", activities: [], onSuccess: [], onFailure: [] };
 
 /** Whether a task is in a final state. */
 export function isEnded(state: TaskState | undefined): boolean {

@@ -27,39 +27,51 @@ export function scheduleProblems({ vertexes }: Clout): readonly Problem[] {
   return [...vertexes.values()].flatMap((vertex) => {
     if (!isWorkload(vertex)) return [];
     const schedule = scheduleOf(vertex);
-    return (schedule === undefined ? noJob(vertex) : wrongJob(vertex, schedule)) ?? [];
+    return (schedule === undefined ? checkNonJob(vertex) : checkJob(vertex, schedule)) ?? [];
   });
 }
 
-function noJob(vertex: Vertex): Problem | undefined {
+function checkNonJob(vertex: Vertex): Problem | undefined {
   if ((vertex.properties.get("schedule") ?? null) !== null) {
-    return wrong(vertex, `The schedule of node "${vertex.id}" is not known before it runs`, {
-      fix: "Use a literal value or an input",
-    });
+    return scheduleProblem(
+      vertex,
+      `The schedule of node "${vertex.id}" is not known before it runs`,
+      {
+        fix: "Use a literal value or an input",
+      },
+    );
   }
   const found = jobProperties.find((name) => (vertex.properties.get(name) ?? null) !== null);
   if (found === undefined) return undefined;
-  return wrong(vertex, `"${found}" is for jobs, and node "${vertex.id}" has no schedule`, {
-    fix: 'Add a schedule, such as "once", or use "restart" for a long-running program',
-  });
+  return scheduleProblem(
+    vertex,
+    `"${found}" is for jobs, and node "${vertex.id}" has no schedule`,
+    {
+      fix: 'Add a schedule, such as "once", or use "restart" for a long-running program',
+    },
+  );
 }
 
-function wrongJob(vertex: Vertex, schedule: string): Problem | undefined {
+function checkJob(vertex: Vertex, schedule: string): Problem | undefined {
   if (vertex.properties.get("restart") === "always") {
-    return wrong(vertex, `Node "${vertex.id}" is a job, and cannot have "restart: always"`, {
-      why: "A job runs to completion, and its schedule determines when it runs again",
-      fix: 'Remove "restart". To retry a failed run, use "retries"',
-    });
+    return scheduleProblem(
+      vertex,
+      `Node "${vertex.id}" is a job, and cannot have "restart: always"`,
+      {
+        why: "A job runs to completion, and its schedule determines when it runs again",
+        fix: 'Remove "restart". To retry a failed run, use "retries"',
+      },
+    );
   }
   if (!hasTimes(schedule)) return undefined;
   const calendar = parseCalendar(schedule);
   if (calendar === undefined) {
-    return wrong(vertex, `Node "${vertex.id}" has no valid schedule: "${schedule}"`, {
+    return scheduleProblem(vertex, `Node "${vertex.id}" has no valid schedule: "${schedule}"`, {
       ...scheduleFix(schedule),
     });
   }
   if (isEverDue(calendar)) return undefined;
-  return wrong(
+  return scheduleProblem(
     vertex,
     `Node "${vertex.id}" would never run: no future date matches "${schedule}"`,
     {
@@ -96,7 +108,7 @@ export function scheduleFix(schedule: string): { readonly why: string; readonly 
   };
 }
 
-function wrong(
+function scheduleProblem(
   vertex: Vertex,
   what: string,
   rest: Pick<Problem, "why" | "fix">,

@@ -51,7 +51,7 @@ export function startsEmpty(ref: ServiceRef, id: string, from: string, to: strin
 }
 
 /** Returns the warning that an `each_host` instance is removed from a host and leaves its data there. */
-export function staysBehind(instance: string, host: HostInventory): Problem {
+export function dataStaysOnHost(instance: string, host: HostInventory): Problem {
   const name = hostName(host);
   return problem("PLAN_DATA_LEFT", {
     severity: "warning",

@@ -24,11 +24,11 @@ export function describeChanges(
 
 function describeVertex(vertex: VertexDifference | undefined): string[] {
   if (!vertex) return [];
-  const said = new Set(vertex.changes.map(({ path }) => path.join("/")));
+  const changedPaths = new Set(vertex.changes.map(({ path }) => path.join("/")));
   // An attribute that mirrors a property changes with the property, so report only the property.
   const changes = vertex.changes.filter((change) => {
     const [part, ...rest] = change.path;
-    const isMirrored = part === "attributes" && said.has(["properties", ...rest].join("/"));
+    const isMirrored = part === "attributes" && changedPaths.has(["properties", ...rest].join("/"));
     // The list of template-defined names is derived from the types, so its changes are not reported.
     const isOwnMark = part === "own" || (part === "edges" && rest[1] === "own");
     return !isMirrored && !isOwnMark && !isBaseTypeGained(change);

@@ -1,9 +1,9 @@
 import type { Clout } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { HostPlan, InstanceChange } from "./service_plan.ts";
-import { awayMax, type UpdateRule } from "../turns.ts";
+import { maxUnavailable, type UpdateRule } from "../turns.ts";
 
-export interface AwayInput {
+export interface MarkDowntimeInput {
   /** The desired graph. */
   readonly clout: Clout;
   readonly rules: ReadonlyMap<string, UpdateRule>;
@@ -21,24 +21,25 @@ export interface AwayInput {
  * instance is ready.
  */
 export function markAway(
-  { clout, rules, serving, changes, hosts, restarting }: AwayInput,
+  { clout, rules, serving, changes, hosts, restarting }: MarkDowntimeInput,
 ): readonly InstanceChange[] {
   const steps = hosts.flatMap((each) => each.steps);
-  const begun = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
+  const started = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
   const stops = new Set(
     changes.filter(({ id, change }) =>
-      change === "update" && (begun.has(id) || restarting?.has(id)) ||
+      change === "update" && (started.has(id) || restarting?.has(id)) ||
       change === "move" && isExclusive(id)
     ).map(({ id }) => id),
   );
   const away = new Map<string, "only" | "together">();
   const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name ?? "";
-  for (const [node, copies] of Map.groupBy(serving, nodeOf)) {
+  for (const [node, replicas] of Map.groupBy(serving, nodeOf)) {
     const rule = rules.get(node);
-    if (rule === undefined || !copies.every(({ id }) => stops.has(id))) continue;
-    const isTogether = copies.length > 1 && awayMax(copies.length, rule) === copies.length;
-    if (copies.length > 1 && !isTogether) continue;
-    for (const { id } of copies) away.set(id, isTogether ? "together" : "only");
+    if (rule === undefined || !replicas.every(({ id }) => stops.has(id))) continue;
+    const isTogether = replicas.length > 1 &&
+      maxUnavailable(replicas.length, rule) === replicas.length;
+    if (replicas.length > 1 && !isTogether) continue;
+    for (const { id } of replicas) away.set(id, isTogether ? "together" : "only");
   }
   if (away.size === 0) return changes;
   return changes.map((each) => {

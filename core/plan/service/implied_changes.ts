@@ -25,22 +25,22 @@ export function changesToldBySteps(
   clout: Clout | undefined,
 ): readonly InstanceChange[] {
   const steps = hosts.flatMap((each) => each.steps);
-  const begun = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
+  const started = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
   const written = new Set(steps.filter((each) => "write" in each.do).map(({ item }) => item));
-  const isTold = ({ id, change }: InstanceChange) => change === "unchanged" && begun.has(id);
-  if (!changes.some(isTold)) return changes;
+  const isImplied = ({ id, change }: InstanceChange) => change === "unchanged" && started.has(id);
+  if (!changes.some(isImplied)) return changes;
   const changing = new Map(
-    changes.filter((each) => each.change !== "unchanged" || begun.has(each.id))
+    changes.filter((each) => each.change !== "unchanged" || started.has(each.id))
       .map(({ id, change }) => [id, change]),
   );
   const targets = clout && new Targets(clout, instances);
   const usedBy = (source: Instance) =>
     (clout?.vertexes.get(source.vertex)?.edges ?? []).flatMap((edge) =>
-      (leadsToAll(edge) ? targets!.copies(edge) : targets!.of(source, edge)).map(({ id }) => id)
+      (leadsToAll(edge) ? targets!.replicas(edge) : targets!.of(source, edge)).map(({ id }) => id)
     );
   return changes.map((each): InstanceChange => {
     const source = instances.find(({ id, want }) => id === each.id && want === "running");
-    if (!isTold(each) || source === undefined) return each;
+    if (!isImplied(each) || source === undefined) return each;
     const causes = [...new Set(usedBy(source))].filter((id) => changing.has(id));
     const reasons = causes.length === 0
       ? [written.has(each.id) ? "its files on the host change" : "it is started on its host"]

@@ -28,19 +28,19 @@ export interface PlacedInstance extends Pick<WantedInstance, "id" | "vertex" | "
 }
 
 /** Chooses a host for each instance, except for host followers. */
-export function placeWanted(
+export function placeInstances(
   wanted: WantedService,
   input: ServicePlanInput,
-  now: CurrentService,
+  current: CurrentService,
 ): { readonly placement: Placement; readonly placed: PlacedInstance[]; problems: Problem[] } {
   const { units, problems } = makeUnits({
     ref: input.ref,
-    hosts: [...now.hosts.values()],
+    hosts: [...current.hosts.values()],
     instances: wanted.instances,
     policies: wanted.policies,
     needs: input.needs ?? new Map(),
-    current: now.instances,
-    dataOn: boundHosts(wanted, input, now),
+    current: current.instances,
+    dataOn: boundHosts(wanted, input, current),
   });
   const placement = place(units, { isAsBefore: input.isAsBefore });
   return { placement, placed: placedInstances(wanted.instances, placement), problems };
@@ -67,15 +67,20 @@ function placedInstances(
     staying.filter(({ unit }) => isAway(unit.current!.host)).map(({ unit }) => unit.key),
   );
   const found = new Map<string, Omit<PlacedInstance, "id" | "vertex" | "index">>();
-  for (const [key, { room, claims }] of places) {
+  for (const [key, { hostState, claims }] of places) {
     for (const [id, each] of claims) {
       const handed = each.flatMap((claim) => {
-        const holder = room.ownHolder(claim, id);
+        const holder = hostState.ownHolder(claim, id);
         return holder === undefined
           ? []
           : [`takes ${claim.kind} ${claim.key} over from "${holder}"`];
       });
-      found.set(id, { host: room.host.id, claims: each, handed, isStranded: stranded.has(key) });
+      found.set(id, {
+        host: hostState.host.id,
+        claims: each,
+        handed,
+        isStranded: stranded.has(key),
+      });
     }
   }
   return instances.flatMap(({ id, vertex, index }) => {

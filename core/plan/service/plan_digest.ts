@@ -16,18 +16,22 @@ export interface WholePlan {
  */
 export function planDigest({ service, hosts }: WholePlan): string {
   const { ref, baseGeneration } = service;
-  const instances = service.instances.map(withoutAsker);
-  const steps = hosts.map(({ host, steps, waits }) => ({ host, waits, steps: steps.map(deedOf) }));
+  const instances = service.instances.map(withoutStopRequest);
+  const steps = hosts.map(({ host, steps, waits }) => ({
+    host,
+    waits,
+    steps: steps.map(withoutDescription),
+  }));
   const hash = createHash("sha256").update(stableJson({ ref, baseGeneration, instances, steps }));
   return `sha256:${hash.digest("hex")}`;
 }
 
 /** Omits the author and time of a stop, so that previewing a stop and then applying it gives the same digest. */
-function withoutAsker({ stopped: _, ...instance }: Instance): Omit<Instance, "stopped"> {
+function withoutStopRequest({ stopped: _, ...instance }: Instance): Omit<Instance, "stopped"> {
   return instance;
 }
 
 /** Omits a step's description. */
-function deedOf({ why: _why, ...deed }: Step): Omit<Step, "why"> {
-  return deed;
+function withoutDescription({ why: _why, ...rest }: Step): Omit<Step, "why"> {
+  return rest;
 }

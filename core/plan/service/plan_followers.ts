@@ -19,10 +19,10 @@ export function planFollowers(
   followers: readonly HostFollower[],
   planner: InstancePlanner,
   input: ServicePlanInput,
-  now: CurrentService,
+  current: CurrentService,
 ): ReadonlyMap<string, readonly FollowerPlace[]> {
   const places = new Map<string, readonly FollowerPlace[]>();
-  const known = { before: input.before, held: heldAfterRestore(input, now) };
+  const known = { before: input.before, held: heldAfterRestore(input, current) };
   for (const { vertex, users } of inFollowingOrder(followers)) {
     const their = planner.instances.filter((each) => users.includes(each.vertex));
     const copies = placeFollowers(vertex, their, known);
@@ -46,11 +46,11 @@ export function planFollowers(
 /** Returns the data of each using instance after the requested restores, with restored data first. */
 function heldAfterRestore(
   { restores = [] }: ServicePlanInput,
-  now: CurrentService,
+  current: CurrentService,
 ): ReadonlyMap<string, readonly HeldData[]> {
-  const held = new Map(now.held);
+  const held = new Map(current.held);
   for (const { item, host, users } of restores) {
-    const directory = now.instances.get(item);
+    const directory = current.instances.get(item);
     if (directory === undefined) continue;
     for (const id of users) held.set(id, [{ directory, host, users }, ...held.get(id) ?? []]);
   }

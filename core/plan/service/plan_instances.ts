@@ -8,7 +8,7 @@ import type { PlacedInstance, WantedService } from "./place_instances.ts";
 import { describeRules } from "../running.ts";
 import type {
   InstanceChange,
-  Realisation,
+  PluginBinding,
   RestoredData,
   ServicePlanInput,
 } from "./service_plan.ts";
@@ -23,30 +23,34 @@ export class InstancePlanner {
   readonly #clout: Clout;
   readonly #policies: WantedService["policies"];
   readonly #input: ServicePlanInput;
-  readonly #now: CurrentService;
+  readonly #current: CurrentService;
   readonly #describe: ReturnType<typeof describeChanges>;
   readonly #stopOf: ReturnType<typeof stopsOf>;
-  readonly #realisations = new Map<string, Realisation | undefined>();
+  readonly #bindings = new Map<string, PluginBinding | undefined>();
 
-  constructor({ clout, policies }: WantedService, input: ServicePlanInput, now: CurrentService) {
+  constructor(
+    { clout, policies }: WantedService,
+    input: ServicePlanInput,
+    current: CurrentService,
+  ) {
     this.#clout = clout;
     this.#policies = policies;
     this.#input = input;
-    this.#now = now;
+    this.#current = current;
     this.#describe = describeChanges(input.before?.clout, input.comparable ?? clout);
     this.#stopOf = stopsOf(input.before, input.stops);
   }
 
   add(placed: PlacedInstance): void {
-    const realisation = this.#realise(placed.vertex);
-    if (!realisation) return;
+    const binding = this.#resolvePlugin(placed.vertex);
+    if (!binding) return;
     const causes = this.#causesOf(placed);
-    const instance = this.#instanceOf(placed, realisation, causes);
+    const instance = this.#instanceOf(placed, binding, causes);
     this.instances.push(instance);
     const { id, host } = placed;
     const { movedFrom, restored } = causes;
-    if (movedFrom && !restored && this.#now.hasData(movedFrom)) {
-      const [from, to] = [movedFrom.host, host].map((each) => this.#now.nameOf(each));
+    if (movedFrom && !restored && this.#current.hasData(movedFrom)) {
+      const [from, to] = [movedFrom.host, host].map((each) => this.#current.nameOf(each));
       this.problems.push(startsEmpty(this.#input.ref, id, from, to));
     }
     this.changes.push({ id, host, ...this.#changeOf(placed, instance, causes) });
@@ -54,7 +58,7 @@ export class InstancePlanner {
 
   #causesOf({ id, host }: PlacedInstance): Causes {
     const { restart, restores = [] } = this.#input;
-    const before = this.#now.instances.get(id);
+    const before = this.#current.instances.get(id);
     return {
       before,
       movedFrom: before?.host === host ? undefined : before,
@@ -66,12 +70,12 @@ export class InstancePlanner {
 
   #instanceOf(
     { id, vertex, index, host, claims, isStranded }: PlacedInstance,
-    { plugin, digest }: Realisation,
+    { plugin, digest }: PluginBinding,
     { before, movedFrom, isRestarted, restored, usesRestored }: Causes,
   ): Instance {
     // A directory that is used again keeps its existing data.
     const known = before ??
-      this.#now.tombstones.find((each) => each.id === id && each.host === host);
+      this.#current.tombstones.find((each) => each.id === id && each.host === host);
     const restores = restored?.copy ?? (movedFrom || isRestarted ? undefined : known?.restores);
     const moves = this.#input.moves?.has(id) ? this.#input.moves.get(id) : before?.moves;
     const stopped = isProgram(vertex) ? this.#stopOf(id) : undefined;
@@ -81,7 +85,7 @@ export class InstancePlanner {
       vertex: vertex.id,
       index,
       host,
-      epoch: before && !movedFrom ? before.epoch : this.#now.nextEpochOf(id),
+      epoch: before && !movedFrom ? before.epoch : this.#current.nextEpochOf(id),
       want: stopped ? "stopped" : "running",
       revision: this.#input.revisions?.get(id) ??
         (before?.revision ?? 1) + (isRestarted || usesRestored || isStarted ? 1 : 0),
@@ -121,16 +125,18 @@ export class InstancePlanner {
     if (this.#policies.eachHost.has(vertex.name)) {
       return isStranded
         ? `new instance, one on each host; host "${
-          this.#now.nameOf(host)
+          this.#current.nameOf(host)
         }" is down: it starts there later`
         : "new instance, one on each host";
     }
-    return this.#now.hosts.size === 1 ? "new instance; only one host available" : "new instance";
+    return this.#current.hosts.size === 1
+      ? "new instance; only one host available"
+      : "new instance";
   }
 
   #whyMoved({ host }: Instance): string {
-    const inventory = this.#now.hosts.get(host);
-    const name = this.#now.nameOf(host);
+    const inventory = this.#current.hosts.get(host);
+    const name = this.#current.nameOf(host);
     if (this.#input.sentTo) return "a move was requested";
     if (!inventory) return `host "${name}" no longer exists`;
     if (inventory.liveness === "dead") return `host "${name}" is down`;
@@ -139,13 +145,13 @@ export class InstancePlanner {
     return `it no longer fits on host "${name}"`;
   }
 
-  #realise(vertex: Vertex): Realisation | undefined {
-    if (this.#realisations.has(vertex.id)) return this.#realisations.get(vertex.id);
+  #resolvePlugin(vertex: Vertex): PluginBinding | undefined {
+    if (this.#bindings.has(vertex.id)) return this.#bindings.get(vertex.id);
     const delegate = this.#policies.delegation.get(vertex.name);
-    const realisation = this.#input.realise(vertex, delegate);
-    this.#realisations.set(vertex.id, realisation);
-    if (!realisation) this.problems.push(noPlugin(vertex, delegate));
-    return realisation;
+    const binding = this.#input.realise(vertex, delegate);
+    this.#bindings.set(vertex.id, binding);
+    if (!binding) this.problems.push(noPlugin(vertex, delegate));
+    return binding;
   }
 }
 

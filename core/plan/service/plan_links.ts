@@ -4,7 +4,7 @@ import { type FollowerPlace, linksToFollowers } from "../instances/host_follower
 import { insideEdges } from "../graph/inside.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { WantedInstance } from "../instances/instantiate.ts";
-import { keepLinks, keyOf, type PlacedGraph, targetOf } from "../links.ts";
+import { keepLinks, linkKey, type PlacedGraph, targetOf } from "../links.ts";
 import type { InstanceChange } from "./service_plan.ts";
 
 interface Planned {
@@ -32,7 +32,7 @@ export function planLinks(
     const own = { ...toFollowers.get(each.id), ...outwards.get(each.id) };
     return Object.keys(own).length > 0 ? { ...each, links: { ...each.links, ...own } } : each;
   });
-  const kept = keepLinks({ clout, instances: linked }, before, copiesWithData(wanted, held));
+  const kept = keepLinks({ clout, instances: linked }, before, replicasWithData(wanted, held));
   const relinked = Map.groupBy(kept.relinked, ({ source }) => source);
   return {
     instances: kept.instances,
@@ -49,7 +49,7 @@ export function planLinks(
  * Returns the ids of the instances that have data or enclose an instance with data. `each_host` instances are excluded,
  * because they serve only their own host.
  */
-function copiesWithData(
+function replicasWithData(
   wanted: readonly WantedInstance[],
   held: CurrentService["held"],
 ): ReadonlySet<string> {
@@ -79,7 +79,9 @@ function linksInside(
     const [edge] = insideEdges(clout.vertexes.get(instance.vertex)!);
     const target = edge && around.get(instance.id);
     if (target === undefined) return [];
-    const usual = targetOf(instance, edge, byVertex.get(edge.target) ?? []);
-    return usual?.id === target ? [] : [[instance.id, { [keyOf(edge)]: target }] as const];
+    const defaultTarget = targetOf(instance, edge, byVertex.get(edge.target) ?? []);
+    return defaultTarget?.id === target
+      ? []
+      : [[instance.id, { [linkKey(edge)]: target }] as const];
   }));
 }

@@ -8,28 +8,28 @@ import type { CurrentService } from "./current_service.ts";
 import { boundToHost } from "./data_problems.ts";
 import { dataLeftBehind, eachHostProblems } from "../instances/each_host_problems.ts";
 import type { Instance } from "../instances/instance.ts";
-import { beyondLimits } from "../graph/resources.ts";
-import { notMade } from "../graph/machines.ts";
-import { neverRun } from "../graph/unsupported_operations.ts";
+import { resourceLimitWarnings } from "../graph/resources.ts";
+import { simpleProfileWarnings } from "../graph/machines.ts";
+import { unsupportedOperationWarnings } from "../graph/unsupported_operations.ts";
 import { dependencyProblem } from "../graph/dependency_order.ts";
 import type { WantedService } from "./place_instances.ts";
-import { refusal, staying } from "../placement/placement_problems.ts";
+import { placementFailure, stuckOnHost } from "../placement/placement_problems.ts";
 import { readRunningRules } from "../running.ts";
 import { scheduleProblems } from "../schedules/schedule.ts";
 import { unusableSchedules } from "../schedules/schedule_checks.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 import { staysStopped } from "../instances/stopped.ts";
-import type { Placement, RefusedUnit } from "../placement/types.ts";
+import type { Placement, UnplacedUnit } from "../placement/types.ts";
 
 /** Validates a graph before placement, and returns all errors and warnings. */
 export function graphProblems(
   wanted: WantedService,
   input: ServicePlanInput,
-  now: CurrentService,
+  currentService: CurrentService,
 ): Problem[] {
   const { clout, policies, problems } = wanted;
-  const circle = dependencyProblem(clout);
-  const crowd = tooManyConnections(
+  const cycle = dependencyProblem(clout);
+  const tooMany = tooManyConnections(
     { clout, vertexes: wanted.instances.map(({ vertex }) => vertex.id) },
     input.before && {
       clout: input.before.clout,
@@ -44,17 +44,17 @@ export function graphProblems(
     ...controlProblems(clout),
     ...backupProblems(clout),
     ...certificateProblems(clout),
-    ...neverRun(clout),
-    ...notMade(clout),
-    ...beyondLimits(clout),
+    ...unsupportedOperationWarnings(clout),
+    ...simpleProfileWarnings(clout),
+    ...resourceLimitWarnings(clout),
     ...scheduleProblems(clout),
     ...unusableSchedules(clout, input.before?.clout),
     ...problems,
     ...eachHostProblems({ ...wanted, sentTo: input.sentTo, unbound: input.unbound }),
-    ...dataLeftBehind(wanted, now),
-    ...contradictionsOf(wanted, input, now),
-    ...(circle ? [circle] : []),
-    ...(crowd ? [crowd] : []),
+    ...dataLeftBehind(wanted, currentService),
+    ...contradictionsOf(wanted, input, currentService),
+    ...(cycle ? [cycle] : []),
+    ...(tooMany ? [tooMany] : []),
   ];
 }
 
@@ -64,10 +64,12 @@ export function graphProblems(
 function contradictionsOf(
   { instances, policies }: WantedService,
   { hosts, isAsBefore }: ServicePlanInput,
-  now: CurrentService,
+  currentService: CurrentService,
 ): readonly Problem[] {
   const found = contradictions({ instances, policies, hosts });
-  const isAllThere = instances.every(({ id, isOptional }) => isOptional || now.instances.has(id));
+  const isAllThere = instances.every(({ id, isOptional }) =>
+    isOptional || currentService.instances.has(id)
+  );
   if (!isAsBefore || !isAllThere) return found;
   return found.map((each) => ({ ...each, severity: "warning" }));
 }
@@ -78,25 +80,32 @@ function contradictionsOf(
 export function placementProblems(
   { refused, staying }: Placement,
   input: ServicePlanInput,
-  now: CurrentService,
+  currentService: CurrentService,
 ): Problem[] {
   // An `each_host` instance is expected to stay on its host.
-  const stuck = staying.filter(({ unit }) => !unit.isOfHost);
-  return [...refused.map(refusal), ...stuck.map((each) => whyItStays(each, input, now))];
+  const stuck = staying.filter(({ unit }) => !unit.isEachHost);
+  return [
+    ...refused.map(placementFailure),
+    ...stuck.map((each) => whyItStays(each, input, currentService)),
+  ];
 }
 
-function whyItStays(refused: RefusedUnit, input: ServicePlanInput, now: CurrentService): Problem {
+function whyItStays(
+  refused: UnplacedUnit,
+  input: ServicePlanInput,
+  currentService: CurrentService,
+): Problem {
   const { key, current, isBound, members } = refused.unit;
   const to = members.map(({ id }) => chosenHost(id, input)).find((each) => each !== undefined);
   if (to !== undefined && to !== current!.host.id) {
     const reasons = refused.reasons.filter(({ host }) => host.host.id === to);
-    return { ...refusal({ ...refused, reasons }), severity: "error" };
+    return { ...placementFailure({ ...refused, reasons }), severity: "error" };
   }
-  const held = members.flatMap(({ id }) => now.held.get(id) ?? []);
-  const bound = members.find(({ id }) => now.held.has(id))?.id ?? key;
+  const held = members.flatMap(({ id }) => currentService.held.get(id) ?? []);
+  const bound = members.find(({ id }) => currentService.held.has(id))?.id ?? key;
   return isBound && held.length > 0
     ? boundToHost(input.ref, bound, current!.host, held)
-    : staying(refused);
+    : stuckOnHost(refused);
 }
 
 /** Returns the host that a user has chosen for an instance. If the instance cannot go there, the plan is rejected. */

@@ -10,12 +10,12 @@ import type { InstanceChange, ServicePlanInput } from "./service_plan.ts";
 export function planRemovals(
   wanted: readonly Instance[],
   input: ServicePlanInput,
-  now: CurrentService,
+  current: CurrentService,
 ): { readonly instances: readonly Instance[]; readonly changes: readonly InstanceChange[] } {
-  const planner = new RemovalPlanner(wanted, input, now);
-  planner.buryUnwanted();
+  const planner = new RemovalPlanner(wanted, input, current);
+  planner.removeUnwanted();
   planner.keepTombstones();
-  planner.buryUnusedData();
+  planner.removeUnusedData();
   return planner;
 }
 
@@ -23,30 +23,31 @@ class RemovalPlanner {
   readonly instances: Instance[] = [];
   readonly changes: InstanceChange[] = [];
   readonly #input: ServicePlanInput;
-  readonly #now: CurrentService;
+  readonly #current: CurrentService;
   readonly #wanted: ReadonlyMap<string, Instance>;
   readonly #wantedPlaces: ReadonlySet<string>;
 
-  constructor(wanted: readonly Instance[], input: ServicePlanInput, now: CurrentService) {
+  constructor(wanted: readonly Instance[], input: ServicePlanInput, current: CurrentService) {
     this.#input = input;
-    this.#now = now;
+    this.#current = current;
     this.#wanted = new Map(wanted.map((each) => [each.id, each]));
     this.#wantedPlaces = new Set(wanted.map(placeOf));
   }
 
   /** Creates tombstones for the instances that are no longer desired on their current host. */
-  buryUnwanted(): void {
-    for (const before of this.#now.instances.values()) {
-      const now = this.#wanted.get(before.id);
-      if (now?.host === before.host) continue;
-      if (!now) {
+  removeUnwanted(): void {
+    for (const before of this.#current.instances.values()) {
+      const desired = this.#wanted.get(before.id);
+      if (desired?.host === before.host) continue;
+      if (!desired) {
         this.#change(before, "remove", this.#whyUnwanted(before));
       }
-      if (this.#now.isRemoved(before)) continue;
-      const handsOver = now !== undefined && this.#mayServe(before) && { handsOver: true as const };
+      if (this.#current.isRemoved(before)) continue;
+      const handsOver = desired !== undefined && this.#mayServe(before) &&
+        { handsOver: true as const };
       const { stranded: _, restores, moves: _moves, stopped: _stopped, ...there } = before;
       // Keep `restores`, because the host may not have completed the restore yet.
-      const rests = now === undefined && this.#mayRest(before.vertex) &&
+      const rests = desired === undefined && this.#mayRetain(before.vertex) &&
         { rests: true as const, ...(restores !== undefined && { restores }) };
       this.instances.push({ ...there, want: "absent", ...handsOver, ...rests });
     }
@@ -54,31 +55,31 @@ class RemovalPlanner {
 
   #whyUnwanted({ host }: Instance): string {
     if (!this.#input.clout) return "the service is being deleted";
-    return this.#now.hosts.get(host)?.isDraining
-      ? `host "${this.#now.nameOf(host)}" is being drained`
+    return this.#current.hosts.get(host)?.isDraining
+      ? `host "${this.#current.nameOf(host)}" is being drained`
       : "it is no longer needed";
   }
 
   /** Keeps the tombstones of earlier plans until their hosts have removed the instances. */
   keepTombstones(): void {
-    for (const tombstone of this.#now.tombstones.map((each) => this.#withoutRest(each))) {
+    for (const tombstone of this.#current.tombstones.map((each) => this.#withoutRetention(each))) {
       if (this.#wantedPlaces.has(placeOf(tombstone))) continue;
       this.instances.push(tombstone);
       if (this.#wanted.has(tombstone.id)) continue;
-      const host = this.#now.nameOf(tombstone.host);
+      const host = this.#current.nameOf(tombstone.host);
       this.#change(tombstone, "unchanged", `host "${host}" has not removed it yet`);
     }
   }
 
   /** Removes the data that was retained for returning instances, if no node in the graph can use the data any more. */
-  buryUnusedData(): void {
+  removeUnusedData(): void {
     const known = new Set([...this.#wantedPlaces, ...this.instances.map(placeOf)]);
     for (const { directory, host } of this.#input.held ?? []) {
       const { id, vertex, index, plugin, pluginDigest } = directory;
-      const isKept = known.has(placeOf({ id, host })) || this.#mayRest(vertex);
-      if (isKept || !this.#tellsOfData(host)) continue;
+      const isKept = known.has(placeOf({ id, host })) || this.#mayRetain(vertex);
+      if (isKept || !this.#awaitsAcknowledgement(host)) continue;
       // Use a new epoch, because the host may have acknowledged an earlier removal that left the data in place.
-      const epoch = this.#now.nextEpochOf(id);
+      const epoch = this.#current.nextEpochOf(id);
       const there = { id, vertex, index, host, plugin, pluginDigest, revision: 1, claims: [] };
       this.instances.push({ ...there, epoch, want: "absent" });
       this.#change({ id, host }, "remove", "its data is no longer used");
@@ -86,15 +87,15 @@ class RemovalPlanner {
   }
 
   /** Turns a retained directory into an ordinary tombstone if no node in the graph can use the directory any more. */
-  #withoutRest(tombstone: Instance): Instance {
+  #withoutRetention(tombstone: Instance): Instance {
     const { rests, restores: _, ...rest } = tombstone;
-    if (!rests || this.#mayRest(tombstone.vertex)) return tombstone;
+    if (!rests || this.#mayRetain(tombstone.vertex)) return tombstone;
     // Use a new epoch, because the host may be about to acknowledge the earlier removal that left the data in place.
     return { ...rest, epoch: rest.epoch + 1 };
   }
 
   /** Whether an unused directory stays in place because the instance that used it may return. */
-  #mayRest(vertex: string): boolean {
+  #mayRetain(vertex: string): boolean {
     const node = this.#input.clout?.vertexes.get(vertex);
     return node !== undefined && mayHoldData(node);
   }
@@ -103,9 +104,9 @@ class RemovalPlanner {
    * Whether the plan waits for a host to acknowledge the removal of its data. A dead host is waited for only if the
    * service is being deleted, because afterwards no record of the data would remain.
    */
-  #tellsOfData(host: string): boolean {
-    const { liveness } = this.#now.hosts.get(host)!;
-    if (this.#now.isForgotten(host) || liveness === "left") return false;
+  #awaitsAcknowledgement(host: string): boolean {
+    const { liveness } = this.#current.hosts.get(host)!;
+    if (this.#current.isForgotten(host) || liveness === "left") return false;
     return liveness !== "dead" || this.#input.clout === undefined;
   }
 
@@ -118,7 +119,7 @@ class RemovalPlanner {
     // Any further writes by the old instance would be missing from the restored data.
     const { restores = [] } = this.#input;
     if (restores.some(({ item, users }) => item === id || users.includes(id))) return false;
-    const liveness = this.#now.hosts.get(host)?.liveness;
+    const liveness = this.#current.hosts.get(host)?.liveness;
     const properties = this.#input.clout?.vertexes.get(vertex)?.properties;
     return (liveness === "alive" || liveness === "suspect") &&
       properties?.get("exclusive") !== true;

@@ -5,7 +5,7 @@ import type { Instance } from "../instances/instance.ts";
 import { instantiate } from "../instances/instantiate.ts";
 import { compareInstanceIds } from "../instances/names.ts";
 import { withOneHost } from "../policies/single_host.ts";
-import { placeWanted } from "./place_instances.ts";
+import { placeInstances } from "./place_instances.ts";
 import { planFollowers } from "./plan_followers.ts";
 import { InstancePlanner } from "./plan_instances.ts";
 import { planLinks } from "./plan_links.ts";
@@ -26,13 +26,13 @@ type Planned = Pick<ServicePlan, "instances" | "changes" | "problems">;
  * the rest of the service still changes.
  */
 export function planService(input: ServicePlanInput): ServicePlan {
-  const now = new CurrentService(input);
+  const current = new CurrentService(input);
   const wanted = input.clout
-    ? planWanted(input.clout, input, now)
+    ? planWanted(input.clout, input, current)
     : { instances: [], changes: [], problems: [] };
   const others = hasErrors(wanted.problems)
-    ? { instances: keepAsIs(wanted.instances, now), changes: [] }
-    : planRemovals(wanted.instances, input, now);
+    ? { instances: keepAsIs(wanted.instances, current), changes: [] }
+    : planRemovals(wanted.instances, input, current);
   return {
     ref: input.ref,
     baseGeneration: input.baseGeneration,
@@ -47,23 +47,23 @@ export function planService(input: ServicePlanInput): ServicePlan {
 /**
  * Plans the desired instances: expand the graph, place the instances, add host followers, then resolve relationships.
  */
-function planWanted(clout: Clout, input: ServicePlanInput, now: CurrentService): Planned {
+function planWanted(clout: Clout, input: ServicePlanInput, current: CurrentService): Planned {
   const index = new CloutIndex(clout);
   const given = readPolicies(index);
-  const found = instantiate(index, given, input.scale, now);
+  const found = instantiate(index, given, input.scale, current);
   const policies = withOneHost(given, clout, found.hostFollowers);
   const wanted = { clout, policies, ...found };
-  const problems = graphProblems(wanted, input, now);
+  const problems = graphProblems(wanted, input, current);
   if (hasErrors(problems)) return { instances: [], changes: [], problems };
 
-  const { placement, placed, problems: unitProblems } = placeWanted(wanted, input, now);
-  const planner = new InstancePlanner(wanted, input, now);
+  const { placement, placed, problems: unitProblems } = placeInstances(wanted, input, current);
+  const planner = new InstancePlanner(wanted, input, current);
   for (const each of placed) planner.add(each);
-  const followers = planFollowers(wanted.hostFollowers, planner, input, now);
+  const followers = planFollowers(wanted.hostFollowers, planner, input, current);
   const { instances, changes } = planLinks(
     clout,
     planner,
-    { followers, wanted: wanted.instances, held: now.held },
+    { followers, wanted: wanted.instances, held: current.held },
     input.before,
   );
   return {
@@ -73,16 +73,19 @@ function planWanted(clout: Clout, input: ServicePlanInput, now: CurrentService):
       ...problems,
       ...unitProblems,
       ...planner.problems,
-      ...placementProblems(placement, input, now),
+      ...placementProblems(placement, input, current),
       ...stoppedProblems(instances, input),
     ],
   };
 }
 
 /** Returns the existing instances for a rejected plan, which changes no instance but can still be displayed. */
-function keepAsIs(wanted: readonly Instance[], now: CurrentService): Instance[] {
+function keepAsIs(wanted: readonly Instance[], current: CurrentService): Instance[] {
   const ids = new Set(wanted.map(({ id }) => id));
-  return [...[...now.instances.values()].filter(({ id }) => !ids.has(id)), ...now.tombstones];
+  return [
+    ...[...current.instances.values()].filter(({ id }) => !ids.has(id)),
+    ...current.tombstones,
+  ];
 }
 
 function compareInstances(a: Instance, b: Instance): number {

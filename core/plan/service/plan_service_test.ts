@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { graph, host, inShort, plan, withClaims } from "../_shop.ts";
+import { graph, host, plan, summarize, withClaims } from "../_shop.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import type { ServicePlan } from "./service_plan.ts";
 
@@ -28,7 +28,7 @@ function problemsOf(service: ServicePlan): string[] {
 
 Deno.test("planService() places a whole service, with its ports and directories, on a single host", () => {
   const service = plan(shop, [host("a")]);
-  check(inShort(service), [
+  check(summarize(service), [
     "create client-0 @a",
     "create data-0 @a",
     "create http-0 @a tcp/2xxxx",
@@ -138,7 +138,7 @@ Deno.test("planService() creates the number of instances that Redundancy or coun
   const redundant = graph(nodes, {
     many: { type: "Redundancy", targets: ["web"], properties: { min: 2, max: 3 } },
   });
-  check(inShort(plan(redundant, [host("a")])), [
+  check(summarize(plan(redundant, [host("a")])), [
     "create http-0 @a tcp/2xxxx",
     "create http-1 @a tcp/2xxxx",
     "create http-2 @a tcp/2xxxx",

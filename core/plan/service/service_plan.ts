@@ -69,7 +69,7 @@ export interface Wait {
 }
 
 /** The plugin that implements a vertex, with the digest that the service is pinned to. */
-export interface Realisation {
+export interface PluginBinding {
   readonly plugin: string;
   readonly digest: string;
 }
@@ -101,7 +101,7 @@ export interface ServicePlanInput {
    * Returns the plugin for a vertex, or `undefined` if no plugin supports it. `delegate` is the plugin that a
    * Delegation policy names.
    */
-  readonly realise: (vertex: Vertex, delegate?: string) => Realisation | undefined;
+  readonly realise: (vertex: Vertex, delegate?: string) => PluginBinding | undefined;
   /** The plugins' replies to the verb `place`, by vertex id. */
   readonly needs?: ReadonlyMap<string, PlacementNeeds>;
   /** The ids of the instances to restart. */

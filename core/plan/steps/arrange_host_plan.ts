@@ -1,5 +1,5 @@
 import { type Problem, problem, sameJson } from "../../base/mod.ts";
-import { circle, topologicalOrder } from "../graph/dependency_order.ts";
+import { formatCycle, topologicalOrder } from "../graph/dependency_order.ts";
 import { type Released, releaseLast, type Replaced, replaceLast } from "./removal_order.ts";
 import type { HostPlan, Wait } from "../service/service_plan.ts";
 import { isLasting, type Step } from "../step.ts";
@@ -22,11 +22,11 @@ export function arrangeHostPlan(
   released: Released = { items: new Set(), users: new Set() },
   replaced: Replaced = { going: new Set(), programs: new Set(), coming: new Set() },
 ): HostPlan {
-  const { merged: asked, shared, problems } = mergeSteps(parts.host, parts.steps);
-  const before = gateNeeds(asked, parts.waits, shared);
+  const { merged: requested, shared, problems } = mergeSteps(parts.host, parts.steps);
+  const before = gateNeeds(requested, parts.waits, shared);
   const needsOf = ({ key, needs }: Step) => [...needs, ...before.get(key) ?? []];
-  const releasing = withMore(asked, releaseLast(asked, needsOf, released));
-  const merged = withMore(releasing, replaceLast(releasing, needsOf, shared, replaced));
+  const releasing = withExtraNeeds(requested, releaseLast(requested, needsOf, released));
+  const merged = withExtraNeeds(releasing, replaceLast(releasing, needsOf, shared, replaced));
   const byKey = new Map(merged.map((step) => [step.key, step]));
   const missing = merged.flatMap((step) => missingNeeds(parts.host, step, byKey));
   const { order, cycle } = topologicalOrder(
@@ -47,7 +47,7 @@ export function arrangeHostPlan(
 }
 
 /** Adds dependencies to steps. `needs` is keyed by step key. */
-function withMore(
+function withExtraNeeds(
   steps: readonly Step[],
   needs: ReadonlyMap<string, readonly string[]>,
 ): readonly Step[] {
@@ -169,7 +169,7 @@ function cycleProblem(
   return problem("PLAN_STEP_CYCLE", {
     what: `Cannot order the steps of ${items.map((item) => `"${item}"`).join(", ")}`,
     where: { host, ...(items.length === 1 && { subject: items[0] }) },
-    why: `The steps have a dependency cycle: ${circle(cycle)}`,
+    why: `The steps have a dependency cycle: ${formatCycle(cycle)}`,
     fix: "Remove one of the requirements between these nodes",
   });
 }

@@ -2,7 +2,7 @@ import { assert, stableJson } from "../../base/mod.ts";
 import type { ExecEffect, Step } from "../step.ts";
 
 /** The maximum number of steps per batch, which keeps the command line far below the system's limit. */
-const togetherMax = 256;
+const batchSizeMax = 256;
 
 /** The extra timeout for each additional step in a batch. */
 const moreTimeMs = 1_000;
@@ -18,8 +18,8 @@ export function commonCommand({ do: effect, sole }: Step): string | undefined {
 /** Splits steps with the same batching key into batches of limited size, preserving their order. */
 export function splitTogether<T>(steps: readonly T[]): T[][] {
   const parts: T[][] = [];
-  for (let at = 0; at < steps.length; at += togetherMax) {
-    parts.push(steps.slice(at, at + togetherMax));
+  for (let at = 0; at < steps.length; at += batchSizeMax) {
+    parts.push(steps.slice(at, at + batchSizeMax));
   }
   return parts;
 }

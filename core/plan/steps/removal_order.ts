@@ -57,14 +57,14 @@ export function replaceLast(
 ): ReadonlyMap<string, readonly string[]> {
   const stops = steps.filter(({ gate, item }) => gate === "stop" && programs.has(item));
   if (stops.length === 0) return new Map();
-  const lasting = steps.filter((step) => isBringing(step) && !going.has(step.item));
+  const downloads = steps.filter((step) => isBringing(step) && !going.has(step.item));
   const byKey = new Map(steps.map((step) => [step.key, step]));
-  const bringing = withNeeds(lasting, byKey, needsOf);
-  const before = withNeeds([...lasting, ...stops], byKey, needsOf);
+  const neededByDownloads = withNeeds(downloads, byKey, needsOf);
+  const before = withNeeds([...downloads, ...stops], byKey, needsOf);
   return new Map(steps.flatMap((step) => {
-    const isGoing = going.has(step.item) && !shared.has(step.key) && !bringing.has(step);
+    const isGoing = going.has(step.item) && !shared.has(step.key) && !neededByDownloads.has(step);
     const isComing = coming.has(step.item) && step.gate === "start" && !before.has(step);
-    const first = isGoing ? lasting : isComing ? stops : [];
+    const first = isGoing ? downloads : isComing ? stops : [];
     return first.length > 0 ? [[step.key, first.map(({ key }) => key)] as const] : [];
   }));
 }

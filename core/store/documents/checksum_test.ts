@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { writeYaml } from "../../yaml/mod.ts";
-import { isAsSealed, sealText } from "./checksum.ts";
+import { hasValidChecksum, withChecksum } from "./checksum.ts";
 
 const text = writeYaml({
   format: 1,
@@ -11,18 +11,18 @@ const text = writeYaml({
 });
 
 Deno.test("hasValidChecksum() detects a change at any position in a document", () => {
-  const sealed = sealText(text);
-  assert.equal(isAsSealed(sealed), true);
-  assert.equal(isAsSealed(text), undefined);
+  const sealed = withChecksum(text);
+  assert.equal(hasValidChecksum(sealed), true);
+  assert.equal(hasValidChecksum(text), undefined);
   fc.assert(fc.property(fc.nat(sealed.length - 1), fc.constantFrom("x", "\n", ""), (at, put) => {
     const changed = sealed.slice(0, at) + put + sealed.slice(at + 1);
-    assert.notEqual(isAsSealed(changed), changed !== sealed);
+    assert.notEqual(hasValidChecksum(changed), changed !== sealed);
   }));
 });
 
 Deno.test("withChecksum() adds the digest as a key of the envelope", () => {
   assert.match(
-    sealText(text),
+    withChecksum(text),
     /^format: 1\nkind: service\nwriter:\n[^]*\ndigest: sha256:\w{64}\nspec:\n/,
   );
 });

@@ -1,7 +1,7 @@
 import { shellQuote } from "../../base/mod.ts";
 import type { StoreContext } from "../_context.ts";
 import { listNames, readIfThere } from "../files/directories.ts";
-import { isAsSealed } from "./checksum.ts";
+import { hasValidChecksum } from "./checksum.ts";
 
 /** A state file that was edited outside of Khutulun. */
 export interface HandEdit {
@@ -31,7 +31,7 @@ export async function handEditsIn(context: StoreContext, directory: string): Pro
     const copied = text?.slice(text.indexOf("\n") + 1);
     const original = await readIfThere(context, `${directory}/${document.name}`);
     if (isEdited(original)) {
-      const isKnown = copied !== undefined && isAsSealed(copied) === true &&
+      const isKnown = copied !== undefined && hasValidChecksum(copied) === true &&
         new RegExp(`^generation: ${document.generation}$`, "m").test(copied.slice(0, 1_000));
       edits.push({
         path: `${directory}/${document.name}`,
@@ -57,7 +57,7 @@ export async function handEditsIn(context: StoreContext, directory: string): Pro
 
 /** Documents without a checksum were written by an older version, and count as unedited. */
 function isEdited(text: string | undefined): boolean {
-  return text !== undefined && isAsSealed(text) === false;
+  return text !== undefined && hasValidChecksum(text) === false;
 }
 
 function newestGenerations(names: readonly string[]) {

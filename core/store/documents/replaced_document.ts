@@ -1,7 +1,7 @@
 import { type JsonObject, ProblemError } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import type { StoreContext } from "../_context.ts";
-import { makeLastingDirectory, parentOf, readIfThere } from "../files/directories.ts";
+import { makeDurableDirectory, parentOf, readIfThere } from "../files/directories.ts";
 import type { DocumentCache } from "../_document_cache.ts";
 import {
   checkFormat,
@@ -12,7 +12,7 @@ import {
   type SpecCodec,
 } from "../_document_text.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
-import { sealText } from "./checksum.ts";
+import { withChecksum } from "./checksum.ts";
 import { replaceFile } from "../files/temporary_files.ts";
 import type { OwnDocument } from "./types.ts";
 import { stateFormat } from "../documents.ts";
@@ -74,11 +74,11 @@ export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
   write(spec: Spec): Promise<void> {
     return guarded(this.#context, `write "${this.#path}"`, async () => {
       const text = this.#format(spec);
-      const { lasting, root } = this.#context;
+      const { syncedDirectories, root } = this.#context;
       const parent = parentOf(this.#path);
       // The creator of the directory may have crashed before syncing it.
-      const isDoubtful = parent.startsWith(`${root}/`) && !lasting.has(parent);
-      if (isDoubtful && this.#options.parents !== "make-last") await this.#makeParents();
+      const isUnsynced = parent.startsWith(`${root}/`) && !syncedDirectories.has(parent);
+      if (isUnsynced && this.#options.parents !== "make-last") await this.#makeParents();
       try {
         await replaceFile(this.#context, this.#path, text, this.#options.mode);
       } catch (error) {
@@ -105,7 +105,7 @@ export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
   async #makeParents(): Promise<void> {
     const parent = parentOf(this.#path);
     if (this.#options.parents !== "make-last") {
-      return await makeLastingDirectory(this.#context, parent);
+      return await makeDurableDirectory(this.#context, parent);
     }
     await this.#context.files.makeDirectory(parent).catch((error) => {
       if (!isFileError(error, "EEXIST")) throw error;
@@ -116,7 +116,9 @@ export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
     const json = this.#codec.encode(spec);
     if (this.#options.isBare) return writeYaml(json);
     const { writer } = this.#context;
-    return sealText(writeYaml({ format: stateFormat, kind: this.#codec.kind, writer, spec: json }));
+    return withChecksum(
+      writeYaml({ format: stateFormat, kind: this.#codec.kind, writer, spec: json }),
+    );
   }
 
   #parse(text: string): Spec {

@@ -6,8 +6,8 @@ import { isFileError } from "./file_problems.ts";
  *
  * An existing directory is also synced, once per process, because its creator may have crashed before syncing it.
  */
-export async function makeLastingDirectory(
-  { files, lasting, root }: Pick<StoreContext, "files" | "lasting" | "root">,
+export async function makeDurableDirectory(
+  { files, syncedDirectories, root }: Pick<StoreContext, "files" | "syncedDirectories" | "root">,
   path: string,
   mode?: number,
 ): Promise<void> {
@@ -16,14 +16,14 @@ export async function makeLastingDirectory(
   for (; found !== "" && !(await files.stat(found)); found = parentOf(found)) {
     missing.unshift(found);
   }
-  if (found.startsWith(`${root}/`) && !lasting.has(found)) {
+  if (found.startsWith(`${root}/`) && !syncedDirectories.has(found)) {
     await files.syncDirectory(parentOf(found) || "/");
-    lasting.add(found);
+    syncedDirectories.add(found);
   }
   for (const each of missing) {
     await files.makeDirectory(each, { mode, parents: true }); // Another process may have created the directory concurrently.
     await files.syncDirectory(parentOf(each) || "/");
-    lasting.add(each);
+    syncedDirectories.add(each);
   }
 }
 
@@ -33,7 +33,7 @@ export async function listNames(
   path: string,
   options: { readonly withHidden?: boolean } = {},
 ): Promise<string[]> {
-  const names = await untilKnown(() => files.list(path)) ?? [];
+  const names = await readOrUndefined(() => files.list(path)) ?? [];
   return options.withHidden ? names : names.filter((name) => !name.startsWith("."));
 }
 
@@ -64,17 +64,17 @@ export async function readIfThere(
   { files }: Pick<StoreContext, "files">,
   path: string,
 ): Promise<string | undefined> {
-  return await untilKnown(() => files.readText(path));
+  return await readOrUndefined(() => files.readText(path));
 }
 
 /**
  * Runs a read and returns `undefined` on `ENOENT`. Retries once on `ESTALE`, which a network file system reports for a
  * cached handle of a removed or replaced file.
  */
-async function untilKnown<T>(look: () => Promise<T>): Promise<T | undefined> {
+async function readOrUndefined<T>(read: () => Promise<T>): Promise<T | undefined> {
   for (let isRetry = false;; isRetry = true) {
     try {
-      return await look();
+      return await read();
     } catch (error) {
       if (isFileError(error, "ENOENT")) return undefined;
       if (isRetry || !isFileError(error, "ESTALE")) throw error;

@@ -38,8 +38,8 @@ export async function replaceFile(
 }
 
 /** Removes abandoned temporary files from a directory. */
-export async function sweepTemporary(
-  context: Pick<StoreContext, "files" | "knownSince">,
+export async function removeAbandonedFiles(
+  context: Pick<StoreContext, "files" | "observedAge">,
   directory: string,
   names: readonly string[],
 ): Promise<void> {
@@ -47,7 +47,7 @@ export async function sweepTemporary(
     if (!isTemporary(name)) continue;
     const path = `${directory}/${name}`;
     const info = await context.files.stat(path);
-    const isAbandoned = info && context.knownSince.fileMs(path, info) > abandonedMs;
+    const isAbandoned = info && context.observedAge.fileMs(path, info) > abandonedMs;
     if (isAbandoned) await removeTree(context, path);
   }
 }
@@ -65,6 +65,6 @@ export async function listAndSweep(
     throw error;
   }
   // Ignore cleanup errors, so that listing also works with read-only access.
-  await sweepTemporary(context, directory, names).catch(() => {});
+  await removeAbandonedFiles(context, directory, names).catch(() => {});
   return names.filter((name) => !name.startsWith("."));
 }

@@ -1,7 +1,7 @@
 import { RecentlyUsed, type ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../_context.ts";
 import {
-  makeLastingDirectory,
+  makeDurableDirectory,
   parentOf,
   readIfThere,
   removeIfThere,
@@ -10,15 +10,15 @@ import { guarded } from "../files/file_problems.ts";
 import { servicesIn } from "./service_files.ts";
 import { replaceFile } from "../files/temporary_files.ts";
 import { encodeName } from "../files/layout.ts";
-import type { GivenUp, Ledger, Owned } from "../store.ts";
+import type { Ledger, Owned, ReleasedResource } from "../store.ts";
 
 /** A journal is compacted when it has this many redundant lines. */
 const slackLines = 200;
 
 /** The maximum number of services whose journal is cached, including services without a journal. */
-const booksMax = 10_000;
+const journalsMax = 10_000;
 
-interface Book {
+interface Journal {
   items: ReadonlyMap<string, readonly string[]>;
   lines: number;
   /** A crash may have truncated the last line. If so, the next append starts with a newline. */
@@ -37,10 +37,10 @@ interface Book {
 export class JournalLedger implements Ledger {
   readonly #context: StoreContext;
   readonly #directory: string;
-  readonly #books = new RecentlyUsed<Book>({ entriesMax: booksMax });
-  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #journals = new RecentlyUsed<Journal>({ entriesMax: journalsMax });
+  readonly #queues = new Map<string, Promise<unknown>>();
   /** The resources whose removal is in progress. Adding such a resource waits until the removal has finished. */
-  readonly #leaving = new Map<string, Promise<void>>();
+  readonly #beingRemoved = new Map<string, Promise<void>>();
   /** The latest removal of each resource kind, used to serialise removals. */
   readonly #removals = new Map<string, Promise<void>>();
 
@@ -51,12 +51,12 @@ export class JournalLedger implements Ledger {
 
   add(ref: ServiceRef, additions: readonly Owned[]): Promise<void> {
     const leaving = additions.flatMap(({ resources }) =>
-      resources.flatMap((each) => this.#leaving.get(each) ?? [])
+      resources.flatMap((each) => this.#beingRemoved.get(each) ?? [])
     );
     if (leaving.length > 0) return Promise.all(leaving).then(() => this.add(ref, additions));
-    return this.#inTurn(ref, async (path) => {
-      const book = await this.#book(path);
-      const items = new Map(book.items);
+    return this.#serialized(ref, async (path) => {
+      const journal = await this.#journal(path);
+      const items = new Map(journal.items);
       const changes: Change[] = [];
       for (const { item, resources } of additions) {
         const had = items.get(item) ?? [];
@@ -65,11 +65,11 @@ export class JournalLedger implements Ledger {
         changes.push({ item, add });
         items.set(item, [...had, ...add]);
       }
-      if (changes.length === 0 && book.lines > 0 && !book.isSynced) {
+      if (changes.length === 0 && journal.lines > 0 && !journal.isSynced) {
         await this.#context.files.append(path, "", { sync: true });
-        book.isSynced = true;
+        journal.isSynced = true;
       }
-      await this.#write(path, book, items, changes);
+      await this.#write(path, journal, items, changes);
     });
   }
 
@@ -87,13 +87,13 @@ export class JournalLedger implements Ledger {
 
   #change(
     ref: ServiceRef,
-    changed: (items: Book["items"]) => readonly Owned[],
+    changed: (items: Journal["items"]) => readonly Owned[],
   ): Promise<void> {
-    return this.#inTurn(ref, async (path) => {
-      const book = await this.#book(path);
-      const items = new Map(book.items);
+    return this.#serialized(ref, async (path) => {
+      const journal = await this.#journal(path);
+      const items = new Map(journal.items);
       const changes: Change[] = [];
-      for (const { item, resources } of changed(book.items)) {
+      for (const { item, resources } of changed(journal.items)) {
         const had = items.get(item) ?? [];
         const set = [...new Set(resources)];
         if (had.length === set.length && set.every((each) => had.includes(each))) continue;
@@ -101,32 +101,32 @@ export class JournalLedger implements Ledger {
         if (set.length > 0) items.set(item, set);
         else items.delete(item);
       }
-      await this.#write(path, book, items, changes);
+      await this.#write(path, journal, items, changes);
       // Delete an empty journal, including a journal that a crash left behind.
-      if (book.items.size > 0 || book.lines === 0) return;
+      if (journal.items.size > 0 || journal.lines === 0) return;
       await removeIfThere(this.#context, path);
       await this.#context.files.syncDirectory(parentOf(path));
-      this.#books.delete(path);
+      this.#journals.delete(path);
     });
   }
 
-  giveUp(ref: ServiceRef, given: GivenUp, remove: () => Promise<void>): Promise<boolean> {
+  giveUp(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean> {
     const { resource } = given;
     const kind = kindOf(resource);
     const before = this.#removals.get(kind) ?? Promise.resolve();
-    const done = before.then(() => this.#giveUp(ref, given, remove));
+    const done = before.then(() => this.#release(ref, given, remove));
     const settled = done.then(() => {}, () => {}).then(() => {
-      if (this.#leaving.get(resource) === settled) this.#leaving.delete(resource);
+      if (this.#beingRemoved.get(resource) === settled) this.#beingRemoved.delete(resource);
       if (this.#removals.get(kind) === settled) this.#removals.delete(kind);
     });
-    this.#leaving.set(resource, settled);
+    this.#beingRemoved.set(resource, settled);
     this.#removals.set(kind, settled);
     return done;
   }
 
-  async #giveUp(
+  async #release(
     ref: ServiceRef,
-    { items, resource }: GivenUp,
+    { items, resource }: ReleasedResource,
     remove: () => Promise<void>,
   ): Promise<boolean> {
     const isUsed = await this.#isUsedByOthers(ref, { items, resource });
@@ -135,9 +135,9 @@ export class JournalLedger implements Ledger {
     return !isUsed;
   }
 
-  async #isUsedByOthers(self: ServiceRef, { items, resource }: GivenUp): Promise<boolean> {
+  async #isUsedByOthers(self: ServiceRef, { items, resource }: ReleasedResource): Promise<boolean> {
     // Wait for pending writes, because one may create a service's first journal.
-    await Promise.all(this.#turns.values());
+    await Promise.all(this.#queues.values());
     for (const ref of await this.services()) {
       const isSelf = ref.namespace === self.namespace && ref.service === self.service;
       for (const [item, owned] of await this.of(ref)) {
@@ -149,8 +149,8 @@ export class JournalLedger implements Ledger {
 
   async of(ref: ServiceRef): Promise<ReadonlyMap<string, readonly string[]>> {
     let items: ReadonlyMap<string, readonly string[]> = new Map();
-    await this.#inTurn(ref, async (path) => {
-      items = (await this.#book(path)).items;
+    await this.#serialized(ref, async (path) => {
+      items = (await this.#journal(path)).items;
     });
     return items;
   }
@@ -159,58 +159,58 @@ export class JournalLedger implements Ledger {
     return servicesIn(this.#context, this.#directory, ".jsonl");
   }
 
-  #inTurn(ref: ServiceRef, work: (path: string) => Promise<void>): Promise<void> {
+  #serialized(ref: ServiceRef, work: (path: string) => Promise<void>): Promise<void> {
     const path = `${this.#directory}/${encodeName(ref.namespace)}/${encodeName(ref.service)}.jsonl`;
-    const done = (this.#turns.get(path) ?? Promise.resolve()).then(() =>
+    const done = (this.#queues.get(path) ?? Promise.resolve()).then(() =>
       guarded(this.#context, `update the ledger "${path}"`, () => work(path))
     );
     const settled = done.catch(() => {}).then(() => {
-      if (this.#turns.get(path) === settled) this.#turns.delete(path);
+      if (this.#queues.get(path) === settled) this.#queues.delete(path);
     });
-    this.#turns.set(path, settled);
+    this.#queues.set(path, settled);
     return done;
   }
 
-  async #book(path: string): Promise<Book> {
-    const known = this.#books.get(path);
+  async #journal(path: string): Promise<Journal> {
+    const known = this.#journals.get(path);
     if (known) return known;
-    let book = readBook(await readIfThere(this.#context, path) ?? "");
-    if (book.lines > 0 && book.items.size === 0) {
+    let journal = parseJournal(await readIfThere(this.#context, path) ?? "");
+    if (journal.lines > 0 && journal.items.size === 0) {
       // The agent crashed after writing the last line but before deleting the empty journal.
       await removeIfThere(this.#context, path);
-      book = readBook("");
+      journal = parseJournal("");
     }
-    this.#books.set(path, book);
-    return book;
+    this.#journals.set(path, journal);
+    return journal;
   }
 
   /** Appends the changes in one write, and updates the cached journal to `items` once the write is durable. */
   async #write(
     path: string,
-    book: Book,
-    items: Book["items"],
+    journal: Journal,
+    items: Journal["items"],
     changes: readonly Change[],
   ): Promise<void> {
     if (changes.length === 0) return;
     const { files } = this.#context;
-    if (book.lines === 0) await makeLastingDirectory(this.#context, parentOf(path));
-    const lead = book.isTorn ? "\n" : "";
+    if (journal.lines === 0) await makeDurableDirectory(this.#context, parentOf(path));
+    const lead = journal.isTorn ? "\n" : "";
     const text = changes.map((each) => `${JSON.stringify(each)}\n`).join("");
-    book.isTorn = true; // Stays set if the append fails.
+    journal.isTorn = true; // Stays set if the append fails.
     await files.append(path, `${lead}${text}`, { sync: true, mode: 0o600 });
-    if (book.lines === 0) await files.syncDirectory(parentOf(path));
-    book.isTorn = false;
-    book.isSynced = true;
-    book.lines += changes.length;
-    book.items = items;
-    if (book.lines > items.size + slackLines) await this.#compact(path, book);
+    if (journal.lines === 0) await files.syncDirectory(parentOf(path));
+    journal.isTorn = false;
+    journal.isSynced = true;
+    journal.lines += changes.length;
+    journal.items = items;
+    if (journal.lines > items.size + slackLines) await this.#compact(path, journal);
   }
 
   /** Rewrites the journal with one line per item. */
-  async #compact(path: string, book: Book): Promise<void> {
-    const lines = [...book.items].map(([item, set]) => `${JSON.stringify({ item, set })}\n`);
+  async #compact(path: string, journal: Journal): Promise<void> {
+    const lines = [...journal.items].map(([item, set]) => `${JSON.stringify({ item, set })}\n`);
     await replaceFile(this.#context, path, lines.join(""), 0o600);
-    book.lines = lines.length;
+    journal.lines = lines.length;
   }
 }
 
@@ -219,7 +219,7 @@ function kindOf(resource: string): string {
   return resource.split(":", 2).join(":");
 }
 
-function readBook(text: string): Book {
+function parseJournal(text: string): Journal {
   const items = new Map<string, readonly string[]>();
   const lines = text.split("\n").filter(Boolean);
   for (const line of lines) {

@@ -5,7 +5,7 @@
 import type { ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../_context.ts";
 import {
-  makeLastingDirectory,
+  makeDurableDirectory,
   parentOf,
   readIfThere,
   removeIfThere,
@@ -67,7 +67,7 @@ export class LocalMirror {
         }),
       write: (spec) =>
         guarded(context, `write "${path}"`, async () => {
-          await makeLastingDirectory(context, parentOf(path), 0o700);
+          await makeDurableDirectory(context, parentOf(path), 0o700);
           await removeIfThere(context, temporary);
           await context.files.writeNew(temporary, JSON.stringify(spec), { mode: 0o600 });
           await context.files.rename(temporary, path);

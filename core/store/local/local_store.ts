@@ -5,10 +5,10 @@ import { listNames, removeIfThere } from "../files/directories.ts";
 import { DocumentCache } from "../_document_cache.ts";
 import { plainCodec, type SpecCodec } from "../_document_text.ts";
 import { guarded } from "../files/file_problems.ts";
-import { KnownSince } from "../_known_since.ts";
+import { ObservedAge } from "../_known_since.ts";
 import { servicesIn } from "./service_files.ts";
 import { isTemporary } from "../files/temporary_files.ts";
-import { AsideRecords } from "./set_aside_records.ts";
+import { SetAsideRecordFiles } from "./set_aside_records.ts";
 import type { OwnDocument } from "../documents/types.ts";
 import type { MarkSpec } from "../documents.ts";
 import { decodeName, encodeName } from "../files/layout.ts";
@@ -17,7 +17,7 @@ import { LocalMirror } from "./local_mirror.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
 import type { AgentSpec, Ledger, OwnStore, PlacementsSpec, SetAside } from "../store.ts";
 
-export interface OwnStoreOptions {
+export interface LocalStoreOptions {
   readonly clock: Clock;
   readonly random: Random;
   /** File access for the host's local disk. */
@@ -31,8 +31,8 @@ export interface OwnStoreOptions {
 }
 
 /** Opens the host's local store. Only the host's agent may use it. */
-export function openOwnStore(options: OwnStoreOptions): OwnStore {
-  return new HostOwnStore(options);
+export function openOwnStore(options: LocalStoreOptions): OwnStore {
+  return new HostLocalStore(options);
 }
 
 const agentFix =
@@ -58,7 +58,7 @@ const agentCodec: SpecCodec<AgentSpec> = {
  */
 const cachedBytesMax = 1024 * 1024;
 
-class HostOwnStore implements OwnStore {
+class HostLocalStore implements OwnStore {
   readonly agent: OwnDocument<AgentSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
@@ -70,16 +70,16 @@ class HostOwnStore implements OwnStore {
   /** Each reconcile pass reads the documents of the previous pass, so only services that are changing need caching. */
   readonly #cache = new DocumentCache(cachedBytesMax);
 
-  constructor(options: OwnStoreOptions) {
+  constructor(options: LocalStoreOptions) {
     const { directory, configDirectory, ...rest } = options;
     this.#context = {
       ...rest,
       root: directory,
       lockWaitMs: lockWaitMsDefault,
-      lasting: new Set(),
+      syncedDirectories: new Set(),
       fileTime: {},
       isOnNfs: () => false,
-      knownSince: new KnownSince(rest.clock),
+      observedAge: new ObservedAge(rest.clock),
     };
     this.#placements = `${directory}/placements`;
     this.agent = new ReplacedDocument(
@@ -89,7 +89,7 @@ class HostOwnStore implements OwnStore {
       { isBare: true, damagedFix: agentFix },
     );
     this.ledger = new JournalLedger(this.#context);
-    this.aside = new AsideRecords(this.#context);
+    this.aside = new SetAsideRecordFiles(this.#context);
     this.mirror = new LocalMirror(this.#context);
     this.disks = new ReplacedDocument(
       this.#context,

@@ -1,5 +1,5 @@
 import type { StoreContext } from "../_context.ts";
-import { listNames, makeLastingDirectory } from "../files/directories.ts";
+import { listNames, makeDurableDirectory } from "../files/directories.ts";
 import { plainCodec, skipDamaged } from "../_document_text.ts";
 import { guarded } from "../files/file_problems.ts";
 import type { OwnDocument } from "../documents/types.ts";
@@ -11,11 +11,11 @@ import type { SetAside } from "../store.ts";
 const end = ".yaml";
 
 /** The records of this host's set-aside directories, with one file per record: `aside/3f9a01c2de.yaml`. */
-export class AsideRecords implements SetAside {
+export class SetAsideRecordFiles implements SetAside {
   readonly hours: OwnDocument<{ readonly hours: number }>;
   readonly #context: StoreContext;
   readonly #directory: string;
-  #isLasting = false;
+  #isSynced = false;
 
   constructor(context: StoreContext) {
     this.#context = context;
@@ -35,7 +35,7 @@ export class AsideRecords implements SetAside {
       `list "${this.#directory}"`,
       async () => {
         const listed = await listNames(this.#context, this.#directory);
-        if (listed.length > 0) await this.#makeLast();
+        if (listed.length > 0) await this.#syncOnce();
         return listed;
       },
     );
@@ -50,11 +50,11 @@ export class AsideRecords implements SetAside {
    * Syncs the directory once, because a killed agent may have left unsynced records that callers of `list` will rely
    * on.
    */
-  async #makeLast(): Promise<void> {
-    if (this.#isLasting) return;
-    await makeLastingDirectory(this.#context, this.#directory);
+  async #syncOnce(): Promise<void> {
+    if (this.#isSynced) return;
+    await makeDurableDirectory(this.#context, this.#directory);
     await this.#context.files.syncDirectory(this.#directory);
-    this.#isLasting = true;
+    this.#isSynced = true;
   }
 
   read(copy: string): Promise<AsideSpec | undefined> {

@@ -1,6 +1,6 @@
 import { compareStrings, type Json, type JsonObject } from "../../base/mod.ts";
 import type { StoreContext } from "../_context.ts";
-import { listNames, makeLastingDirectory, readIfThere } from "../files/directories.ts";
+import { listNames, makeDurableDirectory, readIfThere } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import type { AuditEntry } from "../documents.ts";
 import { encodeName, Layout } from "../files/layout.ts";
@@ -45,7 +45,7 @@ export class HostAuditLog implements AuditLog {
   #append(entry: AuditEntry): Promise<void> {
     return guarded(this.#context, "write the audit log", async () => {
       const { files, writer } = this.#context;
-      await makeLastingDirectory(this.#context, this.#directory, 0o700);
+      await makeDurableDirectory(this.#context, this.#directory, 0o700);
       const path = `${this.#directory}/${encodeName(writer.host)}.jsonl`;
       const lead = this.#mayBeTorn ? "\n" : "";
       this.#mayBeTorn = true;

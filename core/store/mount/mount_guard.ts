@@ -14,7 +14,7 @@ import { filesOnNfs } from "../_on_nfs.ts";
 import { Layout } from "../files/layout.ts";
 
 /** Writes within this interval share one mount check. */
-const seenMsMax = 500;
+const checkIntervalMs = 500;
 
 /**
  * The delays between retries after `ESTALE`. On GlusterFS, a file that another host removed is stale until the kernel's
@@ -31,20 +31,20 @@ const stalePausesMs = [0, 1_100, 1_100];
  * and removes any file that it created.
  */
 export function whileMounted(context: StoreContext, cluster: string): StoreContext {
-  const mounted = new MountedState(context, cluster);
+  const mounted = new MountGuard(context, cluster);
   const { files, locks } = context;
   const isOnNfs = (): boolean => mounted.isNfs;
   return {
     ...context,
     isOnNfs,
-    files: filesOnNfs({ ...context, isOnNfs, files: filesWhile(mounted, files) }),
+    files: filesOnNfs({ ...context, isOnNfs, files: guardedFiles(mounted, files) }),
     locks: {
       tryLock: async (path) => {
         await mounted.checkBefore();
         const lock = await locks.tryLock(path);
-        await mounted.checkMade(async () => {
+        await mounted.checkAfterCreate(async () => {
           await lock?.release();
-          await removeIfMade(files, path, 0);
+          await removeIfCreated(files, path, 0);
         });
         return lock;
       },
@@ -53,7 +53,7 @@ export function whileMounted(context: StoreContext, cluster: string): StoreConte
 }
 
 /** Checks that the state directory contains the expected cluster's state. */
-class MountedState {
+class MountGuard {
   readonly #context: StoreContext;
   readonly #cluster: string;
   readonly #path: string;
@@ -73,11 +73,11 @@ class MountedState {
 
   /** Checks the mount before a write, unless it was checked recently. */
   async checkBefore(): Promise<void> {
-    if (this.#context.clock.monotonicMs() - this.#seenMs >= seenMsMax) await this.check();
+    if (this.#context.clock.monotonicMs() - this.#seenMs >= checkIntervalMs) await this.check();
   }
 
   /** Checks the mount after a file was created. If the state is unmounted, calls `undo` to remove the file. */
-  async checkMade(undo: () => Promise<void>): Promise<void> {
+  async checkAfterCreate(undo: () => Promise<void>): Promise<void> {
     try {
       await this.check();
     } catch (error) {
@@ -159,7 +159,7 @@ class MountedState {
 }
 
 /** Removes a file if it contains only the bytes just written, which shows that this write created the file. */
-async function removeIfMade(files: Files, path: string, sizeBytes: number): Promise<void> {
+async function removeIfCreated(files: Files, path: string, sizeBytes: number): Promise<void> {
   if ((await files.stat(path))?.sizeBytes === sizeBytes) await files.remove(path);
 }
 
@@ -167,12 +167,12 @@ function sizeOf(content: string | Uint8Array): number {
   return typeof content === "string" ? new TextEncoder().encode(content).length : content.length;
 }
 
-function filesWhile(mounted: MountedState, files: Files): Files {
+function guardedFiles(mounted: MountGuard, files: Files): Files {
   /**
    * Runs a read, and checks the mount if the result is missing or empty, because a bare mount point may contain
    * directories too.
    */
-  const look = async <T>(read: () => Promise<T>): Promise<T> => {
+  const guardedRead = async <T>(read: () => Promise<T>): Promise<T> => {
     try {
       const found = await mounted.readFresh(read);
       const isNothing = found === undefined || (Array.isArray(found) && found.length === 0);
@@ -193,24 +193,24 @@ function filesWhile(mounted: MountedState, files: Files): Files {
     }
   };
   return {
-    readText: (path) => look(() => files.readText(path)),
-    readBytes: (path) => look(() => files.readBytes(path)),
-    readPart: (...args) => look(() => files.readPart(...args)),
-    list: (path) => look(() => files.list(path)),
-    stat: (path) => look(() => files.stat(path)),
+    readText: (path) => guardedRead(() => files.readText(path)),
+    readBytes: (path) => guardedRead(() => files.readBytes(path)),
+    readPart: (...args) => guardedRead(() => files.readPart(...args)),
+    list: (path) => guardedRead(() => files.list(path)),
+    stat: (path) => guardedRead(() => files.stat(path)),
     statMany: async (paths) => {
       const found = await mounted.readFresh(() => files.statMany(paths));
       if (found.some(Number.isNaN)) await mounted.check();
       return found;
     },
-    realPath: (path) => look(() => files.realPath(path)),
+    realPath: (path) => guardedRead(() => files.realPath(path)),
     writeNew: async (path, ...args) => {
       await change(() => files.writeNew(path, ...args));
-      await mounted.checkMade(() => files.remove(path));
+      await mounted.checkAfterCreate(() => files.remove(path));
     },
     append: async (path, content, ...args) => {
       await change(() => files.append(path, content, ...args));
-      await mounted.checkMade(() => removeIfMade(files, path, sizeOf(content)));
+      await mounted.checkAfterCreate(() => removeIfCreated(files, path, sizeOf(content)));
     },
     link: (...args) => change(() => files.link(...args)),
     rename: (...args) => change(() => files.rename(...args)),

@@ -1,7 +1,7 @@
 import { assert, fail } from "../../base/mod.ts";
 import type { FileInfo } from "../../ports/mod.ts";
 import type { StoreContext } from "../_context.ts";
-import { makeLastingDirectory, removeIfThere } from "../files/directories.ts";
+import { makeDurableDirectory, removeIfThere } from "../files/directories.ts";
 import { listAndSweep } from "../files/temporary_files.ts";
 import { type FileDigests, readPieces } from "../file_digests.ts";
 import { Layout } from "../files/layout.ts";
@@ -38,7 +38,7 @@ export async function largeFile(
  * Stores large files, by digest, that are uploaded before their package. Packages hard-link these files, so each file
  * is stored once and need not be uploaded again while any package uses it.
  */
-export class SentFiles {
+export class UploadedFiles {
   readonly #context: StoreContext;
   readonly #digests: FileDigests;
   readonly #directory: string;
@@ -58,7 +58,7 @@ export class SentFiles {
     const { digest, executable, attempt, sizeBytes, offset, bytes } = part;
     checkPackageSize(sizeBytes);
     const path = this.#pathOf(digest, executable);
-    if (await this.#wholeAt(path, digest)) return sizeBytes;
+    if (await this.#verifiedAt(path, digest)) return sizeBytes;
     const temporary = path.replace(/[^/]+$/, (name) => `.${name}.${attempt}.tmp`);
     const thereBytes = (await files.stat(temporary))?.sizeBytes ?? 0;
     if (bytes.length === 0 || thereBytes !== offset) return thereBytes;
@@ -77,7 +77,7 @@ export class SentFiles {
 
   /** Returns a completely uploaded file as a package file. */
   async find(digest: string, executable: boolean): Promise<PackageFile> {
-    const large = await this.#wholeAt(this.#pathOf(digest, executable), digest);
+    const large = await this.#verifiedAt(this.#pathOf(digest, executable), digest);
     if (large === undefined) {
       fail("STATE_PACKAGE_MISSING", {
         what: `Cannot find the file of digest "${digest}" of the package`,
@@ -92,7 +92,7 @@ export class SentFiles {
    * Returns the uploaded file if it matches its digest. A file that was modified through a package's hard link is
    * deleted, and must be uploaded again.
    */
-  async #wholeAt(path: string, digest: string): Promise<LargeFile | undefined> {
+  async #verifiedAt(path: string, digest: string): Promise<LargeFile | undefined> {
     const info = await this.#context.files.stat(path);
     if (info === undefined) return undefined;
     const found = await largeFile(this.#context, this.#digests, path, info);
@@ -102,8 +102,8 @@ export class SentFiles {
   }
 
   async #begin(): Promise<void> {
-    const { files, knownSince } = this.#context;
-    await makeLastingDirectory(this.#context, this.#directory);
+    const { files, observedAge: knownSince } = this.#context;
+    await makeDurableDirectory(this.#context, this.#directory);
     for (const name of await listAndSweep(this.#context, this.#directory)) {
       const path = `${this.#directory}/${name}`;
       const info = await files.stat(path);

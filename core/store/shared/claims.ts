@@ -3,7 +3,7 @@ import { writeYaml } from "../../yaml/mod.ts";
 import { type StoreContext, uniqueName } from "../_context.ts";
 import {
   listNames,
-  makeLastingDirectory,
+  makeDurableDirectory,
   readIfThere,
   removeIfThere,
 } from "../files/directories.ts";
@@ -55,7 +55,7 @@ export class LinkedClaims implements Claims {
     const attempt = uniqueName(this.#context);
     const claim = { kind, key, holder: { namespace, service, instance, epoch, at, attempt } };
     return guarded(this.#context, `claim ${kind}/${key}`, async () => {
-      await makeLastingDirectory(this.#context, `${this.#directory}/${encodeName(kind)}`);
+      await makeDurableDirectory(this.#context, `${this.#directory}/${encodeName(kind)}`);
       return await this.#underLock(() => this.#take(claim, isPlaced));
     });
   }

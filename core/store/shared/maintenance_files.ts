@@ -26,7 +26,7 @@ import type {
 } from "../schemas/maintenance.ts";
 
 /** Access to the maintenance documents. Agents of earlier versions do not read these documents. */
-export class UpkeepFiles {
+export class MaintenanceFiles {
   readonly #context: StoreContext;
   readonly #layout: Layout;
   readonly #known: { readonly seen: SeenGenerations; readonly cache: DocumentCache };

@@ -3,7 +3,7 @@ import { fail, type ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../_context.ts";
 import {
   listNames,
-  makeLastingDirectory,
+  makeDurableDirectory,
   parentOf,
   readIfThere,
   removeIfThere,
@@ -11,7 +11,7 @@ import {
 import type { DocumentCache } from "../_document_cache.ts";
 import { plainCodec } from "../_document_text.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
-import { sealText } from "../documents/checksum.ts";
+import { withChecksum } from "../documents/checksum.ts";
 import { replaceFile, temporaryPath } from "../files/temporary_files.ts";
 import type { Generations } from "../documents/types.ts";
 import type { GraphSpec, StateDocument } from "../documents.ts";
@@ -63,7 +63,7 @@ export class MirrorFiles {
   acknowledge(restore: string, host: string): Promise<void> {
     const directory = this.#acknowledgements(restore);
     return guarded(this.#context, "acknowledge the restore", async () => {
-      await makeLastingDirectory(this.#context, directory);
+      await makeDurableDirectory(this.#context, directory);
       await replaceFile(this.#context, `${directory}/${encodeName(host)}`, "");
     });
   }
@@ -140,7 +140,7 @@ export class MirrorFiles {
    */
   copyIn(copy: GenerationCopy, generation = copy.generation): Promise<void> {
     const { path } = copy;
-    const text = generation === copy.generation ? copy.text : sealText(
+    const text = generation === copy.generation ? copy.text : withChecksum(
       copy.text.replace(/^digest: .*\n/m, "").replace(
         /^generation: \d+$/m,
         `generation: ${generation}`,
@@ -150,7 +150,7 @@ export class MirrorFiles {
     return guarded(this.#context, `write "${target}"`, async () => {
       const { files } = this.#context;
       const temporary = temporaryPath(this.#context, target);
-      await makeLastingDirectory(this.#context, parentOf(target));
+      await makeDurableDirectory(this.#context, parentOf(target));
       try {
         await files.writeNew(temporary, text);
         await files.link(temporary, target);
@@ -184,7 +184,7 @@ export class MirrorFiles {
   copyInStatus(status: ServiceCopy["status"]): Promise<void> {
     return guarded(this.#context, "write the status of a service", async () => {
       for (const [path, text] of Object.entries(status)) {
-        await makeLastingDirectory(this.#context, parentOf(this.#absolute(path)));
+        await makeDurableDirectory(this.#context, parentOf(this.#absolute(path)));
         await replaceFile(this.#context, this.#absolute(path), text);
       }
     });

@@ -17,7 +17,7 @@ import type { LeftSpec, ResultsSpec, RunSpec } from "../schemas/runs.ts";
 import type { RunStore } from "../store.ts";
 
 /** The maximum number of hosts whose results are read or created concurrently. */
-const hostsAtOnceMax = 16;
+const concurrencyMax = 16;
 
 /** Stores the runs of each service in the service's directory. */
 export class RunFiles implements RunStore {
@@ -81,7 +81,7 @@ export class RunFiles implements RunStore {
     try {
       await mapAtOnce(
         hosts,
-        hostsAtOnceMax,
+        concurrencyMax,
         async (host) => {
           const results = this.results(ref, id, host);
           // Keep existing results, because a trigger may start the same run again after an agent restart.
@@ -101,7 +101,7 @@ export class RunFiles implements RunStore {
   ): Promise<ReadonlyMap<string, ResultsSpec>> {
     const found = await mapAtOnce(
       [...new Set(hosts)],
-      hostsAtOnceMax,
+      concurrencyMax,
       async (host) => [host, await this.results(ref, id, host).read()] as const,
     );
     return new Map(found.flatMap(([host, spec]) => spec ? [[host, spec] as const] : []));

@@ -42,7 +42,7 @@ export class ServiceRemoval {
     const last = await graphs.listed();
     let removal = last?.generation;
     if (isThere && !last?.spec.isRemoved) {
-      const spec = last?.spec ?? { serviceGeneration: 0, clout: nothing() };
+      const spec = last?.spec ?? { serviceGeneration: 0, clout: emptyClout() };
       const gone: GraphSpec = { ...spec, instances: [], isRemoved: true };
       const written = await graphs.write(gone, decidedOn?.generation ?? 0, { read: decidedOn });
       removal = written.generation;
@@ -67,14 +67,14 @@ export class ServiceRemoval {
     };
   }
 
-  isRemains(name: string): boolean {
+  isLeftover(name: string): boolean {
     return name.startsWith(asidePrefix) || name.startsWith(gonePrefix);
   }
 
   /** Completes all interrupted removals in a namespace's service directory. */
   async sweepAll(above: string): Promise<void> {
     for (const name of await this.#context.files.list(above).catch(() => [])) {
-      if (this.isRemains(name)) await this.sweep(above, name);
+      if (this.isLeftover(name)) await this.sweep(above, name);
     }
   }
 
@@ -148,7 +148,7 @@ export class ServiceRemoval {
   }
 }
 
-function nothing(): GraphSpec["clout"] {
+function emptyClout(): GraphSpec["clout"] {
   return jsonToClout({ format: 1, policies: [], outputs: {}, vertexes: [] });
 }
 

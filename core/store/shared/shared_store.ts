@@ -54,7 +54,7 @@ import { ReplacedDocument } from "../documents/replaced_document.ts";
 import { DirectoryPackages } from "../packages.ts";
 import { RunFiles } from "./run_files.ts";
 import type { AuditLog, Claims, EventLog, Packages, RunStore, Store } from "../store.ts";
-import { UpkeepFiles } from "./maintenance_files.ts";
+import { MaintenanceFiles } from "./maintenance_files.ts";
 
 const graphCodec: SpecCodec<GraphSpec> = {
   kind: "clout",
@@ -88,7 +88,7 @@ export class SharedStore implements Store {
   readonly packages: Packages;
   readonly audit: AuditLog;
   readonly runs: RunStore;
-  readonly upkeep: UpkeepFiles;
+  readonly upkeep: MaintenanceFiles;
   readonly mirror: MirrorFiles;
   readonly #context: StoreContext;
   readonly #layout: Layout;
@@ -113,7 +113,7 @@ export class SharedStore implements Store {
     this.audit = new HostAuditLog(context);
     const known = { seen: this.#seen, cache: this.#cache };
     this.runs = new RunFiles(context, this.#layout, known);
-    this.upkeep = new UpkeepFiles(context, this.#layout, known);
+    this.upkeep = new MaintenanceFiles(context, this.#layout, known);
     this.mirror = new MirrorFiles(context, this.#layout, known);
   }
 
@@ -132,7 +132,7 @@ export class SharedStore implements Store {
       const above = this.#layout.services(each);
       for (const name of await this.#fileNames(above, { withHidden: true })) {
         // Any reader completes an interrupted removal.
-        if (this.#removal.isRemains(name)) {
+        if (this.#removal.isLeftover(name)) {
           await this.#removal.sweep(above, name).catch(() => {});
         } else if (!name.startsWith(".")) {
           found.push({ namespace: each, service: decodeName(name) });
@@ -253,7 +253,7 @@ export class SharedStore implements Store {
       for (const name of ["wanted", "absence", "mirror/sequence"]) {
         this.#seen.delete(`${path}/${name}`);
       }
-      await this.#removeWhole(path, this.#layout.hosts);
+      await this.#renameAndRemove(path, this.#layout.hosts);
     });
   }
 
@@ -357,7 +357,7 @@ export class SharedStore implements Store {
       async () => {
         const path = this.#trustedAt(ref);
         this.#seen.delete(`${path}/nodes`);
-        await this.#removeWhole(path, this.#layout.trustedOf(ref.namespace));
+        await this.#renameAndRemove(path, this.#layout.trustedOf(ref.namespace));
       },
     );
   }
@@ -397,9 +397,9 @@ export class SharedStore implements Store {
   /** Removes the files that interrupted writes and removals left behind. */
   async sweep(): Promise<void> {
     await listAndSweep(this.#context, this.#layout.root);
-    await this.#removeRemains(this.#layout.hosts);
+    await this.#removeLeftovers(this.#layout.hosts);
     for (const namespace of await this.#names(this.#layout.trusted)) {
-      await this.#removeRemains(this.#layout.trustedOf(namespace));
+      await this.#removeLeftovers(this.#layout.trustedOf(namespace));
     }
     for (const namespace of await this.namespaces()) {
       await this.#removal.sweepAll(this.#layout.services(namespace));
@@ -420,17 +420,17 @@ export class SharedStore implements Store {
   }
 
   /** Renames a directory before deleting it, so that a partly deleted directory is never listed. */
-  async #removeWhole(path: string, above: string): Promise<void> {
+  async #renameAndRemove(path: string, above: string): Promise<void> {
     try {
       await this.#context.files.rename(path, `${above}/.removed-${uniqueName(this.#context)}`);
       await this.#context.files.syncDirectory(above);
     } catch (error) {
       if (!isFileError(error, "ENOENT")) throw error;
     }
-    await this.#removeRemains(above);
+    await this.#removeLeftovers(above);
   }
 
-  async #removeRemains(above: string): Promise<void> {
+  async #removeLeftovers(above: string): Promise<void> {
     const names = await this.#context.files.list(above).catch(() => []);
     for (const name of names) {
       if (name.startsWith(".removed-")) await removeTree(this.#context, `${above}/${name}`);
