@@ -1,8 +1,8 @@
 /**
- * Khutulun: a service orchestrator for machine clusters that speaks TOSCA 2.0.
+ * Khutulun: a service orchestrator for machine clusters, based on TOSCA 2.0.
  *
- * With `wiring/`, the one place that joins `core/platform/` to the rest; it reads arguments and environment. What an agent
- * needs is loaded when one is run, so that a command starts at once.
+ * This file and `core/wiring/` are the composition root: only they connect `core/platform/` to the other modules. The
+ * agent's code is imported lazily, so that commands start quickly.
  */
 import type { Connection } from "./core/api/mod.ts";
 import { fail } from "./core/base/mod.ts";
@@ -146,13 +146,13 @@ const surroundings: Surroundings = {
   },
 };
 
-/** Returns the context that commands go to; nothing where that is an agent of this host. */
+/** Returns the context that commands use, or `undefined` if they use this host's agent. */
 function contextOf(root: string | undefined): string | undefined {
   const context = Deno.env.get("KHUTULUN_CONTEXT") || userContexts().currentSync();
   return rootOf(root) !== undefined || context === "none" ? undefined : context;
 }
 
-/** A person's contexts are beside what other programs keep for that person, whoever runs the agent. */
+/** Contexts are stored in the user's XDG configuration directory, regardless of which user runs the agent. */
 function userContexts(): UserContexts {
   const config = Deno.env.get("XDG_CONFIG_HOME");
   return new UserContexts(
@@ -160,7 +160,7 @@ function userContexts(): UserContexts {
   );
 }
 
-/** Returns a way to the cluster of a context of this user's. */
+/** Connects to the cluster of one of the user's contexts. */
 function contextConnection(name: string): Connection {
   return lazyConnection(async () => {
     const text = userContexts().readSync(name);

@@ -7,7 +7,7 @@ import { adoptedName, adoptedTemplate } from "./adopted_template.ts";
 const agent = () => fakeAgent({ services: { outputs: () => Promise.resolve({}) } });
 const world = () => ({ connection: serveInMemory(agent()) });
 
-Deno.test("adopt shows what it will do, and does it after a yes alone", async () => {
+Deno.test("adopt prints its plan, and proceeds only after confirmation", async () => {
   const asked = ["adopt", "nginx.service"];
   const refused = await runInMemory(asked, { ...world(), typed: "n\n" });
   deepEqual([refused.code, refused.stdout, refused.written.size], [0, "", 0]);
@@ -28,7 +28,7 @@ Deno.test("adopt shows what it will do, and does it after a yes alone", async ()
   }
 });
 
-Deno.test("adopt changes nothing where it cannot ask, in a dry run, and where its name is taken", async () => {
+Deno.test("adopt changes nothing without a terminal, in a dry run, or if the service name is taken", async () => {
   const cases = [
     [["adopt", "nginx"], 2, /--yes/],
     [["adopt", "nginx", "--dry-run"], 0, /from package nginx/],
@@ -41,7 +41,7 @@ Deno.test("adopt changes nothing where it cannot ask, in a dry run, and where it
   }
 });
 
-Deno.test("the template of what is adopted is valid, whatever that is called and listens on", async () => {
+Deno.test("adopt generates a valid template for any unit name and set of ports", async () => {
   const found = { host: "h1", pid: 1, since: "2026-01-01T00:00:00Z" };
   const cases = [
     { ...found, unit: "nginx.service", ports: ["tcp/80", "udp/53", "tcp/8080"] },
@@ -56,7 +56,7 @@ Deno.test("the template of what is adopted is valid, whatever that is called and
   }
 });
 
-Deno.test("eject lists what each host keeps", async () => {
+Deno.test("eject lists the units, directories and ports that remain on each host", async () => {
   const { code, stdout } = await runInMemory(["eject", "hello", "--dry-run"], world());
   equal(code, 0);
   equal(

@@ -1,6 +1,6 @@
 import type { FoundService } from "../api/mod.ts";
 
-/** Names of ports that people know. */
+/** Node names for well-known ports. */
 const knownPorts: Readonly<Record<string, string>> = {
   "tcp/80": "http",
   "tcp/443": "https",
@@ -9,21 +9,21 @@ const knownPorts: Readonly<Record<string, string>> = {
   "udp/53": "dns-udp",
 };
 
-/** Returns a name for a service: that of its unit or container, as far as names of services may have it. */
+/** Derives a valid service name from the name of the unit or container. */
 export function adoptedName({ container, unit }: FoundService): string {
   const name = container ?? unit!.replace(/\.service$/, "");
   const plain = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-").replaceAll(/^-+|-+$/g, "");
   return plain.slice(0, 50).replace(/-$/, "") || "adopted";
 }
 
-/** Returns the nodes of its ports, by name. */
+/** Returns the listening ports (`tcp/80`), keyed by the name of their `Port` node. */
 export function adoptedPorts({ ports }: FoundService): ReadonlyMap<string, string> {
   return new Map(
     ports.map((key) => [knownPorts[key] ?? key.replace("tcp/", "port-").replace("/", "-"), key]),
   );
 }
 
-/** Returns the template that stands for something as it runs on its host. */
+/** Generates the template that describes a running unit or container, pinned to its current host. */
 export function adoptedTemplate(found: FoundService, name: string): string {
   const ports = [...adoptedPorts(found)].map(([node, key]): [string, string] =>
     node === name ? [`${node}-port`, key] : [node, key]

@@ -10,12 +10,11 @@ const modeFlag = {
   brief: "Use this systemd manager (default: system for root, user for others)",
 } as const;
 
-/** Which installed agent is meant. */
+/** Options that select the installed agent. */
 type InstalledFlags = Pick<SeedOptions, "root" | "mode">;
 
 type SeedFlags = SeedOptions & { readonly install?: boolean };
 
-/** Runs the agent, here or as a unit. */
 export const seedCommand = command<SeedFlags, []>({
   brief: "Run the agent of this host, and create a cluster if the host has none",
   load: async () => {

@@ -57,7 +57,6 @@ const add = command<AddAlertFlags, [string]>({
   },
 });
 
-/** `khutulun alert …`. */
 export const alertRoutes = group({
   brief: "Be told of problems by mail, webhook or a command",
   routes: {
@@ -80,7 +79,7 @@ export const alertRoutes = group({
   },
 });
 
-/** Without a time zone, that of the machine is meant on which it is typed. */
+/** Parses quiet hours such as `22:00-07:00`. The time zone defaults to that of the machine that runs the command. */
 function parseQuiet(text: string): NonNullable<Receiver["quiet"]> {
   const time = "([01]?\\d|2[0-4])(?::([0-5]\\d))?";
   const found = new RegExp(`^${time}-${time}(?: +(\\S+))?$`).exec(text.trim());

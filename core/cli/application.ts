@@ -2,7 +2,7 @@ import { type Application, type ApplicationText, buildApplication } from "@stric
 import type { CliContext } from "./command.ts";
 import { routes } from "./routes.ts";
 
-/** Returns all commands as the argument parser runs them, with texts of our own or the parser's. */
+/** Builds the argument parser for all commands. `text` replaces the parser's built-in messages. */
 export function buildKhutulun(text?: ApplicationText): Application<CliContext> {
   return buildApplication<CliContext>(routes, {
     name: "khutulun",

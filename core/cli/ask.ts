@@ -1,7 +1,7 @@
 import { fail } from "../base/mod.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** Asks at the terminal whether to go ahead; anything but a yes is a no. Without a terminal, `--yes` has to say it. */
+/** Asks a yes/no question at the terminal; the default is no. Fails without a terminal, where `--yes` is required. */
 export async function isWanted(it: Surroundings, question: string): Promise<boolean> {
   if (it.terminal === undefined) {
     fail("CLI_USAGE", {
@@ -15,7 +15,7 @@ export async function isWanted(it: Surroundings, question: string): Promise<bool
   return /^\s*y(es)?\s*$/i.test(new TextDecoder().decode(typed));
 }
 
-/** Asks at the terminal for a line that is not shown. */
+/** Prompts for a line with echo turned off, as for a password. */
 export async function askHidden(it: Surroundings, question: string): Promise<Uint8Array> {
   it.stderr.write(question);
   const show = it.terminal?.hideTyping();
@@ -29,7 +29,7 @@ export async function askHidden(it: Surroundings, question: string): Promise<Uin
   }
 }
 
-/** Returns the next line with its end; nothing after Ctrl-C or Ctrl-D. */
+/** Reads one line, including its line break. Returns `undefined` after Ctrl-C or Ctrl-D. */
 async function typedLine(it: Surroundings): Promise<Uint8Array | undefined> {
   const unsubscribe = it.onInterrupt(() => stopped.resolve({ done: true, value: undefined }));
   const stopped = Promise.withResolvers<ReadableStreamReadResult<Uint8Array>>();

@@ -24,7 +24,7 @@ async function show(line: string, cluster: Partial<typeof status>): Promise<stri
   return (await runInMemory(line.split(" "), { connection })).stdout;
 }
 
-Deno.test("cluster status begins with what needs a person", async () => {
+Deno.test("cluster status shows the problems that need attention first", async () => {
   const text = await show("cluster status", {
     phase: "degraded",
     causes: [cause],
@@ -50,7 +50,7 @@ mailer of shop has failed on bravo
   );
 });
 
-Deno.test("cluster status shows a screen of a large cluster, and all of it with -o wide", async () => {
+Deno.test("cluster status truncates the lists of a large cluster, unless -o wide is given", async () => {
   const [host] = status.hosts;
   const [service] = status.services;
   const many = {
@@ -74,7 +74,7 @@ Deno.test("cluster status shows a screen of a large cluster, and all of it with 
   assert.ok(length > 1_300, `${length} lines`);
 });
 
-Deno.test("cluster status shows the notes of an agent that knows of no causes", async () => {
+Deno.test("cluster status shows the notes of an older agent that reports no causes", async () => {
   const older = {
     ...status,
     notes: ['Host "bravo" is down'],

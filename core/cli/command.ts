@@ -13,23 +13,26 @@ import type { Surroundings } from "./surroundings.ts";
 import { commandHelp, groupHelp } from "./help.ts";
 import { usageOf, type UsageParameters } from "./usage.ts";
 
-/** What the argument parser hands to a command. */
+/** The context that the argument parser passes to a command. */
 export interface CliContext extends CommandContext {
   readonly surroundings: Surroundings;
-  /** The words before the one that is to be completed, where that is what is done. */
+  /** During shell completion: the words before the word being completed. */
   readonly typed?: readonly string[];
-  /** Set when the command is over. */
+  /** Set when the command has finished. */
   exitCode?: number;
 }
 
-/** What a command does: it returns its exit code, 0 where it returns nothing. A thrown problem is printed. */
+/** A command's implementation. It returns the exit code, which defaults to 0. Thrown problems are printed. */
 export type Action<Flags, Args extends BaseArgs> = (
   it: Surroundings,
   flags: Flags,
   ...args: Args
 ) => Promise<number | void>;
 
-/** One command, whose action is loaded when it is run. `usage` is worked out from the parameters where it is not told. */
+/**
+ * Declares a command. `load` imports the implementation only when the command runs, which keeps start-up fast. `usage`
+ * is derived from the parameters by default.
+ */
 export function command<
   Flags extends Readonly<Partial<Record<keyof Flags, unknown>>>,
   Args extends BaseArgs,
@@ -66,7 +69,7 @@ export function command<
   };
 }
 
-/** Commands under one word. `hidden` ones are for programs. */
+/** Declares a group of subcommands. `hidden` subcommands are meant for scripts and are left out of the help. */
 export function group<const Routes extends Record<string, RoutingTarget>>(parts: {
   readonly brief: string;
   readonly details?: string;

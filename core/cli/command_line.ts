@@ -2,7 +2,10 @@ import { shellLine } from "../base/mod.ts";
 import type { AgentFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** Returns a command to type next. It speaks to the same agent as the one that was typed: it may delete something there. */
+/**
+ * Formats a follow-up command for a hint. It keeps `--context` and `--root`, so that a destructive command cannot reach
+ * a different agent.
+ */
 export function commandLine(
   { context }: Surroundings,
   { root }: AgentFlags,

@@ -10,7 +10,6 @@ const scriptOf = (shell: Shell) =>
     parameters: {},
   });
 
-/** `khutulun completion …`. */
 export const completionRoutes = group({
   brief: "Print shell scripts that complete commands, options and names",
   hidden: { words: true },

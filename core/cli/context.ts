@@ -1,19 +1,19 @@
 import { fail } from "../base/mod.ts";
 
-/** How a cluster is spoken to from far away. Its certificate says whether it may only read. */
+/** The endpoints and credentials for a remote cluster. The certificate determines whether access is read-only. */
 export interface Context {
   readonly format: 1;
   readonly name: string;
   readonly cluster: { readonly id: string; readonly name: string };
-  /** `address:port` of hosts. */
+  /** The `address:port` of each host. */
   readonly endpoints: readonly string[];
-  /** PEM. */
+  /** The cluster's CA certificate. This field and the next two are in PEM format. */
   readonly authority: string;
   readonly certificate: string;
   readonly privateKey: string;
 }
 
-/** Whether a context can be called so; its name stands in a file's name and in a certificate. */
+/** Whether a context name is valid. The name is used in a file name and in a certificate. */
 export function isContextName(name: string): boolean {
   return /^[A-Za-z0-9]([A-Za-z0-9.-]{0,61}[A-Za-z0-9])?$/.test(name) && name !== "none";
 }
@@ -22,13 +22,13 @@ export function formatContext(context: Context): string {
   return `${JSON.stringify(context, null, 2)}\n`;
 }
 
-/** Returns the context of a text; `file` is where it came from. */
+/** Parses a context file. `file` is used in the error message. */
 export function parseContext(text: string, file: string): Context {
   let json: Partial<Context> | null = null;
   try {
     json = JSON.parse(text);
   } catch {
-    // said below
+    // Reported below as an invalid context.
   }
   const isWhole = json?.format === 1 && Array.isArray(json.endpoints) &&
     typeof json.cluster?.id === "string" && isContextName(String(json.name)) &&

@@ -3,8 +3,8 @@ import type { Surroundings } from "./surroundings.ts";
 import { withAgent } from "./with_agent.ts";
 
 /**
- * Whether `-n 5` was to say how many, as it does to `journalctl`, `tail` and `docker logs`: here it is `--namespace`
- * everywhere, and there is no such namespace.
+ * Detects `-n 5` meant as a line count, as in `journalctl` or `tail`. Here `-n` means `--namespace`, so this is true if
+ * the value is a number and no such namespace exists.
  */
 export async function isCountAsNamespace(
   it: Surroundings,

@@ -54,7 +54,10 @@ function parsePort(text: string): number {
   throw new SyntaxError(`"${text}" is not a port: use a number from 1 to 65535`);
 }
 
-/** Returns the address of a proxy. Pages name all that they load from the root on, and a cookie needs TLS to be safe. */
+/**
+ * Parses the proxy's URL. It must have no path, because the pages use absolute URLs, and must be HTTPS to protect the
+ * cookie.
+ */
 function parseProxy(text: string): string {
   const url = URL.parse(text);
   const isWhole = url?.protocol === "https:" && url.pathname === "/" && !url.search && !url.hash;

@@ -6,7 +6,7 @@ import type { DashboardOptions } from "./surroundings.ts";
 const readPage = () => Promise.resolve(new TextEncoder().encode("<!doctype html>"));
 const reader = { role: "reader", name: "wall", from: "10.0.0.9" } as const;
 
-/** Runs the command until Ctrl-C; `during` is called while it serves. */
+/** Runs the command until Ctrl-C. `during` is called while the dashboard is being served. */
 async function run(
   args: readonly string[],
   world: CliWorld = {},
@@ -36,7 +36,7 @@ async function run(
   return { ...ended, served };
 }
 
-Deno.test("dashboard prints one address, opens the browser, and ends by Ctrl-C", async () => {
+Deno.test("dashboard prints one URL, opens the browser, and exits on Ctrl-C", async () => {
   const opened: string[] = [];
   const openBrowser = (url: string) => opened.push(url) > 0;
   const { code, stdout, stderr, served } = await run(["dashboard"], { openBrowser });
@@ -48,7 +48,7 @@ Deno.test("dashboard prints one address, opens the browser, and ends by Ctrl-C",
   assert.equal(opened.length, 1);
 });
 
-Deno.test("dashboard over SSH names the command that opens it on the other machine", async () => {
+Deno.test("dashboard in an SSH session prints the tunnel command for the client machine", async () => {
   const sshSession = { address: "10.0.0.1", onEnd: () => () => {} };
   const env = { USER: "ann" };
   const { stderr } = await run(["dashboard"], { env, sshSession });
@@ -63,7 +63,7 @@ Deno.test("dashboard over SSH names the command that opens it on the other machi
   assert.match(root.stderr, /ssh -t -L \S+ ann@10\.0\.0\.1 sudo khutulun dashboard /);
 });
 
-Deno.test("dashboard for other devices needs a read-only context and a proxy, and prints an address for each", async () => {
+Deno.test("dashboard --listen requires a read-only context and a proxy, and prints a new URL for each device", async () => {
   const proxied = ["--listen", "10.0.0.5", "--behind-proxy", "https://wall.example.org/"];
   const full = await run(["dashboard", ...proxied]);
   assert.deepEqual([full.code, full.served.length], [2, 0]);
@@ -93,7 +93,7 @@ Deno.test("dashboard for other devices needs a read-only context and a proxy, an
   }
 });
 
-Deno.test("dashboard says that an older agent has none", async () => {
+Deno.test("dashboard fails with advice to upgrade if the agent is too old to have a dashboard", async () => {
   const { code, stdout, stderr } = await run(["dashboard"], {
     connection: serveInMemory(fakeAgent()),
   });
@@ -102,7 +102,7 @@ Deno.test("dashboard says that an older agent has none", async () => {
   assert.match(stderr, /khutulun install/);
 });
 
-Deno.test("dashboard ends with the SSH session in which it was typed", async () => {
+Deno.test("dashboard exits when its SSH session ends", async () => {
   const onEnd = (callback: () => void) => {
     callback();
     return () => {};

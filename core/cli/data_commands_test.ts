@@ -19,7 +19,7 @@ async function run(line: string, overrides: FakeAnswers = {}, world: CliWorld = 
   return { asked: agent.calls, ...ended };
 }
 
-/** An agent with this data. */
+/** Returns the responses of a fake agent that has these data directories. */
 function having(...rows: readonly DataView[]): FakeAnswers {
   return { data: { list: () => Promise.resolve([...rows]) } };
 }
@@ -30,7 +30,7 @@ async function checkUsage(line: string, expected: RegExp): Promise<void> {
   assert.match(stderr, expected, line);
 }
 
-Deno.test("data commands say what is wrong with a command line, and ask for nothing", async () => {
+Deno.test("data commands report usage errors without calling the agent", async () => {
   await checkUsage("data lst", /Did you mean "list"\?/);
   await checkUsage("dta list", /Did you mean "data"\?/);
   await checkUsage("data list a b", /Unexpected argument "b"/);
@@ -49,7 +49,7 @@ Deno.test("data commands say what is wrong with a command line, and ask for noth
   await checkUsage("data purge Hello", /Invalid service name "Hello"/);
 });
 
-Deno.test("data list shows who uses data, until when it is kept, and its path last", async () => {
+Deno.test("data list shows each directory's users or retention date, with the path in the last column", async () => {
   const left: DataView = { ...usedData, directory: "data-1", host: "gamma", state: "left" };
   const purging: DataView = { ...asideData, directory: "data-2", state: "purging" };
   const rows = having(usedData, asideData, { ...left, path: undefined }, purging);
@@ -68,7 +68,7 @@ Deno.test("data list shows who uses data, until when it is kept, and its path la
   );
 });
 
-Deno.test("data commands tell of a disk that is not mounted", async () => {
+Deno.test("data list and service delete report a disk that is not mounted", async () => {
   const unmounted = "/srv";
   const left: DataView = { ...asideData, state: "left", unmounted, until: undefined };
   const rows = having({ ...usedData, unmounted }, left);
@@ -89,7 +89,7 @@ Deno.test("data commands tell of a disk that is not mounted", async () => {
   assert.match(purged.stdout, /^Will delete data-0 .* when its disk is mounted again\n$/);
 });
 
-Deno.test("data list narrows to a service, and prints every form of -o", async () => {
+Deno.test("data list filters by service, and supports every output format", async () => {
   assert.deepEqual((await run("data list team/shop")).asked, [
     ["data.list", { namespace: "team", service: "shop" }],
   ]);
@@ -106,7 +106,7 @@ Deno.test("data list narrows to a service, and prints every form of -o", async (
   assert.equal(none.stderr, "There are no directories with data\n");
 });
 
-Deno.test("data restore waits until the service is ready with its data", async () => {
+Deno.test("data restore waits until the service is ready again", async () => {
   const { code, stdout, stderr, asked } = await run("data restore hello data-0 --copy 7f3c");
   assert.deepEqual(asked, [
     ["data.restore", ref, { directory: "data-0", copy: "7f3c" }],
@@ -121,7 +121,7 @@ Deno.test("data restore waits until the service is ready with its data", async (
   assert.deepEqual(JSON.parse(json), { generation: 3, changed: true, problems: [] });
 });
 
-Deno.test("data restore tells why an agent refuses", async () => {
+Deno.test("data restore prints the problem if the agent rejects the request", async () => {
   const { code, stdout, stderr } = await run("data restore hello", {
     data: { restore: () => fail("AGENT_SERVICE_UNKNOWN", { what: 'There is no service "hello"' }) },
   });
@@ -129,7 +129,7 @@ Deno.test("data restore tells why an agent refuses", async () => {
   assert.match(stderr, /^AGENT_SERVICE_UNKNOWN\n/);
 });
 
-Deno.test("data purge without --confirm lists what it would delete, and the command that does", async () => {
+Deno.test("data purge without --confirm lists the matching data and prints the command that deletes it", async () => {
   const { code, stdout, stderr, asked } = await run("data purge hello data-0 --older-than 1s");
   assert.deepEqual([code, asked], [2, [["data.list", ref]]]);
   assert.match(
@@ -142,7 +142,7 @@ Deno.test("data purge without --confirm lists what it would delete, and the comm
   );
 });
 
-Deno.test("data purge lists only what all conditions are true of", async () => {
+Deno.test("data purge lists only data that matches all filters", async () => {
   const check = async (line: string) => {
     const { code, stdout, stderr } = await run(line);
     assert.deepEqual([code, stdout], [0, ""], line);
@@ -154,7 +154,7 @@ Deno.test("data purge lists only what all conditions are true of", async () => {
   assert.equal((await run("data purge hello -o json", having(usedData))).stdout, "[]\n");
 });
 
-Deno.test("data purge names a command for the same agent", async () => {
+Deno.test("data purge keeps --root and --context in the command that it suggests", async () => {
   const fixOf = async (line: string, world: CliWorld = {}) =>
     (await run(line, {}, world)).stderr.match(/fix: {2}(.*)\n/)?.[1];
   const local = "data purge -n default --copy 7f3c --root /tmp/one";
@@ -169,7 +169,7 @@ Deno.test("data purge names a command for the same agent", async () => {
   );
 });
 
-Deno.test("data purge --confirm deletes, and tells which hosts could not be asked", async () => {
+Deno.test("data purge --confirm deletes the data, and reports unreachable hosts", async () => {
   const { code, stdout, asked } = await run("data purge hello data-0 --older-than 7d --confirm");
   const week = 7 * 24 * 60 * 60 * 1_000;
   assert.deepEqual(asked, [["data.purge", { ...ref, directory: "data-0", olderThanMs: week }]]);
@@ -191,7 +191,7 @@ Deno.test("data purge --confirm deletes, and tells which hosts could not be aske
   assert.match(none.stderr, /^Nothing to delete/);
 });
 
-Deno.test("service delete says what was set aside, and how to restore or delete it", async () => {
+Deno.test("service delete lists the data that was set aside, with commands to restore or purge it", async () => {
   const { code, stdout, asked } = await run("service delete hello");
   assert.deepEqual([code, asked.map(([name]) => name)], [0, [
     "services.delete",
@@ -208,7 +208,7 @@ Deno.test("service delete says what was set aside, and how to restore or delete 
   ]);
 });
 
-Deno.test("service delete names many directories in lines of a terminal, older ones apart", async () => {
+Deno.test("service delete wraps a long list of directories, and lists older data separately", async () => {
   const rows = Array.from({ length: 30 }, (_, at) => ({ ...asideData, directory: `data-${at}` }));
   const older = { ...asideData, until: "2026-01-09", sizeBytes: undefined };
   const { stdout } = await run("service delete hello", having(older, ...rows));
@@ -221,7 +221,7 @@ Deno.test("service delete names many directories in lines of a terminal, older o
   assert.ok(lines.includes("Older data is set aside until 9 January: data-0 on beta"), stdout);
 });
 
-Deno.test("service delete says nothing of data where none was set aside, or nobody reads it", async () => {
+Deno.test("service delete does not mention data if none was set aside or the output is for a script", async () => {
   const check = async (line: string, overrides: FakeAnswers, expected: RegExp) => {
     const { code, stdout, asked } = await run(line, overrides);
     assert.equal(code, 0, line);
@@ -240,12 +240,12 @@ Deno.test("service delete says nothing of data where none was set aside, or nobo
   assert.deepEqual(isAsked, [false, false, false, false]);
 });
 
-Deno.test("service delete --purge asks for the data to be deleted too", async () => {
+Deno.test("service delete --purge asks the agent to delete the data too", async () => {
   const { asked } = await run("service delete hello --purge --no-wait");
   assert.deepEqual(asked, [["services.delete", ref, { purge: true }]]);
 });
 
-Deno.test("service delete succeeds where an agent of an earlier version knows nothing of data", async () => {
+Deno.test("service delete succeeds with an older agent that has no data API", async () => {
   const connection = serveInMemory(fakeAgent());
   const { code, stdout, stderr } = await run("service delete hello", {}, {
     connection: {
@@ -258,7 +258,7 @@ Deno.test("service delete succeeds where an agent of an earlier version knows no
   assert.match(stdout, /^Deleted "hello" .*\n$/);
 });
 
-Deno.test("service delete succeeds where it cannot tell what was set aside, and says why", async () => {
+Deno.test("service delete succeeds but prints the problem if the set-aside data cannot be listed", async () => {
   const { code, stderr } = await run("service delete hello", {
     data: { list: () => fail("STATE_UNREACHABLE", { what: "Cannot read the state" }) },
   });
@@ -266,7 +266,7 @@ Deno.test("service delete succeeds where it cannot tell what was set aside, and 
   assert.match(stderr, /STATE_UNREACHABLE/);
 });
 
-Deno.test("data restore --from takes a whole path, asks until the backup is read, and wants --confirm", async () => {
+Deno.test("data restore --from requires --confirm, sends an absolute path, and polls until the backup is read", async () => {
   const world = { directory: "/root/backups" };
   const refused = await run("data restore hello data-0 --from ../b.tar --to beta", {}, world);
   assert.deepEqual([refused.code, refused.asked], [2, []]);
@@ -295,7 +295,7 @@ Deno.test("data restore --from takes a whole path, asks until the backup is read
   assert.deepEqual([first.from.path, first.to, others], ["/root/b.tar", "beta", [first, first]]);
 });
 
-Deno.test("service stop and start say what they have done, and what was so already", async () => {
+Deno.test("service stop and service start report whether they changed anything", async () => {
   const stopped = await run("service stop hello web-0");
   assert.deepEqual(stopped.asked[0], ["services.stop", ref, { instances: ["web-0"] }]);
   assert.match(stopped.stdout, /^Stopped web-0 of "hello" \(generation 3/);

@@ -48,7 +48,7 @@ export type ExportFlags = AgentFlags & NamespaceFlags & {
 
 export type PurgeFlags = DataFlags & {
   readonly copy?: string;
-  /** As it was typed: `7d`. */
+  /** The duration as typed, such as `7d`. */
   readonly olderThan?: string;
   readonly confirm?: boolean;
 };
@@ -240,7 +240,6 @@ const purge = command<PurgeFlags, [string?, string?]>({
   },
 });
 
-/** `khutulun data …`. */
 export const dataRoutes = group({
   brief: "Manage the data of services, including data set aside",
   routes: {

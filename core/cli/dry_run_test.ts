@@ -1,4 +1,4 @@
-/** Commands that show beforehand what they would do, and what can be changed. */
+/** Runs a command line against a fake agent. */
 import assert from "node:assert/strict";
 import { fail } from "../base/mod.ts";
 import {
@@ -14,7 +14,7 @@ async function run(line: string, overrides: FakeAnswers = {}) {
   return { agent, ...await runInMemory(line.split(" "), { connection: serveInMemory(agent) }) };
 }
 
-Deno.test("--dry-run of every change of a service prints its plan, as service plan does", async () => {
+Deno.test("every service change with --dry-run prints the same plan as service plan", async () => {
   const { stdout: expected } = await run("service plan hello tiny");
   const changes = ["restart", "restart hello web-0", "stop", "start", "delete", "rollback"];
   const lines = changes.map((each) => `service ${each}${each.includes(" ") ? "" : " hello"}`);
@@ -31,7 +31,7 @@ Deno.test("--dry-run of every change of a service prints its plan, as service pl
   assert.equal(hosts[0].steps[0].text, "write /units/web.service (0644)");
 });
 
-Deno.test("--dry-run of a change of a host prints what becomes of services", async () => {
+Deno.test("a host change with --dry-run prints the plans of the affected services", async () => {
   const drain = await run("host drain alpha --dry-run");
   assert.match(drain.stdout, /^Plan for "hello", a new service\n/);
   assert.deepEqual(drain.agent.calls.at(-1), [
@@ -46,7 +46,7 @@ Deno.test("--dry-run of a change of a host prints what becomes of services", asy
   assert.deepEqual([plans.length, plans[0].saved], [1, undefined]);
 });
 
-Deno.test("--dry-run says that an older agent cannot do it", async () => {
+Deno.test("--dry-run fails with advice to upgrade if the agent is too old to support it", async () => {
   const what = 'Invalid body of the request: Unrecognized key: "dryRun"';
   const refuse = () => fail("API_BAD_REQUEST", { what, where: { path: "body" } });
   const answers = { services: { restart: refuse }, hosts: { change: refuse } };
@@ -60,7 +60,7 @@ Deno.test("--dry-run says that an older agent cannot do it", async () => {
   }
 });
 
-Deno.test("-o wide shows of a file that is there the lines that change", async () => {
+Deno.test("service plan -o wide shows a diff for a file that already exists", async () => {
   const [host] = plan.hosts;
   const [write] = host.steps;
   const steps = [{ ...write, before: "[Service]\nA=a\n" }];
@@ -73,7 +73,7 @@ Deno.test("-o wide shows of a file that is there the lines that change", async (
   );
 });
 
-Deno.test("service inputs shows inputs, and which nodes can be scaled", async () => {
+Deno.test("service inputs shows the inputs and the nodes that can be scaled", async () => {
   const { stdout } = await run("service inputs hello");
   assert.equal(
     stdout.replaceAll(/ +\n/g, "\n"),

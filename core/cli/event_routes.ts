@@ -13,7 +13,7 @@ import {
 } from "./flags.ts";
 import { sinceForms } from "./point_in_time.ts";
 
-/** Which events are shown, and how. */
+/** The options of `event list`. */
 export interface EventFlags {
   readonly limit?: number;
   readonly since?: string;

@@ -1,4 +1,4 @@
-/** What a command's exit code means. They are stable: scripts may count on them. */
+/** Exit codes. Scripts rely on them, so they must not change. */
 export const exitCodes = {
   ok: 0,
   failed: 1,
@@ -13,7 +13,7 @@ export const exitCodes = {
   brokenPipe: 141,
 } as const;
 
-/** Each code with its meaning, as `khutulun help exit-codes` prints it. */
+/** The descriptions that `khutulun help exit-codes` prints. */
 export const exitCodeMeanings: readonly (readonly [number, string])[] = [
   [exitCodes.ok, "Done, or no changes needed"],
   [exitCodes.failed, "The command failed: the problem names the host and the reason"],

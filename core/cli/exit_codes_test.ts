@@ -4,7 +4,7 @@ import { exitCodeOf } from "../api/mod.ts";
 import { problem } from "../base/mod.ts";
 import { exitCodeMeanings, exitCodes } from "./exit_codes.ts";
 
-Deno.test("the unit of an agent is not started again where the host is of no cluster any more", () => {
+Deno.test("systemd does not restart the agent if the host has left its cluster", () => {
   const unit = agentUnit({
     mode: "system",
     executable: "/khutulun",
@@ -16,7 +16,7 @@ Deno.test("the unit of an agent is not started again where the host is of no clu
   assert.equal(exitCodeOf([refused]), exitCodes.notMember);
 });
 
-Deno.test("docs/cli.md says of the exit codes what the program says", async () => {
+Deno.test("the exit code table in docs/cli.md matches the program", async () => {
   const page = await Deno.readTextFile(new URL("../../docs/cli.md", import.meta.url));
   const rows = [...page.matchAll(/^\| (\d+) +\| (.*?) +\|$/gm)].map(([, code, meaning]) =>
     [Number(code), meaning.replaceAll("`", "")] as const

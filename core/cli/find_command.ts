@@ -1,14 +1,14 @@
 import { routes } from "./routes.ts";
 
-/** A command among what was typed. */
+/** A command found at the start of a command line. */
 export interface FoundCommand {
-  /** How many words name it: 2 for `service show`. */
+  /** The number of words in the command's name: 2 for `service show`. */
   readonly words: number;
-  /** `service show NAME`. */
+  /** Usage lines, such as `service show NAME`. */
   readonly usages: readonly string[];
 }
 
-/** Returns the command that the first words name, where they name one. */
+/** Returns the command that the leading words name, or `undefined` if they name none. */
 export function findCommand(words: readonly string[]): FoundCommand | undefined {
   let map = routes;
   for (const [at, word] of words.entries()) {
@@ -18,7 +18,7 @@ export function findCommand(words: readonly string[]): FoundCommand | undefined 
       map = target;
       continue;
     }
-    // Our own commands look at the prefix alone; see `command()`.
+    // The `formatUsageLine` that `command()` defines reads only `prefix`.
     const args = { prefix: words.slice(0, at + 1) } as never;
     const usages = target.formatUsageLine(args).split("\n").map((line) => line.trim());
     return { words: at + 1, usages };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { runInMemory } from "../../tests/support/fake_surroundings.ts";
 import { findCommand } from "./find_command.ts";
 
-Deno.test("findCommand() knows where the name of a command ends", () => {
+Deno.test("findCommand() returns the length of a command's name and its usage lines", () => {
   assert.deepEqual(findCommand(["seed", "extra"]), { words: 1, usages: ["seed"] });
   assert.deepEqual(findCommand(["cluster", "token", "revoke", "x"]), {
     words: 3,
@@ -14,7 +14,7 @@ Deno.test("findCommand() knows where the name of a command ends", () => {
   }
 });
 
-Deno.test("a wrong command line is told with the help or the usage of its own command", async () => {
+Deno.test("a usage error refers to the help or usage line of the command that was typed", async () => {
   const cases: [string, RegExp, RegExp][] = [
     ["service exec clock clock-0", /An argument is missing/, /exec \[-it\] NAME INSTANCE -- /],
     ["service show", /argument NAME is missing/, /Usage: khutulun service show NAME\n/],

@@ -8,7 +8,7 @@ import {
 import { namespaceNames } from "./completion/live_names.ts";
 import { type OutputFormat, outputFormats } from "./render/output.ts";
 
-/** Which agent is spoken to. */
+/** Options that select the agent to connect to. */
 export interface AgentFlags {
   readonly root?: string;
 }
@@ -97,17 +97,17 @@ export const inputsFlag = {
   brief: "Read inputs from a YAML file; --input overrides them",
 } as const;
 
-/** Returns a flag that is off unless it is given. */
+/** Declares a boolean flag that defaults to off. */
 export function switchFlag(brief: string) {
   return { kind: "boolean", optional: true, withNegated: false, brief } as const;
 }
 
-/** Returns a flag that takes a text, and may be left out. */
+/** Declares an optional flag with a string value. */
 export function textFlag(placeholder: string, brief: string) {
   return { kind: "parsed", parse: String, optional: true, placeholder, brief } as const;
 }
 
-/** Returns the milliseconds of a duration on the command line. */
+/** Parses a positive duration into milliseconds. */
 export function parseTimeout(text: string): number {
   const durationMs = parseDurationMs(text);
   if (durationMs === undefined || durationMs <= 0) {
@@ -116,12 +116,12 @@ export function parseTimeout(text: string): number {
   return durationMs;
 }
 
-/** Returns a duration that may be none at all, as `0s`. */
+/** Parses a duration into milliseconds, allowing `0s`. */
 export function parseSpan(text: string): number {
   return parseDurationMs(text) === 0 ? 0 : parseTimeout(text);
 }
 
-/** Reads a number of bytes as people write it: `50M`, `1.5G`, `200 kB`, and `32GiB` in powers of two. */
+/** Parses a size such as `50M`, `1.5G` or `200 kB` (decimal), or `32GiB` (binary), into bytes. */
 export function parseBytes(text: string): number {
   const [, number, unit = "", binary] = /^(\d+(?:\.\d+)?) ?([kKMGT]?)(?:(i)?B)?$/.exec(text) ?? [];
   const step = binary ? 1_024 : 1_000;
@@ -130,19 +130,19 @@ export function parseBytes(text: string): number {
   throw new SyntaxError(`"${text}" is not a size: use 50M or 1G`);
 }
 
-/** Returns a duration as it was typed, for a command that is to be typed again. */
+/** Validates a duration but keeps its text, so that a hint can repeat the option as typed. */
 export function parseDurationText(text: string): string {
   parseTimeout(text);
   return text;
 }
 
-/** Returns a count on the command line. */
+/** Parses a non-negative integer of up to six digits. */
 export function parseCount(text: string): number {
   if (!/^\d{1,6}$/.test(text)) throw new SyntaxError(`"${text}" is not a number`);
   return Number(text);
 }
 
-/** Returns a count that is not 0. */
+/** Parses a positive integer. */
 export function parsePositive(text: string): number {
   const count = parseCount(text);
   if (count === 0) throw new SyntaxError(`"${text}" is not a number above 0`);
@@ -156,7 +156,7 @@ export function parseLabel(text: string): string {
   return text;
 }
 
-/** Returns the service that `NAME` or `NAMESPACE/NAME` means. */
+/** Parses a service reference: `NAME` or `NAMESPACE/NAME`. `namespace` is the value of `--namespace`. */
 export function parseRef(text: string, namespace: string | undefined): ServiceRef {
   const [first, second, ...rest] = text.split("/");
   const ref = second === undefined

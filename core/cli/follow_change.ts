@@ -15,8 +15,8 @@ import { showProgress } from "./show_progress.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 /**
- * Shows progress until the generation is settled, or what is left of it waits for a host or for a stopped instance.
- * Throws the problem that it failed with, or that time is over. Prints warnings that came up meanwhile, and adds them to `problems`.
+ * Shows progress until a generation has settled, or until the remaining work waits for a host or a stopped instance.
+ * Throws on failure or timeout. Prints new data-loss warnings and appends them to `problems`.
  */
 export async function followChange(
   it: Surroundings,

@@ -1,18 +1,17 @@
 import type { UsageFlag, UsageParameters } from "./usage.ts";
 
-/** What the help of a command or of a group is made of; lines are as long as they get, see `wrapText`. */
+/** The text of a command's or group's help. Lines are not wrapped yet; `wrapText` does that. */
 export interface HelpParts {
-  /** Without "khutulun": `service show NAME`. */
+  /** Usage lines without the program name, such as `service show NAME`. */
   readonly usages: readonly string[];
   readonly brief: string;
-  /** Paragraphs. */
+  /** The longer description, in paragraphs. */
   readonly details?: string;
 }
 
-/** Options that nearly every command takes: they come last. */
+/** Options that nearly every command takes. The help lists them last. */
 const common = ["namespace", "output", "root"];
 
-/** Returns the help of one command. */
 export function commandHelp(
   parts: HelpParts,
   { flags = {}, aliases = {}, positional }: UsageParameters,
@@ -34,7 +33,6 @@ export function commandHelp(
   return head(parts) + section("ARGUMENTS", args) + section("OPTIONS", [...options, helpRow]);
 }
 
-/** Returns the help of a group of commands. */
 export function groupHelp(
   parts: HelpParts,
   commands: readonly { readonly name: string; readonly brief: string }[],
@@ -43,7 +41,7 @@ export function groupHelp(
   return head(parts) + section("COMMANDS", rows) + section("OPTIONS", [helpRow]);
 }
 
-/** Stands for words that the usage alone describes. */
+/** Placeholder for arguments that only the usage line describes. The ARGUMENTS section omits them. */
 export const wordPlaceholder = "WORD";
 
 type Row = readonly [string, string];
@@ -68,7 +66,7 @@ function optionOf(name: string, { kind, placeholder, withNegated = true }: Usage
   return `--${word} ${placeholder ?? (kind === "enum" ? "FORMAT" : "VALUE")}`;
 }
 
-/** Returns what an option is for, with the values that it takes and the one that it has by itself. */
+/** Returns an option's description, with its allowed values and its default. */
 function describeFlag({ kind, brief = "", values = [], default: standard }: UsageFlag): string {
   if (kind === "enum") {
     const words = values.map((each) => each === standard ? `${each} (default)` : each);

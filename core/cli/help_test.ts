@@ -10,7 +10,7 @@ interface Found {
   readonly target: Command<CliContext> | RouteMap<CliContext>;
 }
 
-/** Every command and group, the root among them. */
+/** Returns every command and group, including the root. */
 function all(target: Found["target"] = routes, words: readonly string[] = []): Found[] {
   const inner = "getAllEntries" in target ? target.getAllEntries() : [];
   return [
@@ -26,7 +26,7 @@ async function helpOf(words: readonly string[], columns: number): Promise<string
 
 const wordsIn = (text: string) => text.split(/\s+/).join(" ");
 
-Deno.test("help fits every width, breaks no word and loses none", async () => {
+Deno.test("help wraps to any terminal width without breaking or losing a word", async () => {
   for (const { words } of all()) {
     const whole = wordsIn(await helpOf(words, 10_000));
     for (const columns of [60, 80, 100, 200]) {
@@ -38,7 +38,7 @@ Deno.test("help fits every width, breaks no word and loses none", async () => {
   }
 });
 
-Deno.test("help fills the lines of its paragraphs", async () => {
+Deno.test("help paragraphs use the full line width", async () => {
   for (const { words } of all()) {
     const [, , ...blocks] = (await helpOf(words, 80)).trim().split("\n\n");
     const paragraphs = blocks.filter((each) => !/^[A-Z]+\n/.test(each));
@@ -51,13 +51,13 @@ Deno.test("help fills the lines of its paragraphs", async () => {
   }
 });
 
-Deno.test("what follows a broken line of help hangs below its column", async () => {
+Deno.test("wrapped option descriptions in the help are indented to their column", async () => {
   const text = await helpOf(["service", "deploy"], 60);
   assert.match(text, /\n {6}--plan FILE {12}Deploy a plan from service plan\n {29}--save; /);
 });
 
-Deno.test("help tells what to do: begins with a verb, and not with what the command does", () => {
-  // "Shows", "Lists", "Makes"; not "Pass" or "Address".
+Deno.test("help descriptions of commands and options use the imperative mood", () => {
+  // Matches third-person verbs such as "Shows" and "Lists", but not "Pass" or "Address".
   const isTelling = (brief: string) => /^[A-Z][a-z]*[^s\W]s\b/.test(brief);
   for (const { words, target } of all()) {
     const { flags = {} } = "parameters" in target ? target.parameters as UsageParameters : {};

@@ -16,7 +16,7 @@ import {
 
 import { dryRunFlag } from "./service_flags.ts";
 
-/** What every command about one host takes. */
+/** The options of every command about one host. */
 export type HostFlags = AgentFlags & OutputFlags;
 
 export type HostChangeFlags = HostFlags & { readonly dryRun?: boolean };
@@ -149,7 +149,6 @@ const reboot = command<RebootFlags, string[]>({
   },
 });
 
-/** `khutulun host …`. */
 export const hostRoutes = group({
   brief: "Manage the hosts of the cluster",
   routes: {

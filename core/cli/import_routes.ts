@@ -12,7 +12,7 @@ export interface ImportFlags {
   readonly output: "text" | "json" | "yaml";
 }
 
-/** `khutulun import …`: needs no agent. */
+/** `khutulun import`, which works without an agent. */
 export const importCommand = command<ImportFlags, string[]>({
   brief: "Turn compose files, quadlets or systemd units into a template",
   details:

@@ -15,7 +15,7 @@ const world: CliWorld = {
   files: { "shop/compose.yaml": compose, "shop/.env": "DB_PASSWORD=hunter2\nTAG=2\n" },
 };
 
-Deno.test("import writes a template, and tells what there is to know with its line", async () => {
+Deno.test("import writes a template, and prints each note with its source line", async () => {
   const { code, stdout, stderr, written } = await runInMemory(
     ["import", "shop/compose.yaml"],
     world,
@@ -38,7 +38,7 @@ Next: khutulun service plan shop shop.yaml --input DB_PASSWORD=…
   equal(template.includes("hunter2"), false, "a password beside the compose file stays there");
 });
 
-Deno.test("import takes variables from secrets, as values or as files", async () => {
+Deno.test("import --secret supplies a variable from a secret, as a value or as a file", async () => {
   const args = ["import", "shop/compose.yaml", "--to", "-", "--in-place", "--secret"];
   const value = await runInMemory([...args, "POSTGRES_PASSWORD=shop-db"], world);
   match(value.stdout, /secret_values: \{ POSTGRES_PASSWORD: shop-db \}/);
@@ -57,7 +57,7 @@ Deno.test("import takes variables from secrets, as values or as files", async ()
   equal((await runInMemory([...args, "POSTGRES_PASSWORD"], world)).code, 2);
 });
 
-Deno.test("import takes variables of units from secrets too", async () => {
+Deno.test("import --secret also applies to the variables of systemd units", async () => {
   const files = { "x.service": "[Service]\nEnvironment=API_TOKEN=abcdef\nExecStart=/usr/bin/x\n" };
   const told = await runInMemory(["import", "x.service", "--to", "-"], { files });
   match(told.stderr, /--secret API_TOKEN=x-api-token/);
@@ -68,7 +68,7 @@ Deno.test("import takes variables of units from secrets too", async () => {
   );
 });
 
-Deno.test("import overwrites no file, and with --strict writes none where something is lost", async () => {
+Deno.test("import does not overwrite files, and with --strict writes nothing if a setting cannot be converted", async () => {
   const files = { ...world.files, "shop.yaml": "mine" };
   const there = await runInMemory(["import", "shop/compose.yaml"], { ...world, files });
   deepEqual([there.code, [...there.written.keys()]], [3, []]);
@@ -98,7 +98,7 @@ Deno.test("import overwrites no file, and with --strict writes none where someth
   });
 });
 
-Deno.test("who gives a compose file where a template belongs is sent to import", async () => {
+Deno.test("tosca validate suggests the import command if it is given a compose file", async () => {
   const file = await runInMemory(["tosca", "validate", "shop/compose.yaml"], world);
   deepEqual([file.code, file.stderr.match(/what:/g)?.length], [3, 1]);
   match(file.stderr, /It is a compose file\n.*khutulun import FILE/);
@@ -106,7 +106,7 @@ Deno.test("who gives a compose file where a template belongs is sent to import",
   deepEqual([folder.code, /khutulun import shop\/compose.yaml/.test(folder.stderr)], [3, true]);
 });
 
-Deno.test("import lays files over each other, and reads the values of another file", async () => {
+Deno.test("import merges several compose files, and reads variable values from --env", async () => {
   const files = {
     "compose.yaml": "services: { web: { image: 'a/b:${TAG}', ports: ['80:80'] } }",
     "compose.override.yaml": "services: { web: { command: run } }",
@@ -126,7 +126,7 @@ Deno.test("import lays files over each other, and reads the values of another fi
 
 const web = "services:\n  web:\n    image: a/b:1\n";
 
-Deno.test("import says in one problem what is wrong with a file", async () => {
+Deno.test("import reports exactly one problem for an invalid file", async () => {
   const files: Record<string, string> = {
     tabs: "services:\n\tweb:\n\t\timage: a\n",
     one: "web:\n  image: nginx\n",
@@ -174,7 +174,7 @@ Deno.test("import says in one problem what is wrong with a file", async () => {
   }
 });
 
-Deno.test("import does what the manual shows", async () => {
+Deno.test("the output of import matches the examples in the manual", async () => {
   for (const [page, name] of [["import", "wiki"], ["getting-started", "notes"]]) {
     const text = await Deno.readTextFile(new URL(`../../docs/${page}.md`, import.meta.url));
     const path = `${name}/compose.yaml`;
@@ -188,7 +188,7 @@ Deno.test("import does what the manual shows", async () => {
   }
 });
 
-Deno.test("import reads files as Windows saves them", async () => {
+Deno.test("import accepts CRLF line endings, a byte order mark and UTF-16", async () => {
   const wide = new Uint8Array([
     0xff,
     0xfe,

@@ -1,15 +1,15 @@
 import { parseYaml, stringOf, type YamlNode } from "../yaml/mod.ts";
 
-/** A file on a server that is imported. */
+/** A remote file that a template imports. */
 export interface ImportedUrl {
   readonly url: string;
-  /** The root of the repository that it is in, where that is said: what a path with a leading slash begins at. */
+  /** The URL of the file's TOSCA repository, if any. Paths with a leading slash are resolved against it. */
   readonly root: string | undefined;
 }
 
 /**
- * Returns the URLs that a TOSCA file imports, found by its words alone: those under `imports`, those inside of a
- * repository that is on a server, and what a file from a server imports by a relative path.
+ * Returns the URLs that a TOSCA file imports, without compiling the file: absolute URLs, paths in remote repositories,
+ * and relative paths if the file itself is remote.
  */
 export function importedUrls(bytes: Uint8Array, file: string, root?: string): ImportedUrl[] {
   if (!/\.ya?ml$/i.test(file.replace(/[?#].*$/, ""))) return [];
@@ -35,8 +35,8 @@ export function importedUrls(bytes: Uint8Array, file: string, root?: string): Im
 }
 
 /**
- * Returns the URLs of the artifacts that a TOSCA file names: whole ones, those inside of a repository that is on a server, and those
- * that a file from a server has beside it.
+ * Returns the URLs of a TOSCA file's artifacts: absolute URLs, paths in remote repositories, and relative paths if the
+ * file itself is remote.
  */
 export function artifactUrls(bytes: Uint8Array, file: string): string[] {
   if (!/\.ya?ml$/i.test(file.replace(/[?#].*$/, ""))) return [];

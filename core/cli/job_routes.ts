@@ -28,7 +28,6 @@ const jobOfService = {
   }],
 } as const;
 
-/** `khutulun job …`. */
 export const jobRoutes = group({
   brief: "Run jobs: instances that end, and run at times, once or when asked",
   routes: {

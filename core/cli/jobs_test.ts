@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { backupJob, fakeAgent, serveInMemory } from "../../tests/support/fake_agent.ts";
 import { runInMemory } from "../../tests/support/fake_surroundings.ts";
 
-Deno.test("job list shows when each job ran last, and when it runs next", async () => {
+Deno.test("job list shows each job's last and next run", async () => {
   const { code, stdout } = await runInMemory(["job", "list"], {
     connection: serveInMemory(fakeAgent()),
   });
@@ -11,7 +11,7 @@ Deno.test("job list shows when each job ran last, and when it runs next", async 
   assert.match(stdout, /hello +backup-0 +\*-\*-\* 03:15 +alpha .* succeeded +2m /);
 });
 
-Deno.test("job run ends with its run, and fails with it", async () => {
+Deno.test("job run --wait waits for the run, and fails if the run fails", async () => {
   const runWith = (result: string) => {
     const run = { ...backupJob.last!, result, exit: result === "failed" ? 3 : 0 };
     const agent = fakeAgent({ jobs: { history: () => Promise.resolve([run]) } });
@@ -31,7 +31,7 @@ Deno.test("job run ends with its run, and fails with it", async () => {
   assert.match(bad.stderr, /khutulun service logs hello backup --run 17/);
 });
 
-Deno.test("a run whose log is asked for needs a job", async () => {
+Deno.test("service logs --run requires a job name", async () => {
   const { code, stderr } = await runInMemory(["service", "logs", "hello", "--run", "3"], {
     connection: serveInMemory(fakeAgent()),
   });

@@ -13,7 +13,7 @@ const said: Readonly<Record<string, string>> = {
   "web-1": "2026-01-02T03:00:02.000Z two\n",
 };
 
-/** Runs a line of words against an agent whose service has two instances that say something. */
+/** Runs a command line against a fake agent whose service has two instances with log lines. */
 async function run(line: string, world: CliWorld = {}, overrides: FakeAnswers = {}) {
   const agent = fakeAgent({
     services: {
@@ -31,7 +31,7 @@ async function run(line: string, world: CliWorld = {}, overrides: FakeAnswers = 
   return { agent, ...await runInMemory(line.split(" "), { connection, ...world }) };
 }
 
-Deno.test("service logs merges the lines of all instances, with times and names", async () => {
+Deno.test("service logs merges the lines of all instances, prefixed with time and instance name", async () => {
   assert.equal(
     (await run("service logs hello")).stdout,
     [
@@ -47,7 +47,7 @@ Deno.test("service logs merges the lines of all instances, with times and names"
   );
 });
 
-Deno.test("service logs leaves the lines of one instance to a program as they were written", async () => {
+Deno.test("service logs prints a single instance's lines unchanged when piped", async () => {
   assert.equal((await run("service logs hello web-1")).stdout, "two\n");
   const timed = "2026-01-02T03:00:02.000Z two\n";
   assert.equal((await run("service logs hello web-1 --times")).stdout, timed);
@@ -55,7 +55,7 @@ Deno.test("service logs leaves the lines of one instance to a program as they we
   assert.equal((await run("service logs hello web-1", { isTerminal: true, env })).stdout, timed);
 });
 
-Deno.test("service logs asks for lines since a time, or for the last ones", async () => {
+Deno.test("service logs passes --since and --lines to the agent", async () => {
   const asked = async (words: string) =>
     (await run(`service logs hello ${words}`.trim())).agent.calls[0][3];
   const none = { lines: undefined, since: undefined, follow: false, here: undefined };
@@ -67,7 +67,7 @@ Deno.test("service logs asks for lines since a time, or for the last ones", asyn
   assert.match(stderr, /"soon" for --since/);
 });
 
-Deno.test("service logs says of which instances the times are not known", async () => {
+Deno.test("service logs --since warns about instances whose logs have no timestamps", async () => {
   const untimed = { instance: "web-1", argv: [], env: {} };
   const { stdout, stderr } = await run("service logs hello --since 1h", {}, {
     services: { logs: () => Promise.resolve([untimed]) },
@@ -76,7 +76,7 @@ Deno.test("service logs says of which instances the times are not known", async 
   assert.equal(stderr, "The log of web-1 has no times: showing its last lines\n");
 });
 
-Deno.test("-n with a count says which option takes one, unless a namespace is called so", async () => {
+Deno.test("-n with a number suggests the option for a count, unless a namespace has that name", async () => {
   for (const name of ["hello", "team-a/hello"]) {
     const { code, stderr } = await run(`service logs ${name} -n 5`);
     assert.equal(code, 4);

@@ -1,8 +1,12 @@
 /**
- * The commands: arguments in, text and an exit code out.
+ * The command-line interface. `runCli()` takes arguments, prints text and returns an exit code.
  *
- * It speaks to an agent through `api/` alone, and finds the world in `Surroundings`, so that every command can be tested
- * without a process. What is heavy is loaded by the command that needs it.
+ * Commands reach the agent only through `api/`, and the operating system only through `CliEnvironment`, so tests can
+ * run them in memory. Each topic in `commands/` has declarations (`*routes.ts`), which are loaded at every start, and
+ * implementations, which are loaded only when their command runs.
+ *
+ * `parser/` declares commands and flags, `client/` calls the agent, `files/` reads and uploads the user's files, and
+ * `render/` formats output.
  */
 export { type Context, parseContext } from "./context.ts";
 export { exitCodeMeanings, exitCodes } from "./exit_codes.ts";

@@ -2,13 +2,13 @@ import { ProblemsError } from "../api/mod.ts";
 import { fail } from "../base/mod.ts";
 
 /**
- * Returns what to do with an error where an agent of an earlier version may not know what it is asked for: it refuses that, and does
- * nothing.
+ * Returns an error handler that turns an older agent's rejection of an unknown operation or field into advice to
+ * upgrade. Other errors are rethrown.
  */
 export function tellOlder(doing: string): (error: unknown) => never {
   return (error) => {
     const [problem] = error instanceof ProblemsError ? error.problems : [];
-    // What is wrong with a request as a whole is that it has a part which the agent does not know.
+    // A validation error on the whole body or query means that the request has a field that the agent does not know.
     const isWhole = problem?.where?.path === "body" || problem?.where?.path === "query";
     const isUnknown = problem?.code === "API_BAD_REQUEST" && isWhole;
     if (!isUnknown && problem?.code !== "API_NOT_FOUND") throw error;

@@ -2,20 +2,20 @@ import { fail, formatBytes } from "../base/mod.ts";
 import type { Upload } from "../api/mod.ts";
 import type { LargeContent } from "./surroundings.ts";
 
-/** What one request carries; what is more is sent ahead of it, piece by piece. */
+/** Maximum size of the files in one request. Larger uploads send their big files beforehand, in chunks. */
 const requestBytesMax = 64 * 1024 * 1024;
 const filesMax = 2_000;
 
-/** What is smaller stays in the request where others are sent ahead. */
+/** Smaller files always stay in the request, and are never pre-uploaded. */
 const aheadBytesMin = 1024 * 1024;
 
-/** Files that are no smaller are not held in memory. */
+/** Files of at least this size are streamed instead of held in memory. */
 export const largeBytesMin = 8 * 1024 * 1024;
 
-/** How much of a file is read, and sent, at a time. */
+/** The chunk size for reading and sending large files. */
 export const pieceBytes = 4 * 1024 * 1024;
 
-/** The content of a file, or the way to it. */
+/** A file's bytes, or a reader for a large file. */
 export type Content = Uint8Array | LargeContent;
 
 export interface PackedFile {
@@ -23,7 +23,7 @@ export interface PackedFile {
   readonly executable: boolean;
 }
 
-/** A file that the agent has to have before it is given the upload that names it. */
+/** A large file that must be sent to the agent before the request that refers to it by digest. */
 export interface FileAhead {
   readonly name: string;
   readonly digest: string;
@@ -31,7 +31,7 @@ export interface FileAhead {
   readonly content: LargeContent;
 }
 
-/** Packs files for a request, by their paths in the package. */
+/** Encodes files, keyed by package path, for a request. Also returns the large files that must be pre-uploaded. */
 export async function packFiles(
   files: ReadonlyMap<string, PackedFile>,
 ): Promise<{ readonly files: Upload["files"]; readonly ahead: readonly FileAhead[] }> {
@@ -59,7 +59,10 @@ export async function packFiles(
   return { files: packed, ahead };
 }
 
-/** Refuses what no request can carry. Files that are large do not count: they are sent ahead. */
+/**
+ * Fails if the files exceed the limits of one request. Large files do not count towards the size, because they are
+ * pre-uploaded.
+ */
 export function checkContents(contents: ReadonlyMap<string, Content>): void {
   const here = [...contents.values()].filter((each) => sizeOf(each) < aheadBytesMin);
   checkBounds(here.reduce((sum, each) => sum + sizeOf(each), 0), contents.size);
@@ -77,7 +80,7 @@ function checkBounds(bytes: number, files: number): void {
   });
 }
 
-/** Returns `sha256:…` of what is read piece by piece. */
+/** Computes the `sha256:…` digest of a large file, chunk by chunk. */
 export async function digestOf({ sizeBytes, readPart }: LargeContent): Promise<string> {
   const { createHash } = await import("node:crypto");
   const hash = createHash("sha256");

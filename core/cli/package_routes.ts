@@ -22,7 +22,7 @@ const briefs = {
   plugin: "Write, test and register plugins",
 } as const;
 
-/** `khutulun template|profile|plugin …`. */
+/** Declares the command group `template`, `profile` or `plugin`. */
 export function packageRoutes(kind: PackageKind) {
   const flags = { root: rootFlag, namespace: namespaceFlag, output: outputFlag } as const;
   const aliases = { n: "namespace", o: "output" } as const;

@@ -6,10 +6,10 @@ import { isUrl, type RemoteFiles } from "./remote_files.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { noSuchPath, readFolder } from "./upload.ts";
 
-/** How much of an archive is read at once. */
+/** The size of the read-ahead buffer for archives. */
 const windowBytes = 256 * 1024;
 
-/** Whether a path is an archive, or a folder that is laid out as one. */
+/** Whether a path is an archive, or a folder with the layout of a CSAR archive. */
 export async function isPackage(it: Surroundings, path: string): Promise<boolean> {
   if (/\.(csar|zip|tar|tar\.gz|tgz)$/i.test(path.replace(/[?#].*$/, ""))) return true;
   if (isUrl(path) || (await it.files.stat(path))?.kind !== "directory") return false;
@@ -19,7 +19,7 @@ export async function isPackage(it: Surroundings, path: string): Promise<boolean
   return false;
 }
 
-/** Opens an archive, or a folder that is laid out as one. Of a file, only those parts are read that are asked for. */
+/** Opens an archive or a CSAR folder. A local archive is read lazily. */
 export async function openPackage(it: Surroundings, remote: RemoteFiles, path: string) {
   const { openArchive, openArchiveFrom, openFolder } = await import("../tosca/mod.ts");
   if (isUrl(path)) return opened(await openArchive(await remote.require(path), path));
@@ -37,7 +37,7 @@ export async function openPackage(it: Surroundings, remote: RemoteFiles, path: s
   return opened(await openFolder(contents, path));
 }
 
-/** Returns all files of an archive that was opened. */
+/** Extracts all files of an opened archive into memory. */
 export async function unpackPackage(
   archive: OpenedArchive,
   path: string,
@@ -48,7 +48,7 @@ export async function unpackPackage(
   return value;
 }
 
-/** A file on disk as the source of an archive. What is read next is mostly near what was read last. */
+/** Gives random access to a local archive, with a read-ahead buffer because most reads are close together. */
 function sourceOf(it: Surroundings, path: string, length: number): ArchiveSource {
   let window: { offset: number; bytes: Uint8Array } = { offset: 0, bytes: new Uint8Array() };
   return {

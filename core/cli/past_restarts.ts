@@ -4,22 +4,22 @@ import type { AgentFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { withAgent, withAgentNow } from "./with_agent.ts";
 
-/** How soon an agent that does not answer is asked again. */
+/** The delay before reconnecting to an unreachable agent. */
 const againMs = 1_000;
 
 export interface Turn {
   readonly client: Client;
   readonly signal: AbortSignal;
-  /** To be called when the agent has answered. */
+  /** Call this after each response, to mark the agent as reachable. */
   readonly answered: () => void;
 }
 
-/** Is told once that an agent does not answer, and why; and nothing when it does again. */
+/** Called once with the reason when the agent becomes unreachable, and with `undefined` when it is reachable again. */
 export type Say = (why: string | undefined) => void;
 
 /**
- * Does something with an agent until the signal is given, also while the agent is restarted: it is begun anew then. A failure
- * before the first answer is thrown.
+ * Runs a long-lived action against the agent, and restarts the action after a transient failure such as an agent
+ * restart. A failure before the first response is thrown.
  */
 export async function pastRestarts(
   it: Surroundings,
@@ -50,12 +50,12 @@ export async function pastRestarts(
   }
 }
 
-/** Whether asking again may help: the agent is away, or the state does not answer it. */
+/** Whether a retry may succeed: the agent or its shared storage is unreachable. */
 function isPassing(problems: readonly Problem[]): boolean {
   return ["unreachable", "unavailable"].includes(problemKind(problems[0]));
 }
 
-/** Resolves after that time, or when the signal is given. */
+/** Resolves after the duration, or as soon as the signal aborts. */
 export async function pause(durationMs: number, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return;
   const { promise, resolve } = Promise.withResolvers<void>();
@@ -67,7 +67,7 @@ export async function pause(durationMs: number, signal: AbortSignal): Promise<vo
   signal.removeEventListener("abort", end);
 }
 
-/** Tells it on standard error. */
+/** Returns a listener that reports a lost or restored agent connection on stderr. */
 export function tellOf(it: Surroundings): Say {
   return (why) =>
     it.stderr.write(

@@ -1,2 +1,1 @@
-/** Paths as a person types them. */
 export { joinPath, normalPath, parentOf } from "../base/mod.ts";

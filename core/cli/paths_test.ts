@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { joinPath, normalPath, parentOf } from "./paths.ts";
 
-Deno.test("normalPath() takes away dots and keeps what leads above the start", () => {
+Deno.test("normalPath() resolves . and .., and keeps leading .. in a relative path", () => {
   const check = (path: string, expected: string) => assert.equal(normalPath(path), expected);
   check("./a//b/../c", "a/c");
   check("../a/../../b", "../../b");
@@ -9,7 +9,7 @@ Deno.test("normalPath() takes away dots and keeps what leads above the start", (
   check(".", "");
 });
 
-Deno.test("joinPath() and parentOf() take the empty path for the working directory", () => {
+Deno.test("joinPath() and parentOf() treat the empty path as the working directory", () => {
   assert.deepEqual([joinPath("", "a"), joinPath("b", "a"), joinPath("b", "/a")], [
     "a",
     "b/a",

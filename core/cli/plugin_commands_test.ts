@@ -11,7 +11,7 @@ const kit = {
   "pdk/pdk.go": "package pdk // new\n",
 };
 
-/** Returns the workbench of an author who is in /home/ann, and their disk. */
+/** Returns a fake workbench and file system for a plugin author working in /home/ann. */
 function author(
   runTool: (command: ToolCommand, files: MemoryFiles) => Promise<number | undefined>,
 ) {
@@ -32,7 +32,7 @@ function author(
 
 const noTool = () => Promise.resolve(undefined);
 
-Deno.test("plugin new writes the example under its name, and leaves sources as they are", async () => {
+Deno.test("plugin new inserts the plugin's name into the example's manifests, and copies source files unchanged", async () => {
   const { files, workbench } = author(noTool);
   const run = await runInMemory(["plugin", "new", "my/cabin", "-l", "go"], { workbench });
   assert.equal(run.code, 0, run.stderr);
@@ -44,7 +44,7 @@ Deno.test("plugin new writes the example under its name, and leaves sources as t
   assert.equal(await text("pdk/pdk.go"), kit["pdk/pdk.go"]);
 });
 
-Deno.test("plugin new refuses a name that no plugin can have, a folder that exists, and no language", async () => {
+Deno.test("plugin new rejects an invalid name, an existing folder and a missing language", async () => {
   const { workbench } = author(noTool);
   const files = { "cabin/go.mod": "" };
   const codeOf = async (...args: string[]) =>
@@ -56,7 +56,7 @@ Deno.test("plugin new refuses a name that no plugin can have, a folder that exis
   assert.equal(await codeOf("other", "-l", "rust"), "CLI_FILE");
 });
 
-Deno.test("plugin new --update replaces the kit alone", async () => {
+Deno.test("plugin new --update replaces only the kit", async () => {
   const { files, workbench } = author(noTool);
   const folder = "/home/ann/cabin";
   await files.makeDirectory(`${folder}/pdk`, { parents: true });
@@ -71,7 +71,7 @@ Deno.test("plugin new --update replaces the kit alone", async () => {
   assert.equal(await files.readText(`${folder}/plugin.go`), "mine");
 });
 
-Deno.test("plugin build leaves two files in dist/, and says which tool is missing", async () => {
+Deno.test("plugin build writes two files to dist/, and reports a missing build tool", async () => {
   const folder = "/home/ann/cabin";
   const build = async (runTool: Parameters<typeof author>[0]) => {
     const { files, workbench } = author(runTool);

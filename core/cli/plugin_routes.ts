@@ -20,11 +20,11 @@ export interface NewFlags {
   readonly update?: boolean;
 }
 
-/** The languages that have a kit. */
+/** The languages that have a plugin kit. */
 export const pluginLanguages = ["assemblyscript", "go", "javascript", "rust"] as const;
 export type PluginLanguage = typeof pluginLanguages[number];
 
-/** Commands for authors of plugins: none of them needs an agent. */
+/** Commands for plugin authors. They work without an agent. */
 export const authorRoutes = {
   new: command<NewFlags, [string]>({
     brief: "Begin a plugin: a folder with a working example, its test and a kit",

@@ -2,12 +2,12 @@ import { fail, parseDurationMs } from "../base/mod.ts";
 
 const dayMs = 86_400_000;
 
-/** What `--since` takes, for the help and for who has written something else. */
+/** Examples of `--since` values, for the help and for error messages. */
 export const sinceForms = `10m, 2h, "2026-01-31 14:30" or 14:30`;
 
 /**
- * Returns the time (RFC 3339) that `--since` means: so long ago, or a date, a time of today or both, by this machine's clock
- * and zone where the text has no zone of its own.
+ * Parses `--since` into an RFC 3339 time. Accepts a duration into the past, a date, a time of today, or a date and
+ * time. The local time zone is the default.
  */
 export function parseSince(text: string, nowMs: number): string {
   const atMs = pointInTime(text.trim(), nowMs);
@@ -46,14 +46,14 @@ function pointInTime(text: string, nowMs: number): number | undefined {
     ? [today.getFullYear(), today.getMonth(), today.getDate()]
     : [Number(year), Number(month) - 1, Number(day)];
   const asUtc = new Date(Date.UTC(date[0], date[1], date[2], ...time));
-  // A day that a month does not have would be one of the next.
+  // Reject dates such as 30 February, which `Date` would roll over into the next month.
   if (asUtc.getUTCMonth() !== date[1] || asUtc.getUTCDate() !== date[2]) return undefined;
   return zone === undefined
     ? new Date(date[0], date[1], date[2], ...time).getTime()
     : asUtc.getTime() - zoneMs(zone);
 }
 
-/** Returns how far a zone (`Z`, `+02:00`) is ahead of UTC. */
+/** Returns the UTC offset of a zone (`Z`, `+02:00`) in milliseconds. */
 function zoneMs(zone: string): number {
   const [, sign, hours, minutes] = /^([+-])(\d\d):?(\d\d)$/.exec(zone) ?? [];
   const ms = (Number(hours ?? 0) * 60 + Number(minutes ?? 0)) * 60_000;

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import type { ProblemError } from "../base/mod.ts";
 import { parseSince } from "./point_in_time.ts";
 
-/** Half past two in the afternoon, wherever this runs. */
+/** 14:30 in the local time zone. */
 const now = new Date(2026, 2, 1, 14, 30);
 
-Deno.test("parseSince() takes what journalctl and docker take", () => {
+Deno.test("parseSince() accepts the time formats of journalctl and docker", () => {
   const check = (text: string, expected: Date | number) =>
     assert.equal(parseSince(text, now.getTime()), new Date(expected).toISOString(), text);
   const ago = (seconds: number) => now.getTime() - seconds * 1_000;
@@ -26,7 +26,7 @@ Deno.test("parseSince() takes what journalctl and docker take", () => {
   check("2026-02-27T23:30-0130", Date.UTC(2026, 1, 28, 1, 0));
 });
 
-Deno.test("parseSince() refuses what is no time, or still to come", () => {
+Deno.test("parseSince() rejects invalid and future times", () => {
   const refused = [
     ...[
       "",

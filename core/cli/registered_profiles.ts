@@ -8,8 +8,8 @@ interface Sources {
 }
 
 /**
- * Reads a template with the profiles of the program; where one is missing, again with those that are registered in the
- * cluster. Without an agent those are not known, and the answer stays as it is.
+ * Reads a template with the built-in profiles. If a profile is unknown, retries with the profiles registered in the
+ * cluster. Without an agent, the first result is returned.
  */
 export async function withProfiles<S extends Sources, T extends { problems: readonly Problem[] }>(
   it: Surroundings,
@@ -31,7 +31,7 @@ async function registeredProfiles(it: Surroundings): Promise<readonly ProfileSou
   return [...found].flatMap(([name, files]) => findProfiles(files, { prefix: `${name}/` }));
 }
 
-/** Returns the files of the profiles that are registered in the cluster; none where no agent answers. */
+/** Fetches the files of the profiles registered in the cluster. Returns an empty map if no agent responds. */
 export async function registeredFiles(
   it: Surroundings,
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>> {
@@ -43,7 +43,7 @@ export async function registeredFiles(
       new Map(Object.entries(files).map(([path, text]) => [path, Uint8Array.fromBase64(text)])),
     ]));
   } catch {
-    return new Map(); // No agent answers, or it is one of an earlier version.
+    return new Map(); // The agent is unreachable or too old.
   } finally {
     client.close();
   }

@@ -25,7 +25,7 @@ export type RehearseFlags = AgentFlags & NamespaceFlags & OutputFlags & InputFla
   readonly ask?: boolean;
 };
 
-/** The word that stands for every host in turn. */
+/** The value of `--lose` that simulates the loss of every host, one at a time. */
 export const everyHost = "each";
 
 const hostFlag = {
@@ -37,7 +37,7 @@ const hostFlag = {
   placeholder: "HOST",
 } as const;
 
-/** `khutulun rehearse`: what would become of services if hosts were gone, drained or new. */
+/** `khutulun rehearse`: simulates losing, draining or adding hosts. */
 export const rehearseCommand = command<RehearseFlags, []>({
   brief: "Show where instances would go if hosts were lost, drained or added",
   usage: [
@@ -92,7 +92,7 @@ export const rehearseCommand = command<RehearseFlags, []>({
   },
 });
 
-/** Reads `NAME:cpus=8,memory=32GiB,LABEL=VALUE`. */
+/** Parses the value of `--add`: `NAME:cpus=8,memory=32GiB,LABEL=VALUE`. */
 export function parseAdded(text: string): AddedHost {
   const at = text.indexOf(":");
   const name = at < 0 ? text : text.slice(0, at);

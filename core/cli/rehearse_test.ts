@@ -17,7 +17,7 @@ async function run(line: string, answers: FakeAnswers = moving) {
   return { ...ended, calls: agent.calls.filter(([name]) => name === "hosts.rehearse") };
 }
 
-Deno.test("rehearse shows what moves where, what finds no place, and what hosts have left", async () => {
+Deno.test("rehearse shows which instances move, which cannot be placed, and each host's capacity", async () => {
   const { code, stdout, stderr } = await run("rehearse --lose alpha");
   assert.deepEqual([code, stderr], [1, ""]);
   assert.match(stdout, /^If host "alpha" were lost\. Nothing is changed\n\n {2}SERVICE +INSTANCE /);
@@ -30,7 +30,7 @@ Deno.test("rehearse shows what moves where, what finds no place, and what hosts 
   assert.match(stdout, /\n {2}alpha +3 of 4 +- +1\.0 GiB of 8\.0 GiB +-\n/);
 });
 
-Deno.test("rehearse loses each host in turn, a line for each", async () => {
+Deno.test("rehearse --lose each prints one line per host", async () => {
   const { code, stdout, calls } = await run("rehearse --lose each --drain beta");
   assert.equal(code, 1);
   assert.match(stdout, /^WITHOUT .*\nalpha +1 +until alpha is back +build\/web-0\n$/);
@@ -38,7 +38,7 @@ Deno.test("rehearse loses each host in turn, a line for each", async () => {
   assert.equal((await run("rehearse --lose each", {})).code, 0);
 });
 
-Deno.test("rehearse fails where a host lacks something, as it says when it is asked", async () => {
+Deno.test("rehearse --ask fails if a host lacks a required command", async () => {
   const lacking = problem("AGENT_COMMAND_MISSING", { what: "There is no command" });
   const answer = { ...rehearsal, instances: [rehearsal.instances[0]], problems: [lacking] };
   const answers = { hosts: { rehearse: () => Promise.resolve(answer) } };
@@ -48,7 +48,7 @@ Deno.test("rehearse fails where a host lacks something, as it says when it is as
   assert.match(stderr, /AGENT_COMMAND_MISSING/);
 });
 
-Deno.test("rehearse reads new hosts with their room and labels", async () => {
+Deno.test("rehearse --add parses a host's capacity and labels", async () => {
   const { calls } = await run("rehearse --add new:cpus=1.5,memory=2GiB,zone=a --add other");
   const added = [
     { name: "new", cpus: 1.5, memoryBytes: 2 ** 31, labels: { zone: "a" } },
@@ -63,7 +63,7 @@ Deno.test("rehearse reads new hosts with their room and labels", async () => {
   assert.equal((await run("rehearse --lose alpha --input a=b")).code, 2);
 });
 
-Deno.test("commands that take a host away print a rehearsal first, to standard error", async () => {
+Deno.test("host drain, host lost and host remove first print a preview to stderr", async () => {
   for (const line of ["drain alpha --no-wait", "lost alpha --confirm", "remove alpha"]) {
     const { stdout, stderr } = await run(`host ${line}`);
     assert.match(stderr, /^.* host "alpha".*\n\n {2}SERVICE [\s\S]*\n {2}build +web-0 /, line);

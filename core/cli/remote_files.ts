@@ -2,21 +2,18 @@ import { fail } from "../base/mod.ts";
 import { type Content, digestOf, largeBytesMin } from "./pack_upload.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** Bounds on what one command fetches. */
+/** Download limits for one command. */
 const limits = { timeoutMs: 30_000, bytesMax: 64 * 1024 * 1024, filesMax: 500 };
 
-/** A server may be silent for so long; a file may be far larger than people bring. */
+/** Limits for one large artifact. The timeout applies to inactivity, not to the whole download. */
 const largeLimits = { timeoutMs: 30_000, bytesMax: 64 * 1024 * 1024 * 1024 };
 
-/** Whether a word names a file on a server. */
+/** Whether an argument is an HTTP or HTTPS URL. */
 export function isUrl(word: string): boolean {
   return /^https?:\/\//i.test(word);
 }
 
-/**
- * Files on servers, each fetched once and told to the user with its digest: what a name on the network means today may
- * be another file tomorrow.
- */
+/** Downloads and caches remote files. Prints each file's digest, because the content behind a URL can change. */
 export class RemoteFiles {
   readonly #it: Surroundings;
   readonly #found = new Map<string, Uint8Array | { readonly failure: string }>();
@@ -26,14 +23,14 @@ export class RemoteFiles {
     this.#it = it;
   }
 
-  /** Returns a file's bytes; nothing where it cannot be had (see `failure`). */
+  /** Returns a file's bytes, or `undefined` if the download failed; `failure()` has the reason. */
   async read(url: string): Promise<Uint8Array | undefined> {
     const found = this.#found.get(url) ?? await this.#fetch(url);
     this.#found.set(url, found);
     return found instanceof Uint8Array ? found : undefined;
   }
 
-  /** As `read`, for a file of any size: what is large is fetched to the disk. */
+  /** Like `read()`, for a file of any size. Large files are downloaded to disk. */
   async readAny(url: string): Promise<Content | undefined> {
     const known = this.#found.get(url);
     if (known instanceof Uint8Array) return known;
@@ -44,13 +41,13 @@ export class RemoteFiles {
     return sizeBytes < largeBytesMin ? await readPart(0, sizeBytes) : found;
   }
 
-  /** Returns why a file could not be had: half a sentence. */
+  /** Returns why a download failed, as a clause to embed in a message. */
   failure(url: string): string | undefined {
     const found = this.#found.get(url);
     return found === undefined || found instanceof Uint8Array ? undefined : found.failure;
   }
 
-  /** Returns a file's bytes; that it cannot be had ends the command. */
+  /** Returns a file's bytes, and fails the command if the download fails. */
   async require(url: string): Promise<Uint8Array> {
     const bytes = await this.read(url);
     if (bytes) return bytes;

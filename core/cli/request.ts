@@ -6,14 +6,14 @@ import type { Surroundings } from "./surroundings.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "./upload.ts";
 import { readYamlFile } from "./yaml_file.ts";
 
-/** What is asked of the agent, and the files that it was made from. */
+/** A deploy request, with the local files that it uploads. */
 export interface SourcedRequest {
   readonly ref: ServiceRef;
   readonly body: Omit<DeployRequest, "ref">;
   readonly source?: SourceUpload;
 }
 
-/** Returns the request that a command line means. */
+/** Builds a deploy request from the template argument and the input flags. */
 export async function buildRequest(
   it: Surroundings,
   ref: ServiceRef,
@@ -28,18 +28,18 @@ export async function buildRequest(
   return { ref, body: { ...asked, template: { upload: source.upload } }, source };
 }
 
-/** Inputs, and where a file has written those that come from there. */
+/** Template inputs, with the YAML nodes of the inputs that came from a file. */
 export interface WrittenInputs {
   readonly inputs: JsonObject;
   readonly inputNodes: ReadonlyMap<string, YamlNode>;
 }
 
-/** Returns the inputs of a file and of the command line; the latter win. */
+/** Merges the inputs from `--inputs FILE` and `--input`. `--input` takes precedence. */
 export async function readInputs(it: Surroundings, flags: InputFlags): Promise<JsonObject> {
   return (await readWrittenInputs(it, flags)).inputs;
 }
 
-/** Returns the inputs with their places, for problems that have to name those. */
+/** Like `readInputs()`, but also returns source positions for error messages. */
 export async function readWrittenInputs(
   it: Surroundings,
   flags: InputFlags,
@@ -69,7 +69,7 @@ export async function readWrittenInputs(
   return { inputs, inputNodes };
 }
 
-/** Returns the map of an inputs file; nothing where that is empty. */
+/** Reads an inputs file as a YAML map. Returns `undefined` if the file is empty. */
 async function readInputsFile(it: Surroundings, path: string): Promise<YamlMap | undefined> {
   const value = await readYamlFile(it, path, { what: `Cannot read the inputs file "${path}"` });
   if (value === undefined || value.kind === "map") return value;

@@ -106,7 +106,7 @@ const why = command<AgentFlags & NamespaceFlags & OutputFlags, [string]>({
   },
 });
 
-/** Every command. */
+/** The root of the command tree. */
 export const routes = group({
   brief: "Run services on clusters of machines, as a good sysadmin would have done by hand",
   details:

@@ -19,10 +19,10 @@ import { wrapText } from "./render/wrap.ts";
 import { guardedOutput } from "./render/guarded_output.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** Longer lines are hard to read. */
+/** Help is wrapped at this width even on wider terminals, for readability. */
 const helpColumnsMax = 100;
 
-/** Runs the command that the arguments say, and returns its exit code. */
+/** Parses the arguments, runs the command and returns its exit code. */
 export async function runCli(words: readonly string[], world: Surroundings): Promise<number> {
   const { args, it: given } = takeContext(words, world);
   const it = withGuardedOutputs(given);
@@ -30,7 +30,7 @@ export async function runCli(words: readonly string[], world: Surroundings): Pro
   const application = buildKhutulun(textsOf(it, args));
   const columns = Math.min(columnsOf(it, it.stdout), helpColumnsMax);
   const process = {
-    // Commands write by themselves: what comes here is their help.
+    // The parser writes only help text here. Commands write to the environment's stdout directly.
     stdout: { write: (text: string) => it.stdout.write(wrapText(text, columns)) },
     stderr: it.stderr,
     exitCode: undefined as number | undefined,
@@ -45,7 +45,7 @@ export async function runCli(words: readonly string[], world: Surroundings): Pro
       : exitCodes.failed);
 }
 
-/** What is computed when it is asked for stays so: nothing is copied. */
+/** Escapes control sequences in stdout and stderr. Uses a prototype instead of a copy, so that getters stay lazy. */
 function withGuardedOutputs(it: Surroundings): Surroundings {
   return Object.create(it, {
     stdout: { value: guardedOutput(it.stdout), enumerable: true },
@@ -53,7 +53,10 @@ function withGuardedOutputs(it: Surroundings): Surroundings {
   });
 }
 
-/** `khutulun --context NAME …`: the same commands, to a cluster far away. It stands before the command. */
+/**
+ * Removes a leading `--context NAME` from the arguments, and returns an environment that connects to that remote
+ * cluster.
+ */
 function takeContext(
   words: readonly string[],
   it: Surroundings,
@@ -69,18 +72,18 @@ function takeContext(
   return { args: words.slice(isJoined ? 1 : 2), it: far };
 }
 
-/** Unknown commands and wrong arguments, as the parser numbers them (-5 and -4, a byte in some places). */
+/** Whether the parser's exit code means an unknown command (-5) or invalid arguments (-4), also as an unsigned byte. */
 function isUsage(code: number): boolean {
   return [-5, -4, 251, 252].includes(Number(code));
 }
 
-/** The parser's own messages, as problems like all others. */
+/** Replaces the argument parser's messages, so that usage errors are formatted like all other problems. */
 function textsOf(it: Surroundings, args: readonly string[]): ApplicationText {
   const paint = painter(it, it.stderr);
   const usage = (what: string, fix: string) =>
     formatProblem(problem("CLI_USAGE", { what, fix }), paint).trimEnd();
   const words = args.filter((arg) => !arg.startsWith("-"));
-  // What comes after the first option may be its value, and no command.
+  // Words after the first option may be option values, so they are not treated as command names.
   const firstOption = args.findIndex((arg) => arg.startsWith("-"));
   const commands = firstOption < 0 ? words : args.slice(0, firstOption);
   const seeHelp = (count: number) =>
@@ -118,14 +121,14 @@ function textsOf(it: Surroundings, args: readonly string[]): ApplicationText {
   };
 }
 
-/** What stands before any command is an option of none, but for `--context`. */
+/** Describes an invalid option before the command name, where only `--context` is allowed. */
 function unknownOption(input: string): string {
   return input.split("=")[0] === "--context"
     ? "The option --context needs a value, and stands before the command"
     : `There is no option "${input}"`;
 }
 
-/** The parser puts its corrections in backquotes. */
+/** Replaces the backquotes around the parser's suggestion with double quotes. */
 function quoted(correction: string): string {
   return `"${correction.replaceAll("`", "")}"`;
 }
@@ -134,14 +137,14 @@ function describeArgumentError(error: ArgumentScannerError): string {
   const text = formatMessageForArgumentScannerError(error, {
     FlagNotFoundError: ({ input, corrections }) => {
       const name = input.replace(/^--/, "");
-      // The parser's own idea of what is near goes far: every short name is near another.
+      // Filter the parser's suggestions, which are too loose: any two short names count as similar.
       const near = nearest(name, corrections.map((each) => each.replace(/^--/, "")));
       return `There is no option "--${name}"${near ? `: did you mean "--${near}"?` : ""}`;
     },
     AliasNotFoundError: ({ input }) => `There is no option "-${input}"`,
     ArgumentParseError: ({ externalFlagNameOrPlaceholder, exception }) =>
       `Invalid value for ${
-        // Placeholders of arguments are in capitals, names of options are not.
+        // Argument placeholders are upper case; option names are not.
         /[a-z]/.test(externalFlagNameOrPlaceholder) ? "--" : ""}${externalFlagNameOrPlaceholder}: ${
         exception instanceof Error ? exception.message : exception
       }`,

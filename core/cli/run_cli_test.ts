@@ -12,7 +12,7 @@ import {
   runInMemory,
 } from "../../tests/support/fake_surroundings.ts";
 
-/** Runs a line of words against a fake agent. */
+/** Runs a command line against a fake agent. */
 async function run(line: string, overrides: FakeAnswers = {}, world: CliWorld = {}) {
   const agent = fakeAgent(overrides);
   const connection = serveInMemory(agent);
@@ -26,7 +26,7 @@ async function checkUsage(line: string, expected: RegExp): Promise<void> {
   assert.match(stderr, expected, line);
 }
 
-Deno.test("runCli() says what is wrong with a command line, and ends with 2", async () => {
+Deno.test("an invalid command line prints a usage error and exits with 2", async () => {
   await checkUsage("serivce list", /Did you mean "service"\?/);
   await checkUsage("service lst", /Did you mean "list"\?/);
   await checkUsage("service list --outptu json", /did you mean "--output"\?/);
@@ -42,7 +42,7 @@ Deno.test("runCli() says what is wrong with a command line, and ends with 2", as
   await checkUsage("service deploy a b --input c", /--input port=8080/);
 });
 
-Deno.test("runCli() prints the version without asking an agent", async () => {
+Deno.test("version prints the version without contacting an agent", async () => {
   for (const line of ["version", "--version"]) {
     const { code, stdout, agent } = await run(line);
     assert.deepEqual([code, agent.calls], [0, []]);
@@ -53,7 +53,7 @@ Deno.test("runCli() prints the version without asking an agent", async () => {
   }
 });
 
-Deno.test("runCli() waits for an agent that is being started, and says so once", async () => {
+Deno.test("a command waits for an agent that is starting, and prints one message about the wait", async () => {
   const looks = [true, true, false];
   const isAgentStarting = () => looks.shift()!;
   const { code, stdout, stderr } = await run("service list", {}, { isAgentStarting });
@@ -61,7 +61,7 @@ Deno.test("runCli() waits for an agent that is being started, and says so once",
   assert.match(stdout, /^hello /m);
 });
 
-Deno.test("runCli() prints what it is for programs too", async () => {
+Deno.test("version supports -o json and -o name", async () => {
   const { code, stdout } = await run("version -o json");
   const build = { build: "executable", architecture: "x86_64", runtime: "Deno 2.9.5" };
   const expected = { version: "0.1.0", ...build, plugins: ["process", "tcp"] };
@@ -69,7 +69,7 @@ Deno.test("runCli() prints what it is for programs too", async () => {
   assert.equal((await run("version -o name")).stdout, "0.1.0\n");
 });
 
-Deno.test("runCli() prints rows in every form of -o", async () => {
+Deno.test("list commands support every output format", async () => {
   const table = await run("service list");
   assert.match(
     table.stdout,
@@ -83,7 +83,7 @@ Deno.test("runCli() prints rows in every form of -o", async () => {
   assert.doesNotMatch((await run("instance list")).stdout, /pid=42/);
 });
 
-Deno.test("runCli() tells whose child a service is, and why programs have changed it", async () => {
+Deno.test("service commands show a child service's parent, and the reason that a program gave for a change", async () => {
   const { services: own } = fakeAgent();
   const parent = { service: "shop", by: "shop/tenants-0" };
   const agent: FakeAnswers = {
@@ -101,7 +101,7 @@ Deno.test("runCli() tells whose child a service is, and why programs have change
   assert.match((await run("service history hello", agent)).stdout, / {2}\(it has signed up\)\n/);
 });
 
-Deno.test("runCli() says on standard error that there is nothing to list", async () => {
+Deno.test("an empty list prints its message to stderr", async () => {
   const { code, stdout, stderr } = await run("service list", {
     services: { list: () => Promise.resolve([]) },
   });
@@ -112,7 +112,7 @@ Deno.test("runCli() says on standard error that there is nothing to list", async
   ]);
 });
 
-Deno.test("runCli() colours only on a terminal, and not with NO_COLOR", async () => {
+Deno.test("output is coloured only on a terminal, and not if NO_COLOR is set", async () => {
   const coloured = (text: string) => text.includes("\x1b[");
   assert.equal(coloured((await run("service list")).stdout), false);
   assert.equal(coloured((await run("service list", {}, { isTerminal: true })).stdout), true);
@@ -120,7 +120,7 @@ Deno.test("runCli() colours only on a terminal, and not with NO_COLOR", async ()
   assert.equal(coloured((await run("service list", {}, { isTerminal: true, env })).stdout), false);
 });
 
-Deno.test("runCli() shows what a terminal would obey, and hands it on as it is elsewhere", async () => {
+Deno.test("control sequences are escaped on a terminal, and passed through in a pipe", async () => {
   const text = "\x1b]0;other title\x07\x1b[32mgood\x1b[0m\rbad";
   const agent: FakeAnswers = {
     services: { list: async () => [{ ...(await fakeAgent().services.list())[0], template: text }] },
@@ -130,7 +130,7 @@ Deno.test("runCli() shows what a terminal would obey, and hands it on as it is e
   assert.ok(stdout.includes("\\x1b]0;other title\\x07\x1b[32mgood\x1b[0m\\x0dbad"));
 });
 
-Deno.test("runCli() ends with the exit code of the problem's kind", async () => {
+Deno.test("the exit code depends on the kind of problem", async () => {
   const check = async (code: Parameters<typeof fail>[0], expected: number) => {
     const ended = await run("service show hello", {
       services: { get: () => fail(code, { what: "It did not go", why: "So", fix: "Mend it" }) },
@@ -165,7 +165,7 @@ const shop = {
   "shop/lib/unused.yaml": "x: 1\n",
 };
 
-Deno.test("runCli() uploads what a template needs, and nothing else of its folder", async () => {
+Deno.test("service deploy uploads only the files that the template needs", async () => {
   for (const line of ["service deploy hello shop", "service deploy hello shop/service.yaml"]) {
     const { code, stderr, agent } = await run(line, {}, { files: shop });
     assert.equal(code, 0, stderr);
@@ -181,7 +181,7 @@ Deno.test("runCli() uploads what a template needs, and nothing else of its folde
   }
 });
 
-Deno.test("runCli() refuses a path that holds no single template", async () => {
+Deno.test("service deploy rejects a path that does not contain exactly one template", async () => {
   const check = async (line: string, files: Record<string, string>, expected: RegExp) => {
     const { code, stderr, agent } = await run(line, {}, { files });
     assert.deepEqual([code, agent.calls], [3, []]);
@@ -197,7 +197,7 @@ Deno.test("runCli() refuses a path that holds no single template", async () => {
   }, /above the working/);
 });
 
-Deno.test("runCli() shows a problem of the upload at the user's own path, with its line", async () => {
+Deno.test("a problem in an uploaded file is shown with the local path and the source line", async () => {
   const position = { file: "service.yaml", line: 6, column: 5, endColumn: 8 };
   const { code, stderr } = await run("service deploy hello shop", {
     services: {
@@ -223,7 +223,7 @@ Deno.test("runCli() shows a problem of the upload at the user's own path, with i
   );
 });
 
-Deno.test("runCli() takes inputs from a file and the command line, which wins", async () => {
+Deno.test("--input overrides values from --inputs", async () => {
   const line = "service deploy hello tiny --inputs in.yaml --input b=3 -i c=d=e";
   const { agent } = await run(line, {}, { files: { "in.yaml": "a: [1]\nb: 2\n" } });
   const ref = { namespace: "default", service: "hello" };
@@ -235,7 +235,7 @@ Deno.test("runCli() takes inputs from a file and the command line, which wins", 
   }]);
 });
 
-Deno.test("runCli() refuses inputs files that are no maps, at their place", async () => {
+Deno.test("an inputs file that is not a YAML map is rejected with its position", async () => {
   const check = async (text: string, expected: RegExp) => {
     const line = "service deploy hello tiny --inputs in.yaml";
     const { code, stderr, agent } = await run(line, {}, { files: { "in.yaml": text } });
@@ -246,7 +246,7 @@ Deno.test("runCli() refuses inputs files that are no maps, at their place", asyn
   await check("a: [\n", /^in\.yaml:\d+:\d+: YAML_SYNTAX/);
 });
 
-Deno.test("runCli() tells an output without a value yet from one that is not declared", async () => {
+Deno.test("service output distinguishes an output that has no value yet from an undeclared output", async () => {
   const service = () =>
     fakeAgent().services.get({ namespace: "default", service: "hello" }).then((each) => ({
       ...each,
@@ -261,7 +261,7 @@ Deno.test("runCli() tells an output without a value yet from one that is not dec
   assert.match(unknown.stderr, /^AGENT_SERVICE_UNKNOWN\n.*has no output "adress"/);
 });
 
-Deno.test("runCli() deploys, shows progress, and says what became of it", async () => {
+Deno.test("service deploy shows progress and then the result", async () => {
   const ready = await run("service deploy hello tiny");
   assert.match(
     ready.stdout,
@@ -276,12 +276,12 @@ Deno.test("runCli() deploys, shows progress, and says what became of it", async 
   assert.equal(same.stdout, `No changes: "hello" is up to date (generation 2)\n`);
 });
 
-Deno.test("runCli() redraws progress on one line of a terminal and takes it away", async () => {
+Deno.test("progress on a terminal is redrawn on one line and erased at the end", async () => {
   const { stderr } = await run("service deploy hello tiny", {}, { isTerminal: true });
   assert.equal(stderr, "\r\x1b[K\x1b[2m[1/2] start web-0\x1b[0m\r\x1b[K");
 });
 
-Deno.test("runCli() prints once that data will be lost, whether the deploy or its end tells of it", async () => {
+Deno.test("a data-loss warning is printed once, even if both the deploy response and the progress report it", async () => {
   const found: Problem = {
     code: "AGENT_DATA_UNKEPT",
     severity: "warning",
@@ -304,7 +304,7 @@ Deno.test("runCli() prints once that data will be lost, whether the deploy or it
   }
 });
 
-Deno.test("runCli() tells why a deploy failed, and ends with 1", async () => {
+Deno.test("a failed deploy prints the reason and exits with 1", async () => {
   const { code, stdout, stderr } = await run("service deploy hello tiny", {
     services: {
       async *follow() {
@@ -316,7 +316,7 @@ Deno.test("runCli() tells why a deploy failed, and ends with 1", async () => {
   assert.match(stderr, /^CLI_NOT_READY\n.*web-0 died\n.*khutulun why hello\/web-0\n$/);
 });
 
-Deno.test("runCli() ends where the rest waits for a host that does not live, and says so", async () => {
+Deno.test("a change stops waiting and reports it if the remaining work needs a host that is down", async () => {
   const message = "Everything is ready except what waits for a host that is down: web-1";
   const { code, stdout, stderr } = await run("service restart hello", {
     services: {
@@ -329,7 +329,7 @@ Deno.test("runCli() ends where the rest waits for a host that does not live, and
   assert.match(stdout, /^"hello" is not fully ready \(/);
 });
 
-Deno.test("runCli() gives up waiting after --timeout, and says that the work goes on", async () => {
+Deno.test("service deploy stops waiting after --timeout, and reports that the work continues", async () => {
   const { code, stderr } = await run("service deploy hello tiny --timeout 400ms", {
     services: {
       async *follow(_ref, _generation, signal) {
@@ -360,7 +360,7 @@ function interruptDeploy(generation: number) {
   }, { interrupt: (press) => following.promise.then(press) });
 }
 
-Deno.test("runCli() says at Ctrl-C that the deploy goes on, how to follow and how to undo it", async () => {
+Deno.test("Ctrl-C during a deploy prints how to follow and how to undo the deploy", async () => {
   const { code, stderr } = await interruptDeploy(1);
   assert.equal(code, 130);
   assert.equal(
@@ -370,7 +370,7 @@ Deno.test("runCli() says at Ctrl-C that the deploy goes on, how to follow and ho
   );
 });
 
-Deno.test("runCli() says at Ctrl-C before the answer that the agent may have accepted the change", async () => {
+Deno.test("Ctrl-C before the agent responds warns that the change may have been accepted", async () => {
   const changes = ["deploy hello tiny", "restart hello", "stop hello", "delete hello"];
   for (const change of [...changes.map((each) => `service ${each}`), "data restore hello"]) {
     const requested = Promise.withResolvers<void>();
@@ -384,12 +384,12 @@ Deno.test("runCli() says at Ctrl-C before the answer that the agent may have acc
   }
 });
 
-Deno.test("runCli() does not advise at Ctrl-C to delete a service that was there before", async () => {
+Deno.test("Ctrl-C during a redeploy suggests a rollback instead of a delete", async () => {
   const { stderr } = await interruptDeploy(3);
   assert.match(stderr, /\nTo undo it: khutulun service rollback hello\n$/);
 });
 
-Deno.test("runCli() prints each event that comes as a document of its own", async () => {
+Deno.test("event list --watch prints each event as a separate JSON or YAML document", async () => {
   const watch = (form: string) =>
     run(`event list --watch -o ${form}`, {}, interruptOnOutput(/\bid\b/));
   const yaml = await watch("yaml");
@@ -398,14 +398,14 @@ Deno.test("runCli() prints each event that comes as a document of its own", asyn
   assert.match(JSON.parse(json.stdout).id, /./);
 });
 
-Deno.test("runCli() prints events of a type that only a newer agent knows", async () => {
+Deno.test("event list prints event types that only a newer agent knows", async () => {
   const [known] = await fakeAgent().events({});
   const event = { ...known, type: "teleported", message: "web-0 is elsewhere", data: { by: "x" } };
   const { stdout } = await run("event list", { events: () => Promise.resolve([event]) });
   assert.match(stdout, / teleported +web-0 is elsewhere\n$/);
 });
 
-Deno.test("runCli() keeps a plan, and deploys by it without being told the rest again", async () => {
+Deno.test("service deploy --plan takes the template and inputs from the saved plan", async () => {
   const saved = { ...plan.saved, request: { ref: plan.saved.ref, template: { name: "tiny" } } };
   const made = await run("service plan hello tiny --save plan.json", {
     services: { plan: () => Promise.resolve({ ...plan, saved }) },
@@ -426,7 +426,7 @@ Deno.test("runCli() keeps a plan, and deploys by it without being told the rest 
   assert.deepEqual([broken.code, broken.agent.calls], [3, []]);
 });
 
-Deno.test("runCli() prints a plan as a person would type it", async () => {
+Deno.test("a plan shows its steps as shell commands and file contents", async () => {
   const { code, stdout, agent } = await run("service deploy hello tiny --dry-run");
   assert.deepEqual(agent.calls.map(([name]) => name), ["services.plan"]);
   assert.equal(code, 0);
@@ -454,7 +454,7 @@ Deno.test("runCli() prints a plan as a person would type it", async () => {
   );
 });
 
-Deno.test("runCli() prints how data is set aside, and which directories stay", async () => {
+Deno.test("a plan shows how data is set aside, and which directories are kept", async () => {
   const [host] = plan.hosts;
   const [step] = host.steps;
   const path = "/srv/my shop";
@@ -481,12 +481,12 @@ Deno.test("runCli() prints how data is set aside, and which directories stay", a
   ]);
 });
 
-Deno.test("runCli() prints the logs of all instances with their names, of one without", async () => {
+Deno.test("service logs prefixes lines with the instance name, unless one instance is selected", async () => {
   assert.equal((await run("service logs hello")).stdout, "web-0 | one\nweb-0 | two\n");
   assert.equal((await run("service logs hello web-0")).stdout, "one\ntwo\n");
 });
 
-Deno.test("runCli() fails where a check of doctor has failed", async () => {
+Deno.test("doctor exits with 1 if a check fails", async () => {
   assert.equal((await run("doctor")).code, 0);
   const failed = await run("doctor", {
     doctor: () => Promise.resolve([{ check: "state", status: "failed", message: "m", fix: "f" }]),
@@ -495,7 +495,7 @@ Deno.test("runCli() fails where a check of doctor has failed", async () => {
   assert.match(failed.stdout, /state +failed +m\n\nTo fix "state": f\n/);
 });
 
-Deno.test("runCli() administers hosts", async () => {
+Deno.test("host commands send the matching requests to the agent", async () => {
   const asked = async (line: string) =>
     (await run(line)).agent.calls.filter(([name]) =>
       name !== "hosts.get" && name !== "hosts.rehearse"
@@ -535,7 +535,7 @@ Deno.test("runCli() administers hosts", async () => {
   );
 });
 
-Deno.test("runCli() explains what is called by namespace and service, or by service and instance", async () => {
+Deno.test("why accepts both NAMESPACE/SERVICE and SERVICE/INSTANCE", async () => {
   const unknown = (name: string): never =>
     fail("AGENT_INSTANCE_UNKNOWN", { what: `There is no service or instance "${name}"` });
   const asked = async (line: string, known: readonly string[]) => {
@@ -560,7 +560,7 @@ Deno.test("runCli() explains what is called by namespace and service, or by serv
   assert.deepEqual(await asked("why a/shop/web-0", ["a shop/web-0"]), [0, "a shop/web-0"]);
 });
 
-Deno.test("runCli() waits until a host is free, and says what is left meanwhile", async () => {
+Deno.test("host drain waits until the host is empty, and lists the remaining instances meanwhile", async () => {
   const shown = await fakeAgent().hosts.get("alpha");
   const left = [shown.placed, shown.placed, []];
   const host = () => Promise.resolve({ ...shown, placed: left.shift() ?? [] });
@@ -592,7 +592,7 @@ Deno.test("runCli() waits until a host is free, and says what is left meanwhile"
   assert.match(refused.stderr, /PLAN_REFUSED/);
 });
 
-Deno.test("runCli() lists what was asked, and asks it again", async () => {
+Deno.test("service history lists earlier requests, and service rollback redeploys one", async () => {
   const { stdout } = await run("service history hello");
   assert.match(stdout, /^REQUEST +CURRENT +ASKED +BY +TEMPLATE +DIGEST +CHANGES\n1 /);
   assert.match(stdout, /\n2 +yes +.*0123456789ab +input greeting: "hi" → "hello"\n\nRUN /);
@@ -612,7 +612,7 @@ Deno.test("runCli() lists what was asked, and asks it again", async () => {
   assert.deepEqual(shown.agent.calls.map(([name]) => name), ["services.rollback"]);
 });
 
-Deno.test("runCli() scales, restarts and updates services", async () => {
+Deno.test("service scale, restart and update send the matching requests to the agent", async () => {
   const ref = { namespace: "default", service: "hello" };
   const first = async (line: string, name: string) =>
     (await run(line)).agent.calls.find(([each]) => each === name);

@@ -18,12 +18,12 @@ import {
   watchFlag,
 } from "./flags.ts";
 
-/** What every command about one service takes. */
+/** The options of every command about one service. */
 export type ServiceFlags = AgentFlags & NamespaceFlags;
 
 export type PlanFlags = ServiceFlags & InputFlags & OutputFlags & { readonly save?: string };
 
-/** How instances that run change. */
+/** Options that control a rolling update. */
 export interface TurnFlags {
   readonly parallel?: number;
   readonly pause?: number;
@@ -37,10 +37,10 @@ export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & 
   readonly plan?: string;
 };
 
-/** What commands take that change a service and wait for it. */
+/** The options of commands that change a service and wait for the change. */
 export type ChangeFlags = ServiceFlags & OutputFlags & WaitFlags;
 
-/** What those take that can show beforehand what they would do. */
+/** The options of service changes that support `--dry-run`. */
 export type PlannedFlags = ChangeFlags & { readonly dryRun?: boolean };
 
 export type UpdateFlags = PlannedFlags & InputFlags & TurnFlags & { readonly confirm?: boolean };
@@ -53,7 +53,7 @@ export type DeleteFlags = PlannedFlags & {
 
 export type MoveFlags = ChangeFlags & {
   readonly to?: string;
-  /** Bytes in a second. */
+  /** Bandwidth limit in bytes per second. */
   readonly limit?: number;
   readonly verify?: boolean;
 };
@@ -65,7 +65,7 @@ export type ExecFlags = ServiceFlags & { readonly interactive?: boolean; readonl
 export type LogFlags = ServiceFlags & {
   readonly follow?: boolean;
   readonly lines?: number;
-  /** As it was typed: `10m`. */
+  /** The time as typed, such as `10m`. */
   readonly since?: string;
   readonly times?: boolean;
   /** The number of a job's run. */

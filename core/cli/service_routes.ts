@@ -13,7 +13,6 @@ import {
   watchedService,
 } from "./service_flags.ts";
 
-/** `khutulun service …`. */
 export const serviceRoutes = group({
   brief: "Deploy and manage services",
   routes: {

@@ -3,7 +3,10 @@ import { pastRestarts, tellOf, type Turn } from "./past_restarts.ts";
 import { ProgressView } from "./render/progress.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** Has `follow` show progress, past restarts of the agent, until it returns, Ctrl-C is pressed, or `--timeout` is over. */
+/**
+ * Runs `follow` with a progress view until it returns, Ctrl-C is pressed or `--timeout` expires. Reconnects if the
+ * agent restarts.
+ */
 export async function showProgress(
   it: Surroundings,
   flags: AgentFlags & WaitFlags,

@@ -9,11 +9,13 @@ import { type Listing, printRows, tableOf } from "./render/output.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { untilInterrupted, withAgent } from "./with_agent.ts";
 
-/** How often rows are looked at; where an answer takes long, it takes no more than a tenth of the time. */
+/**
+ * The poll interval for `--watch`. With a slow agent the interval grows, so that requests take at most 10% of the time.
+ */
 const lookEveryMs = 1_000;
 const restsPerLook = 9;
 
-/** Prints rows that an agent has; with `--watch`, anew as they change until Ctrl-C. */
+/** Fetches rows from the agent and prints them. With `--watch`, keeps printing changes until Ctrl-C. */
 export async function showRows<Row>(
   it: Surroundings,
   flags: AgentFlags & OutputFlags & WatchFlags,
@@ -41,7 +43,7 @@ export async function showRows<Row>(
   );
 }
 
-/** A table on a terminal is drawn anew in its place; anything else goes on. */
+/** Returns the view for `--watch`: a table on a terminal is redrawn in place, and any other output is appended. */
 function viewOf<Row>(it: Surroundings, { output }: OutputFlags, listing: Listing<Row>) {
   const isTable = output === "table" || output === "wide";
   if (!isTable || !it.stdout.isTerminal || it.env("TERM") === "dumb") {
@@ -68,7 +70,7 @@ function viewOf<Row>(it: Surroundings, { output }: OutputFlags, listing: Listing
   };
 }
 
-/** Returns the table of the last rows that a terminal has room for. */
+/** Formats as many of the newest rows as fit on the screen. */
 function newestThatFit<Row>(
   live: LiveText,
   rows: readonly Row[],
@@ -80,7 +82,9 @@ function newestThatFit<Row>(
     : newestThatFit(live, rows.slice(1), tableOfRows);
 }
 
-/** Resolves with nothing when the signal is given: an agent that hangs is not waited for. */
+/**
+ * Awaits `work`, but resolves to `undefined` as soon as the signal aborts, so that a hung agent cannot block Ctrl-C.
+ */
 async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
   const { promise, resolve } = Promise.withResolvers<undefined>();
   const end = () => resolve(undefined);

@@ -17,7 +17,6 @@ function argument(placeholder: string, brief: string) {
 
 const directory = argument("DIR", "Directory for the backups, on the host that answers");
 
-/** `khutulun cluster backup …`. */
 export const stateBackupRoutes = group({
   brief: "Back up the shared state",
   routes: {
@@ -54,7 +53,6 @@ export const stateBackupRoutes = group({
   },
 });
 
-/** `khutulun cluster restore`. */
 export const restoreStateCommand = command<RestoreStateFlags, [string]>({
   brief: "Restore the shared state to an empty directory",
   details: "Mount the new share on all hosts first, then run this command on one of them. " +

@@ -3,76 +3,77 @@ import type { Workbench } from "../author/mod.ts";
 import type { Problem } from "../base/mod.ts";
 import type { StartThread } from "../lsp/mod.ts";
 
-/** One of the two places that text goes to. */
+/** Standard output or standard error. */
 export interface TextOutput {
-  /** Writes at once; a reader that went away ends the command quietly. */
+  /** Writes synchronously. If the reader has closed the pipe, the command exits silently. */
   write(text: string): void;
   writeBytes(bytes: Uint8Array): void;
   readonly isTerminal: boolean;
   /** The terminal's width in characters. */
   columns(): number;
-  /** Its height in lines. */
+  /** The terminal's height in lines. */
   rows(): number;
 }
 
-/** The terminal at which a command was typed. */
+/** The user's interactive terminal. */
 export interface UserTerminal {
-  /** What it is called in `TERM`. */
+  /** The value of `TERM`. */
   readonly type: string;
   size(): TerminalSize;
   /**
-   * Lends it to a program elsewhere, until what is returned is called: output is shown as it comes and, with `keys`, each
-   * key is handed on as it is typed, Ctrl-C among them. With `screen`, there is an empty screen meanwhile, without a cursor.
+   * Hands the terminal to a remote or full-screen program, and returns a function that restores the terminal. Output is
+   * passed through unchanged. `keys` passes on every key press, including Ctrl-C. `screen` switches to an empty screen
+   * without a cursor.
    */
   lend(options: { readonly keys: boolean; readonly screen?: boolean }): () => void;
-  /** Shows nothing of what is typed, until what is returned is called; what was typed and not read is forgotten then. */
+  /** Turns echo off. The returned function turns echo back on and discards unread input. */
   hideTyping(): () => void;
-  /** Calls back when it has another size, until what is returned is called. */
+  /** Subscribes to terminal size changes. Returns a function that unsubscribes. */
   onResize(callback: (size: TerminalSize) => void): () => void;
 }
 
-/** What a path is; see `SourceFolder.stat`. */
+/** The metadata that `UserFiles.stat` returns. */
 export interface SourceInfo {
   readonly kind: "file" | "directory";
   readonly sizeBytes: number;
   readonly executable: boolean;
-  /** Only its owner can read it. */
+  /** Whether only the owner can read the file. */
   readonly isPrivate?: boolean;
 }
 
-/** A file that is written piece by piece. */
+/** A file that is written in chunks under a temporary name. */
 export interface BegunFile {
   write(bytes: Uint8Array): Promise<void>;
-  /** Gives it its name, in place of a file that has it. */
+  /** Renames the file to its final path, replacing any existing file. */
   finish(): Promise<void>;
-  /** Leaves nothing of it. */
+  /** Deletes the partial file. */
   discard(): Promise<void>;
 }
 
-/** The files of whoever runs the command. Paths are as given: relative ones start at the working directory. */
+/** The file system of the user who runs the command. Relative paths start at the working directory. */
 export interface UserFiles {
   read(path: string): Promise<Uint8Array>;
-  /** Returns bytes from an offset on; fewer where the file ends. */
+  /** Reads `length` bytes from `offset`, or fewer at the end of the file. */
   readPart(path: string, offset: number, length: number): Promise<Uint8Array>;
   write(path: string, text: string): Promise<void>;
-  /** Begins a file, readable by this user alone, that takes its place when all of it is written. */
+  /** Starts an atomic write of a file that only this user can read. */
   begin(path: string): Promise<BegunFile>;
   list(path: string): Promise<string[]>;
-  /** Follows symbolic links; nothing where there is nothing. */
+  /** Follows symbolic links. Returns `undefined` if the path does not exist. */
   stat(path: string): Promise<SourceInfo | undefined>;
 }
 
-/** A file from a server, or half a sentence on why there is none. */
+/** A downloaded file, or the reason for the failure as a clause to embed in a message. */
 export type Download = { readonly bytes: Uint8Array } | { readonly failure: string };
 
-/** The content of a file that is read piece by piece, as it may be larger than the memory. */
+/** A file that is read in chunks, because it may not fit in memory. */
 export interface LargeContent {
   readonly sizeBytes: number;
-  /** Returns bytes from an offset on; fewer where the file ends. */
+  /** Reads `length` bytes from `offset`, or fewer at the end of the file. */
   readonly readPart: (offset: number, length: number) => Promise<Uint8Array>;
 }
 
-/** What `seed` was asked. */
+/** The options of `khutulun seed`. */
 export interface SeedOptions {
   readonly root?: string;
   readonly state?: string;
@@ -81,23 +82,23 @@ export interface SeedOptions {
   readonly mode?: "system" | "user";
 }
 
-/** What `join` was asked. */
+/** The options of `khutulun join`. */
 export interface JoinOptions extends Omit<SeedOptions, "name"> {
   readonly token: string;
-  /** A host that has joined before is no failure: its agent may still be to be installed. */
+  /** Succeed if the host has already joined, because its agent may still need to be installed. */
   readonly mayBeMember?: boolean;
 }
 
-/** Contexts of whoever runs the command: files that this user alone can read. */
+/** Storage for the user's contexts, in files that only this user can read. */
 export interface ContextFiles {
   list(): Promise<string[]>;
   read(name: string): Promise<string | undefined>;
   write(name: string, text: string): Promise<void>;
-  /** Writes a new file anywhere, readable by this user alone; one that is there is refused. */
+  /** Creates a file that only this user can read, at any path. Fails if the file exists. */
   writeTo(path: string, text: string): Promise<void>;
   /**
-   * Writes files that one user alone can read into a directory, which is made where it is missing: this user, or the owner of the directory
-   * if root asks for it. Files from before are replaced.
+   * Writes private files into a directory, creating the directory if needed and replacing existing files. They belong
+   * to this user, or to the directory's owner if this user is root.
    */
   writeFolder(path: string, files: Readonly<Record<string, string>>): Promise<void>;
   remove(name: string): Promise<void>;
@@ -105,115 +106,120 @@ export interface ContextFiles {
   use(name: string | undefined): Promise<void>;
 }
 
-/** A step as plans have it. */
+/** One step of a host's plan. */
 export type PlannedStep = PlanView["hosts"][number]["steps"][number];
 
-/** The agent that is a unit of this host. */
+/** The agent that is installed as a systemd unit on this host. */
 export interface InstalledAgent {
-  /** Where its executable is. */
+  /** The path of the installed executable. */
   readonly program: string;
-  /** Whether that belongs to a package of the distribution. */
+  /** Whether a distribution package owns the executable. */
   readonly isPackaged: boolean;
-  /** Returns the file system that a directory is on, where other machines may have it too: `nfs4 from "server:/export"`. */
+  /**
+   * Describes the shared file system of a directory, such as `nfs4 from "server:/export"`. Returns `undefined` for a
+   * local one.
+   */
   sharedFrom(directory: string): Promise<string | undefined>;
-  /** Returns a way to it, whatever context is in use. */
+  /** Connects to the installed agent, ignoring the current context. */
   connect(): Connection;
-  /** Tells why it does not come up, once that is evident. */
+  /** Returns why the agent's unit failed to start, or `undefined` if it has not failed. */
   trouble(): Promise<Problem | undefined>;
 }
 
-/** Where the dashboard is served, and to whom. */
 export interface DashboardOptions {
-  /** A free port of a loopback address that no other server uses, where absent. */
+  /** The listen address. Defaults to a free port on a random loopback address. */
   readonly at?: { readonly host: string; readonly port: number };
-  /** The address of the proxy that browsers on other machines ask. */
+  /** The public URL of the TLS proxy, for browsers on other machines. */
   readonly proxy?: string;
-  /** Called when a browser has used its address. */
+  /** Called when a browser has used its login URL. */
   readonly onEntered: () => void;
 }
 
 export interface DashboardServer {
   readonly local: { readonly host: string; readonly port: number };
-  /** Returns an address that lets one browser in; the one before it is good no longer. */
+  /** Returns a single-use login URL, and invalidates the previous one. */
   invite(): string;
   close(): Promise<void>;
 }
 
-/** The SSH session in which a command was typed. */
+/** The SSH session in which the command runs. */
 export interface SshSession {
-  /** The address of this machine to which it has come. */
+  /** The address of this machine that the SSH client connected to. */
   readonly address: string;
-  /** Calls back when it has ended, until what is returned is called. */
+  /** Subscribes to the end of the session. Returns a function that unsubscribes. */
   onEnd(callback: () => void): () => void;
 }
 
-/** How the program was built. */
+/** Build details for `khutulun version`. */
 export interface BuildView {
   readonly kind: "executable" | "bundle" | "checkout";
   readonly architecture: string;
-  /** `Deno 2.9.5`. */
+  /** For example, `Deno 2.9.5`. */
   readonly runtime: string;
   /** Names of the included plugins. */
   readonly plugins: readonly string[];
 }
 
-/** All that a command may see of the world: made by `main.ts`, and by tests. */
+/**
+ * Everything that a command needs from the operating system. `main.ts` provides the real implementation, and tests
+ * provide a fake.
+ */
 export interface Surroundings {
   readonly version: string;
-  /** What a person types to run this program: `khutulun`, or a path where no shell would find that. */
+  /** The command that runs this program, for hints: `khutulun`, or its path if it is not in PATH. */
   readonly program: string;
-  /** The context that was typed before the command. */
+  /** The value of `--context`, if given. */
   readonly context?: string;
   env(name: string): string | undefined;
-  /** The whole path of the directory in which the command was typed. */
+  /** Returns the absolute path of the working directory. */
   directory(): string;
   readonly stdout: TextOutput;
   readonly stderr: TextOutput;
   stdin(): ReadableStream<Uint8Array>;
-  /** Absent where standard input is no terminal. */
+  /** Absent if stdin is not a terminal. */
   readonly terminal?: UserTerminal;
   readonly files: UserFiles;
-  /** Fetches a file over HTTP, within bounds. */
+  /** Downloads a file over HTTP into memory, within time and size limits. */
   download(
     url: string,
     limits: { readonly timeoutMs: number; readonly bytesMax: number },
   ): Promise<Download>;
-  /** Fetches a file of any size; `timeoutMs` is how long the server may be silent. */
+  /** Downloads a file of any size. `timeoutMs` is an inactivity timeout. */
   downloadLarge(
     url: string,
     limits: { readonly timeoutMs: number; readonly bytesMax: number },
   ): Promise<LargeContent | { readonly failure: string }>;
-  /** The time that people read; it may jump. */
+  /** Wall-clock time, for display. It may jump. */
   nowMs(): number;
-  /** Milliseconds since an arbitrary start: for how long something takes. */
+  /** Monotonic time in milliseconds, for measuring durations. */
   monotonicMs(): number;
-  /** Calls back at Ctrl-C instead of ending the process, until what is returned is called. */
+  /** Handles Ctrl-C with a callback instead of exiting. Returns a function that removes the handler. */
   onInterrupt(callback: () => void): () => void;
-  /** Returns a way to the agent of a root directory (`KHUTULUN_ROOT` where absent). */
+  /** Connects to the agent with the given root directory, which defaults to `KHUTULUN_ROOT`. */
   connect(root: string | undefined): Connection;
-  /** Tells whether systemd is starting the agent of this host, so that it will answer soon. */
+  /** Whether systemd is starting this host's agent, so that the agent will respond soon. */
   isAgentStarting(root: string | undefined): Promise<boolean>;
-  /** Serves the dashboard of an agent to browsers, which get what `connection` may have. */
+  /** Serves an agent's dashboard. Browsers get the same permissions as `connection`. */
   serveDashboard(connection: Connection, options: DashboardOptions): Promise<DashboardServer>;
-  /** Returns the SSH session in which the command was typed, if it was one: at which address of this machine, and when it ends. */
+  /** Returns the SSH session in which the command runs, or `undefined` outside SSH. */
   sshSession(): Promise<SshSession | undefined>;
-  /** Opens an address in the browser of this user's desktop, and says whether there is one. */
+  /** Opens a URL in the user's desktop browser. Returns false if there is no browser. */
   openBrowser(url: string): boolean;
-  /** Returns a way to the cluster of a context. */
+  /** Connects to the remote cluster of a named context. */
   connectContext(name: string): Connection;
   readonly contexts: ContextFiles;
-  /** Makes the key of a context, and the request for its certificate (PEM). */
+  /** Generates a context's private key and certificate signing request, in PEM format. */
   makeContextKey(
     name: string,
     options: { readonly isReader: boolean },
   ): Promise<{ readonly request: string; readonly privateKey: string }>;
-  /** Tells until when a certificate (PEM) is good, and whose it is. */
+  /** Reads the expiry time and the role from a PEM certificate. */
   certificateOf(
     certificate: string,
   ): Promise<{ readonly notAfterMs: number; readonly role?: string }>;
   /**
-   * Makes this host one of a cluster; its agent is not run yet. `say` is told what is done before something that may take a
-   * while. Without `by` the host had joined before.
+   * Joins this host to a cluster, without starting its agent. The callback receives a progress message before each slow
+   * step. In the result, `by` is absent if the host had already joined.
    */
   join(
     options: JoinOptions,
@@ -225,37 +231,46 @@ export interface Surroundings {
     options: SeedOptions,
     warn: (line: string) => void,
   ): Promise<{ readonly cluster: string; readonly state: string }>;
-  /** Runs the agent until it is told to end, and returns the exit code. */
+  /** Runs the agent until it receives a stop signal, and returns the exit code. */
   seed(options: SeedOptions): Promise<number>;
   /** The built-in profiles: name (`org.khutulun:1.0`) → path → bytes. */
   profiles(): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>>;
-  /** Puts the files of a profile where the user's editor can open them, and returns the folder. */
+  /** Writes a profile's files to a folder where the user's editor can open them, and returns the folder. */
   placeProfile(name: string, files: ReadonlyMap<string, Uint8Array>): Promise<string | undefined>;
-  /** Starts the thread that checks templates for an editor. */
+  /** Starts the worker thread that validates templates for the language server. */
   readonly startChecker: StartThread;
-  /** Installs, upgrades or removes the agent of this host; `say` is told each step before it is done. */
+  /** Installs, upgrades or uninstalls this host's agent. The callback receives a description before each step. */
   install(
     kind: "install" | "upgrade" | "uninstall",
     options: SeedOptions,
     say: (why: string) => void,
   ): Promise<void>;
-  /** Does some work during which the agent of this host restarts. Other hosts do not take the host for dead meanwhile. */
+  /**
+   * Runs `work`, which restarts this host's agent, while writing heartbeats so that other hosts do not consider this
+   * host dead.
+   */
   whileUpgrading(options: SeedOptions, work: () => Promise<void>): Promise<void>;
-  /** Has this host resolve names of a cluster's services, or no longer where none is told; returns whether there was anything to do. */
+  /**
+   * Enables DNS resolution of a cluster's service names on this host, or disables it if `names` is `undefined`. Returns
+   * whether anything changed.
+   */
   installNames(
     names: { readonly cluster: string; readonly host: string } | undefined,
     options: SeedOptions,
     say: (step: PlannedStep) => void,
   ): Promise<boolean>;
-  /** Returns why an agent cannot be installed here; nothing where it can. `foreground` is what to type after the program's name to run it without. */
+  /**
+   * Returns why the agent cannot be installed on this host, or `undefined` if it can. `foreground` has the arguments
+   * that run the agent without installing it, for the fix.
+   */
   whyNotInstalled(options: SeedOptions, foreground: string): Promise<Problem | undefined>;
-  /** The agent that was installed, right after it was started. */
+  /** Returns a handle to the agent that was just installed and started. */
   installedAgent(options: SeedOptions): Promise<InstalledAgent>;
   build(): Promise<BuildView>;
-  /** Returns the licences of all that the program carries; nothing in a checkout that was not built. */
+  /** Returns the licence texts of all bundled software, or `undefined` in a checkout that was not built. */
   licences(): Promise<string | undefined>;
-  /** What authors of plugins work with. */
+  /** Returns the tools for building and testing plugins. */
   workbench(): Promise<Workbench>;
-  /** Plays the demo in a directory of its own, and returns its exit code. */
+  /** Runs the demo in a temporary directory, and returns its exit code. */
   demo(options: { readonly keep: boolean }): Promise<number>;
 }

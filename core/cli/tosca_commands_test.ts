@@ -11,7 +11,7 @@ service_template:
 `;
 const files = { "clock.yaml": template };
 
-Deno.test("tosca validate and compile take a template from standard input, with imports beside the user", async () => {
+Deno.test("tosca validate and compile read a template from stdin, with imports from the working directory", async () => {
   const piped = await runInMemory(["tosca", "validate", "-"], { stdin: template });
   equal(piped.code, 0, piped.stderr);
   match(piped.stdout, /^standard input is valid: 1 file, 1 node/);
@@ -25,7 +25,7 @@ Deno.test("tosca validate and compile take a template from standard input, with 
   match(wrong.stderr, /standard input:7:20: TOSCA_TYPE_UNKNOWN[^]*Did you mean "Others"\?/);
 });
 
-Deno.test("tosca explain shows values as they are written, and names templates that are misspelt", async () => {
+Deno.test("tosca explain shows each value with its origin, and suggests a name for a misspelt node template", async () => {
   const shown = await runInMemory(["tosca", "explain", "clock.yaml", "clock"], { files });
   match(shown.stdout, /properties\.step = 1\.0 s\n {4}default, clock\.yaml:3:67/);
   const misspelt = await runInMemory(["tosca", "explain", "clock.yaml", "clokc"], { files });
@@ -33,7 +33,7 @@ Deno.test("tosca explain shows values as they are written, and names templates t
   match(misspelt.stderr, /fix: {2}Did you mean "clock"\?/);
 });
 
-Deno.test("tosca validate says what is not there, and shows no line of a file that is too large", async () => {
+Deno.test("tosca validate reports a missing file, and omits the source excerpt for a very large file", async () => {
   const missing = await runInMemory(["tosca", "validate", "clokc.yaml"], { files });
   match(missing.stderr, /Cannot read "clokc\.yaml": there is no such file or folder/);
   const large = `${template}# ${"x".repeat(9_000_000)}\nnode_typs: {}\n`;
@@ -52,7 +52,7 @@ imports: [ { profile: "org.acme:1.0" } ]
 service_template: { node_templates: { lamp: { type: Lamp, properties: { watts: 5 } } } }
 `;
 
-Deno.test("tosca commands know the profiles that are registered, where an agent answers", async () => {
+Deno.test("tosca commands use the cluster's registered profiles if an agent is reachable", async () => {
   const files = { "lit.yaml": lit };
   const agent = fakeAgent({
     packages: {
@@ -77,7 +77,7 @@ Deno.test("tosca commands know the profiles that are registered, where an agent 
   match(alone.stderr, /TOSCA_PROFILE_UNKNOWN/);
 });
 
-Deno.test("tosca compile shows a wrong input where its file has it", async () => {
+Deno.test("tosca compile reports an invalid input at its position in the inputs file", async () => {
   const template = `tosca_definitions_version: tosca_2_0
 service_template:
   inputs: { release: { type: string }, ports: { type: list, entry_schema: integer, default: [] } }

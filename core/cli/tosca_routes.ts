@@ -23,7 +23,7 @@ export interface GraphFlags extends InputFlags {
   readonly format: "dot" | "mermaid" | "svg";
 }
 
-/** `khutulun tosca …`: what needs no agent. */
+/** `khutulun tosca`: template commands that work without an agent. */
 export const toscaRoutes = group({
   brief: "Check and compile templates, without an agent",
   routes: {

@@ -4,7 +4,7 @@ import { fakeAgent, serveInMemory } from "../../tests/support/fake_agent.ts";
 import { type CliWorld, runInMemory } from "../../tests/support/fake_surroundings.ts";
 import type { SeedOptions } from "./surroundings.ts";
 
-Deno.test("cluster token create prints the token alone on standard output", async () => {
+Deno.test("cluster token create prints only the token to stdout", async () => {
   const connection = serveInMemory(fakeAgent());
   const { stdout, stderr, code } = await runInMemory(
     ["cluster", "token", "create", "--single-use", "--ttl", "5m"],
@@ -14,7 +14,7 @@ Deno.test("cluster token create prints the token alone on standard output", asyn
   assert.match(stderr, /khutulun join TOKEN/);
 });
 
-Deno.test("join takes a token from a file, joins, then runs the agent", async () => {
+Deno.test("join @FILE reads the token from the file, joins, then runs the agent", async () => {
   const asked: unknown[] = [];
   const { code, stderr } = await runInMemory(
     ["join", "@token.txt", "--state", "/mnt/shared", "--root", "/r"],
@@ -45,7 +45,7 @@ Deno.test("join takes a token from a file, joins, then runs the agent", async ()
   assert.match(stderr, /in this terminal until Ctrl-C\n$/);
 });
 
-/** Joins on a host where an agent can be installed, or not, and tells what was done in which order. */
+/** Runs a join command against fakes, and records the order of its steps. */
 async function joined(line: string, world: CliWorld = {}) {
   const done: string[] = [];
   const [host] = await fakeAgent().hosts.list();
@@ -67,7 +67,7 @@ async function joined(line: string, world: CliWorld = {}) {
   return { done, ...ended };
 }
 
-Deno.test("join installs the agent, says what it waits for, and returns when the host sees the others", async () => {
+Deno.test("join installs the agent, prints progress, and returns when the host sees other hosts", async () => {
   const { done, code, stdout, stderr } = await joined("join kht1_word");
   assert.deepEqual([code, done], [0, ["join", "install"]]);
   assert.equal(
@@ -83,7 +83,7 @@ Deno.test("join installs the agent, says what it waits for, and returns when the
   assert.match(stdout, /^Hosts alive: alpha, beta\n$/m);
 });
 
-Deno.test("join runs the agent in the terminal where it cannot be a unit, and says why", async () => {
+Deno.test("join runs the agent in the foreground and prints why if the agent cannot be installed", async () => {
   const whyNotInstalled = problem("AGENT_INSTALL", {
     what: "Cannot install the agent",
     why: "systemd is not the init of this machine",
@@ -96,7 +96,7 @@ Deno.test("join runs the agent in the terminal where it cannot be a unit, and sa
   assert.deepEqual([refused.code, refused.done], [1, []]);
 });
 
-Deno.test("secret set takes the value from standard input less one line break, or from a file as it is", async () => {
+Deno.test("secret set strips one trailing line break from stdin, but reads --file unchanged", async () => {
   const sent: string[] = [];
   const agent = fakeAgent();
   const setSecret = agent.trust.setSecret;
@@ -128,7 +128,7 @@ Deno.test("secret set takes the value from standard input less one line break, o
   assert.deepEqual(sent.slice(2), ["typed"]);
 });
 
-Deno.test("secret show tells the value with --reveal alone", async () => {
+Deno.test("secret show prints the value only with --reveal", async () => {
   const connection = serveInMemory(fakeAgent());
   const plain = await runInMemory(["secret", "show", "db"], { connection });
   assert(!plain.stdout.includes("correct horse"));
@@ -136,7 +136,7 @@ Deno.test("secret show tells the value with --reveal alone", async () => {
   assert.equal(revealed.stdout, "correct horse");
 });
 
-Deno.test("context create keeps the key here; --context speaks to that cluster", async () => {
+Deno.test("context create stores the private key locally, and --context connects to that cluster", async () => {
   const connection = serveInMemory(fakeAgent());
   const made = await runInMemory(["context", "create", "laptop"], { connection });
   const text = made.written.get("contexts/laptop")!;
@@ -156,7 +156,7 @@ Deno.test("context create keeps the key here; --context speaks to that cluster",
   }
 });
 
-Deno.test("context create --pem writes files for other programs, and adds no context", async () => {
+Deno.test("context create --pem writes PEM files instead of adding a context", async () => {
   const connection = serveInMemory(fakeAgent());
   const words = ["context", "create", "prometheus", "--read-only", "--pem", "/etc/p"];
   const { stdout, written } = await runInMemory(words, { connection });
@@ -170,7 +170,7 @@ Deno.test("context create --pem writes files for other programs, and adds no con
   assert.deepEqual([both.code, both.written.size], [2, 0]);
 });
 
-Deno.test("context add refuses what is no context, and create refuses names that lead elsewhere", async () => {
+Deno.test("context add rejects an invalid file, and context create rejects reserved names and paths", async () => {
   const files = { "c.json": "{}", "d.json": "no json" };
   for (const file of Object.keys(files)) {
     const { code, stderr, written } = await runInMemory(["context", "add", file], { files });
@@ -183,7 +183,7 @@ Deno.test("context add refuses what is no context, and create refuses names that
   }
 });
 
-Deno.test("cluster key list, token list, secret list and audit show rows", async () => {
+Deno.test("cluster key list, token list, secret list and audit print their tables", async () => {
   const agent = fakeAgent();
   const connection = serveInMemory(agent);
   const shown = async (...words: string[]) => (await runInMemory(words, { connection })).stdout;

@@ -1,7 +1,7 @@
 import type { AgentFlags, NamespaceFlags, OutputFlags } from "./flags.ts";
 import type { JoinOptions } from "./surroundings.ts";
 
-/** What every command about who may speak takes. */
+/** The options of every command about tokens, keys, contexts and secrets. */
 export type TrustFlags = AgentFlags & OutputFlags;
 
 export type TokenFlags = TrustFlags & { readonly ttl: number; readonly singleUse?: boolean };

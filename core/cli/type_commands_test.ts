@@ -8,7 +8,7 @@ async function run(line: string, world: CliWorld = {}) {
   return { agent, ...await runInMemory(line.split(" "), { connection, ...world }) };
 }
 
-Deno.test("type list lists node types, or those of a kind, in every form", async () => {
+Deno.test("type list shows node types by default, filters by --kind, and supports every output format", async () => {
   const { stdout, agent } = await run("type list");
   assert.deepEqual(agent.calls, [["packages.types", { kind: "node" }]]);
   assert.match(
@@ -23,7 +23,7 @@ Deno.test("type list lists node types, or those of a kind, in every form", async
   assert.equal((await run("type list --kind nodes")).code, 2);
 });
 
-Deno.test("type show prints all that one needs to use a type", async () => {
+Deno.test("type show prints a type's full definition with an example", async () => {
   const { stdout } = await run("type show Process");
   assert.equal(
     stdout,

@@ -28,7 +28,6 @@ const flags = {
 } as const;
 const aliases = { k: "kind", n: "namespace", o: "output" } as const;
 
-/** `khutulun type …`. */
 export const typeRoutes = group({
   brief: "Show the types that templates can use",
   details: "Types come from profiles, which templates import: khutulun profile list",

@@ -21,29 +21,28 @@ import { isUrl, RemoteFiles } from "./remote_files.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { readFile } from "./user_files.ts";
 
-/** How much an archive, or a folder that is taken as a whole, may hold. */
+/** Maximum total size of an archive, or of a folder that is uploaded whole. */
 const archiveBytesMax = 64 * 1024 * 1024;
 
-/** What is uploaded, and where it came from. */
+/** Files prepared for upload to the agent. */
 export interface SourceUpload {
   readonly upload: Upload;
-  /** What the agent has to be sent before. */
+  /** Large files that must be sent before the request. */
   readonly ahead: readonly FileAhead[];
-  /** Puts positions inside the package back to the paths that the user knows. */
+  /** Maps a problem's positions from paths inside the package to the user's local paths. */
   readonly atHome: (problem: Problem) => Problem;
 }
 
-/** Whether a word on the command line means a path rather than a registered name. */
+/** Whether a template argument is a path rather than the name of a registered template. */
 export async function isPath(it: Surroundings, word: string): Promise<boolean> {
   return word.includes("/") || /\.ya?ml$/.test(word) || await it.files.stat(word) !== undefined;
 }
 
 /**
- * Returns a template with all that it needs, and nothing else of the folder it is in: the file, what it imports, and the
- * artifacts that it names, as far as they are files here.
+ * Collects a template, its imports and its artifacts for upload, but no other files from its folder.
  *
- * What a file needs is found by its words alone (every text at a place where TOSCA takes a file), so that a broken template is
- * uploaded too, and its problems are told by the one who compiles it.
+ * References are found by scanning the YAML, without compiling it. An invalid template is therefore uploaded too, and
+ * the agent's compiler reports its problems.
  */
 export async function uploadTemplate(it: Surroundings, path: string): Promise<SourceUpload> {
   const remote = new RemoteFiles(it);
@@ -80,8 +79,8 @@ export async function uploadTemplate(it: Surroundings, path: string): Promise<So
 }
 
 /**
- * Fetches what files import from servers, and what that imports in turn: an agent uses no network. What cannot be had
- * is left out and told; whoever compiles the template says where it is wanted.
+ * Downloads remote imports recursively, because the agent does not download files. A failed download is reported and
+ * skipped; the compiler then points to the import.
  */
 async function fetchImports(
   it: Surroundings,
@@ -107,7 +106,7 @@ async function fetchImports(
   }
 }
 
-/** Fetches the artifacts that are on servers, and what else a template from a server has beside it, as far as they are there. */
+/** Downloads remote artifacts, and any files that a remote template refers to by relative path. */
 async function fetchArtifacts(
   it: Surroundings,
   remote: RemoteFiles,
@@ -131,12 +130,12 @@ function tellUnfetched(it: Surroundings, remote: RemoteFiles, url: string): void
   it.stderr.write(`cannot fetch ${url}: ${remote.failure(url)}\n`);
 }
 
-/** Returns fetched files by their paths in a package. */
+/** Re-keys downloaded files from their URLs to their paths in the package. */
 function storedFiles(fetched: ReadonlyMap<string, Content>): ReadonlyMap<string, Content> {
   return new Map([...fetched].map(([url, bytes]) => [fetchedPath(url), bytes]));
 }
 
-/** An upload of files that have no other home than the package. */
+/** Builds an upload from files that have no local path, such as the contents of an archive. */
 async function packed(
   contents: ReadonlyMap<string, Content>,
   entry: string,
@@ -147,7 +146,7 @@ async function packed(
   return { upload: { files, entry }, ahead, atHome: (problem) => problem };
 }
 
-/** Reads a file, or returns the way to what is in it where that is much. */
+/** Reads a file into memory, or returns a chunked reader if the file is large. */
 export async function contentOf(it: Surroundings, path: string): Promise<Content> {
   const sizeBytes = (await it.files.stat(path))?.sizeBytes ?? 0;
   if (sizeBytes < largeBytesMin || /\.ya?ml$/i.test(path)) return await readFile(it, path);
@@ -155,7 +154,7 @@ export async function contentOf(it: Surroundings, path: string): Promise<Content
   return { sizeBytes, readPart };
 }
 
-/** What is in an archive is unpacked in memory. */
+/** Limits an archive's unpacked size, because archives are unpacked in memory. */
 function checkArchive(sizes: readonly number[]): void {
   const bytes = sizes.reduce((sum, each) => sum + each, 0);
   if (bytes <= archiveBytesMax) return;
@@ -175,7 +174,7 @@ function checkFolder(path: string, sizes: readonly number[]): void {
   });
 }
 
-/** Returns a profile's folder as it is, hidden files left out. A file is uploaded as a template is. */
+/** Collects a profile's whole folder for upload, except hidden files. A single file is handled like a template. */
 export async function uploadFolder(it: Surroundings, path: string): Promise<SourceUpload> {
   const info = await it.files.stat(path);
   if (info?.kind === "file") return await uploadTemplate(it, path);
@@ -187,7 +186,7 @@ export async function uploadFolder(it: Surroundings, path: string): Promise<Sour
   return await packFolder(it, found, undefined, normalPath(path));
 }
 
-/** Reads all files of a folder that are not hidden, by their paths as the user knows them. */
+/** Recursively reads all files of a folder except hidden ones, keyed by local path. */
 export async function readFolder(it: Surroundings, path: string): Promise<Map<string, Uint8Array>> {
   const found = new Map<string, Uint8Array>();
   const waiting = [path];
@@ -205,7 +204,7 @@ export async function readFolder(it: Surroundings, path: string): Promise<Map<st
   return found;
 }
 
-/** Returns the template that a path names: the file itself, or the only template in a folder. */
+/** Resolves a path to a template: the file itself, or the only template in the folder. */
 export async function findTemplate(it: Surroundings, path: string): Promise<string> {
   if (isUrl(path) || await isPackage(it, path)) return path;
   const info = await it.files.stat(path);
@@ -234,7 +233,7 @@ export async function findTemplate(it: Surroundings, path: string): Promise<stri
   });
 }
 
-/** Says that nothing is at a path, or a thing that is neither file nor folder. */
+/** Fails because a path is missing, or is neither a file nor a folder. */
 export function noSuchPath(path: string): never {
   fail("CLI_FILE", {
     what: `Cannot read "${path}": there is no such file or folder`,
@@ -242,7 +241,7 @@ export function noSuchPath(path: string): never {
   });
 }
 
-/** Keys under which TOSCA takes a file (TOSCA 2.0, sections 6.8, 12.4 and 15.3), at any depth below them. */
+/** TOSCA keys whose values, at any depth, may be file paths (TOSCA 2.0, sections 6.8, 12.4 and 15.3). */
 const fileKeys = new Set([
   "imports",
   "url",
@@ -277,7 +276,7 @@ function isRelative(text: string): boolean {
     !/[\n\0]/.test(text);
 }
 
-/** The package's root is the folder that holds all of the files. */
+/** Builds an upload from local files. The package's root defaults to their deepest common folder. */
 export async function packFolder(
   it: Surroundings,
   found: ReadonlyMap<string, Content>,
@@ -320,7 +319,7 @@ export async function packFolder(
   };
 }
 
-/** Returns the deepest folder that all paths are in, without a slash at its end; `""` for the working directory. */
+/** Returns the deepest folder that contains all paths, without a trailing slash. The working directory is `""`. */
 function commonFolder(paths: readonly string[]): string {
   let common = parentOf(paths[0]);
   for (const path of paths) {

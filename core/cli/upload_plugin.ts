@@ -4,10 +4,10 @@ import { joinPath, normalPath, parentOf } from "./paths.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { contentOf, noSuchPath, packFolder, type SourceUpload, uploadFolder } from "./upload.ts";
 
-/** What a plugin is made of. Its folder may have sources and a compiler's files too, which no host needs. */
+/** The files of a built plugin. Sources and build output in the same folder are not uploaded. */
 const pluginFiles = ["plugin.yaml", "plugin.wasm"] as const;
 
-/** Returns the two files of a plugin, which is named by its folder or by one of them. */
+/** Collects a plugin's two files for upload. `path` is the plugin's folder or one of the two files. */
 export async function uploadPlugin(it: Surroundings, path: string): Promise<SourceUpload> {
   const info = await it.files.stat(path) ?? noSuchPath(path);
   const named = normalPath(path);

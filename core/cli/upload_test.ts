@@ -12,7 +12,7 @@ const template = (url: string) =>
 
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 
-/** Registers a template and returns the texts of what was uploaded, by path. */
+/** Registers a template, and returns the contents of the uploaded files by path. */
 async function register(path: string, world: CliWorld) {
   const agent = fakeAgent();
   const connection = serveInMemory(agent);
@@ -26,7 +26,7 @@ async function register(path: string, world: CliWorld) {
   return { ...run, files: Object.fromEntries(files), entry: upload?.entry };
 }
 
-Deno.test("template register takes what a template imports from a server, and tells its digest", async () => {
+Deno.test("template register downloads remote imports, and prints their digests", async () => {
   const url = "https://example.org/types/disk.yaml";
   const world = { files: { "shop.yaml": template(url) }, web: { [url]: types } };
   const { code, stderr, files, entry } = await register("shop.yaml", world);
@@ -42,7 +42,7 @@ Deno.test("template register takes what a template imports from a server, and te
   );
 });
 
-Deno.test("template register fetches artifacts that are on servers, and says which it cannot", async () => {
+Deno.test("template register downloads remote artifacts, and reports failed downloads", async () => {
   const named = `${version}repositories: { releases: { url: https://example.org/releases } }
 service_template:
   node_templates:
@@ -68,7 +68,7 @@ service_template:
   equal(stderr.match(/cannot fetch/g)?.length, 1);
 });
 
-Deno.test("template register takes a URL, with the files beside it that it names", async () => {
+Deno.test("template register accepts a URL, and downloads its relative imports", async () => {
   const at = "http://example.org/a/shop.yaml";
   const web = { [at]: template("../b/types.yaml"), "http://example.org/b/types.yaml": types };
   const { code, stderr, files, entry } = await register(at, { web });
@@ -77,7 +77,7 @@ Deno.test("template register takes a URL, with the files beside it that it names
   deepEqual(Object.keys(files), [entry, "fetched/http/example.org/b/types.yaml"]);
 });
 
-Deno.test("template register takes an archive from a server, and a folder that is laid out as one", async () => {
+Deno.test("template register accepts a remote archive, and a folder with the layout of an archive", async () => {
   const meta = "CSAR-Version: 2.0\nEntry-Definitions: defs/shop.yaml\n";
   const texts = {
     "TOSCA.meta": meta,
@@ -101,7 +101,7 @@ Deno.test("template register takes an archive from a server, and a folder that i
   }
 });
 
-Deno.test("tosca validate reads imports from servers, and says why it cannot", async () => {
+Deno.test("tosca validate downloads remote imports, and reports why a download failed", async () => {
   const url = "https://example.org/types.yaml";
   const files = { "shop.yaml": template(url) };
   const good = await runInMemory(["tosca", "validate", "shop.yaml"], {
@@ -122,7 +122,7 @@ Deno.test("tosca validate reads imports from servers, and says why it cannot", a
   equal(whole.code, 0, whole.stderr);
 });
 
-Deno.test("template register and tosca validate take a leading slash for the root of a repository on a server", async () => {
+Deno.test("template register and tosca validate resolve a leading slash against the root of a remote repository", async () => {
   const root = "https://example.org/lib";
   const text = template("first.yaml").replace(
     "imports:",
@@ -147,7 +147,7 @@ Deno.test("template register and tosca validate take a leading slash for the roo
   ]);
 });
 
-Deno.test("template register sends what no request can carry before, piece by piece", async () => {
+Deno.test("template register sends a file that is too large for one request beforehand, in chunks", async () => {
   const megabyte = 1024 * 1024;
   const url = "https://example.org/app.jar";
   const named = `${version}service_template:

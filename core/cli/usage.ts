@@ -1,14 +1,14 @@
-/** What a command takes, as far as its usage says it. */
+/** The parts of a command's parameter declaration that help and usage lines need. */
 export interface UsageParameters {
   readonly flags?: Readonly<Record<string, UsageFlag>>;
-  /** Options by the letters that are short for them. */
+  /** Maps each short option letter to its long name. */
   readonly aliases?: Readonly<Record<string, string>>;
   readonly positional?:
     | { readonly kind: "tuple"; readonly parameters: readonly UsagePositional[] }
     | { readonly kind: "array"; readonly minimum?: number; readonly parameter: UsagePositional };
 }
 
-/** An option, as far as the help tells of it. */
+/** The parts of an option's declaration that the help needs. */
 export interface UsageFlag {
   readonly kind: string;
   readonly brief?: string;
@@ -25,10 +25,7 @@ interface UsagePositional {
   readonly optional?: boolean;
 }
 
-/**
- * Returns what is typed after the name of a command, as `NAME [INSTANCE]`: all arguments, and the options that it cannot do
- * without.
- */
+/** Returns the usage after a command's name, such as `NAME [INSTANCE]`: the required options and all arguments. */
 export function usageOf({ flags = {}, positional }: UsageParameters): string {
   const required = Object.entries(flags)
     .filter(([, flag]) => !flag.optional && flag.default === undefined)

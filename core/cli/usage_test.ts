@@ -6,11 +6,11 @@ import { namespaceFlag, outputFlag, rootFlag, watchFlag } from "./flags.ts";
 import { routes } from "./routes.ts";
 import { usageOf, type UsageParameters } from "./usage.ts";
 
-/** A command with what it takes, as the help says it. */
+/** A command's usage lines and options, from the program or from the manual. */
 interface Told {
-  /** Each of its usages: `service show NAME`. */
+  /** Usage lines, such as `service show NAME`. */
   readonly usages: readonly string[];
-  /** Its options, less those that are told once for all commands. */
+  /** The command's options, except those that the manual documents once for all commands. */
   readonly options: readonly string[];
 }
 
@@ -36,7 +36,7 @@ function tell(command: Command<CliContext>, prefix: readonly string[]): Told {
   };
 }
 
-/** What the rows of docs/cli.md say: commands in the first column, options in the last. */
+/** Parses the command tables of docs/cli.md: commands in the first column, options in the last. */
 async function documented(): Promise<Told[]> {
   const text = await Deno.readTextFile(new URL("../../docs/cli.md", import.meta.url));
   const tables = text.split(/\n\n/).filter((block) => /^\| command /.test(block));
@@ -49,7 +49,7 @@ async function documented(): Promise<Told[]> {
   });
 }
 
-Deno.test("docs/cli.md names every command with its arguments and options, and no other", async () => {
+Deno.test("docs/cli.md lists exactly the program's commands, with their arguments and options", async () => {
   const lines = (told: readonly Told[]) =>
     told.flatMap(({ usages, options }) => {
       const last = options.filter((option) => !usages[0].includes(option)).sort().join(" ");
@@ -58,7 +58,7 @@ Deno.test("docs/cli.md names every command with its arguments and options, and n
   assert.deepEqual(lines(await documented()), lines(commandsOf(routes)));
 });
 
-Deno.test("the help of a group shows the usage that the command's own help shows", async () => {
+Deno.test("a group's help shows the same usage lines as the help of its commands", async () => {
   for (const group of ["service", "host", "cluster token"]) {
     const usageLines = async (words: string) => {
       const { stdout } = await runInMemory([...words.split(" "), "--help"]);
@@ -77,7 +77,7 @@ Deno.test("the help of a group shows the usage that the command's own help shows
   }
 });
 
-Deno.test("usageOf() shows all arguments, and the options that are needed", () => {
+Deno.test("usageOf() lists all arguments and the required options", () => {
   const parameter = { placeholder: "NODE" };
   const cases: [UsageParameters, string][] = [
     [{}, ""],

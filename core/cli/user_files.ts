@@ -1,14 +1,14 @@
 import { fail } from "../base/mod.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** What is said of a file that cannot be read or written. */
+/** Overrides for the error message about a file that cannot be read or written. */
 interface FileWords {
-  /** `Cannot read the plan "x"`; the path alone where absent. */
+  /** For example, `Cannot read the plan "x"`. The default names only the path. */
   readonly what?: string;
   readonly fix?: string;
 }
 
-/** Reads a file that a person named; that it cannot be read ends the command, with `CLI_FILE`. */
+/** Reads a file that the user named. A failure becomes a `CLI_FILE` problem. */
 export async function readFile(
   it: Surroundings,
   path: string,
@@ -19,14 +19,14 @@ export async function readFile(
   );
 }
 
-/** Awaits the writing of a file that a person named; that it cannot be written ends the command, with `CLI_FILE`. */
+/** Awaits a write to a file that the user named. A failure becomes a `CLI_FILE` problem. */
 export async function written<T>(path: string, writing: Promise<T>): Promise<T> {
   return await writing.catch((error) =>
     refuse(error, { what: `Cannot write "${path}"`, fix: "Name another file" }, "write")
   );
 }
 
-/** Ends the command because of the file, without what the system says in its own words where it is a usual thing. */
+/** Throws a `CLI_FILE` problem, translating common system error codes into plain messages. */
 function refuse(error: Error, words: FileWords & { readonly what: string }, doing: string): never {
   const { code = "" } = error as Error & { readonly code?: string };
   const usual: Readonly<Record<string, string>> = {

@@ -9,7 +9,7 @@ function systemError(code: string): Error {
   return Object.assign(new Error("as the system says it"), { code });
 }
 
-Deno.test("readFile() and written() say what is wrong with a file, and what would mend it", async () => {
+Deno.test("readFile() and awaitWrite() translate system errors into a reason and a fix", async () => {
   const cases: [string, RegExp, RegExp][] = [
     ["ENOENT", /no such file$/, /no such folder$/],
     ["EISDIR", /is a folder/, /is a folder/],
@@ -32,7 +32,7 @@ Deno.test("readFile() and written() say what is wrong with a file, and what woul
   }
 });
 
-Deno.test("every command that takes a file says what it needs it for", async () => {
+Deno.test("the error for an unreadable file names the file and its purpose", async () => {
   const cases: [string, RegExp][] = [
     ["join @token", /what: Cannot read the token from "token"/],
     ["context add laptop.json", /what: Cannot read "laptop\.json"/],
@@ -51,7 +51,7 @@ Deno.test("every command that takes a file says what it needs it for", async () 
   }
 });
 
-Deno.test("service deploy --plan says that a file is no plan, in words of our own", async () => {
+Deno.test("service deploy --plan rejects a file that is not a plan with a clear message", async () => {
   for (const text of ["\x7fELF", "{}", "null"]) {
     const { code, stderr } = await runInMemory(["service", "deploy", "hello", "--plan", "p"], {
       connection: serveInMemory(fakeAgent({})),

@@ -15,7 +15,7 @@ import {
   runInMemory,
 } from "../../tests/support/fake_surroundings.ts";
 
-/** What an agent says when it is asked for the first, second, … time; Ctrl-C is pressed after the last. */
+/** The agent's responses to successive polls. Ctrl-C is pressed after the last response. */
 type Answers = readonly (readonly Partial<ServiceView>[] | "away")[];
 
 const [service] = await fakeAgent().services.list();
@@ -41,7 +41,7 @@ async function watch(line: string, answers: Answers, world: CliWorld = {}) {
 const one = { ref: { namespace: "default", service: "one" } };
 const two = { ref: { namespace: "default", service: "two" } };
 
-Deno.test("a list that is watched in a pipe prints what is new, what changed and what is gone", async () => {
+Deno.test("--watch in a pipe prints added, changed and deleted rows", async () => {
   const answers = [[one, two], [one, { ...two, phase: "degraded" }], [one]];
   const { code, stdout, stderr } = await watch("service list --watch", answers);
   assert.deepEqual([code, stderr], [0, ""]);
@@ -67,7 +67,7 @@ Deno.test("a list that is watched in a pipe prints what is new, what changed and
   assert.equal((await watch("service list -w -o name", answers)).stdout, "one\ntwo\ntwo\ntwo\n");
 });
 
-Deno.test("a list that is watched on a terminal is drawn anew in its place", async () => {
+Deno.test("--watch on a terminal redraws the table in place", async () => {
   const env = { NO_COLOR: "1" };
   const { stdout } = await watch("service list --watch", [[one, two], [one, two], [one]], {
     isTerminal: true,
@@ -81,7 +81,7 @@ Deno.test("a list that is watched on a terminal is drawn anew in its place", asy
   assert.match(drawn[2], /^SERVICE .*\none .*\n$/);
 });
 
-Deno.test("a list that is watched goes on after the agent was away, and says so", async () => {
+Deno.test("--watch reports an unreachable agent, and resumes when the agent returns", async () => {
   const { code, stdout, stderr } = await watch("service list --watch -o name", [[one], "away", [
     two,
   ]]);
@@ -91,7 +91,7 @@ Deno.test("a list that is watched goes on after the agent was away, and says so"
   assert.deepEqual([never.code, never.stdout], [6, ""]);
 });
 
-/** An agent that is stopped as soon as it has said something, and is there again with `next`. */
+/** Simulates an agent restart: the first agent stops after its first response, and `next` takes over. */
 function restarting(first: FakeAnswers, next: FakeAnswers, log = ["", ""]): Connection {
   const agents = [
     serveInMemory(fakeAgent(first), { attach: () => lastingProcess(log[0]) }),
@@ -111,20 +111,20 @@ function restarting(first: FakeAnswers, next: FakeAnswers, log = ["", ""]): Conn
   };
 }
 
-/** A process that says something, and goes on until it is ended. */
+/** A fake process that prints some output, and then runs until it is killed. */
 function lastingProcess(said: string): AttachedProcess {
   const output = new TransformStream<Uint8Array, Uint8Array>();
   const writer = output.writable.getWriter();
   writer.write(new TextEncoder().encode(said));
   const ended = Promise.withResolvers<number>();
   const kill = () => {
-    writer.close().catch(() => {}); // it was ended before
+    writer.close().catch(() => {}); // the process was already killed
     ended.resolve(143);
   };
   return { ...fakeProcess(""), stdout: output.readable, exit: ended.promise, kill };
 }
 
-Deno.test("events that came while the agent was away are printed when it is back", async () => {
+Deno.test("event list --watch prints the events that it missed while the agent was down", async () => {
   const [event] = await fakeAgent().events({});
   const events = ["b-1", "b-2", "c-1"].map((id) => ({ ...event, id }));
   const connection = restarting({ events: () => Promise.resolve([]) }, {
@@ -141,7 +141,7 @@ Deno.test("events that came while the agent was away are printed when it is back
   assert.deepEqual([code, stdout], [0, "b-1\nb-2\nc-1\n"]);
 });
 
-Deno.test("event list tells events in a few lines, and those since a time", async () => {
+Deno.test("event list supports --summary and --since", async () => {
   const [event] = await fakeAgent().events({});
   const events = ["01:00", "03:00"].map((time) => ({ ...event, at: `2026-01-02T${time}:00.000Z` }));
   const run = async (...words: string[]) => {
@@ -159,7 +159,7 @@ Deno.test("event list tells events in a few lines, and those since a time", asyn
   assert.equal((await run()).stdout.trim().split("\n").length, 3);
 });
 
-Deno.test("a summary of events that is watched shows the newest, and calls none deleted", async () => {
+Deno.test("event list --summary --watch shows the newest summaries, and marks none as deleted", async () => {
   const [story] = await fakeAgent().stories({});
   const stories = Array.from(
     { length: 60 },
@@ -187,7 +187,7 @@ Deno.test("a summary of events that is watched shows the newest, and calls none 
   assert.doesNotMatch(drawn, / t1\.|more lines/);
 });
 
-Deno.test("a log that is followed goes on where it was when the agent is back", async () => {
+Deno.test("service logs --follow resumes at the same position after an agent restart", async () => {
   const lines = ["01.000Z a", "02.000Z b", "03.000Z c"].map((each) => `2026-01-02T03:00:${each}\n`);
   const asked: unknown[] = [];
   const logs: UseCases["services"]["logs"] = (_ref, _instance, options) => {
@@ -205,7 +205,7 @@ Deno.test("a log that is followed goes on where it was when the agent is back", 
   assert.deepEqual(asked, [undefined, "2026-01-02T03:00:00.000Z"]);
 });
 
-Deno.test("a deploy is not said to be ready because the agent is restarted", async () => {
+Deno.test("service deploy does not mistake an agent restart for a completed deploy", async () => {
   const said = (kind: "phase" | "settled") => ({ at: "", kind, message: kind, done: 1, total: 1 });
   let isSettled = false;
   const connection = restarting({
@@ -231,7 +231,7 @@ Deno.test("a deploy is not said to be ready because the agent is restarted", asy
   assert.match(stderr, /Waiting for the agent\nThe agent answers again\n$/);
 });
 
-Deno.test("a host that is watched in a pipe is not printed again because it is busier", async () => {
+Deno.test("host list --watch in a pipe does not reprint a host if only its load changes", async () => {
   const [host] = await fakeAgent().hosts.list();
   const told = [[0.1, "alpha"], [0.9, "alpha"], [0.9, "bravo"]] as const;
   const left = [...told];

@@ -3,11 +3,14 @@ import { fail, formatServiceRef, problem, ProblemError, type ServiceRef } from "
 import type { AgentFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
 
-/** How long an agent that is being started is waited for. */
+/** Maximum time to wait for an agent that is starting. */
 const startMsMax = 30_000;
 const pollMs = 200;
 
-/** Does something with a client of the agent that the flags say, and lets go of it. One that is being started is waited for. */
+/**
+ * Runs an action with an API client for the selected agent, then closes the client. Waits first if the agent is
+ * starting.
+ */
 export async function withAgent<T>(
   it: Surroundings,
   flags: AgentFlags,
@@ -17,7 +20,7 @@ export async function withAgent<T>(
   return await withAgentNow(it, flags, action);
 }
 
-/** Does the same with an agent that answers by now, or not at all. */
+/** Like `withAgent()`, but does not wait for an agent that is starting. */
 export async function withAgentNow<T>(
   it: Surroundings,
   flags: AgentFlags,
@@ -31,7 +34,10 @@ export async function withAgentNow<T>(
   }
 }
 
-/** Waits for the answer to a change of a service. Ctrl-C before it leaves open whether the agent makes the change: that is told. */
+/**
+ * Awaits the agent's response to a service change. After Ctrl-C, warns that the agent may already have accepted the
+ * change.
+ */
 export async function untilAnswered<T>(
   it: Surroundings,
   ref: ServiceRef,
@@ -70,7 +76,7 @@ async function untilStarted(it: Surroundings, { root }: AgentFlags): Promise<voi
   } while (await it.isAgentStarting(root));
 }
 
-/** Yields what `stream` gives until Ctrl-C, which ends it quietly; says whether it was that. */
+/** Runs an action with a signal that Ctrl-C aborts, and returns whether the action finished or was interrupted. */
 export async function untilInterrupted(
   it: Surroundings,
   action: (signal: AbortSignal) => Promise<void>,

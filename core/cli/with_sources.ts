@@ -6,7 +6,10 @@ import type { Surroundings } from "./surroundings.ts";
 import type { SourceUpload } from "./upload.ts";
 import { withAgent } from "./with_agent.ts";
 
-/** Asks the agent for something that uses an upload; its problems are told with the user's own paths. */
+/**
+ * Like `withAgent()`, for a request with an upload: sends large files first, and maps problems to the user's local
+ * paths.
+ */
 export async function withSources<T>(
   it: Surroundings,
   flags: AgentFlags,
@@ -24,7 +27,7 @@ export async function withSources<T>(
   });
 }
 
-/** Sends the large files of an upload, which the agent needs before a request names them. */
+/** Sends an upload's large files, which the agent needs before a request can refer to them. */
 export async function sendAhead(
   it: Surroundings,
   client: Client,
@@ -33,7 +36,7 @@ export async function sendAhead(
   for (const file of ahead) await sendFile(it, client, file);
 }
 
-/** Sends a large file piece by piece; nothing where the agent has it already. */
+/** Sends a large file in chunks, unless the agent already has the file. */
 async function sendFile(
   it: Surroundings,
   client: Client,

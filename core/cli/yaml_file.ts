@@ -3,7 +3,10 @@ import type { YamlNode } from "../yaml/mod.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { readFile } from "./user_files.ts";
 
-/** Returns what a person's YAML file says; nothing where it is empty. `words` tell that it cannot be read. */
+/**
+ * Parses a YAML file that the user named. Returns `undefined` if the file is empty. `words` is the message for a read
+ * error.
+ */
 export async function readYamlFile(
   it: Surroundings,
   path: string,

@@ -1,16 +1,16 @@
 import { say } from "./say.ts";
 import type { Session } from "./session.ts";
 
-/** No service of the host itself is likely to have this name. */
+/** Chosen to avoid a clash with a real service on the host. */
 const service = "container-demo";
 const example = "examples/hello-container";
 
-/** What the example needs on its host. */
+/** The programs that the container example requires. */
 const programs = ["podman", "busybox"];
 
 /**
- * Runs a container beside a process, and deletes both again. Where this machine cannot, it says why, and the demo goes on: it
- * needs no podman.
+ * The container part of the demo: deploys a container next to a process, then deletes both. It is skipped with an
+ * explanation if podman, busybox or systemd is missing.
  */
 export async function playContainers(session: Session, systemd: string): Promise<void> {
   const lacking = systemd === "none" ? "systemd" : await firstMissing(programs);

@@ -2,22 +2,22 @@ import { playContainers } from "./play_containers.ts";
 import { say } from "./say.ts";
 import { bold, type Program, Session } from "./session.ts";
 
-/** No service of the host itself is likely to have this name: their units are in one place. */
+/** Chosen to avoid a clash with a real service on the host, which shares the systemd unit directory. */
 const service = "hello-demo";
 const example = "examples/hello-world";
 
 export interface DemoOptions {
-  /** How `khutulun` is started. */
+  /** How to run `khutulun`. */
   readonly program: Program;
-  /** Leaves the cluster running, and says where it is and what to try next. */
+  /** Leave the cluster running at the end, and print commands to try. */
   readonly keep: boolean;
-  /** Done before the first command. */
+  /** Runs before the first command. */
   readonly prepare?: () => Promise<void>;
 }
 
 /**
- * Plays a session with a cluster of one, from nothing to nothing: each command is printed as it is run, with its real
- * output. Returns the exit code.
+ * Runs the demo: creates a single-host cluster, deploys a service and removes everything again. Each command is printed
+ * with its real output. Returns the exit code.
  */
 export async function playDemo({ program, keep, prepare }: DemoOptions): Promise<number> {
   const startMs = performance.now();
@@ -47,7 +47,7 @@ export async function playDemo({ program, keep, prepare }: DemoOptions): Promise
   }
 }
 
-/** The session itself; returns where the page is. */
+/** Runs the demo's steps, and returns the URL of the deployed web page. */
 async function run(session: Session): Promise<string> {
   say(`Create a cluster of one host. All its files are in ${session.directory}`);
   console.log(`\n${bold(`$ export KHUTULUN_ROOT=${session.directory}`)}`);
@@ -101,7 +101,7 @@ async function run(session: Session): Promise<string> {
   return url;
 }
 
-/** Deletes the service, and looks for what might be left of it. */
+/** Deletes the demo service, and checks that no process or file remains. */
 async function takeAway(session: Session): Promise<void> {
   say("Delete the service with its processes, files, claims and units");
   const instances: { attributes: { pid?: number } }[] = await session.ask("instance", "list");
@@ -166,7 +166,7 @@ async function answers(url: string): Promise<boolean> {
   }, () => false);
 }
 
-/** Yields the files below a folder whose path has a part. */
+/** Recursively yields the files in a folder whose path contains `part`. */
 async function* findFiles(folder: string, part: string): AsyncGenerator<string> {
   if (!isThere(folder)) return;
   for await (const entry of Deno.readDir(folder)) {
@@ -177,7 +177,7 @@ async function* findFiles(folder: string, part: string): AsyncGenerator<string> 
   }
 }
 
-/** A process that has ended may be there until its parent has heard of it. */
+/** Whether a process is running. A zombie counts as exited. */
 function runs(pid: number): boolean {
   try {
     return !/^\d+ \(.*\) [ZX]/s.test(Deno.readTextFileSync(`/proc/${pid}/stat`));

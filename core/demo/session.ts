@@ -1,10 +1,10 @@
 import { shellWords } from "./shell_words.ts";
 
 const waitMsMax = 60_000;
-/** How often it is looked for services that are left, before the agent is ended all the same. */
+/** How many times `close()` checks for remaining services before it stops the agent anyway. */
 const looksMax = 3;
 
-/** How `khutulun` is started, and from which folder: the one that has `examples/`. */
+/** The command that runs `khutulun`, and the working directory, which must contain `examples/`. */
 export interface Program {
   readonly argv: readonly string[];
   readonly folder: string;
@@ -12,13 +12,13 @@ export interface Program {
 
 const root = new URL("../..", import.meta.url).pathname;
 
-/** The program as it is in this checkout. */
+/** Runs `khutulun` from the sources of this checkout. */
 export const checkoutProgram: Program = {
   argv: [Deno.execPath(), "run", "-A", "--no-prompt", `${root}main.ts`],
   folder: root,
 };
 
-/** An agent in a directory of its own, and commands that are shown as they run. Everything it makes is below `directory`. */
+/** A throwaway agent, with helpers that print commands as they run them. All of its files are inside `directory`. */
 export class Session {
   readonly directory: string;
   #agent: Deno.ChildProcess | undefined;
@@ -34,8 +34,8 @@ export class Session {
   }
 
   /**
-   * Makes the directory; `name` is part of its name. With `host`, the agent takes that for the name of its host. What is not
-   * shown prints nothing.
+   * Creates the session's temporary directory, with `name` in its name. `host` overrides the agent's host name. If
+   * `isShown` is false, commands are not echoed.
    */
   static async open(
     name: string,
@@ -51,12 +51,12 @@ export class Session {
     return `${this.directory}/agent.log`;
   }
 
-  /** Starts the agent in the background, as `&` would, and returns when it answers. */
+  /** Starts the agent in the background, and waits until it responds. */
   startAgent(args: readonly string[]): Promise<void> {
     return this.#start(["seed", ...args]);
   }
 
-  /** Makes the host one of a cluster and starts the agent, as `startAgent` does. */
+  /** Joins a cluster with a token, then starts the agent like `startAgent()`. */
   joinAgent(token: string, args: readonly string[]): Promise<void> {
     return this.#start(["join", token, ...args]);
   }
@@ -81,7 +81,7 @@ export class Session {
     if (this.isShown) await Deno.stdout.write(await Deno.readFile(this.agentLog));
   }
 
-  /** Prints and runs a `khutulun` command as a person would, with its output where it belongs; it must succeed. */
+  /** Prints and runs a `khutulun` command, passing its output through. Throws if the command fails. */
   async show(...args: string[]): Promise<void> {
     await this.#whileOpen();
     this.#say(["khutulun", ...args]);
@@ -96,7 +96,7 @@ export class Session {
     if (code !== 0) throw new Error(`khutulun ${shellWords(args)} ended with ${code}`);
   }
 
-  /** Prints and runs another command; it must succeed. */
+  /** Prints and runs any other command. Throws if the command fails. */
   async showCommand(...argv: string[]): Promise<string> {
     await this.#whileOpen();
     this.#say(argv);
@@ -112,7 +112,7 @@ export class Session {
     return new TextDecoder().decode(stdout);
   }
 
-  /** Runs a `khutulun` command unseen and returns what it says as JSON. */
+  /** Runs a `khutulun` command silently with `-o json`, and returns the parsed output. */
   // deno-lint-ignore no-explicit-any -- looked at by the demo alone, which fails where it is otherwise
   async ask(...args: string[]): Promise<any> {
     const { code, stdout, stderr } = await this.#run([...args, "-o", "json"]);
@@ -121,7 +121,7 @@ export class Session {
     return JSON.parse(stdout);
   }
 
-  /** Prints a request and the page that answers it. */
+  /** Fetches a URL, and prints the equivalent `curl` command and the response. */
   async fetchPage(url: string): Promise<string> {
     this.#say(["curl", "-s", url]);
     const response = await fetch(url, { headers: { connection: "close" } });
@@ -131,7 +131,7 @@ export class Session {
     return page;
   }
 
-  /** Runs a `khutulun` command unseen and returns what it prints; it must succeed. */
+  /** Runs a `khutulun` command silently, and returns its stdout. Throws if the command fails. */
   async read(...args: string[]): Promise<string> {
     const { code, stdout, stderr } = await this.#run(args);
     await this.#whileOpen();
@@ -139,7 +139,7 @@ export class Session {
     return stdout;
   }
 
-  /** Returns when something is so; fails after a minute. */
+  /** Polls until a condition is true. Throws after one minute. */
   async until(what: string, isSo: () => Promise<boolean>): Promise<void> {
     const deadline = performance.now() + waitMsMax;
     while (!await isSo()) {
@@ -148,7 +148,7 @@ export class Session {
     }
   }
 
-  /** Ends the agent as systemd would. */
+  /** Stops the agent with SIGTERM, as systemd would. */
   async stopAgent(): Promise<void> {
     if (!this.#agent) return;
     const { status } = this.#agent;
@@ -156,16 +156,16 @@ export class Session {
     try {
       this.#agent.kill("SIGTERM");
     } catch {
-      // It has ended already.
+      // The agent has already exited.
     }
     await status;
     this.#agent = undefined;
   }
 
-  /** Takes all away: services, the agent, the directory. It goes on where a part of it does not work. */
+  /** Deletes the services, stops the agent and removes the directory. Continues even if a step fails. */
   async close(): Promise<void> {
     this.#isClosing = true;
-    // A deploy that was interrupted may be heard of only after the first look.
+    // An interrupted deploy may create its service after the first check.
     for (let look = 0; look < looksMax && this.#agent; look++) {
       const { stdout } = await this.#run(["service", "list", "-o", "name"]);
       const services = stdout.split("\n").filter(Boolean);
@@ -181,12 +181,12 @@ export class Session {
     });
   }
 
-  /** The agent's, while it runs. */
+  /** Returns the agent's pid while the agent runs. */
   pid(): number | undefined {
     return this.#agent?.pid;
   }
 
-  /** Never returns once all is being taken away: a session that was interrupted makes nothing new meanwhile. */
+  /** Blocks forever once `close()` has begun, so that an interrupted demo creates nothing during cleanup. */
   async #whileOpen(): Promise<void> {
     if (this.#isClosing) await new Promise(() => {});
   }
@@ -216,13 +216,13 @@ export class Session {
   }
 }
 
-/** A process that a failed deletion has left: ended with its session. */
+/** Kills the process group of a process that a failed delete left behind. */
 function endGroup(pidPath: string): void {
   try {
     const pid = Number(Deno.readTextFileSync(pidPath).split(" ")[0]);
     if (pid > 1) Deno.kill(-pid, "SIGKILL");
   } catch {
-    // It is gone.
+    // The process has already exited.
   }
 }
 
@@ -234,7 +234,7 @@ function listOrNothing(path: string): Deno.DirEntry[] {
   }
 }
 
-/** Returns a text in bold where a person reads it. */
+/** Makes text bold if stdout is a terminal and NO_COLOR is not set. */
 export function bold(text: string): string {
   return Deno.stdout.isTerminal() && !Deno.env.get("NO_COLOR") ? `\x1b[1m${text}\x1b[0m` : text;
 }

@@ -11,21 +11,21 @@ import {
   writeTemplate,
 } from "./draft/mod.ts";
 
-/** A template, and what there is to say of it. */
+/** The result of an import: the template and its notes. */
 export interface Imported {
-  /** What the service can be called. */
+  /** The suggested service name. */
   readonly project: string;
   readonly template: string;
-  /** How many nodes there are of each type: `{ Container: 5, Port: 1 }`. */
+  /** The number of nodes of each type, such as `{ Container: 5, Port: 1 }`. */
   readonly nodes: Readonly<Record<string, number>>;
   readonly notes: readonly Note[];
-  /** How many settings were commented out, and have stayed behind. */
+  /** The number of commented-out settings that were dropped. */
   readonly settings: number;
-  /** Inputs that have to be given. */
+  /** The inputs that have no default and must be supplied. */
   readonly inputs: readonly string[];
 }
 
-/** Returns what files become together. What cannot be imported at all is thrown as a `ProblemError`. */
+/** Converts files to one template. Throws a `ProblemError` if a file cannot be imported at all. */
 export async function importFiles(
   files: ImportFiles,
   paths: readonly string[],
@@ -47,7 +47,7 @@ export async function importFiles(
 
 type Import = typeof importCompose;
 
-/** Endings of what is imported together, and how; any other file is one of compose. */
+/** The importer for each group of file extensions. Any other file is treated as a compose file. */
 const kinds: readonly (readonly [RegExp, Import])[] = [
   [/\.(container|pod|network|volume)$/i, importQuadlets],
   [/\.(service|timer)$/i, importUnits],
@@ -68,7 +68,7 @@ function kindOf(paths: readonly string[]): Import {
     await importCompose(files, await withOverride(files, paths), options);
 }
 
-/** Only compose files have variables whose values are in a file. */
+/** Wraps an importer to reject `--env`, which applies only to compose files. */
 function withoutValues(importOthers: Import): Import {
   return async (files, paths, options) => {
     if (options.env === undefined) return await importOthers(files, paths, options);
@@ -80,7 +80,7 @@ function withoutValues(importOthers: Import): Import {
   };
 }
 
-/** Compose takes a file for this machine along with its usual file, where only that one is meant. */
+/** Adds `compose.override.yaml` if only the default compose file was named, as compose does. */
 async function withOverride(
   files: ImportFiles,
   paths: readonly string[],
@@ -95,7 +95,7 @@ async function withOverride(
   return paths;
 }
 
-/** A secret for a variable that is nowhere would be a secret that is not used. */
+/** Rejects a `--secret` option that matches no variable. */
 function checkSecrets({ secrets }: Drafted, options: ImportOptions): void {
   for (const name of options.secrets.keys()) {
     if (secrets.used.has(name)) continue;

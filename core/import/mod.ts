@@ -1,8 +1,8 @@
 /**
- * What people have, as a template: compose files, quadlets and units of systemd.
+ * Converts compose files, podman quadlets and systemd units to a TOSCA template.
  *
- * It reads the files that it is given a way to, and makes texts of them; it writes nothing, asks no agent and uses no network. Every
- * file gives a template. What a template has no place for is told with its line, and nothing is guessed in silence.
+ * The importer only reads, through `ImportFiles`: it writes no files and uses neither an agent nor the network. Each
+ * setting that cannot be converted exactly produces a `Note` with its source line.
  *
  *     const { template, notes } = await importFiles(files, ["paperless/compose.yaml"], options);
  */

@@ -3,16 +3,16 @@ import type { AgentPaths } from "../api/mod.ts";
 import type { HostWorld } from "../platform/world/mod.ts";
 import { version } from "./version.ts";
 
-/** Where hosts of a cluster reach each other. */
+/** The default ports for communication between hosts. */
 const gossipPort = 7946;
 const apiPort = 7947;
 
-/** Where the host's own resolver asks for names of the cluster. */
+/** The address of the agent's DNS server, which the host's resolver queries for cluster names. */
 const names = { host: "127.0.0.1", port: 7953 };
 
 /**
- * Returns what the agent is told of itself. Where it listens is filled in once its address is known; relocated, it takes
- * free ports, so that any number of agents live on one machine.
+ * Builds the agent's options. The listen address is filled in later, once it is known. An agent with a custom root
+ * directory uses free ports, so that several agents can run on one machine.
  */
 export function agentOptions(
   world: HostWorld,

@@ -1,5 +1,5 @@
 /**
- * What `main.ts` joins so that a person far away can speak to a cluster. It is loaded where a context is used or made.
+ * Wiring for contexts, which give access to remote clusters. `main.ts` loads it only if a context is used or created.
  */
 import { formatDurationMs } from "../base/mod.ts";
 import type { Connection } from "../api/mod.ts";
@@ -13,7 +13,7 @@ import {
 } from "../trust/mod.ts";
 import { connectContext } from "./tls.ts";
 
-/** Returns a way to the cluster of a context; `warn` is told when its certificate should be made anew. */
+/** Connects to a context's cluster. Calls `warn` if the context's certificate expires soon. */
 export function openContext(
   name: string,
   text: string,
@@ -32,7 +32,7 @@ export function openContext(
   return connectContext(context);
 }
 
-/** Makes the key of a context, and the request for its certificate. */
+/** Generates a context's private key and certificate signing request. */
 export async function makeContextKey(
   name: string,
   { isReader }: { readonly isReader: boolean },

@@ -1,14 +1,14 @@
-/** What `main.ts` joins so that browsers reach an agent through a command. It is loaded where one does. */
+/** Wiring for `khutulun dashboard`: a local HTTP server that forwards browser requests to the agent. */
 import { BrowserDoor, loopbackSite, proxiedSite } from "../api/browser/mod.ts";
 import type { Connection } from "../api/mod.ts";
 import { formatEndpoint } from "../base/mod.ts";
 import type { DashboardOptions, DashboardServer } from "../cli/mod.ts";
 import { serveBrowsers } from "../platform/http/mod.ts";
 
-/** Nobody guesses a word of so many random bytes. */
+/** The length of a login token, which makes the token unguessable. */
 const wordBytes = 16;
 
-/** Serves the agent behind `connection` to browsers that were invited. */
+/** Serves the agent behind `connection` to browsers that have used a login URL. */
 export function serveDashboard(
   connection: Connection,
   { at, proxy, onEntered }: DashboardOptions,
@@ -25,8 +25,8 @@ export function serveDashboard(
 }
 
 /**
- * Returns an address of this machine that no other server uses: browsers give the cookies of an address to all its ports. All of
- * 127.0.0.0/8 is this machine; its beginning is where others are.
+ * Returns a random loopback address, because browsers share cookies between all ports of an address. It avoids
+ * 127.0.x.x, where other servers listen.
  */
 function ownLoopbackAddress(): string {
   const [a, b, c] = crypto.getRandomValues(new Uint8Array(3));

@@ -1,8 +1,8 @@
 import { homeDirectory } from "./places.ts";
 
 /**
- * Writes the files of a profile to the user's cache, where an editor can open them, and returns their folder; nothing where
- * that cannot be written. They are read-only: a change would have no effect.
+ * Writes a profile's files to the user's cache for an editor to open, and returns their folder, or `undefined` on
+ * failure. The files are read-only, because edits would have no effect.
  */
 export async function placeProfile(
   name: string,
@@ -31,7 +31,7 @@ async function placeFile(path: string, bytes: Uint8Array): Promise<void> {
   await Deno.rename(begun, path);
 }
 
-/** Starts the thread that checks templates. */
+/** Starts the worker thread that validates templates for the language server. */
 export function startChecker(hear: (message: unknown) => void, onEnd: () => void): Worker {
   const script = new URL("../lsp/check_worker.ts", import.meta.url);
   const worker = new Worker(script, { type: "module" });

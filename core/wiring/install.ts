@@ -35,7 +35,7 @@ import { exists, pathsOf, programName, startCommand, usualMode } from "./places.
 type Kind = "install" | "upgrade" | "uninstall";
 
 /**
- * Installs, upgrades or removes the agent of this host, by steps on its files and its systemd manager.
+ * Installs, upgrades or uninstalls this host's agent: its files and its systemd unit.
  *
  * @param source The folder of `main.ts`.
  */
@@ -74,7 +74,10 @@ async function checkNewState(
   }
 }
 
-/** Has this host resolve names of a cluster's services, or no longer where none is told; returns whether there was anything to do. */
+/**
+ * Enables DNS resolution of a cluster's service names on this host, or disables it if `names` is `undefined`. Returns
+ * whether anything changed.
+ */
 export async function installNames(
   source: URL,
   names: { readonly cluster: string; readonly host: string } | undefined,
@@ -92,7 +95,7 @@ async function execute(steps: Step[], say: (why: string, step: Step) => void): P
   await executeInstall(steps, { files: new LocalFiles(), processes, host: Deno.hostname() }, say);
 }
 
-/** Returns why an agent cannot be installed here; nothing where it can. */
+/** Returns why the agent cannot be installed on this host, or `undefined` if it can. */
 export async function whyNotInstalled(
   source: URL,
   options: SeedOptions,
@@ -162,13 +165,16 @@ async function factsHere(source: URL, mode: "system" | "user"): Promise<InstallF
   };
 }
 
-/** A package's file keeps its name, by whatever link it was started: `/bin` is one to `/usr/bin`. */
+/**
+ * Returns the packaged executable's canonical path if it was started through a symbolic link such as `/bin`. Other
+ * paths are unchanged.
+ */
 async function placeOf(executable: string): Promise<string> {
   const real = await Deno.realPath(executable).catch(() => executable);
   return real === packagedExecutable ? real : executable;
 }
 
-/** Whether a container of a service, by its unit in one of these folders, asks this host for names. */
+/** Whether any container unit in these folders uses this host as its DNS server. */
 async function anyAsksHost(folders: readonly string[]): Promise<boolean> {
   for (const folder of folders.filter(exists)) {
     for await (const { isFile, name } of Deno.readDir(folder)) {
@@ -179,13 +185,13 @@ async function anyAsksHost(folders: readonly string[]): Promise<boolean> {
   return false;
 }
 
-/** Tells whether systemd has the agent run that does not answer yet, or is about to. */
+/** Whether systemd is starting the installed agent, or is about to restart it. */
 export async function isAgentStarting(mode: "system" | "user"): Promise<boolean> {
   if (!exists(installedPaths(mode, homedir()).unit)) return false;
   return await isUnitStarting(await unitOf(mode));
 }
 
-/** Returns the agent that was installed and started just now. */
+/** Returns a handle to the agent that was just installed and started. */
 export async function installedAgent({ mode = usualMode() }: SeedOptions): Promise<InstalledAgent> {
   const { socket } = pathsOf(undefined, mode);
   const home = homedir();

@@ -8,7 +8,7 @@ import { agentOptions } from "./agent_options.ts";
 import { pathsOf, rootOf, usualMode } from "./places.ts";
 import { joinDoor } from "./tls.ts";
 
-/** Makes this host one of the cluster of a token; its agent is not run yet. */
+/** Joins this host to the cluster that issued the token, without starting the agent. */
 export async function join(
   { token, mayBeMember, ...asked }: JoinOptions,
   say: (doing: string) => void,

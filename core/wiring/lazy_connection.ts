@@ -1,6 +1,6 @@
 import type { Connection } from "../api/mod.ts";
 
-/** Returns a connection that is made when it is first used: what it needs is loaded then. */
+/** Returns a connection that is opened on first use, so that its modules are loaded only if needed. */
 export function lazyConnection(open: () => Promise<Connection>): Connection {
   let opening: Promise<Connection> | undefined;
   const opened = () => opening ??= open();

@@ -22,8 +22,11 @@ import { openOwnStore, type OwnStore } from "../store/mod.ts";
 import { rootOf } from "./places.ts";
 
 /**
- * Makes a cluster of one where the host belongs to none, and returns the options with the state that is the host's. A seed
- * that was cut short is known by its note, and made to its end: without one, a state that is empty is a mount that is away.
+ * Creates a single-host cluster if the host belongs to none, and returns the options with the host's state directory
+ * and address.
+ *
+ * A marker file identifies an interrupted seed, which is then completed. Without the marker, an empty state directory
+ * on a known host means a missing mount.
  */
 export async function seedWhereNew(
   asked: Asked,
@@ -72,8 +75,8 @@ export async function seedWhereNew(
 }
 
 /**
- * Takes the lock of a host that belongs to a cluster, before anything of it is changed: its agent may run, also on another
- * machine that sees the same files. Nothing where the host is new.
+ * Locks a host that already belongs to a cluster before anything is changed, because its agent may be running, even on
+ * another machine that shares the files. Returns `undefined` for a new host.
  */
 export async function lockWhereKnown(
   { ports }: HostWorld,
@@ -85,7 +88,7 @@ export async function lockWhereKnown(
   return await lockHost(ports, options);
 }
 
-/** Makes this host the one that its keys are of, where it has some; says whether it has. */
+/** If the host still has its keys, rejoins the cluster under their identity. Returns whether the host rejoined. */
 async function takeUpWhereKnown(
   { address }: Asked,
   ports: HostWorld["ports"],
@@ -107,11 +110,13 @@ async function takeUpWhereKnown(
   return true;
 }
 
-/** How often it is looked whether an address is there that the agent waits for, and how often that is said. */
+/**
+ * The poll interval while waiting for the host's IP address to appear, and the number of polls between log messages.
+ */
 const addressEveryMs = 2_000;
 const looksPerWord = 15;
 
-/** Returns the options with the address that the host has now, having written it down where it is another one. */
+/** Returns the options with the host's current IP address, and persists the address if it has changed. */
 async function atOwnAddress(
   ports: HostWorld["ports"],
   options: AgentOptions,
@@ -150,7 +155,7 @@ export function ownStoreOf(ports: HostWorld["ports"], options: AgentOptions): Ow
   });
 }
 
-/** Returns whose keys are in the host's own directory. */
+/** Returns the cluster and host identity that the host's local keys belong to. */
 export async function ownerOf({ ports }: HostWorld, options: AgentOptions): Promise<TrustOwner> {
   const known = await ownStoreOf(ports, options).agent.read();
   const { cluster = "", host = options.hostName, address = "" } = known ?? {};

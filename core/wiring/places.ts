@@ -1,7 +1,7 @@
-/** Where things are for whoever runs this program: by its arguments, its environment and its user. */
+/** Resolves paths and the agent's socket from the command's arguments, environment variables and user. */
 import { type AgentPaths, agentPaths } from "../api/mod.ts";
 
-/** A user's command speaks to the user's own agent, and to the system's where there is no other. */
+/** Returns the socket of the user's own agent if it exists, or else the socket of the system agent. */
 export function socketOf(root: string | undefined): string {
   const own = pathsOf(root, usualMode()).socket;
   const ofSystem = pathsOf(undefined, "system").socket;
@@ -10,7 +10,9 @@ export function socketOf(root: string | undefined): string {
   return isOwn ? own : ofSystem;
 }
 
-/** What a person types to start the agent that does not answer: of an installed one, its unit. */
+/**
+ * Returns the command that starts the agent, for the hint when it is unreachable: `systemctl start` if it is installed.
+ */
 export function startCommand(root: string | undefined): string {
   const directory = rootOf(root);
   const mode = usualMode();
@@ -20,7 +22,7 @@ export function startCommand(root: string | undefined): string {
   return `${programName()} seed${directory === undefined ? "" : ` --root ${directory}`}`;
 }
 
-/** What a person types to run this program: its path, as long as no shell would find it by its name. */
+/** Returns the command that runs this program: `khutulun`, or its path if it is not in PATH. */
 export function programName(): string {
   const started = Deno.build.standalone ? Deno.execPath() : Deno.env.get("KHUTULUN_EXECUTABLE");
   const folders = (Deno.env.get("PATH") ?? "").split(":");
@@ -30,7 +32,7 @@ export function programName(): string {
   return absolute(path.slice(0, nameAt)) === Deno.cwd() ? `./${path.slice(nameAt)}` : path;
 }
 
-/** Whether an agent, ours or not, would answer at a socket. */
+/** Whether an agent listens on a socket, even if this user may not connect to it. */
 export async function isListening(socket: string): Promise<boolean> {
   try {
     (await Deno.connect({ transport: "unix", path: socket })).close();
@@ -56,12 +58,12 @@ export function rootOf(root: string | undefined): string | undefined {
   return directory === undefined ? undefined : absolute(directory);
 }
 
-/** The user's home. Node's modules take a command 10 ms: they are asked only where the environment does not say. */
+/** Returns the user's home directory. `node:os` takes 10 ms to load, so it is used only if HOME is not set. */
 export function homeDirectory(): string {
   return Deno.env.get("HOME") || globalThis.process.getBuiltinModule("node:os").homedir();
 }
 
-/** Returns a path from the root on, without `.` and `..`. */
+/** Resolves a path to an absolute path without `.` and `..`. */
 export function absolute(path: string): string {
   const names: string[] = [];
   for (const name of (path.startsWith("/") ? path : `${Deno.cwd()}/${path}`).split("/")) {
@@ -80,6 +82,6 @@ export function exists(path: string): boolean {
     Deno.lstatSync(path);
     return true;
   } catch (error) {
-    return error instanceof Deno.errors.PermissionDenied; // it is there, but not for us
+    return error instanceof Deno.errors.PermissionDenied; // the path exists, but this user cannot access it
   }
 }

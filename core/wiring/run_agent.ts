@@ -22,8 +22,8 @@ import { serveTlsApi, tlsPeers } from "./tls.ts";
 import { version } from "./version.ts";
 
 /**
- * Runs the agent until it is told to end (SIGTERM, SIGINT), seeding its cluster first where the host has none. What it has
- * started runs on.
+ * Runs the agent until SIGTERM or SIGINT, first creating a cluster if the host has none. Services keep running
+ * afterwards.
  *
  * @param source The folder of `main.ts`.
  */
@@ -40,7 +40,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
   try {
     const isRelocated = rootOf(asked.root) !== undefined;
     const usual = agentOptions(world, mode, paths, isRelocated);
-    const lock = await lockWhereKnown(world, usual); // the kernel frees it where the start fails
+    const lock = await lockWhereKnown(world, usual); // the kernel releases the lock if start-up fails
     const options = await seedWhereNew(asked, world, usual, embedded, stop.signal);
     const owner = await ownerOf(world, options);
     const trust = await openTrust(world.ports, owner);
@@ -64,7 +64,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
   }
 }
 
-/** Serves instances that ask the agent of their host, each at a socket of its own. */
+/** Serves the mesh API to this host's instances, with one Unix socket per instance. */
 function meshDoors(sockets: SocketDoors): MakeDoors {
   return (mesh) => {
     const app = new MeshApp(mesh);
@@ -78,7 +78,7 @@ function meshDoors(sockets: SocketDoors): MakeDoors {
   };
 }
 
-/** Serves the API while the agent runs. */
+/** Runs the agent, and serves its API on the Unix socket and over TLS. */
 async function serve(
   agent: Agent,
   { world, trust, socket, at, hostName, readPage }: {

@@ -1,6 +1,6 @@
 /**
- * What `main.ts` joins to speak by TLS: the API for other hosts and for people far away, the agents of other hosts, and the
- * door of a cluster that a host joins by. It is loaded where one of them is needed.
+ * Wiring for TLS: the API server for peers and remote users, the clients for peer agents, and the client for joining a
+ * cluster. It is loaded on demand.
  */
 import type { Agent, HostTrust, JoinDoor, Peers } from "../agent/mod.ts";
 import { attachThrough, Client, type Connection, copyThrough, ProblemsError } from "../api/mod.ts";
@@ -16,11 +16,11 @@ import {
 import type { Clock, Endpoint, Logger } from "../ports/mod.ts";
 import { clusterServerName, hostServerName, identityOf } from "../trust/mod.ts";
 
-/** How long agents wait for each other: a plan of a large service takes a while. */
+/** Timeouts for requests between agents. Planning a large service can take a while. */
 const peerTimeouts = { connectTimeoutMs: 3_000, answerTimeoutMs: 60_000 };
 const joinTimeoutMs = 10_000;
 
-/** How long connections of those who were revoked stay open; what they ask meanwhile is refused. */
+/** How long connections with a revoked certificate stay open. Their new requests are refused in the meantime. */
 const revokedGraceMs = 5_000;
 
 export interface TlsApiOptions {
@@ -32,7 +32,7 @@ export interface TlsApiOptions {
   readonly logger: Logger;
 }
 
-/** Serves the API to holders of a certificate, and publishes where. */
+/** Serves the API over mutual TLS, and announces the endpoint to the cluster. */
 export async function serveTlsApi(
   { agent, api, trust, at, clock, logger }: TlsApiOptions,
 ): Promise<{ close(): Promise<void> }> {
@@ -63,7 +63,7 @@ export async function serveTlsApi(
   };
 }
 
-/** Any free port is best the one of the agent's last life. */
+/** If any free port will do, prefers the port that the agent used before it restarted. */
 async function listenAsBefore(
   { apiBefore }: Agent,
   at: Endpoint,
@@ -74,13 +74,13 @@ async function listenAsBefore(
 }
 
 /**
- * Shows the host's newest certificate, and ends what is still open of whoever was revoked: a stream asks for nothing more that
- * could be refused. Who has revoked itself gets its answer first.
+ * Applies trust changes to the TLS server: installs the newest certificate, and closes revoked connections, whose open
+ * streams would otherwise continue. A grace period lets a client that revokes itself receive the response.
  */
 function followTrust(trust: HostTrust, server: TlsServer, clock: Clock): () => void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   let accepted = trust.authorities.length;
-  // Which authority a connection was let in by is not known any more.
+  // If a CA is removed, all connections are closed, because the server does not record which CA verified each.
   let isOneDropped = false;
   const recheck = () => {
     server.recheck((peer) => !isOneDropped && callerOf(peer, trust, clock.nowMs()).role !== "none");
@@ -103,7 +103,7 @@ function callerOf({ from, certificate }: TlsPeer, { ring }: HostTrust, nowMs: nu
   return { ...identityOf(certificate, nowMs, ring.revoked), from: from.host };
 }
 
-/** The agents of other hosts, each known by the name in its certificate. */
+/** Returns clients for the agents of other hosts. Each peer is authenticated by the name in its certificate. */
 export function tlsPeers(trust: HostTrust, cluster: string): Peers {
   return {
     of({ id, api }) {
@@ -133,7 +133,7 @@ export function tlsPeers(trust: HostTrust, cluster: string): Peers {
   };
 }
 
-/** Agents ask each other for one thing at a time: the first of what the other refuses is why. */
+/** Awaits a peer request and rethrows only its first problem, because each peer request does one thing. */
 async function answerOf<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;
@@ -142,7 +142,10 @@ async function answerOf<T>(call: Promise<T>): Promise<T> {
   }
 }
 
-/** How a host that joins reaches one of the cluster: unknown at first, then by the authority that the token pins. */
+/**
+ * The client for joining a cluster. It first fetches the CA certificate unauthenticated, then connects with the CA that
+ * the token pins.
+ */
 export const joinDoor: JoinDoor = {
   authorityOf: (at, serverName) =>
     readServerAuthority(at, { serverName, timeoutMs: joinTimeoutMs }),
@@ -164,7 +167,7 @@ function pemOf(der: Uint8Array): string {
   return `-----BEGIN CERTIFICATE-----\n${lines.join("\n")}\n-----END CERTIFICATE-----\n`;
 }
 
-/** What a context file holds; see `context` in `cli/`. */
+/** The fields of a context file that a connection needs; see `Context` in `cli/`. */
 interface ContextParts {
   readonly cluster: { readonly id: string };
   readonly endpoints: readonly string[];
@@ -173,7 +176,7 @@ interface ContextParts {
   readonly authority: string;
 }
 
-/** Returns a way to a cluster from far away. */
+/** Connects to a remote cluster with a context's endpoints and credentials. */
 export function connectContext(context: ContextParts): Connection {
   const { cluster, endpoints, certificate, privateKey, authority } = context;
   const places = endpoints.flatMap((text) => parseEndpoint(text) ?? []);

@@ -1,2 +1,2 @@
-/** What `khutulun version` tells. */
+/** The version that `khutulun version` prints. */
 export const version = "0.1.0";

@@ -10,14 +10,17 @@ import {
 import { openHeartbeats, openOwnStore } from "../store/mod.ts";
 import { pathsOf, usualMode } from "./places.ts";
 
-/** Does some work during which the agent of this host restarts. Other hosts do not take the host for dead meanwhile. */
+/**
+ * Runs `work`, which restarts this host's agent, while writing heartbeats so that other hosts do not consider this host
+ * dead.
+ */
 export async function whileUpgrading(
   { mode = usualMode() }: SeedOptions,
   work: () => Promise<void>,
 ): Promise<void> {
   const ended = new AbortController();
   const state = new IsolatedFiles();
-  // An upgrade does not fail by it: at worst some programs move.
+  // A heartbeat failure must not fail the upgrade. At worst, some instances fail over.
   const beating = beatHere(mode, state, ended.signal).catch(() => {});
   try {
     await work();

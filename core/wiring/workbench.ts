@@ -4,7 +4,7 @@ import { ExtismRuntime, fillEngine } from "../platform/extism/mod.ts";
 import { LocalFiles, systemClock, SystemProcesses } from "../platform/mod.ts";
 import { readEmbedded, readKits } from "../platform/embedded/mod.ts";
 
-/** Returns what the author of a plugin works with; `root` is the folder of `main.ts` or `main.js`. */
+/** Returns the tools for building and testing plugins. `root` is the folder of `main.ts` or `main.js`. */
 export async function workbench(root: URL): Promise<Workbench> {
   return {
     runtime: new ExtismRuntime(),

@@ -5,11 +5,11 @@ import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { uploadOf } from "../support/simulated_host.ts";
 import { compiled, imported, samplesIn } from "./samples.ts";
 
-/** Those that become what is seldom written by hand. Others differ from these by values alone. */
+/** Samples that produce unusual templates. The other samples differ from these only in their values. */
 const rare = ["anchors", "graphics", "networks", "options", "profiles", "quadlet_pod", "storage"]
   .concat(["tunnel", "web_and_php"]);
 
-Deno.test("import: the plugins take what samples become", async () => {
+Deno.test("import: the built-in plugins can plan the templates generated from the samples", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const podman = new FakePodman("5.4.2");
     const host = await seeded(undefined, podman.commands);

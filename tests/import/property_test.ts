@@ -4,7 +4,7 @@ import { ProblemError } from "../../core/base/mod.ts";
 import { importFiles } from "../../core/import/mod.ts";
 import { memoryImport, problemsOf, usualOptions } from "./samples.ts";
 
-/** Keys of services with a value that is seen wherever it goes. What has no effect, such as `expose`, is not among them. */
+/** Compose service keys, each with a recognisable value. Keys without effect, such as `expose`, are omitted. */
 const keys: Readonly<Record<string, string>> = {
   annotations: "{ note: seen1 }",
   blkio_config: "{ weight: 300 }",
@@ -44,7 +44,7 @@ const keys: Readonly<Record<string, string>> = {
   ports: '["7700:7701"]',
   post_start: "[{ command: x }]",
   profiles: "[seen25]",
-  // One start, and so many more.
+  // The template's limit also counts the first start, so 76 restarts become 77.
   restart: "on-failure:76",
   runtime: "seen26",
   secrets: "[seen27]",
@@ -62,10 +62,10 @@ const keys: Readonly<Record<string, string>> = {
   working_dir: "/seen41",
 };
 
-/** What of a value has to be in the template. */
+/** Matches the recognisable parts of the values, which must appear in the template. */
 const marks = /seen\d+|(?<![\d.])7\d{1,3}|10\.7\.7\.\d|0\.77/gi;
 
-Deno.test("import: every key is in the template or in a note, and the template is valid", async () => {
+Deno.test("import: every compose key appears in the template or in a note, and the template is valid", async () => {
   await fc.assert(
     fc.asyncProperty(fc.subarray(Object.keys(keys), { minLength: 1 }), async (chosen) => {
       const lines = chosen.map((key) => `    ${key}: ${keys[key]}`);
@@ -90,7 +90,7 @@ Deno.test("import: every key is in the template or in a note, and the template i
   );
 });
 
-Deno.test("import: whatever a key holds, the template is valid or one problem says why there is none", async () => {
+Deno.test("import: arbitrary compose values produce a valid template or exactly one problem", async () => {
   const word = fc.oneof(
     fc.constantFrom(
       "",
@@ -192,7 +192,7 @@ const line = fc.oneof(
   fc.string({ maxLength: 6 }).filter((text) => !/[\n\r\0]/.test(text)),
 );
 
-Deno.test("import: whatever a unit says, the template is valid or one problem says why there is none", async () => {
+Deno.test("import: arbitrary unit settings produce a valid template or exactly one problem", async () => {
   const linesOf = (keys: readonly string[]) =>
     fc.array(fc.tuple(fc.constantFrom(...keys), line), { maxLength: 6 });
   const textOf = (lines: readonly (readonly [string, string])[]) =>
@@ -209,7 +209,7 @@ Deno.test("import: whatever a unit says, the template is valid or one problem sa
         const made = await importFiles(memoryImport(files), [path], usualOptions).catch((error) => {
           if (!(error instanceof ProblemError)) throw error;
         });
-        // What runs and ends needs a property that the profile may lack: see jobs_test.ts.
+        // Skip jobs, which need a property that the profile may lack; jobs_test.ts covers them.
         if (!made || made.template.includes("schedule: ")) continue;
         deepEqual(
           await problemsOf(made.template),

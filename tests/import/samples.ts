@@ -1,4 +1,4 @@
-/** Small files as people have them, each in a folder of its own, and the templates that they become. */
+/** Helpers that load the import samples (one folder each), import them and validate the resulting templates. */
 import type { Clout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles, validate } from "../../core/tosca/mod.ts";
 import { type ImportFiles, importFiles, type ImportOptions } from "../../core/import/mod.ts";
@@ -7,7 +7,7 @@ import { walkFiles } from "../../scripts/walk.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
-/** Files in memory, by path. Their folder is `/home`. */
+/** An in-memory `ImportFiles` whose working directory is `/home`. */
 export function memoryImport(texts: Readonly<Record<string, string | Uint8Array>>): ImportFiles {
   const below = (path: string) => path === "." ? "" : `${path.replace(/\/$/, "")}/`;
   const isFolder = (path: string) =>
@@ -35,7 +35,7 @@ export const usualOptions: ImportOptions = {
   inPlace: false,
 };
 
-/** Returns the files of each sample, by its name. */
+/** Returns the files of each sample, keyed by sample name. */
 export function samplesIn(folder: string): ReadonlyMap<string, Readonly<Record<string, string>>> {
   const found = new Map<string, Record<string, string>>();
   for (const path of walkFiles(root, [`tests/import/${folder}`], "")) {
@@ -48,7 +48,7 @@ export function samplesIn(folder: string): ReadonlyMap<string, Readonly<Record<s
   return found;
 }
 
-/** Returns the files of a sample that a user would name: all units that are right in its folder, or the compose file. */
+/** Returns the files that a user would pass to `import`: the sample's top-level units, or else its compose file. */
 export function entriesOf(files: Readonly<Record<string, string>>): readonly string[] {
   const outer = Object.keys(files).filter((path) => path.split("/").length === 2);
   const pods = outer.filter((path) => path.endsWith(".pod"));
@@ -67,7 +67,7 @@ export async function imported(
   return await importFiles(memoryImport(files), entriesOf(files), { ...usualOptions, ...options });
 }
 
-/** Returns what is wrong with a template, as `tosca validate` finds it. */
+/** Returns the problems that `tosca validate` would report for a template. */
 export async function problemsOf(
   template: string,
   files: Readonly<Record<string, string>> = {},
@@ -86,7 +86,7 @@ export async function problemsOf(
   return problems;
 }
 
-/** Returns the graph of a template; inputs that have to be given are 1. */
+/** Compiles a template to its graph, with every required input set to 1. */
 export async function compiled(
   template: string,
   files: Readonly<Record<string, string>>,

@@ -4,7 +4,7 @@ import { imported, problemsOf, samplesIn } from "./samples.ts";
 const golden = new URL("../golden/import/", import.meta.url);
 
 for (const [name, files] of samplesIn("samples")) {
-  Deno.test(`import: ${name} becomes a valid template, as it was`, async () => {
+  Deno.test(`import: the sample ${name} produces a valid template that matches its golden file`, async () => {
     const { template } = await imported(files);
     deepEqual(await problemsOf(template, files), [], template);
     const file = new URL(`${name}.yaml`, golden);

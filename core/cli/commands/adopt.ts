@@ -10,7 +10,7 @@ import { withAgent } from "../with_agent.ts";
 import { deployService } from "./deploy.ts";
 import { writeNew } from "./import.ts";
 
-/** Makes a service of what runs on a host already, and leaves it running. */
+/** Turns a running systemd unit or container into a service, without restarting it. */
 export async function adopt(it: Surroundings, flags: AdoptFlags, name: string): Promise<number> {
   const { found, instances } = await withAgent(it, flags, async (client) => ({
     found: await client.call("found", { path: { name } }),
@@ -42,7 +42,7 @@ export async function adopt(it: Surroundings, flags: AdoptFlags, name: string): 
   return code;
 }
 
-/** Has the agent say of the template what is in its way, before anybody is asked and anything is written. */
+/** Has the agent plan the template, so that errors appear before the user is prompted or a file is written. */
 async function refuseUnfit(
   it: Surroundings,
   flags: AdoptFlags,
@@ -61,7 +61,7 @@ async function refuseUnfit(
   if (broken) throw new ProblemError(broken);
 }
 
-/** Whether an earlier attempt has left this very template. */
+/** Whether an earlier attempt already wrote an identical template to the path. */
 async function isThere(it: Surroundings, path: string, template: string): Promise<boolean> {
   if ((await it.files.stat(path))?.kind !== "file") return false;
   return new TextDecoder().decode(await it.files.read(path)) === template;
@@ -126,7 +126,7 @@ function dayOf(since: string): string {
   return since.slice(0, 16).replace("T", " ");
 }
 
-/** Says whether it still is the process that it was. */
+/** Reports whether the adopted program kept its pid. */
 async function tellHow(
   it: Surroundings,
   flags: AdoptFlags,

@@ -67,7 +67,7 @@ export async function removeReceiver(it: Surroundings, flags: AgentFlags, name: 
   it.stdout.write(`Removed receiver "${name}"\n`);
 }
 
-/** The path of a webhook is its password. */
+/** Describes how a receiver gets alerts. Only a webhook's host is shown, because its path acts as a password. */
 function wayOf({ command, mail, webhook, webhookSecret }: Receiver): string {
   if (command !== undefined) return `command ${command}`;
   if (mail !== undefined) return `mail to ${mail.join(", ")}`;

@@ -69,8 +69,8 @@ function checkFlags({ watch, yes, dryRun, check, prune, release, confirm }: Appl
 }
 
 /**
- * Says nothing while nothing is new. A change that has failed is not tried again until the folder differs: it would restart instances
- * at each look.
+ * Watch mode: applies the folder repeatedly, and prints only changes. A change that was rolled back is not retried
+ * until the folder changes, because each retry would restart instances.
  */
 async function keepApplying(
   it: Surroundings,
@@ -163,7 +163,7 @@ async function printPlan(it: Surroundings, flags: ApplyFlags, plan: FolderPlan):
   it.stdout.write(formatFolder(plan, painter(it, it.stdout), options));
 }
 
-/** Returns the exit code. */
+/** Prints the failures of an apply, and returns the exit code. */
 async function tell(it: Surroundings, { done, failed }: Applied): Promise<number> {
   const problems = failed.flatMap((each) => each.problems);
   await printProblems(it, problems);

@@ -96,7 +96,7 @@ export async function makeBackup(
   return exitCodes.ok;
 }
 
-/** Restores a backup of a policy, or tries that. */
+/** Restores a backup made by a `Backup` policy. With `--trial`, only tests the restore. */
 export async function restoreBackup(
   it: Surroundings,
   flags: RestoreFlags,
@@ -157,7 +157,7 @@ function checkFlags(it: Surroundings, flags: RestoreFlags, subject: readonly str
   });
 }
 
-/** Asks again until the work is done. Returns nothing after Ctrl-C. */
+/** Repeats a backup or restore request until the agent reports completion. Returns `undefined` after Ctrl-C. */
 async function ask(
   it: Surroundings,
   flags: DataFlags,

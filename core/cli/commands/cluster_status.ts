@@ -11,21 +11,21 @@ import { withAgent } from "../with_agent.ts";
 import { hostListing } from "./inventory.ts";
 import { serviceListing } from "./services.ts";
 
-/** How much the first screen has; `-o wide` shows all. */
+/** Limits for the default output; `-o wide` shows everything. */
 const causesMax = 5;
 const rowsMax = 12;
-/** How many nodes that wait for a cause are named. */
+/** Maximum number of blocked nodes to list under one cause. */
 const waitingMax = 5;
 
 const numbers = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
-/** Shows what a person has to fix, then hosts and services, those in trouble first. */
+/** Shows the problems that need attention, then hosts and services, unhealthy ones first. */
 export async function showCluster(it: Surroundings, flags: HostFlags): Promise<void> {
   const status = await withAgent(it, flags, (client) => client.call("cluster", {}));
   const { output } = flags;
   if (output === "json" || output === "yaml") return await printData(it, output, status);
   if (output === "name") return it.stdout.write(`${status.name}\n`);
-  // Agents of earlier versions know of no causes.
+  // Older agents do not report causes.
   const { causes = [], remarks = status.notes, hosts, services } = status;
   it.stdout.write(headline(it, status));
   for (const each of remarks) it.stdout.write(`  ${each}\n`);
@@ -37,7 +37,7 @@ export async function showCluster(it: Surroundings, flags: HostFlags): Promise<v
   });
   if (services.length === 0) return;
   const listing = serviceListing(it);
-  // The causes say why.
+  // The causes above make the WHY column redundant.
   const columns = listing.columns.filter(({ title }) => causes.length === 0 || title !== "WHY");
   await printSome(it, output, {
     rows: worstFirst(services, ({ phase }) => phase === "ready" || phase === "stopped"),
@@ -99,7 +99,7 @@ function worstFirst<Row>(rows: readonly Row[], isWell: (row: Row) => boolean): r
   return rows.toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)));
 }
 
-/** Prints the first rows of a table, and how all of them are shown. */
+/** Prints the first rows of a table, followed by the command that lists all rows. */
 async function printSome<Row>(
   it: Surroundings,
   output: "table" | "wide",

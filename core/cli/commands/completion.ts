@@ -4,7 +4,7 @@ import type { CliContext } from "../command.ts";
 import { completionScript, type Shell } from "../completion/scripts.ts";
 import type { Surroundings } from "../surroundings.ts";
 
-/** Returns the action that prints the script of a shell. */
+/** Returns the action that prints the completion script for a shell. */
 export function printScript(shell: Shell) {
   return (it: Surroundings): Promise<void> => {
     it.stdout.write(completionScript(shell));
@@ -13,8 +13,8 @@ export function printScript(shell: Shell) {
 }
 
 /**
- * Prints what may stand in the place of the last word, each with a tab and what it is. Options are proposed when a dash is
- * typed; where nothing is printed, shells propose files.
+ * Prints completions for the last word, one per line, each followed by a tab and a description. Options are proposed
+ * only after a dash. If the output is empty, the shell completes file names.
  */
 export async function proposeWords(
   it: Surroundings,
@@ -26,7 +26,7 @@ export async function proposeWords(
   const process = { stdout: it.stdout, stderr: it.stderr };
   const context: CliContext = { process, surroundings: it, typed };
   const found = await proposeCompletions(buildKhutulun(), [...typed, partial], context)
-    .catch(() => []); // what is typed so far is no command line
+    .catch(() => []); // the words so far do not parse
   const shown = found.filter(({ kind }) => kind !== "argument:flag" || partial.startsWith("-"));
   it.stdout.write(shown.map((each) => `${each.completion}\t${each.brief}\n`).join(""));
 }

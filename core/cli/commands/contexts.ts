@@ -8,7 +8,7 @@ import type { ContextCreateFlags, TrustFlags } from "../trust_flags.ts";
 import { withAgent } from "../with_agent.ts";
 import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
 
-/** A context and what its certificate says. */
+/** A context, with the access level and expiry from its certificate. */
 interface Row {
   readonly name: string;
   readonly cluster: string;
@@ -30,7 +30,7 @@ export async function createContext(
       fix: "Leave one of them out",
     });
   }
-  // The key is made here and stays here: the agent sees a request for a certificate.
+  // The private key never leaves this machine: the agent receives only a certificate signing request.
   const { request, privateKey } = await it.makeContextKey(name, { isReader: readOnly });
   const body = { request, ttlMs: ttl };
   const answer = await withAgent(it, flags, (client) => client.call("createContext", { body }));
@@ -56,7 +56,7 @@ export async function createContext(
   );
 }
 
-/** Returns a context as other programs take it: in files of their usual names. */
+/** Returns the context as PEM files with conventional names, for programs such as curl. */
 function pemFiles({ authority, certificate, privateKey }: Context): Record<string, string> {
   return { "ca.pem": authority, "cert.pem": certificate, "key.pem": privateKey };
 }

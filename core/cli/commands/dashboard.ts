@@ -5,10 +5,10 @@ import type { DashboardFlags } from "../dashboard_routes.ts";
 import type { DashboardOptions, SshSession, Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
 
-/** Where a proxy finds us, and the end of a tunnel, unless told. */
+/** The default port behind a proxy or an SSH tunnel. */
 const usualPort = 8_321;
 
-/** Serves the dashboard to a browser of this user's until Ctrl-C. */
+/** Serves the dashboard to the user's browser until Ctrl-C. */
 export async function openDashboard(it: Surroundings, flags: DashboardFlags): Promise<void> {
   const options = placeOf(flags);
   const { host, cluster, role } = await withAgent(
@@ -37,7 +37,7 @@ export async function openDashboard(it: Surroundings, flags: DashboardFlags): Pr
   }
 }
 
-/** The address alone goes to standard output, for programs that open it. */
+/** Prints the label to stderr and only the URL to stdout, so that scripts can capture the URL. */
 function tell(it: Surroundings, what: string, address: string): void {
   it.stderr.write(`${what}\n`);
   it.stdout.write(`${address}\n`);
@@ -72,7 +72,7 @@ function refuseFullAccess(it: Surroundings, { listen, behindProxy }: DashboardFl
   });
 }
 
-/** Agents serve the pages, so that these fit what they ask. */
+/** Fails if the agent has no dashboard. The agent serves the pages itself, so that they match its API version. */
 async function checkPages(connection: Connection, host: string): Promise<void> {
   const answer = await connection.fetch("/", { method: "GET" });
   await answer.body?.cancel();
@@ -102,18 +102,20 @@ function hintOf(
   }\n`;
 }
 
-/** Returns what opens the dashboard of this host on the other end of a session, as the same user. */
+/** Returns the `ssh -L` command that opens this host's dashboard from the SSH client's machine, as the same user. */
 function tunnelCommand(it: Surroundings, { address }: SshSession): string {
   const sudo = it.env("SUDO_USER");
   const command = commandLine(it, {}, "dashboard", "--port", String(usualPort));
   return [
-    // sudo asks for a password at a terminal alone
+    // sudo needs a terminal to ask for a password.
     ...["ssh", ...(sudo ? ["-t"] : []), "-L", `${usualPort}:127.0.0.1:${usualPort}`],
     ...[`${sudo ?? it.env("USER") ?? "root"}@${address}`, ...(sudo ? ["sudo"] : []), command],
   ].join(" ");
 }
 
-/** Waits until Ctrl-C, or the end of the SSH session: nothing else would end the command there, and its port would stay taken. */
+/**
+ * Waits for Ctrl-C or the end of the SSH session. Otherwise the command would outlive the session and keep its port.
+ */
 async function untilLeft(signal: AbortSignal, session: SshSession | undefined): Promise<void> {
   const left = Promise.withResolvers<void>();
   signal.addEventListener("abort", () => left.resolve(), { once: true });

@@ -13,7 +13,7 @@ import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 import { scopeOf } from "./inventory.ts";
 
-/** How many directories are named after a delete; `data list` names all. */
+/** Maximum number of directories to list after a delete; `data list` shows all. */
 const namedMax = 20;
 
 export async function listData(
@@ -33,7 +33,7 @@ export async function listData(
   );
 }
 
-/** Deletes data that was set aside; without `--confirm` it only shows what that would be. */
+/** Deletes data that was set aside. Without `--confirm`, only lists the data. */
 export async function purgeData(
   it: Surroundings,
   flags: PurgeFlags,
@@ -75,7 +75,7 @@ export async function purgeData(
   return exitCodeOf(problems);
 }
 
-/** Says what a delete has set aside, and how to restore or delete that. */
+/** After a service is deleted, prints which data was set aside, and the commands to restore or purge the data. */
 export async function tellSetAside(
   it: Surroundings,
   flags: AgentFlags,
@@ -86,7 +86,7 @@ export async function tellSetAside(
     rows = await fetchData(it, flags, ref);
   } catch (error) {
     const problems = toProblems(error, "list the data that was set aside");
-    // An agent of an earlier version sets nothing aside, and does not know the question.
+    // Older agents set no data aside and do not have this API operation.
     if (problems[0].code !== "API_NOT_FOUND") await printProblems(it, problems);
     return;
   }
@@ -120,7 +120,7 @@ export async function tellSetAside(
 
 const hourMs = 60 * 60 * 1_000;
 
-/** Lists what a purge would delete, and fails with the command that does it. */
+/** Lists the data that a purge would delete, then fails with the command that confirms the purge. */
 async function showPurge(
   it: Surroundings,
   flags: PurgeFlags,
@@ -154,7 +154,7 @@ async function showPurge(
   });
 }
 
-/** Returns the words of a purge as they were typed. */
+/** Reconstructs the arguments of the `data purge` command. */
 function wordsOf(flags: PurgeFlags, { namespace, service, directory }: PurgeDataFilter): string[] {
   return [
     "data",
@@ -183,7 +183,7 @@ function fetchData(
   return withAgent(it, flags, (client) => client.call("data", { query }));
 }
 
-/** The path comes last: it is there to be copied. */
+/** The path is the last column, so that users can copy it easily. */
 function listing(state: Column<DataView>): Listing<DataView> {
   return {
     plural: "directories with data",

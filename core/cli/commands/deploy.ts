@@ -67,7 +67,7 @@ export async function deployService(
   });
 }
 
-/** Deploys what is newer of a service that is there: its instances change in turn. */
+/** Runs a rolling update of an existing service to a newer template or different inputs. */
 export async function updateService(
   it: Surroundings,
   flags: UpdateFlags,
@@ -97,12 +97,12 @@ export async function updateService(
   return await finish(it, flags, ref, answer, { ...request, undo: undoOf(ref, answer) });
 }
 
-/** The field is sent only if it is set, because agents of earlier versions refuse it. */
+/** Returns the request's `confirm` field only if it is set, because older agents reject the field. */
 export function confirmationOf({ confirm }: { readonly confirm?: boolean }): { confirm?: true } {
   return confirm ? { confirm } : {};
 }
 
-/** Returns how running instances are to change, as far as the flags say. */
+/** Converts the rolling update flags to request fields, omitting flags that were not given. */
 function turnsOf({ parallel, pause, minUptime, rollback }: TurnFlags) {
   return {
     ...(parallel !== undefined && { parallel }),
@@ -112,7 +112,6 @@ function turnsOf({ parallel, pause, minUptime, rollback }: TurnFlags) {
   };
 }
 
-/** Gives nodes of a service other numbers of instances. */
 export async function scaleService(
   it: Surroundings,
   flags: PlannedFlags,
@@ -134,7 +133,6 @@ export async function scaleService(
   return await finish(it, flags, ref, answer);
 }
 
-/** Starts instances of a service anew. */
 export async function restartService(
   it: Surroundings,
   flags: PlannedFlags,
@@ -150,13 +148,13 @@ export async function restartService(
   return await finish(it, flags, ref, await untilAnswered(it, ref, answering));
 }
 
-/** Returns the command that undoes a deploy, where it is one: what was there before is not to be lost by that. */
+/** Returns the command that undoes a deploy: delete for a new service, rollback for a changed one, else `undefined`. */
 export function undoOf(ref: ServiceRef, { generation, changed }: DeployAnswer): string | undefined {
   if (generation === 1) return `khutulun service delete ${formatServiceRef(ref)}`;
   return changed ? `khutulun service rollback ${formatServiceRef(ref)}` : undefined;
 }
 
-/** Prints the problems of a change, and waits until it is made. */
+/** Prints the problems of a service change, then waits for the change to complete. */
 export async function finish(
   it: Surroundings,
   flags: ServiceFlags & OutputFlags & WaitFlags,
@@ -164,7 +162,7 @@ export async function finish(
   answer: DeployAnswer,
   { source, undo, done, unchanged }: Partial<Pick<SourcedRequest, "source">> & {
     readonly undo?: string;
-    /** What is said once it is made, or where there was nothing to do. */
+    /** Override the messages for a completed change and for no change. */
     readonly done?: string;
     readonly unchanged?: string;
   } = {},
@@ -180,7 +178,7 @@ export async function finish(
   });
 }
 
-/** Reads `web=3`. */
+/** Parses `NODE=COUNT`, such as `web=3`. */
 function parseScale(text: string): [string, number] {
   const found = /^([^=]+)=(\d{1,6})$/.exec(text);
   if (found) return [found[1], Number(found[2])];
@@ -215,15 +213,15 @@ export async function deleteService(
 
 interface Sentences {
   readonly unchanged: string;
-  /** Without it, the command says how the service is then. */
+  /** The success message. By default, it states whether the service is ready. */
   readonly done?: string;
   readonly goesOn: string;
-  /** When (monotonic) the work began, where that was before the answer. */
+  /** Monotonic start time, if the work began before the agent's response. */
   readonly beganMs?: number;
   readonly undo?: string;
 }
 
-/** Waits until what was asked has become true, as the flags say, and tells how it ended. */
+/** Waits for a service change to complete (unless `--no-wait`), prints the result and returns the exit code. */
 export async function settle(
   it: Surroundings,
   flags: ServiceFlags & OutputFlags & WaitFlags,
@@ -260,7 +258,7 @@ export async function settle(
   return exitCodes.ok;
 }
 
-/** Returns the outputs as lines: what somebody who has deployed wants to know next. */
+/** Fetches the service's outputs, formatted for display after a deploy. */
 async function fetchOutputs(
   it: Surroundings,
   flags: ServiceFlags,

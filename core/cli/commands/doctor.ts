@@ -4,7 +4,7 @@ import { printRows } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 
-/** Fails where a check has failed, so that a script can ask. */
+/** Runs the agent's diagnostic checks. Exits with 1 if a check failed, for use in scripts. */
 export async function doctor(it: Surroundings, flags: AgentFlags & OutputFlags): Promise<number> {
   const findings = await withAgent(it, flags, (client) => client.call("doctor", {}));
   await printRows(it, flags.output, findings, {

@@ -11,7 +11,7 @@ import { printPlan } from "./plan.ts";
 
 const planning = "show this change before it is made";
 
-/** Prints what a change of a service would do; `answering` is the agent's answer to its dry run. */
+/** Prints the plan from the agent's response to a dry run of a service change. */
 export async function printDryRun(
   it: Surroundings,
   flags: OutputFlags,
@@ -22,7 +22,7 @@ export async function printDryRun(
   return await printPlan(it, flags, plan!, { ref, body: {} });
 }
 
-/** Prints what a change of a host would do to services. `change` says how the host would be: `is drained`. */
+/** Prints how a host change would affect services. `change` describes the host's new state, such as `is drained`. */
 export async function printHostDryRun(
   it: Surroundings,
   flags: OutputFlags,

@@ -8,7 +8,7 @@ import type { Surroundings } from "../surroundings.ts";
 import { untilAnswered, withAgent } from "../with_agent.ts";
 import { finish } from "./deploy.ts";
 
-/** Takes a service out of the state, and says what is on its hosts from then on. */
+/** Stops managing a service, and lists the units, directories and ports that remain on its hosts. */
 export async function eject(it: Surroundings, flags: EjectFlags, name: string): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };

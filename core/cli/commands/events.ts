@@ -16,10 +16,10 @@ type Event = AnswerOf<"watchEvents">;
 type Flags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags & EventFlags;
 
 const limitDefault = 50;
-/** Of those since a time, as many as the agent gives. */
+/** The agent's maximum number of events per request, used with `--since`. */
 const limitMax = 10_000;
 const storiesMax = 1_000;
-/** How many may have come while an agent was away. */
+/** Maximum number of missed events to fetch after reconnecting to the agent. */
 const missedMax = 1_000;
 
 export async function listEvents(it: Surroundings, flags: Flags, service?: string): Promise<void> {
@@ -44,7 +44,7 @@ export async function listEvents(it: Surroundings, flags: Flags, service?: strin
   }
 }
 
-/** Prints events as they come; those that came while the agent was away when it is there again. */
+/** Streams events. After a reconnect, first prints the events that were missed. */
 async function watchEvents(
   it: Surroundings,
   flags: Flags,
@@ -58,16 +58,16 @@ async function watchEvents(
     it,
     (signal) =>
       pastRestarts(it, flags, signal, async ({ client, answered }) => {
-        // Asked for first, so that nothing comes between the past and what is new.
+        // Subscribe before fetching past events, so that no event falls between the two requests.
         const news = client.stream("watchEvents", { query: scope }, signal);
         const first = news.next();
-        first.catch(() => {}); // thrown below
+        first.catch(() => {}); // the loop below rethrows the error
         const { after } = cursor;
         const query = { ...scope, limit: missedMax, after };
         const past = await client.call("events", { query }).catch(noneOfUnknown);
         answered();
         const shown = after === undefined ? flags.limit ?? 0 : past.length;
-        // The newest of them may be the first that comes.
+        // The newest past event may also be the first event of the stream.
         for (const event of past) cursor.goTo(event);
         for (const event of past.slice(Math.max(0, past.length - shown))) await print(event);
         for (let next = await first; !next.done; next = await news.next()) await print(next.value);
@@ -75,18 +75,20 @@ async function watchEvents(
   );
 }
 
-/** A service that is still to come has no events: one may watch for them. */
+/** Treats an unknown service as having no events, so that users can watch a service before it is deployed. */
 function noneOfUnknown(error: unknown): Event[] {
   if (exitCodeOf(toProblems(error, "read the events")) === exitCodes.notFound) return [];
   throw error;
 }
 
-/** What was seen of the events of all hosts. An id is that of a host's start, and a number that grows. */
+/**
+ * Tracks which events were seen, across all hosts. An event id consists of an agent's start id and a sequence number.
+ */
 class EventCursor {
   readonly #newest = new Map<string, number>();
   readonly #seen = new Set<string>();
 
-  /** The ids after which events are new, as the API takes them; nothing where none was seen. */
+  /** The `after` query parameter that selects unseen events, or `undefined` if no event was seen. */
   get after(): string | undefined {
     const ids = [...this.#newest].map(([start, number]) => `${start}-${number}`);
     return ids.length > 0 ? ids.join(",") : undefined;
@@ -98,7 +100,7 @@ class EventCursor {
     this.#newest.set(start, Math.max(number, this.#newest.get(start) ?? 0));
   }
 
-  /** Takes an event for seen; says whether it was not. */
+  /** Marks an event as seen. Returns false if the event is a duplicate. */
   pass(event: Event): boolean {
     if (this.#seen.has(event.id)) return false;
     this.#seen.add(event.id);
@@ -122,14 +124,14 @@ const listing: Listing<Event> = {
   ],
 };
 
-/** Prints an event as it comes: a line, or a document of YAML. */
+/** Prints a streamed event as one line, or as one YAML document. */
 async function printEvent(it: Surroundings, event: Event, format: Flags["output"]): Promise<void> {
   if (format !== "yaml") return it.stdout.write(`${formatEvent(event, format)}\n`);
   it.stdout.write("---\n");
   await printData(it, format, event);
 }
 
-/** One line for each event: a table cannot know the widths of what comes. */
+/** Formats an event as a plain line, because column widths cannot be known for a stream. */
 function formatEvent(event: Event, format: Exclude<Flags["output"], "yaml">): string {
   if (format === "json") return JSON.stringify(event);
   if (format === "name") return event.id;
@@ -137,7 +139,7 @@ function formatEvent(event: Event, format: Exclude<Flags["output"], "yaml">): st
     .filter(Boolean).join("  ");
 }
 
-/** The rest (the end of a log, as a rule) is shown by `why` and `-o json`. */
+/** Further lines of a message (typically a log tail) are shown by `why` and `-o json`. */
 function firstLine(message: string): string {
   return message.split("\n", 1)[0];
 }

@@ -5,7 +5,7 @@ import type { ExecFlags } from "../service_flags.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 
-/** What a terminal shows where ours is none: what such screens once had. */
+/** The remote terminal's size if stdin is not a terminal. */
 const usualSize = { rows: 24, columns: 80 };
 
 export async function execInstance(
@@ -40,7 +40,10 @@ export async function execInstance(
   }
 }
 
-/** An end of input would end a shell at a terminal, so one at which nobody types has no input rather than an empty one. */
+/**
+ * Connects the local streams to the remote command. With `--tty` but not `--interactive`, stdin is omitted instead of
+ * empty, because EOF would end a shell.
+ */
 function streamsOf(it: Surroundings, flags: ExecFlags): ExecStreams {
   const { terminal } = it;
   return {
@@ -49,7 +52,7 @@ function streamsOf(it: Surroundings, flags: ExecFlags): ExecStreams {
     stderr: (bytes) => it.stderr.writeBytes(bytes),
     ...(flags.tty && terminal && {
       onResize(callback) {
-        callback(terminal.size()); // it may have changed since we asked for one
+        callback(terminal.size()); // the size may have changed since the request
         return terminal.onResize(callback);
       },
     }),

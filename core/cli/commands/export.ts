@@ -6,7 +6,7 @@ import type { BegunFile, Surroundings } from "../surroundings.ts";
 import { written } from "../user_files.ts";
 import { withAgent } from "../with_agent.ts";
 
-/** Writes a directory of a service to a tar file. A file that is there is replaced once all is written. */
+/** Exports a service's directory as a tar file. An existing file is replaced only after the export succeeds. */
 export async function exportData(
   it: Surroundings,
   flags: ExportFlags,
@@ -56,7 +56,7 @@ export async function exportData(
   return exitCodes.ok;
 }
 
-/** Writes pieces to a file in their order. That one cannot be written is told at once, and thrown at the end. */
+/** Writes chunks to a file in order. A write error is passed to the callback immediately, and thrown by `end()`. */
 class Writing {
   readonly #file: BegunFile | undefined;
   readonly #failed: (error: unknown) => void;
@@ -67,7 +67,7 @@ class Writing {
     this.#failed = failed;
   }
 
-  /** Resolves when the piece is written. */
+  /** Resolves when the chunk is written. */
   add(bytes: Uint8Array): Promise<void> {
     const done = this.#last.then(() => this.#file!.write(bytes));
     this.#last = done;

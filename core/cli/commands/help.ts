@@ -8,7 +8,10 @@ export interface VersionFlags extends OutputFlags {
   readonly licences?: boolean;
 }
 
-/** The first line is for scripts: it has the version alone, as has `-o name`. */
+/**
+ * Prints the version and build details. Scripts can rely on the first line and on `-o name`, which have no build
+ * details.
+ */
 export async function printVersion(
   it: Surroundings,
   { output, licences }: VersionFlags,

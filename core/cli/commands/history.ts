@@ -12,7 +12,7 @@ import { runListing } from "./run.ts";
 
 const digestShown = 12;
 
-/** Lists what was asked for a service, oldest first; for people also what was run once. */
+/** Lists a service's deploy requests, oldest first. Table output also lists its operation and workflow runs. */
 export async function showHistory(
   it: Surroundings,
   flags: ServiceFlags & OutputFlags & WatchFlags,
@@ -37,7 +37,7 @@ export async function showHistory(
   });
   const isTable = flags.output === "table" || flags.output === "wide";
   if (!isTable || flags.watch) return;
-  // An agent of an earlier version has none.
+  // Older agents do not support runs.
   const runs = await withAgent(it, flags, (client) => client.call("runs", { path })).catch(
     () => [],
   );
@@ -46,7 +46,7 @@ export async function showHistory(
   await printRows(it, flags.output, runs, runListing(it));
 }
 
-/** Asks again what was asked in an earlier request. */
+/** Redeploys an earlier request of a service. */
 export async function rollbackService(
   it: Surroundings,
   flags: RollbackFlags,
@@ -59,7 +59,7 @@ export async function rollbackService(
   if (flags.dryRun) return await printDryRun(it, flags, ref, answering);
   const answer = await untilAnswered(it, ref, answering);
   const isForPeople = flags.output === "table" || flags.output === "wide";
-  // An agent of an earlier version does not say which.
+  // Older agents do not report which request they roll back to.
   if (isForPeople && answer.changed && answer.request !== undefined) {
     it.stderr.write(`Rolling back to request ${answer.request}\n`);
   }

@@ -14,7 +14,6 @@ import { printHostDryRun } from "./dry_run.ts";
 import { formatFacts, instanceListing, percent } from "./inventory.ts";
 import { foretell } from "./rehearse.ts";
 
-/** How often it is looked how far a drain is. */
 const lookEveryMs = 500;
 
 export async function showHost(it: Surroundings, flags: HostFlags, host: string): Promise<void> {
@@ -151,7 +150,7 @@ export async function loseHost(
   return problems.some((each) => each.severity === "error") ? exitCodes.failed : code;
 }
 
-/** That a host is down is seen by a heartbeat that does not go on, which takes seconds. */
+/** Prints a progress message, because confirming that a host's heartbeat has stopped takes several seconds. */
 function sayThatItIsLookedAt(it: Surroundings, host: string): void {
   it.stderr.write(`check that host "${host}" is down\n`);
 }
@@ -207,7 +206,10 @@ async function tell(
   return exitCodes.ok;
 }
 
-/** Waits until nothing is on a host any more, and says how it goes each time that something has moved. Returns whether it had to. */
+/**
+ * Waits until a drained host has no instances, printing the remaining instances as they move. Returns false if the host
+ * was already empty.
+ */
 async function waitUntilEmpty(
   it: Surroundings,
   flags: DrainFlags,
@@ -241,7 +243,7 @@ async function waitUntilEmpty(
   });
 }
 
-/** Reads `zone=a`, or `zone-` that takes the label away. */
+/** Parses `zone=a` (set a label) or `zone-` (remove a label). */
 function parseLabelling(text: string): [string, string | null] {
   const at = text.indexOf("=");
   if (at > 0) return [text.slice(0, at), text.slice(at + 1)];

@@ -7,7 +7,7 @@ import { printData } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { written } from "../user_files.ts";
 
-/** What stands for standard output in place of a path. */
+/** The path that means standard output. */
 const standardOutput = "-";
 
 export async function importTemplate(
@@ -27,7 +27,7 @@ export async function importTemplate(
   const { project, template, nodes, notes, inputs, settings } = made;
   const path = flags.to ?? `${project}.yaml`;
   const isRefused = flags.strict === true && notes.some(({ kind }) => kind === "lost");
-  // With the notes for a program, the template is among them where it has no file.
+  // With JSON or YAML on stdout, the template becomes a field of that document.
   const isAmong = path === standardOutput && flags.output !== "text";
   if (!isRefused && !isAmong) {
     if (flags.replace && path !== standardOutput) await replace(it, path, template);
@@ -53,7 +53,7 @@ export async function importTemplate(
   return isRefused ? exitCodes.input : exitCodes.ok;
 }
 
-/** Writes the template to a file that is not there yet. */
+/** Writes the template to a new file, and fails if the file exists. */
 export async function writeNew(
   it: Surroundings,
   path: string,
@@ -71,7 +71,7 @@ export async function writeNew(
   await written(path, it.files.write(path, template));
 }
 
-/** Writes over a template; what else has that name, such as the imported file itself, is left alone. */
+/** Overwrites an existing template, but refuses to overwrite any other file, such as the imported compose file. */
 async function replace(it: Surroundings, path: string, template: string): Promise<void> {
   const info = await it.files.stat(path);
   if (info?.kind === "file") {
@@ -100,7 +100,7 @@ function filesOf(it: Surroundings): ImportFiles {
   };
 }
 
-/** Says what was made, then what there is to know of it. With the template on standard output it goes to the other one. */
+/** Prints a summary of the import and its notes. Uses stderr if the template goes to stdout. */
 function report(it: Surroundings, made: Imported, path: string, isRefused: boolean): void {
   const out = path === standardOutput ? it.stderr : it.stdout;
   const paint = painter(it, out);

@@ -8,7 +8,7 @@ import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 import { formatValue } from "./services.ts";
 
-/** Shows what can be changed about a service without another template: its inputs, and how many instances nodes have. */
+/** Shows the settings that can change without a new template: the service's inputs and instance counts. */
 export async function showInputs(
   it: Surroundings,
   flags: ServiceFlags & OutputFlags,

@@ -3,29 +3,29 @@ import { fail, formatDurationMs, type Problem, ProblemError, shareLines } from "
 import { formatEffect } from "../render/plan.ts";
 import type { InstalledAgent, PlannedStep, SeedOptions, Surroundings } from "../surroundings.ts";
 
-/** A first start unpacks the program and makes the cluster. */
+/** Long enough for a first start, which unpacks the executable and creates the cluster. */
 const answerMsMax = 60_000;
 const pollMs = 100;
-/** Gossip takes seconds where a host has been away. */
+/** Gossip can take several seconds to find a host that was down. */
 const seenMsMax = 15_000;
 const tokenMs = 3_600_000;
-/** Looking at the unit takes processes: it is done at each so many polls. */
+/** Checking the systemd unit spawns processes, so it is done only at every nth poll. */
 const pollsBetweenLooks = 5;
 
-/** Installs the agent as a unit, starts it and waits until it answers. */
+/** Installs the agent as a systemd unit, starts the unit and waits until the agent responds. */
 export async function installAgent(it: Surroundings, flags: SeedOptions): Promise<void> {
   refuseRoot(it, flags);
   await it.install("install", flags, (why) => it.stderr.write(`${why}\n`));
   await sayThatItRuns(it, flags);
 }
 
-/** Installs the agent of a host that has not joined a cluster; where the cluster has no other host, tells how to add one. */
+/** Implements `seed --install`. If the cluster has only this host, also prints how to add another host. */
 export async function seedAndInstall(it: Surroundings, flags: SeedOptions): Promise<void> {
   await installAgent(it, flags);
   await tellHowToJoin(it, await it.installedAgent(flags));
 }
 
-/** Runs the agent here. Whoever sits at a terminal, and could have it as a unit, is told so. */
+/** Runs the agent in the foreground. At a terminal, suggests `--install` if installation is possible. */
 export async function seedHere(it: Surroundings, flags: SeedOptions): Promise<number> {
   const mayInstall = it.stderr.isTerminal && flags.root === undefined && !it.env("KHUTULUN_ROOT") &&
     await it.whyNotInstalled(flags, "seed") === undefined;
@@ -38,14 +38,14 @@ export async function seedHere(it: Surroundings, flags: SeedOptions): Promise<nu
   return await it.seed(flags);
 }
 
-/** Waits until a host that has joined is one among others, as far as its own agent knows. */
+/** After a join, waits until the local agent reports at least one other live host. */
 export async function untilSeen(it: Surroundings, flags: SeedOptions): Promise<void> {
   const installed = await it.installedAgent(flags);
   it.stderr.write("wait for the other hosts\n");
   const client = new Client(installed.connect());
   try {
     for (const deadline = it.monotonicMs() + seenMsMax; it.monotonicMs() < deadline;) {
-      const hosts = await client.call("hosts", {}).catch(() => []); // it is busy starting
+      const hosts = await client.call("hosts", {}).catch(() => []); // the agent is still starting
       const alive = hosts.filter(({ liveness }) => liveness === "alive").map(({ name }) => name);
       if (alive.length > 1) {
         return it.stdout.write(`Hosts alive: ${alive.join(", ")}\n`);
@@ -58,7 +58,7 @@ export async function untilSeen(it: Surroundings, flags: SeedOptions): Promise<v
   it.stderr.write("The agent sees no other host yet. See why: khutulun cluster status\n");
 }
 
-/** Puts this executable in the place of the installed one, and starts the agent anew. Services go on. */
+/** Replaces the installed executable with this one and restarts the agent. Services keep running. */
 export async function upgradeAgent(it: Surroundings, flags: SeedOptions): Promise<void> {
   refuseRoot(it, flags);
   await it.whileUpgrading(flags, async () => {
@@ -67,7 +67,9 @@ export async function upgradeAgent(it: Surroundings, flags: SeedOptions): Promis
   });
 }
 
-/** Has this host resolve names of services, or no longer; each step is printed as plans have it, before it is done. */
+/**
+ * Enables or disables DNS resolution of service names on this host. Prints each step in plan format before running it.
+ */
 export async function installNames(
   it: Surroundings,
   flags: SeedOptions,
@@ -98,7 +100,7 @@ export async function installNames(
   }
 }
 
-/** Takes the agent away. Services go on: their units are systemd's. */
+/** Uninstalls the agent. Services keep running, because systemd manages their units. */
 export async function uninstallAgent(it: Surroundings, flags: SeedOptions): Promise<void> {
   refuseRoot(it, flags);
   await it.install("uninstall", flags, (why) => it.stderr.write(`${why}\n`));
@@ -107,7 +109,7 @@ export async function uninstallAgent(it: Surroundings, flags: SeedOptions): Prom
   );
 }
 
-/** Refuses to install an agent that is to have all in one directory. */
+/** Rejects `--root` and `KHUTULUN_ROOT`, because an installed agent always uses the standard directories. */
 export function refuseRoot(it: Surroundings, { root }: SeedOptions): void {
   const isOption = root !== undefined;
   if (!isOption && !it.env("KHUTULUN_ROOT")) return;
@@ -119,7 +121,7 @@ export function refuseRoot(it: Surroundings, { root }: SeedOptions): void {
   });
 }
 
-/** Prints what has to be done so that a second host joins: the command is there to be copied. */
+/** If the cluster has only one host, prints the steps to add another, including a join command with a new token. */
 async function tellHowToJoin(it: Surroundings, installed: InstalledAgent): Promise<void> {
   const client = new Client(installed.connect());
   try {
@@ -181,7 +183,7 @@ async function sayThatItRuns(it: Surroundings, flags: SeedOptions): Promise<void
   );
 }
 
-/** Waits until the installed agent answers, or until it is evident that it will not. */
+/** Waits until the installed agent responds. Fails early if its systemd unit has failed. */
 async function untilItAnswers(it: Surroundings, flags: SeedOptions) {
   const installed = await it.installedAgent(flags);
   it.stderr.write("wait until the agent answers\n");

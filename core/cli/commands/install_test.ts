@@ -5,14 +5,14 @@ import { type CliWorld, runInMemory } from "../../../tests/support/fake_surround
 
 type Asked = [kind: string, options: Record<string, unknown>];
 
-/** Runs a line and keeps what was asked of the installer. */
+/** Runs a command line, and records the calls to the installer. */
 async function run(line: string, failing?: () => never, world: CliWorld = {}) {
   const asked: Asked[] = [];
   const ended = await runInMemory(line.split(" "), {
     connection: serveInMemory(fakeAgent({})),
     ...world,
     install: (kind, options, say) => {
-      asked.push([kind, JSON.parse(JSON.stringify(options))]); // without what is undefined
+      asked.push([kind, JSON.parse(JSON.stringify(options))]); // drops undefined fields
       say("start the agent");
       return Promise.resolve(failing?.());
     },
@@ -20,7 +20,7 @@ async function run(line: string, failing?: () => never, world: CliWorld = {}) {
   return { asked, ...ended };
 }
 
-Deno.test("seed --install says each step, and that the agent runs when it answers", async () => {
+Deno.test("seed --install prints each step, and reports success when the agent responds", async () => {
   const { asked, code, stdout, stderr } = await run(
     "seed --install --state /srv/state --name shop",
   );
@@ -28,11 +28,11 @@ Deno.test("seed --install says each step, and that the agent runs when it answer
   assert.equal(code, 0);
   const [said, waits, note] = stderr.split("\n");
   assert.deepEqual([said, waits], ["start the agent", "wait until the agent answers"]);
-  assert.match(note, /keeps its name/); // the agent that answers is of another one
+  assert.match(note, /keeps its name/); // the fake agent's cluster has a different name
   assert.match(stdout, /^The agent of host ".*" runs, and starts at boot: cluster ".*"/);
 });
 
-Deno.test("seed --install prints what has to be typed on a second host, until there is one", async () => {
+Deno.test("seed --install prints join instructions while the cluster has only one host", async () => {
   const first = await run("seed --install");
   assert.match(first.stdout, /\n {2}1\. Share \/\S+, which is on the disk of this host/);
   assert.match(first.stdout, /\/etc\/exports.*\n +\/\S+ NEW_HOST\(rw,sync,/);
@@ -56,14 +56,14 @@ Deno.test("seed --install prints what has to be typed on a second host, until th
   assert.doesNotMatch(later.stdout, /join/);
 });
 
-Deno.test("seed tells somebody at a terminal how to have the agent as a unit", async () => {
+Deno.test("seed suggests --install when it runs in a terminal", async () => {
   const { stderr } = await run("seed", undefined, { isTerminal: true });
   assert.match(stderr, /until Ctrl-C\. .*khutulun seed --install\n$/);
   assert.equal((await run("seed")).stderr, "");
   assert.equal((await run("seed --root /r", undefined, { isTerminal: true })).stderr, "");
 });
 
-Deno.test("seed names the program as it has to be typed, until the shell finds it", async () => {
+Deno.test("seed uses the program's path in hints if the program is not in PATH", async () => {
   const program = "./khutulun-x86_64-linux";
   const { stderr } = await run("seed", undefined, { isTerminal: true, program });
   assert.match(stderr, /: \.\/khutulun-x86_64-linux seed --install\n$/);
@@ -74,14 +74,14 @@ Deno.test("seed names the program as it has to be typed, until the shell finds i
   );
 });
 
-Deno.test("install and uninstall ask for what they say", async () => {
+Deno.test("install upgrades the agent, and uninstall removes it", async () => {
   assert.deepEqual((await run("install --mode user")).asked, [["upgrade", { mode: "user" }]]);
   const { asked, stdout } = await run("uninstall");
   assert.deepEqual(asked, [["uninstall", {}]]);
   assert.match(stdout, /^Uninstalled the agent\. Services keep running/);
 });
 
-Deno.test("install --names prints each step as plans do, and upgrades nothing", async () => {
+Deno.test("install --names prints its steps in plan format, and does not upgrade the agent", async () => {
   const asked: unknown[] = [];
   const installNames: CliWorld["installNames"] = (names, _options, say) => {
     asked.push(names);
@@ -99,7 +99,7 @@ Deno.test("install --names prints each step as plans do, and upgrades nothing", 
   assert.equal(asked[1], undefined);
 });
 
-Deno.test("install refuses an agent of another root, and prints why a step failed", async () => {
+Deno.test("install rejects --root, and prints the reason for a failed step", async () => {
   const refused = await run("seed --install --root /tmp/x");
   assert.deepEqual([refused.code, refused.asked], [2, []]);
   assert.match(refused.stderr, /Leave out --root/);
@@ -111,7 +111,7 @@ Deno.test("install refuses an agent of another root, and prints why a step faile
   assert.match(failed.stderr, /AGENT_INSTALL\n {2}what: Cannot upgrade/);
 });
 
-Deno.test("seed --install ends with the last words of an agent that does not come up", async () => {
+Deno.test("seed --install fails with the agent's last log lines if the agent does not start", async () => {
   const nobody = () => fail("API_AGENT_NOT_RUNNING", { what: "Cannot reach the agent" });
   const { code, stdout, stderr } = await runInMemory(["seed", "--install"], {
     connection: {
@@ -130,7 +130,7 @@ Deno.test("seed --install ends with the last words of an agent that does not com
   assert.match(stderr, /and said:\n {8}GOSSIP_PORT_TAKEN\n$/);
 });
 
-Deno.test("seed --install and join --install refuse KHUTULUN_ROOT before anything is done", async () => {
+Deno.test("seed --install and join --install reject KHUTULUN_ROOT before changing anything", async () => {
   const env = { KHUTULUN_ROOT: "/tmp/x" };
   for (const line of ["seed --install", "install", "join TOKEN --install"]) {
     const { code, stderr } = await runInMemory(line.split(" "), {

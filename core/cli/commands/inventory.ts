@@ -41,7 +41,7 @@ export async function listNamespaces(it: Surroundings, flags: Flags): Promise<vo
   await showRows(it, flags, (client) => client.call("namespaces", {}), namespaceListing);
 }
 
-/** Instances, as `instance list` and `service show` show them. */
+/** The instance table of `instance list` and `service show`. */
 export function instanceListing(it: Surroundings): Listing<InstanceView> {
   return {
     plural: "instances",
@@ -63,7 +63,7 @@ export function instanceListing(it: Surroundings): Listing<InstanceView> {
   };
 }
 
-/** Connections, as `connection list` and `service show` show them. */
+/** The connection table of `connection list` and `service show`. */
 export function connectionListing(it: Surroundings): Listing<ConnectionView> {
   return {
     plural: "connections",
@@ -83,7 +83,7 @@ export function connectionListing(it: Surroundings): Listing<ConnectionView> {
   };
 }
 
-/** Hosts, as `host list` and `cluster status` show them. */
+/** The host table of `host list` and `cluster status`. */
 export const hostListing: Listing<HostView> = {
   plural: "hosts",
   name: (row) => row.name,
@@ -107,12 +107,12 @@ export const hostListing: Listing<HostView> = {
   ],
 };
 
-/** Returns a part of 1 as people read it; nothing where it is not known. */
+/** Formats a fraction as a percentage, or as an empty string if it is unknown. */
 export function percent(part: number | undefined): string {
   return part === undefined ? "" : `${Math.round(part * 100)}%`;
 }
 
-/** Returns what an administrator wants of a host, in a word; nothing where it takes instances. */
+/** Returns the state that an administrator set for a host, or an empty string if the host accepts instances. */
 function wishOf({ cordoned, drained, lost }: HostView): string {
   return lost ? "lost" : drained ? "drained" : cordoned ? "cordoned" : "";
 }
@@ -129,19 +129,19 @@ const namespaceListing: Listing<NamespaceView> = {
   ],
 };
 
-/** Returns facts as `pid=42 host=alpha`. */
+/** Formats key-value pairs as `pid=42 host=alpha`. */
 export function formatFacts(facts: JsonObject): string {
   return Object.entries(facts).map(([name, value]) =>
     `${name}=${typeof value === "string" ? value : JSON.stringify(value)}`
   ).join(" ");
 }
 
-/** Returns a type without its profile. */
+/** Strips the profile prefix from a type name. */
 export function shortType(type: string): string {
   return type.split("::").at(-1)!;
 }
 
-/** Returns what a listing is narrowed to. */
+/** Returns the namespace and service filter for a list request. */
 export function scopeOf(
   flags: NamespaceFlags,
   service: string | undefined,

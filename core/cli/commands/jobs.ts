@@ -12,7 +12,7 @@ import { scopeOf } from "./inventory.ts";
 
 const lookEveryMs = 500;
 
-/** A run that has not begun by then waits for something: that is said, and nobody stays. */
+/** If a run has not started after this time, the command reports that the run is blocked and stops waiting. */
 const beginMsMax = 15_000;
 
 export async function listJobs(
@@ -61,7 +61,7 @@ export async function showRuns(
   });
 }
 
-/** Has a job run, and says which run that is. Returns 1 where it was waited for and has failed. */
+/** Starts a run of a job and prints the run's number. With `--wait`, exits with 1 if the run fails. */
 export async function runJob(
   it: Surroundings,
   flags: RunJobFlags,
@@ -146,7 +146,7 @@ interface Awaited {
   readonly withinMs: number;
 }
 
-/** Looks at the runs of a job until one is as it is waited for; nothing where that takes too long. */
+/** Polls a job's runs until the matching run satisfies `isDone`. Returns `undefined` on timeout. */
 async function follow(
   it: Surroundings,
   client: Client,
@@ -208,7 +208,7 @@ function nextOf({ next, isStopped, schedule }: JobView, nowMs: number): string {
   return `in ${formatDurationMs(Math.max(1_000, Date.parse(next) - nowMs))}`;
 }
 
-/** Returns a time (RFC 3339) without parts of a second. */
+/** Strips fractional seconds from an RFC 3339 time. */
 function secondOf(at: string | undefined): string {
   return at?.replace(/\.\d+Z$/, "Z") ?? "";
 }

@@ -5,7 +5,7 @@ import type { JoinFlags } from "../trust_flags.ts";
 import { readFile } from "../user_files.ts";
 import { withAgent } from "../with_agent.ts";
 
-/** Joins, and has the agent go on as a unit where there is systemd; else it runs here. */
+/** Joins a cluster, then installs the agent as a systemd unit. Without systemd, runs the agent in the foreground. */
 export async function join(
   it: Surroundings,
   { install, ...options }: JoinFlags,
@@ -41,7 +41,7 @@ export async function join(
   return await it.seed({ root, mode });
 }
 
-/** Whoever waits for the command to return has to know that it does not. */
+/** Warns that the agent runs in the foreground, so that the user does not wait for the command to return. */
 function sayThatItStays(it: Surroundings, obstacle: Problem | undefined): void {
   const why = obstacle?.why ? `. It cannot be installed: ${obstacle.why}` : "";
   it.stderr.write(`The agent runs in this terminal until Ctrl-C${why}\n`);

@@ -10,7 +10,7 @@ import type { LogFlags } from "../service_flags.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
 
-/** Lines say when they were written and by which instance, but for those of one instance that a program reads. */
+/** Prints a service's logs. Lines are prefixed with time and instance, unless a single instance's log is piped. */
 export async function showLogs(
   it: Surroundings,
   flags: LogFlags,
@@ -50,7 +50,7 @@ export async function showLogs(
       memory.restart();
       const input = { path, query: { ...query, ...resumed } };
       for await (const { id, value } of client.streamWithIds("logs", input, signal, answered)) {
-        // An agent of an earlier version counts lines: nothing can be resumed by that. Plugins of one tell no times.
+        // Older agents use line counts as ids, which cannot resume a stream. Older plugins report no timestamps.
         if (isLogPlace(id)) after = id;
         if (value && (hasPlaceOf(id, value.instance) || memory.pass(value))) print(value);
       }

@@ -3,7 +3,7 @@ import { registeredFiles } from "../registered_profiles.ts";
 import { isUrl, RemoteFiles } from "../remote_files.ts";
 import type { Surroundings } from "../surroundings.ts";
 
-/** Serves an editor until it ends, goes away, or its user presses Ctrl-C. */
+/** Runs the language server until the editor exits or disconnects, or until Ctrl-C. */
 export async function runLanguageServer(it: Surroundings): Promise<number> {
   const { BrokenStream, serveEditor } = await import("../../lsp/mod.ts");
   if (it.terminal) {
@@ -51,7 +51,10 @@ export async function runLanguageServer(it: Surroundings): Promise<number> {
   }
 }
 
-/** While an address is typed, it is none yet: only servers of texts that were opened or saved are asked. */
+/**
+ * Returns a URL's origin. Only origins from opened or saved files are contacted, so that half-typed URLs are not
+ * fetched.
+ */
 function serverOf(url: string): string {
   return /^https?:\/\/[^/]*/i.exec(url)?.[0].toLowerCase() ?? url;
 }

@@ -8,7 +8,7 @@ import type { Surroundings } from "../surroundings.ts";
 import { untilAnswered, withAgent } from "../with_agent.ts";
 import { finish } from "./deploy.ts";
 
-/** Moves an instance, and tells how far its data is. */
+/** Moves an instance to another host, and reports the progress of its data transfer. */
 export async function moveInstance(
   it: Surroundings,
   flags: MoveFlags,
@@ -72,7 +72,7 @@ export async function moveInstance(
   });
 }
 
-/** Returns the move that the answer has begun; nothing where the instance goes at once. */
+/** Returns the id of the data move that the request started, or `undefined` if no data has to be copied. */
 function moveIn({ changed, plan }: DeployAnswer, instance: string): unknown {
   const found = plan?.service.instances.find(({ id, want }) =>
     id === instance && want !== "absent"

@@ -15,7 +15,9 @@ import { uploadPlugin } from "../upload_plugin.ts";
 import { withAgent } from "../with_agent.ts";
 import { withSources } from "../with_sources.ts";
 
-/** Templates belong to a namespace; profiles and plugins to all, where nothing else is said. */
+/**
+ * Without `--namespace`, templates go to the default namespace, and profiles and plugins are shared by all namespaces.
+ */
 function namespaceOf(kind: PackageKind, flags: NamespaceFlags): string {
   return flags.namespace ?? (kind === "template" ? defaultNamespace : commonNamespace);
 }
@@ -50,7 +52,7 @@ export function registerPackage(kind: PackageKind) {
   };
 }
 
-/** A template is called by its file, where nothing else is said; profiles and plugins say their own names. */
+/** Returns the default name of a template: its file name. Profiles and plugins declare their own names. */
 function nameOf(kind: PackageKind, entry: string | undefined): string | undefined {
   return kind === "template" ? entry?.replace(/^.*\//, "").replace(/\.ya?ml$/, "") : undefined;
 }
@@ -118,7 +120,6 @@ function listing(it: Surroundings, kind: PackageKind): Listing<PackageView> {
   };
 }
 
-/** Returns as much of a digest as tells it from others. */
 function shortDigest(digest: string): string {
   return digest.replace(/^sha256:/, "").slice(0, 12);
 }

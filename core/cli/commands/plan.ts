@@ -52,7 +52,7 @@ export async function scriptService(
   it.stdout.write(script);
 }
 
-/** Asks the agent for a plan; problems are told with the user's own paths. */
+/** Requests a plan from the agent. Positions in problems are mapped to the user's local paths. */
 export async function fetchPlan(
   it: Surroundings,
   flags: ServiceFlags,
@@ -67,7 +67,7 @@ export async function fetchPlan(
   );
 }
 
-/** Prints a plan as `-o` says, and its problems; returns the exit code. */
+/** Prints a plan in the `-o` format, along with its problems. Returns the exit code. */
 export async function printPlan(
   it: Surroundings,
   flags: OutputFlags,
@@ -77,7 +77,7 @@ export async function printPlan(
   const problems = allProblems(plan).map((each) => source ? source.atHome(each) : each);
   await printProblems(it, problems);
   if (flags.output === "json" || flags.output === "yaml") {
-    const { saved: _, ...shown } = plan; // what was uploaded is not shown again
+    const { saved: _, ...shown } = plan; // omit the uploaded files
     await printData(it, flags.output, shown);
   } else if (flags.output === "name") {
     const changed = plan.service.changes.filter((each) => each.change !== "unchanged");
@@ -88,7 +88,7 @@ export async function printPlan(
   return exitCodeOf(problems);
 }
 
-/** The agent may say a problem of a part also for the whole. */
+/** Collects a plan's problems without duplicates: the agent may report a problem for both a part and the whole plan. */
 function allProblems(plan: PlanView) {
   const all = [
     ...plan.problems,

@@ -3,7 +3,7 @@ import { joinPath, normalPath } from "../paths.ts";
 import { formatBytes } from "../../base/mod.ts";
 import type { Surroundings } from "../surroundings.ts";
 
-/** `plugin build`: compiles the plugin in a folder by the tools of its language. */
+/** `plugin build`: compiles the plugin in a folder with its language's toolchain. */
 export async function compilePlugin(it: Surroundings, _flags: object, folder = "."): Promise<void> {
   const place = normalPath(joinPath(it.directory(), folder));
   const say = (command: string) => it.stderr.write(`${command}\n`);

@@ -5,7 +5,7 @@ import type { NewFlags } from "../plugin_routes.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { written } from "../user_files.ts";
 
-/** `plugin new`: writes a plugin that works, to be changed; or, with `--update`, the newest kit into one. */
+/** `plugin new`: scaffolds a working example plugin. With `--update`, only updates the kit of an existing plugin. */
 export async function newPlugin(it: Surroundings, flags: NewFlags, path: string): Promise<void> {
   const folder = normalPath(path) || ".";
   const { language, update } = flags;

@@ -65,7 +65,7 @@ export async function reboot(
   return flags.wait ? await follow(it, flags) : await print(it, flags, round, goesOn(it, flags));
 }
 
-/** Prints what each drain would do, and returns the plan in words. */
+/** Prints a preview of each host's drain, and returns a description of the rolling reboot. */
 async function rehearse(
   it: Surroundings,
   flags: RebootFlags,
@@ -104,7 +104,7 @@ async function rehearse(
   ].join("\n");
 }
 
-/** Says each step until the round is over, also while the agent is away. */
+/** Prints the progress of a rolling reboot until it finishes, reconnecting if the agent restarts. */
 async function follow(it: Surroundings, flags: RebootFlags): Promise<number> {
   const said = new Map<string, string>();
   let round: RebootView | undefined;

@@ -47,12 +47,12 @@ export async function rehearse(it: Surroundings, flags: RehearseFlags): Promise<
   return exitCodeFor([view]);
 }
 
-/** A host is changed after so long, whether it is known by then what comes of that or not. */
+/** Time limit for a preview. After it, the host change proceeds without one. */
 const foretellMsMax = 10_000;
 
 /**
- * Prints on standard error what is about to happen to instances, before a command changes a host. An agent that cannot tell, as it is of
- * an earlier version, keeps the command from nothing. Returns the printed instances, or `undefined` if there is no preview.
+ * Before a command changes a host, prints the effect on instances to stderr. A failed preview, as with an older agent,
+ * does not block the command. Returns the affected instances, or `undefined` if there is no preview.
  */
 export async function foretell(
   it: Surroundings,
@@ -95,7 +95,7 @@ function refuseNothing({ lose, drain, add, template, input, inputs }: RehearseFl
   });
 }
 
-/** Returns the request for a service that is deployed first, called by its file or folder. */
+/** Builds the simulated deploy request for `--template`. The service is named after the template's file or folder. */
 async function serviceOf(
   it: Surroundings,
   flags: RehearseFlags,
@@ -125,14 +125,14 @@ async function fetchRehearsal(
   return view;
 }
 
-/** A command fails where an instance finds no place, or a host lacks something that it needs there. */
+/** Returns 1 if an instance cannot be placed, or if a host lacks something that an instance requires. */
 function exitCodeFor(views: readonly RehearsalView[]): number {
   const isFailed = ({ instances, problems }: RehearsalView) =>
     instances.some(isWaiting) || hasErrors(problems);
   return views.some(isFailed) ? exitCodes.failed : exitCodes.ok;
 }
 
-/** What would become of services without one host. */
+/** The simulated result of losing one host. */
 interface HostLoss {
   readonly host: string;
   readonly view: RehearsalView;

@@ -10,7 +10,7 @@ import { untilAnswered, withAgent } from "../with_agent.ts";
 import { restoreBackup } from "./backups.ts";
 import { settle } from "./deploy.ts";
 
-/** Puts data that was set aside back in its place. */
+/** Restores data from a set-aside copy or a backup, or starts a service with an empty directory. */
 export async function restoreData(
   it: Surroundings,
   flags: RestoreFlags,
@@ -35,7 +35,7 @@ export async function restoreData(
   const from = flags.from === undefined ? undefined : backupOf(it, flags.from);
   const body = { directory, copy, to, ...(empty && { empty }), ...(from && { from }) };
   const asked = restored(it, flags, { path, body });
-  // Ctrl-C ends the reading of a backup, before anything is changed.
+  // Ctrl-C while a backup is being read cancels the restore before any data changes.
   const answer = await (from ? asked : untilAnswered(it, ref, asked));
   if (answer === undefined) return exitCodes.interrupted;
   await printProblems(it, answer.problems);
@@ -50,7 +50,7 @@ export async function restoreData(
   });
 }
 
-/** Returns a backup by its whole path: an agent does not know where the command was typed. */
+/** Returns the backup source with an absolute path, because the agent does not know the command's working directory. */
 function backupOf(it: Surroundings, path: string): { readonly path: string; readonly id: string } {
   const parts: string[] = [];
   for (const part of `${path.startsWith("/") ? "" : it.directory()}/${path}`.split("/")) {
@@ -60,7 +60,9 @@ function backupOf(it: Surroundings, path: string): { readonly path: string; read
   return { path: `/${parts.join("/")}`, id: crypto.randomUUID() };
 }
 
-/** Asks for a restore; one from a backup is asked for again until that is read. Returns nothing after Ctrl-C. */
+/**
+ * Requests a restore, and repeats the request until the agent has read the backup. Returns `undefined` after Ctrl-C.
+ */
 async function restored(
   it: Surroundings,
   flags: RestoreFlags,

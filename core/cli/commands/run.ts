@@ -13,7 +13,7 @@ import type { Surroundings } from "../surroundings.ts";
 import { untilAnswered, withAgent } from "../with_agent.ts";
 import { formatValue } from "./services.ts";
 
-/** Runs an operation or a workflow once, and waits until it is over. */
+/** Runs an operation or a workflow once, and waits for it to finish. */
 export async function runOperation(
   it: Surroundings,
   flags: RunFlags,
@@ -49,7 +49,7 @@ export async function runOperation(
   return await tell(it, flags, ended);
 }
 
-/** Lists the runs of a service, or shows one of them; with options, changes it. */
+/** Lists a service's runs or shows one run. `--cancel` and `--forget` modify the run. */
 export async function showRuns(
   it: Surroundings,
   flags: RunsFlags,
@@ -91,7 +91,7 @@ export async function showRuns(
   await showRows(it, flags, fetch, tasks(it));
 }
 
-/** How runs are listed. */
+/** The run table of `service runs` and `service history`. */
 export function runListing(it: Surroundings): Listing<RunView> {
   return {
     plural: "runs",
@@ -110,7 +110,7 @@ export function runListing(it: Surroundings): Listing<RunView> {
   };
 }
 
-/** Prints a run: its tasks for people, all of it for programs. */
+/** Prints a run: a table of its tasks, or the whole run as JSON or YAML. */
 async function showRun(
   it: Surroundings,
   { output }: Pick<RunFlags, "output">,
@@ -137,7 +137,7 @@ function tasks(it: Surroundings): Listing<RunView["tasks"][number]> {
   };
 }
 
-/** Says how a run has ended, and what it has given. Returns the exit code. */
+/** Prints a run's result and outputs. Returns the exit code. */
 async function tell(it: Surroundings, flags: RunFlags, run: RunView): Promise<number> {
   const { id, name, state, ref, problem } = run;
   if (flags.output !== "table" && flags.output !== "wide") await showRun(it, flags, run);
@@ -156,7 +156,7 @@ async function tell(it: Surroundings, flags: RunFlags, run: RunView): Promise<nu
   return state === "done" || state === "running" ? exitCodes.ok : exitCodes.failed;
 }
 
-/** Shows progress until a run is over, and returns it as it is then. */
+/** Shows a run's progress until it finishes, and returns the finished run. */
 async function follow(
   it: Surroundings,
   flags: RunFlags,

@@ -9,10 +9,10 @@ import { readFile } from "../user_files.ts";
 import type { SecretFlags, SecretSetFlags, SecretShowFlags } from "../trust_flags.ts";
 import { withAgent } from "../with_agent.ts";
 
-/** More than an agent takes; whoever pipes a disk image here is told at once. */
+/** Above the agent's size limit for secrets. Stops reading early if a huge file is piped in by mistake. */
 const valueBytesMax = 64 * 1_024;
 
-/** The value comes from standard input or a file: arguments are for everybody to read. */
+/** Stores a secret. The value comes from stdin or a file, because other users can read command-line arguments. */
 export async function setSecret(
   it: Surroundings,
   { file, host, ...flags }: SecretSetFlags,
@@ -120,7 +120,7 @@ async function readValue(it: Surroundings, path: string): Promise<Uint8Array> {
   return value.length > valueBytesMax ? tooLarge(path) : value;
 }
 
-/** What echo and editors put at the end. */
+/** Strips the trailing line break that `echo` and editors add. */
 function withoutLineBreak(value: Uint8Array): Uint8Array {
   return value.at(-1) === 10 ? value.subarray(0, value.at(-2) === 13 ? -2 : -1) : value;
 }

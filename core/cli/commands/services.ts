@@ -84,7 +84,7 @@ async function printOutputs(
   });
 }
 
-/** Services, as `service list` and `cluster status` show them. */
+/** The service table of `service list` and `cluster status`. */
 export function serviceListing(it: Surroundings): Listing<ServiceView> {
   return {
     plural: "services",
@@ -104,7 +104,7 @@ export function serviceListing(it: Surroundings): Listing<ServiceView> {
   };
 }
 
-/** Names what somebody has stopped, and who. */
+/** Lists the manually stopped instances, grouped by the user who stopped them. */
 function stoppedOf({ stopped = [] }: ServiceView): string {
   return [...Map.groupBy(stopped, ({ by }) => by)].map(([by, all]) =>
     `${all.map(({ instance }) => instance).join(", ")} by ${by}`
@@ -156,7 +156,7 @@ function formatDetail(it: Surroundings, detail: ServiceDetail, isWide: boolean):
   ].join("");
 }
 
-/** Returns a value for people: a text without quotes, anything else as JSON. */
+/** Formats a value for display: strings without quotes, other values as JSON. */
 export function formatValue(value: Json): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

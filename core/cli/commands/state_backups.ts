@@ -93,7 +93,7 @@ export async function restoreState(
   );
 }
 
-/** Returns `undefined` after Ctrl-C. */
+/** Backs up the shared state and waits for completion. Returns `undefined` after Ctrl-C. */
 async function backUp(
   env: Surroundings,
   flags: AgentFlags,

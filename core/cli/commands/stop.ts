@@ -6,7 +6,7 @@ import { untilAnswered, withAgent } from "../with_agent.ts";
 import { finish } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 
-/** Stops instances of a service until they are started. */
+/** Stops instances of a service. They stay stopped until `service start`. */
 export function stopService(
   it: Surroundings,
   flags: PlannedFlags,
@@ -16,7 +16,6 @@ export function stopService(
   return change(it, flags, "stop", name, instances);
 }
 
-/** Starts instances that were stopped. */
 export function startService(
   it: Surroundings,
   flags: PlannedFlags,

@@ -8,7 +8,7 @@ import { scopeOf } from "./inventory.ts";
 
 type Flags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
 
-/** Tells events in a few sentences, the newest last as in a list of events. */
+/** Implements `event list --summary`: one row per group of related events, oldest first. */
 export async function listStories(
   it: Surroundings,
   flags: Flags,

@@ -10,7 +10,7 @@ import { readFile, written } from "../user_files.ts";
 
 const casesEnd = ".test.yaml";
 
-/** `plugin test`: plays cases, and says where the plugin differs. */
+/** `plugin test`: runs the plugin's test cases, and prints the differences between expected and actual results. */
 export async function testPlugin(
   it: Surroundings,
   flags: TestFlags,
@@ -41,7 +41,7 @@ export async function testPlugin(
   return failed > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
-/** Reads the two files of a plugin, where `plugin build` puts them or in the folder itself. */
+/** Reads `plugin.yaml` and `plugin.wasm` from `dist/` if the plugin was built, or else from the folder itself. */
 async function readPlugin(it: Surroundings, folder: string) {
   const files = new Map<string, Uint8Array>();
   const isBuilt = await it.files.stat(`${folder}/dist/plugin.wasm`) !== undefined;
@@ -54,7 +54,7 @@ async function readPlugin(it: Surroundings, folder: string) {
   return loadPlugin(files, place);
 }
 
-/** Refuses a build that may do other things than `plugin.yaml` says by now. */
+/** Rejects a stale build: one whose manifest differs from the current `plugin.yaml`. */
 async function checkManifest(it: Surroundings, folder: string, built?: Uint8Array): Promise<void> {
   const path = `${folder}/plugin.yaml`;
   if (built === undefined || await it.files.stat(path) === undefined) return;

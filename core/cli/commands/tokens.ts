@@ -5,7 +5,7 @@ import type { Surroundings } from "../surroundings.ts";
 import type { TokenFlags, TrustFlags } from "../trust_flags.ts";
 import { withAgent } from "../with_agent.ts";
 
-/** Prints the token alone on standard output, so that a script can take it. */
+/** Creates a join token. Only the token goes to stdout, so that scripts can capture it. */
 export async function createToken(
   it: Surroundings,
   { ttl, singleUse, ...flags }: TokenFlags,
@@ -21,7 +21,7 @@ export async function createToken(
   }
   it.stdout.write(`${token}\n`);
   const uses = view.isSingleUse ? "for one host" : "for any number of hosts";
-  // A script that takes the token shall not have it in its log.
+  // Keep the token out of the log of a script that captures stdout.
   const word = it.stdout.isTerminal ? token : "TOKEN";
   it.stderr.write(
     `Expires at ${view.expires}, valid ${uses}. On the other host, run:\nkhutulun join ${word}\n`,

@@ -12,11 +12,13 @@ import { TopScreen } from "../top/screen.ts";
 import { firstView } from "../top/view.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
 
-/** Much that happens at the same time is looked at once; where an answer takes long, that is a tenth of the time at most. */
+/**
+ * Debounces refreshes after events. With a slow agent the delay grows, so that requests take at most 10% of the time.
+ */
 const restMs = 500;
 const restsPerLook = 9;
 
-/** Shows the board on a terminal until a person has seen enough; elsewhere it is printed once. */
+/** Shows the interactive cluster overview until the user quits. Without a terminal, prints the overview once. */
 export async function top(it: Surroundings, flags: AgentFlags): Promise<void> {
   const board = await withAgent(it, flags, (client) => client.call("board", {}));
   const { terminal } = it;
@@ -65,7 +67,7 @@ async function onScreen(
   }
 }
 
-/** Shows how the cluster is whenever something has happened in it, and every few seconds. */
+/** Refreshes the screen after each cluster event, and every few seconds. */
 async function follow(
   it: Surroundings,
   flags: AgentFlags,
@@ -95,16 +97,16 @@ async function follow(
   }, say);
 }
 
-/** Calls back with each event. Why they end is told by the next look. */
+/** Calls back for each cluster event. Stream errors are ignored, because the next refresh reports them. */
 async function listen(client: Client, signal: AbortSignal, heard: () => void): Promise<void> {
   try {
     for await (const _ of client.stream("watchEvents", { query: {} }, signal)) heard();
   } catch {
-    // the agent is away, or it is over
+    // The agent is unreachable, or the command is exiting.
   }
 }
 
-/** Hands on what is typed, until `take` returns false or the signal is given. */
+/** Passes keyboard input to `take` until it returns false or the signal aborts. */
 async function readKeys(
   it: Surroundings,
   signal: AbortSignal,

@@ -123,7 +123,7 @@ export async function explainTemplate(
   return exitCodeOf(problems);
 }
 
-/** The files around a template on the user's own disk, and the built-in profiles. */
+/** Returns the compiler's sources: access to the template and its neighbouring files, and the built-in profiles. */
 async function sourcesOf(it: Surroundings, entry: string) {
   const { findProfiles } = await import("../../tosca/mod.ts");
   const profiles = [...await it.profiles()].flatMap(([name, files]) =>
@@ -164,18 +164,18 @@ async function sourcesOf(it: Surroundings, entry: string) {
   };
 }
 
-/** What is on a server is not fetched to be looked at: a deploy does. */
+/** Looks up an artifact for validation. Remote artifacts are assumed to exist; only a deploy downloads them. */
 async function findArtifact(files: SourceFiles, path: string): Promise<ArtifactFile | undefined> {
   if (isUrl(path)) return {};
   const bytes = await files.read(path);
   return bytes && { pieces: () => [bytes] };
 }
 
-/** What stands for a path where the template comes through a pipe. */
+/** The path that means standard input. */
 const standardInput = "-";
 const pipedBytesMax = 64 * 1024 * 1024;
 
-/** A template from standard input; what it imports is looked for in the working directory. */
+/** Reads a template from stdin. Its imports are resolved against the working directory. */
 async function pipedFiles(it: Surroundings) {
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   let length = 0;

@@ -40,7 +40,7 @@ function listingOf(kind: string): Listing<TypeSummary> {
   };
 }
 
-/** The full name: several profiles may have a type of one name. */
+/** Returns `PROFILE::NAME`, because several profiles may define a type with the same name. */
 function nameOf({ profile, name }: TypeSummary): string {
   return `${profile}::${name}`;
 }

@@ -18,7 +18,7 @@ export async function why(
   it.stdout.write(explain(answer, painter(it, it.stdout)).map((line) => `${line}\n`).join(""));
 }
 
-/** Returns an explanation as people read it. */
+/** Formats the agent's explanation for `why` as lines of text. */
 export function explain(answer: Explanation, paint: Paint): string[] {
   const style = styleOf(answer.phase);
   const lines = [
@@ -38,7 +38,10 @@ function formatEvent({ at, type, message, times, firstAt }: Explanation["events"
   return `  ${at}  ${type}${often}  ${message}`;
 }
 
-/** `team-a/shop` is a service of a namespace, `shop/web-0` an instance of a service: who gives no namespace may mean either. */
+/**
+ * Requests an explanation. Without `--namespace`, `a/b` is ambiguous: it is tried as NAMESPACE/SERVICE first, then as
+ * SERVICE/INSTANCE.
+ */
 export async function askWhy(
   client: Client,
   namespace: string | undefined,

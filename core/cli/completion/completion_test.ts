@@ -9,7 +9,7 @@ import {
 } from "../../../tests/support/fake_agent.ts";
 import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
 
-/** Returns what is proposed for the last of the words. */
+/** Returns the completions for the last word of a command line. */
 async function propose(line: string, overrides: FakeAnswers = {}): Promise<string[]> {
   const connection = serveInMemory(fakeAgent(overrides));
   const args = ["completion", "words", "--", ...line.split(" ")];
@@ -18,7 +18,7 @@ async function propose(line: string, overrides: FakeAnswers = {}): Promise<strin
   return stdout.split("\n").filter(Boolean).map((each) => each.split("\t")[0]);
 }
 
-Deno.test("proposeWords() proposes nouns, verbs and options", async () => {
+Deno.test("completion proposes commands, subcommands and options", async () => {
   assert.deepEqual(await propose("serv"), ["service"]);
   assert.deepEqual(await propose("service lo"), ["logs"]);
   assert.deepEqual(await propose("service deploy --dr"), ["--dry-run"]);
@@ -26,13 +26,13 @@ Deno.test("proposeWords() proposes nouns, verbs and options", async () => {
   assert.ok((await propose("")).includes("tosca"));
 });
 
-Deno.test("proposeWords() keeps to itself what is no proposal", async () => {
+Deno.test("completion proposes nothing for hidden commands and invalid command lines", async () => {
   assert.deepEqual(await propose("completion w"), []);
   assert.deepEqual(await propose("nonsense list "), []);
   assert.deepEqual(await propose("service list --nonsense "), []);
 });
 
-Deno.test("proposeWords() proposes names that the agent knows", async () => {
+Deno.test("completion proposes names fetched from the agent", async () => {
   assert.deepEqual(await propose("service show "), ["hello"]);
   assert.deepEqual(await propose("service show he"), ["hello"]);
   assert.deepEqual(await propose("service show x"), []);
@@ -47,7 +47,7 @@ Deno.test("proposeWords() proposes names that the agent knows", async () => {
   assert.ok((await propose("service list -n ")).length > 0);
 });
 
-Deno.test("proposeWords() proposes services with data, directories that were set aside, and copies", async () => {
+Deno.test("completion for data commands proposes services, set-aside directories and copy ids", async () => {
   const gone = { ...asideData, ref: { namespace: "default", service: "gone" } };
   const list: UseCases["data"]["list"] = ({ service }) =>
     Promise.resolve(
@@ -70,7 +70,7 @@ Deno.test("proposeWords() proposes services with data, directories that were set
   assert.deepEqual(await propose("data purge --con", { data: { list } }), ["--confirm"]);
 });
 
-Deno.test("proposeWords() asks for the namespace and the service that were typed", async () => {
+Deno.test("completion queries the namespace and service that are on the command line", async () => {
   const asked: unknown[] = [];
   const instances: UseCases["services"]["instances"] = (filter) => {
     asked.push(filter);
@@ -84,7 +84,7 @@ Deno.test("proposeWords() asks for the namespace and the service that were typed
   ]);
 });
 
-Deno.test("proposeWords() is silent where no agent answers", async () => {
+Deno.test("completion prints nothing if the request to the agent fails", async () => {
   const refused = () => Promise.reject(new Error("nobody is there"));
   assert.deepEqual(await propose("service show ", { services: { list: refused } }), []);
 });

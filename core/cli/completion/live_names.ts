@@ -4,19 +4,19 @@ import type { CliContext } from "../command.ts";
 import { parseRef } from "../flags.ts";
 import { withAgentNow } from "../with_agent.ts";
 
-/** Who waits for a proposal types on: an agent that takes longer is as good as none. */
+/** Completion must feel instant, so a slower agent is treated as unreachable. */
 const answerMsMax = 1_000;
 
-/** Options that are followed by a value, as far as commands have them whose arguments are proposed by what came before. */
+/** Options that take a value, so that completion does not mistake the value for a positional argument. */
 const valued = new Set([
   ...["-n", "--namespace", "--root", "-o", "--output", "--lines", "--since", "--timeout", "--to"],
   ...["--copy", "--from", "--older-than", "--kind", "-k"],
 ]);
 
-/** Names for a parameter; the parser leaves out those that do not begin as typed. */
+/** Completion candidates. The argument parser filters them by the typed prefix. */
 type Proposed = Promise<readonly string[]>;
 
-/** Services, as other commands take them. */
+/** Completes service names, as `NAME` or `NAMESPACE/NAME`. */
 export function serviceNames(this: CliContext): Proposed {
   return asked(this, async (client, signal) => {
     const query = { namespace: optionOf(this, "namespace", "n") };
@@ -26,7 +26,7 @@ export function serviceNames(this: CliContext): Proposed {
   });
 }
 
-/** Instances of the service that is named before. */
+/** Completes the instances of the service named earlier on the command line. */
 export function instanceNames(this: CliContext): Proposed {
   const [service] = argumentsOf(this);
   return asked(this, async (client, signal) => {
@@ -35,7 +35,7 @@ export function instanceNames(this: CliContext): Proposed {
   });
 }
 
-/** Jobs of the service that is named before. */
+/** Completes the jobs of the service named earlier on the command line. */
 export function jobNames(this: CliContext): Proposed {
   const [service] = argumentsOf(this);
   return asked(this, async (client, signal) => {
@@ -44,18 +44,18 @@ export function jobNames(this: CliContext): Proposed {
   });
 }
 
-/** First a service, then its instances. */
+/** Completes a service as the first argument, and its instances after that. */
 export function serviceAndInstanceNames(this: CliContext): Proposed {
   const names = argumentsOf(this).length === 0 ? serviceNames : instanceNames;
   return names.call(this);
 }
 
-/** First a service, then one instance; what follows is a command. */
+/** Completes a service, then one instance. The remaining arguments are a command and are not completed. */
 export function serviceAndOneInstanceName(this: CliContext): Proposed {
   return argumentsOf(this).length > 1 ? Promise.resolve([]) : serviceAndInstanceNames.call(this);
 }
 
-/** Services, and instances of all of them: what `why` explains. */
+/** Completes the argument of `why`: any service or instance. */
 export async function subjectNames(this: CliContext): Proposed {
   const instances = await asked(this, async (client, signal) => {
     const query = { namespace: optionOf(this, "namespace", "n") };
@@ -64,7 +64,7 @@ export async function subjectNames(this: CliContext): Proposed {
   return [...await serviceNames.call(this), ...instances];
 }
 
-/** Outputs of the service that is named before. */
+/** Completes the outputs of the service named earlier on the command line. */
 export function outputNames(this: CliContext): Proposed {
   const [service] = argumentsOf(this);
   return asked(this, async (client, signal) => {
@@ -74,7 +74,7 @@ export function outputNames(this: CliContext): Proposed {
   });
 }
 
-/** Runs of the service that is named before. */
+/** Completes the run ids of the service named earlier on the command line. */
 export function runNames(this: CliContext): Proposed {
   const [service] = argumentsOf(this);
   return asked(this, async (client, signal) => {
@@ -84,12 +84,12 @@ export function runNames(this: CliContext): Proposed {
   });
 }
 
-/** First a service, then nothing that is known, then its instances. */
+/** Completes the arguments of `service run`: a service, an operation (no candidates), then instances. */
 export function runnableNames(this: CliContext): Proposed {
   return argumentsOf(this).length === 1 ? Promise.resolve([]) : serviceAndInstanceNames.call(this);
 }
 
-/** Generations of the service that is named before. */
+/** Completes the generations of the service named earlier on the command line. */
 export function generationNames(this: CliContext): Proposed {
   const [service] = argumentsOf(this);
   return asked(this, async (client, signal) => {
@@ -101,7 +101,7 @@ export function generationNames(this: CliContext): Proposed {
   });
 }
 
-/** Types of the registered profiles, of the kind that is asked for where one is. */
+/** Completes type names from the registered profiles, filtered by `--kind` if it is given. */
 export function typeNames(this: CliContext): Proposed {
   return asked(this, async (client, signal) => {
     const wanted = optionOf(this, "kind", "k");
@@ -111,7 +111,7 @@ export function typeNames(this: CliContext): Proposed {
   });
 }
 
-/** Services that have data; those that were deleted are among them. */
+/** Completes services that have data, including deleted services. */
 export function dataServiceNames(this: CliContext): Proposed {
   return asked(this, async (client, signal) => {
     const query = { namespace: optionOf(this, "namespace", "n") };
@@ -120,12 +120,12 @@ export function dataServiceNames(this: CliContext): Proposed {
   });
 }
 
-/** Directories, of the service that is named before, that were set aside. */
+/** Completes the set-aside directories of the service named earlier on the command line. */
 export async function copiedDirectoryNames(this: CliContext): Proposed {
   return [...new Set((await copiesOf(this)).map((each) => each.directory))];
 }
 
-/** Directories that the service which is named before uses. */
+/** Completes the directories in use by the service named earlier on the command line. */
 export function usedDirectoryNames(this: CliContext): Proposed {
   const [service] = argumentsOf(this);
   return asked(this, async (client, signal) => {
@@ -135,7 +135,7 @@ export function usedDirectoryNames(this: CliContext): Proposed {
   });
 }
 
-/** Data that was set aside, of the service and the directory that are named before. */
+/** Completes the ids of set-aside copies for the service and directory named earlier on the command line. */
 export async function copyNames(this: CliContext): Proposed {
   const [, directory] = argumentsOf(this);
   return (await copiesOf(this)).filter((each) => [undefined, each.directory].includes(directory))
@@ -167,7 +167,7 @@ export function namespaceNames(this: CliContext): Proposed {
   );
 }
 
-/** Registered packages of a kind. */
+/** Returns a completer for the registered packages of one kind. */
 export function packageNames(kind: "template" | "profile" | "plugin") {
   return function (this: CliContext): Proposed {
     return asked(this, async (client, signal) => {
@@ -179,7 +179,7 @@ export function packageNames(kind: "template" | "profile" | "plugin") {
   };
 }
 
-/** Asks the agent; without one, and whatever else goes wrong, there is nothing to propose. */
+/** Fetches completion candidates from the agent. Any failure, including a timeout, yields no candidates. */
 async function asked<T = string>(
   context: CliContext,
   ask: (client: Client, signal: AbortSignal) => Promise<readonly T[]>,
@@ -205,7 +205,7 @@ function optionOf({ typed = [] }: CliContext, name: string, alias?: string): str
   return undefined;
 }
 
-/** Returns the arguments typed so far: no noun, no verb, no options. */
+/** Returns the positional arguments typed so far, without the command's name and without options. */
 function argumentsOf({ typed = [] }: CliContext): string[] {
   const words: string[] = [];
   for (let at = 0; at < typed.length; at++) {

@@ -1,11 +1,11 @@
-/** The shells whose completion is written. */
+/** Shells that have a completion script. */
 export const shells = ["bash", "zsh", "fish"] as const;
 
 export type Shell = typeof shells[number];
 
 /**
- * bash splits words at ":" and "=" too, and replaces only what it takes for the last word: so the line is split anew, and
- * what bash keeps is cut from the front of each proposal.
+ * bash also splits words at ":" and "=", and replaces only the last fragment. The script therefore splits the line
+ * itself, and strips the prefix that bash keeps from each candidate.
  */
 const bash = String
   .raw`# Completion of khutulun for bash. Once for all shells: khutulun completion bash >/etc/bash_completion.d/khutulun
@@ -61,7 +61,7 @@ end
 complete -c khutulun -f -a '(__khutulun_proposals)'
 `;
 
-/** Returns what a shell reads to complete our commands. Each asks `khutulun completion words` as one types. */
+/** Returns the completion script for a shell. The script calls `khutulun completion words` to get candidates. */
 export function completionScript(shell: Shell): string {
   return { bash, zsh, fish }[shell].replaceAll("\\${", "${");
 }

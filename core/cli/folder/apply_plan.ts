@@ -9,21 +9,21 @@ import { type FolderPlan, keyOf, type PlannedService } from "./plan_folder.ts";
 export interface Applying extends AgentFlags {
   readonly leaving: Leaving;
   readonly confirm?: boolean;
-  /** How long each service may take. */
+  /** Timeout for each service, in milliseconds. */
   readonly timeout: number;
-  /** Ends it after the request that is under way. */
+  /** Stops the apply after the current request. */
   readonly signal: AbortSignal;
 }
 
-/** What has come of a plan. */
+/** The services that were applied, and those that failed. */
 export interface Applied {
   readonly done: readonly ServiceRef[];
   readonly failed: readonly { readonly ref: ServiceRef; readonly problems: readonly Problem[] }[];
 }
 
 /**
- * Carries out the plan of a folder. All services are asked for first, in order, and then waited for: one may need another that comes
- * after it. One that fails keeps no other from its change, but nothing is deleted then.
+ * Applies a folder's plan. All deploy requests are sent before any is awaited, because a service may depend on a later
+ * one. A failure does not stop other deploys, but prevents pruning.
  */
 export async function applyPlan(
   it: Surroundings,
@@ -33,7 +33,7 @@ export async function applyPlan(
 ): Promise<Applied> {
   const applier = new Applier(it, client, applying);
   const wanted = plan.services.filter(({ change }) => change !== "remove");
-  // First, so that an apply that is cut short leaves no service that the folder does not know.
+  // Record new services first, so that an interrupted apply leaves no service untracked.
   const fresh = wanted.filter(({ ref }) => !(keyOf(ref) in plan.recorded));
   await record(client, plan, Object.fromEntries(fresh.map(({ ref }) => [keyOf(ref), ""])));
   await applier.change(wanted.filter(({ request }) => request !== undefined));
@@ -71,7 +71,7 @@ async function record(
   );
   await client.call("changeFolder", { path, body }).catch((error) => {
     if (toProblems(error, "record the folder")[0].code !== "API_BAD_REQUEST") throw error;
-    // An agent of an earlier version records no files.
+    // Older agents do not record which file describes a service.
     return client.call("changeFolder", { path, body: Object.fromEntries(news) });
   });
 }
@@ -99,7 +99,7 @@ class Applier implements Applied {
 
   async #ask({ ref, request, plan }: PlannedService): Promise<DeployAnswer> {
     const path = { namespace: ref.namespace, name: ref.service };
-    // The confirmation covers only what the plan has shown.
+    // `--confirm` applies only to data loss that the plan has shown.
     const isConfirmed = this.#applying.confirm &&
       plan?.problems.some(({ code }) => code === "PLAN_DATA_EMPTY");
     const answer = request

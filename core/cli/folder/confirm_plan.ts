@@ -2,14 +2,14 @@
 import { formatServiceRef, type Problem, problem } from "../../base/mod.ts";
 import { type FolderPlan, keyOf, type PlannedService } from "./plan_folder.ts";
 
-/** From this number on, deleting more than half of a folder's services needs confirmation. */
+/** Deleting more than half of a folder's services needs confirmation if at least this many are deleted. */
 const manyMin = 3;
 
 const namedMax = 5;
 
 /**
- * Returns the plan with a problem for each change that needs `--confirm`: an error, or a warning if nothing is applied or the
- * change is confirmed.
+ * Adds a problem to the plan for each change that needs `--confirm`. The problems are errors if `isRefused`, and
+ * warnings in a dry run or after confirmation.
  */
 export function withConfirmations(
   plan: FolderPlan,
@@ -37,7 +37,7 @@ function pruneProblems({ name, services, recordedFiles, files }: FolderPlan): Pr
   const namespaces = new Set(Object.keys(files).map((key) => key.split("/")[0]));
   const whyEmpty = ({ ref }: PlannedService): string => {
     const file = recordedFiles[keyOf(ref)];
-    // Earlier versions did not record files, but a file has one namespace.
+    // Older versions did not record files. Use the namespace instead, because each file has one namespace.
     if (file === undefined) {
       return namespaces.has(ref.namespace)
         ? ""

@@ -17,7 +17,7 @@ function planOf(before: Record<string, string>, files: Record<string, string>): 
 const inTop = (names: string): Record<string, string> =>
   Object.fromEntries([...names].map((name) => [`default/${name}`, "top"]));
 
-Deno.test("withConfirmations() refuses to prune a whole folder, a whole file, or most services", () => {
+Deno.test("apply --prune needs confirmation to delete all services of a folder or file, or most services", () => {
   const cases: [Record<string, string>, Record<string, string>, RegExp?][] = [
     [inTop("a"), {}, /no longer has any service/],
     [{ ...inTop("a"), "default/b": "sub" }, inTop("a"), /"sub" is missing/],
@@ -34,7 +34,7 @@ Deno.test("withConfirmations() refuses to prune a whole folder, a whole file, or
   }
 });
 
-Deno.test("withConfirmations() refuses a service that would lose its data, unless that is confirmed", () => {
+Deno.test("apply needs confirmation if a service would lose its data", () => {
   const problems = [problem("PLAN_DATA_EMPTY", { severity: "warning", what: "" })];
   const severities = [true, false].map((isRefused) =>
     withConfirmations({ ...planOf({}, {}), problems }, { prune: false, isRefused }).problems[0]

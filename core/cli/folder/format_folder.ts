@@ -3,7 +3,7 @@ import type { Paint } from "../render/colour.ts";
 import { formatChanges, formatPlan } from "../render/plan.ts";
 import type { FolderPlan, PlannedService } from "./plan_folder.ts";
 
-/** What becomes of services that have left a folder. */
+/** How to handle services that were removed from the folder: delete them, stop tracking them, or only report them. */
 export type Leaving = "prune" | "release" | "stay";
 
 const heads = {
@@ -19,7 +19,7 @@ const leavingTexts: Readonly<Record<Leaving, string>> = {
   stay: "has left the folder, and keeps running. --prune deletes it, --release forgets it",
 };
 
-/** Returns the plan of a folder as text. A wide one has the steps on each host too. */
+/** Formats a folder's plan. With `isWide`, includes the steps on each host. */
 export function formatFolder(
   { name, services }: FolderPlan,
   paint: Paint,

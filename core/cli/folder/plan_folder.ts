@@ -6,12 +6,12 @@ import { type SourceUpload, uploadTemplate } from "../upload.ts";
 import { sendAhead } from "../with_sources.ts";
 import type { WantedFolder, WantedService } from "./read_folder.ts";
 
-/** What becomes of one service. */
+/** The planned change for one service of a folder. */
 export interface PlannedService {
   readonly ref: ServiceRef;
-  /** A service that has left the folder is to be removed. */
+  /** `remove` means that the folder no longer describes the service. */
   readonly change: "create" | "update" | "remove" | "unchanged";
-  /** What other commands have changed since the folder was applied, a sentence each. */
+  /** Descriptions of changes that other commands made since the last apply. */
   readonly drift: readonly string[];
   readonly request?: SourcedRequest;
   readonly plan?: PlanView;
@@ -20,26 +20,28 @@ export interface PlannedService {
 export interface FolderPlan {
   readonly name: string;
   readonly services: readonly PlannedService[];
-  /** What the cluster has recorded of the folder. */
+  /** The folder's services as the cluster recorded them at the last apply. */
   readonly recorded: FolderView["services"];
-  /** The file of each service, by its key: now, and when the folder was last applied. */
+  /**
+   * The file that describes each service, by service key: currently (`files`) and at the last apply (`recordedFiles`).
+   */
   readonly files: Readonly<Record<string, string>>;
   readonly recordedFiles: Readonly<Record<string, string>>;
   readonly problems: readonly Problem[];
 }
 
-/** How many services are planned at the same time. */
+/** Maximum number of concurrent plan requests. */
 const plansMax = 4;
 
-/** How many changes by other commands are named for one service. */
+/** Maximum number of drift entries to list per service. */
 const driftMax = 5;
 
-/** Returns the key of a service in the record of a folder. */
+/** Returns the key under which a folder's record stores a service. */
 export function keyOf({ namespace, service }: ServiceRef): string {
   return `${namespace}/${service}`;
 }
 
-/** Plans all services of a folder, each as the cluster is now. Nothing is changed. */
+/** Plans every service of a folder against the cluster's current state, without changing anything. */
 export async function planFolder(
   it: Surroundings,
   client: Client,
@@ -101,7 +103,7 @@ function refuseOthers(wanted: readonly WantedService[], others: readonly FolderV
   }
 }
 
-/** Reads each template once, however many services have it. */
+/** Reads each template once, even if several services use it. */
 async function readSources(
   it: Surroundings,
   client: Client,
@@ -127,7 +129,10 @@ function requestOf(
   return { ref, body: { template: { upload: source.upload }, inputs, scale }, source };
 }
 
-/** Adds what is wrong with a service to `problems`: at its place in the folder, where it has none in a template. */
+/**
+ * Plans one service and appends its problems to `problems`. A problem without a position points to the service's entry
+ * in `services.yaml`.
+ */
 async function planOne(
   client: Client,
   { ref, body, source }: SourcedRequest,
@@ -143,7 +148,7 @@ async function planOne(
   };
   try {
     const plan = await client.call("plan", { path, body });
-    // Its warnings were shown when it was deployed.
+    // An up-to-date service's warnings were already shown when it was deployed.
     if (!plan.isUpToDate) add(plan.problems);
     return plan;
   } catch (error) {
@@ -153,7 +158,7 @@ async function planOne(
   }
 }
 
-/** Tells what was asked for a service after the request that the folder has left. */
+/** Describes the drift of a service: the deploy requests made since the folder was last applied. */
 async function changesSince(
   client: Client,
   ref: ServiceRef,

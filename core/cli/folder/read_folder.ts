@@ -18,32 +18,32 @@ import { isUrl } from "../remote_files.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { readYamlFile } from "../yaml_file.ts";
 
-/** What a folder wants of one service. */
+/** The desired state of one service, as described in a `services.yaml`. */
 export interface WantedService {
   readonly ref: ServiceRef;
-  /** A path, an address, or the name of a registered template. */
+  /** A path, a URL, or the name of a registered template. */
   readonly template: string;
   readonly isRegistered: boolean;
   readonly inputs: JsonObject;
   readonly scale: Readonly<Record<string, number>>;
   readonly position: SourcePosition;
-  /** The file that describes it, relative to the folder. */
+  /** The file that describes the service, relative to the folder. */
   readonly file: string;
 }
 
 export interface WantedFolder {
-  /** Tells its services from those of other folders. */
+  /** Identifies the folder in the cluster, which records the services that each folder owns. */
   readonly name: string;
-  /** In the order of the files, and as they are written. */
+  /** In the order of the files, and of the entries within each file. */
   readonly services: readonly WantedService[];
 }
 
 const fileName = "services.yaml";
 
-/** How many folders are searched: a link may lead in a circle. */
+/** Maximum number of folders to search, because symbolic links can form a loop. */
 const foldersMax = 10_000;
 
-/** Reads the `services.yaml` of a folder, and those below it. Throws all that is wrong with them. */
+/** Reads every `services.yaml` in a folder and its subfolders. Throws all problems together. */
 export async function readWanted(it: Surroundings, path: string): Promise<WantedFolder> {
   const top = normalPath(joinPath(path, fileName));
   if ((await it.files.stat(top))?.kind !== "file") {
@@ -93,12 +93,12 @@ class FolderReader {
 
   async read(file: string, isTop: boolean): Promise<void> {
     const root = await readYamlFile(this.#it, file, { what: `Cannot read "${file}"` });
-    // An empty file may be one that is being written: it must not mean that all services go.
+    // Reject an empty file: it may be half-written, and must not cause all services to be deleted.
     if (root?.kind !== "map") {
       const position = root ? positionOf(root) : { file, line: 1, column: 1 };
       return this.#refuse(position, `"${file}" is not a map`, "Begin it with: services:");
     }
-    if (!isTop && root.get("tosca_definitions_version")) return; // a template of that name
+    if (!isTop && root.get("tosca_definitions_version")) return; // a TOSCA template that happens to be named services.yaml
     this.#checkKeys(root, [...isTop ? ["name"] : [], "namespace", "services"]);
     if (isTop) this.name = this.#nameIn(root);
     const written = root.get("namespace");
@@ -172,7 +172,7 @@ class FolderReader {
     return scale;
   }
 
-  /** Returns nothing for a key without a value. */
+  /** Returns the node as a map, or records a problem and returns `undefined`. */
   #map(node: YamlNode, name: string): YamlMap | undefined {
     if (node.kind === "map") return node;
     const fix = "Write NAME: VALUE on each line below it, or {} for none";

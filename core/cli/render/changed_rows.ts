@@ -4,13 +4,13 @@ import { fitWidths } from "./fit_widths.ts";
 import { type Listing, type OutputFormat, printData } from "./output.ts";
 import { cellsOf, formatCells } from "./table.ts";
 
-/** Prints rows as they change, for a pipe: all at first, then each one that is new, another than before, or gone. */
+/** Implements `--watch` for a pipe: prints all rows first, then only rows that were added, changed or deleted. */
 export class ChangedRows<Row> {
   readonly #it: Surroundings;
   readonly #format: OutputFormat;
   readonly #listing: Listing<Row>;
   #seen: ReadonlyMap<string, Row> | undefined;
-  /** Of the columns that were printed so far. */
+  /** The column widths used so far. They only grow. */
   #widths: readonly number[] | undefined;
 
   constructor(it: Surroundings, format: OutputFormat, listing: Listing<Row>) {
@@ -43,7 +43,7 @@ export class ChangedRows<Row> {
     for (const row of gone) await this.#print({ ...row, deleted: true });
   }
 
-  /** Rows by what they are of; such that are of the same are told apart by their order. */
+  /** Indexes rows by key. Rows with the same key are distinguished by their order. */
   #byKey(rows: readonly Row[]): Map<string, Row> {
     const keyOf = this.#listing.key ?? this.#listing.name;
     const found = new Map<string, Row>();

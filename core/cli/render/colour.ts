@@ -11,10 +11,10 @@ const codes: Readonly<Record<Style, number>> = {
   cyan: 36,
 };
 
-/** Puts a style on a text, or leaves it alone. */
+/** Applies a style to text, or returns the text unchanged if colour is off. */
 export type Paint = (style: Style, text: string) => string;
 
-/** Returns how to colour what goes to an output: only on a terminal, and never with NO_COLOR (no-color.org). */
+/** Returns the `Paint` for an output. Colour is used only on a terminal, and never with NO_COLOR (no-color.org). */
 export function painter(it: Surroundings, output: TextOutput): Paint {
   const isColoured = output.isTerminal && !it.env("NO_COLOR") && it.env("TERM") !== "dumb";
   return isColoured
@@ -22,7 +22,7 @@ export function painter(it: Surroundings, output: TextOutput): Paint {
     : (_style, text) => text;
 }
 
-/** Returns the style of a phase, a status or a liveness; nothing for what is neither good nor bad. */
+/** Returns the colour for a phase, status or liveness, or `undefined` for a neutral value. */
 export function styleOf(word: string): Style | undefined {
   if (/^(ready|ok|alive|settled)$/.test(word)) return "green";
   if (/^(failed|down|error)$/.test(word)) return "red";

@@ -1,11 +1,11 @@
 import type { Surroundings, TextOutput } from "../surroundings.ts";
 
-/** Returns how wide a table may be on standard output: as wide as it gets, where that is no terminal. */
+/** Returns the maximum table width on stdout, which is unlimited if stdout is not a terminal. */
 export function tableColumnsMax(it: Surroundings): number {
   return it.stdout.isTerminal ? columnsOf(it, it.stdout) : Infinity;
 }
 
-/** Returns how wide lines may be: what COLUMNS says, or the terminal has. */
+/** Returns the line width: the COLUMNS variable if it is set, or else the terminal's width. */
 export function columnsOf(it: Surroundings, output: TextOutput): number {
   const wanted = it.env("COLUMNS") ?? "";
   return /^[1-9]\d{0,4}$/.test(wanted) ? Number(wanted) : output.columns();

@@ -1,6 +1,6 @@
 const columnsMax = 80;
 
-/** Returns a sentence that ends with a list, in lines that fit a terminal: no name in it is broken. */
+/** Formats a sentence that ends with a comma-separated list, wrapped at 80 columns without breaking an item. */
 export function filled(start: string, items: readonly string[]): string {
   const lines = [start];
   items.forEach((item, at) => {

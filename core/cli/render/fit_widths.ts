@@ -1,7 +1,6 @@
 /**
- * Returns the width of each column of a table that is no wider than `columnsMax`, or nothing where it is better shown in
- * another way: some word would be broken, or it would take more lines than one for each cell. The first row has the titles,
- * which stay whole.
+ * Computes column widths that fit a table into `columnsMax`. The first row has the titles, which are never wrapped.
+ * Returns `undefined` if a word would be broken, or if the table would be taller than one line per cell.
  */
 export function fitWidths(
   rows: readonly (readonly string[])[],
@@ -29,7 +28,7 @@ export function fitWidths(
   return height <= others.length * (titles.length + 1) ? widths : undefined;
 }
 
-/** Returns a text in lines of at most so many characters; a longer word stays whole. */
+/** Wraps a cell's text at spaces. A word longer than `width` is not broken. */
 export function wrapCell(text: string, width: number): string[] {
   if (widthOf(text) <= width) return [text];
   const lines: string[] = [];
@@ -42,7 +41,7 @@ export function wrapCell(text: string, width: number): string[] {
   return lines;
 }
 
-/** Returns how many columns a text takes: characters, not code units. */
+/** Returns the display width of text, counted in code points. */
 export function widthOf(text: string): number {
   return [...text].length;
 }

@@ -1,15 +1,15 @@
 import { visibleText } from "../../base/mod.ts";
 import type { TextOutput } from "../surroundings.ts";
 
-/** Colours and the like: ours, and those that programs put into their logs. They move nothing. */
+/** ANSI colour and style sequences. They are safe to pass through, because they do not move the cursor. */
 // deno-lint-ignore no-control-regex -- it begins with one
 const dress = /(\x1b\[[\d;]{0,32}m)/;
 
 /**
- * Returns an output that writes out what a terminal would obey, but for colours. Names, logs and reasons come from
- * templates, plugins and workloads, which have no say in what a terminal does: it could be told to show other lines.
+ * Wraps a terminal output so that control sequences, except colours, are shown escaped. Names, logs and messages come
+ * from templates, plugins and workloads, which could otherwise forge terminal output.
  *
- * What is no terminal gets all as it is, as do bytes.
+ * `writeBytes` and outputs that are not terminals are unaffected.
  */
 export function guardedOutput(output: TextOutput): TextOutput {
   if (!output.isTerminal) return output;

@@ -14,14 +14,14 @@ function shown(text: string, isTerminal: boolean): string {
   return written;
 }
 
-Deno.test("guardedOutput() writes out what a terminal would obey, but for colours", () => {
+Deno.test("guardedOutput() escapes terminal control sequences, except colours", () => {
   assert.equal(
     shown("\x1b[31mred\x1b[0m \x1b]0;title\x07\x1b[2J\rbad\r\nnext\n", true),
     "\x1b[31mred\x1b[0m \\x1b]0;title\\x07\\x1b[2J\\x0dbad\nnext\n",
   );
 });
 
-Deno.test("guardedOutput() leaves alone what goes elsewhere than to a terminal", () => {
+Deno.test("guardedOutput() does not change output that is not a terminal", () => {
   const text = "\x1b]0;title\x07\r\n";
   assert.equal(shown(text, false), text);
 });

@@ -5,7 +5,7 @@ import { widthOf } from "./fit_widths.ts";
 // deno-lint-ignore no-control-regex -- colours begin with one
 const colour = /\x1b\[[\d;]*m/g;
 
-/** A text on a terminal that is drawn anew in its place when it is another one. What was there before stays above it. */
+/** A block of terminal text that is redrawn in place when it changes. Earlier output stays above the block. */
 export class LiveText {
   readonly #it: Surroundings;
   #drawn: readonly string[] = [];
@@ -14,7 +14,7 @@ export class LiveText {
     this.#it = it;
   }
 
-  /** Whether the terminal has room for all of a text. */
+  /** Whether the whole text fits on the screen. */
   fits(text: string): boolean {
     const { stdout } = this.#it;
     return heightOf(linesOf(text), columnsOf(this.#it, stdout)) <= stdout.rows() - 1;
@@ -25,9 +25,9 @@ export class LiveText {
     const columns = columnsOf(this.#it, stdout);
     const lines = fitted(linesOf(text), columns, stdout.rows() - 1);
     if (lines.join("\n") === this.#drawn.join("\n")) return;
-    // A terminal that was made narrower has broken the lines that it shows.
+    // Recompute the height, because a terminal that was narrowed has rewrapped its lines.
     const up = heightOf(this.#drawn, columns);
-    // As bytes, for what is written as text is shown and not obeyed.
+    // Write bytes, because `write` escapes control sequences.
     stdout.writeBytes(new TextEncoder().encode(`${up > 0 ? `\x1b[${up}A` : ""}\r\x1b[J`));
     stdout.write(lines.map((line) => `${line}\n`).join(""));
     this.#drawn = lines;
@@ -38,7 +38,7 @@ function linesOf(text: string): readonly string[] {
   return text.split("\n").slice(0, -1);
 }
 
-/** Returns as many of the lines as a terminal has room for; the last one says how many more there are. */
+/** Truncates lines to the terminal's height, and ends with the number of omitted lines. */
 function fitted(lines: readonly string[], columns: number, rows: number): readonly string[] {
   if (heightOf(lines, columns) <= rows) return lines;
   let shown = lines.length - 1;

@@ -4,29 +4,29 @@ import { painter } from "./colour.ts";
 import { tableColumnsMax } from "./columns.ts";
 import { type Column, table } from "./table.ts";
 
-/** The forms of `-o`. */
+/** The values of `-o`. */
 export const outputFormats = ["table", "wide", "json", "yaml", "name"] as const;
 
 export type OutputFormat = typeof outputFormats[number];
 
-/** How rows of one kind are shown. */
+/** Describes how to list one kind of row. */
 export interface Listing<Row> {
-  /** For the sentence that says that there are none: `services`. */
+  /** The plural noun for the message "There are no …", such as `services`. */
   readonly plural: string;
-  /** What to type for the first one, said where there are none. */
+  /** A hint on how to create the first row, shown if the list is empty. */
   readonly first?: string;
   readonly columns: readonly Column<Row>[];
-  /** What other commands call the row. */
+  /** The row's name, which `-o name` prints and other commands accept. */
   readonly name: (row: Row) => string;
-  /** What tells it from all others, where its name does not. */
+  /** A unique key for the row, if the name is not unique. */
   readonly key?: (row: Row) => string;
-  /** What of a row has to be another for `--watch` to print it again in a pipe; all of it unless told. */
+  /** The fields that piped `--watch` output compares to detect a change. Defaults to the whole row. */
   readonly steady?: (row: Row) => unknown;
-  /** The newest rows are last, and matter most; one that is not among them any more is not gone. */
+  /** Treat the rows as a log: show the newest rows, and do not report dropped rows as deleted. */
   readonly isLog?: boolean;
 }
 
-/** Prints rows as `-o` says; that there are none is said on standard error, so that scripts see nothing. */
+/** Prints rows in the `-o` format. The message for an empty table goes to stderr, so that scripts get empty output. */
 export async function printRows<Row>(
   it: Surroundings,
   format: OutputFormat,
@@ -46,7 +46,7 @@ export async function printRows<Row>(
   it.stdout.write(tableOf(it, format, rows, listing));
 }
 
-/** Returns rows as a table for standard output. */
+/** Formats rows as a table that fits stdout. */
 export function tableOf<Row>(
   it: Surroundings,
   format: "table" | "wide",

@@ -9,15 +9,15 @@ type Change = PlanView["service"]["changes"][number];
 const marks = { create: "+", update: "~", move: ">", remove: "-", unchanged: "=" } as const;
 const styles = { create: "green", update: "yellow", move: "yellow", remove: "red" } as const;
 
-/** Whether a plan changes nothing and does nothing. */
+/** Whether a plan has no instance changes and no steps. */
 function isEmptyPlan(plan: PlanView): boolean {
   return plan.service.changes.every((each) => each.change === "unchanged") &&
     plan.hosts.every((host) => host.steps.length === 0 && host.later.length === 0);
 }
 
 /**
- * Returns a plan as text: what becomes of each instance, then each host's steps in the order in which they run. A wide one has of files
- * that are there already the lines that change.
+ * Formats a plan: the change to each instance, then each host's steps in execution order. With `isWide`, existing files
+ * are shown as diffs.
  */
 export function formatPlan(
   plan: PlanView,
@@ -38,7 +38,7 @@ export function formatPlan(
   return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }
 
-/** Returns a line for what becomes of each instance. */
+/** Formats one line per instance with its planned change. */
 export function formatChanges(changes: readonly Change[], paint: Paint): string[] {
   const width = Math.max(0, ...changes.map((each) => each.id.length));
   return changes.map((each) => {
@@ -50,7 +50,7 @@ export function formatChanges(changes: readonly Change[], paint: Paint): string[
   });
 }
 
-/** Says who serves nobody for a while, and has no other to do it. */
+/** Warns about downtime: nodes whose only instance, or all of whose instances, restart or move. */
 function formatAway(changes: readonly Change[], paint: Paint): string[] {
   const lines = changes.filter(({ away }) => away === "only").map(({ id, change }) =>
     `${id} is the only instance: it is down while it ${change === "move" ? "moves" : "restarts"}`
@@ -99,7 +99,10 @@ function waitsOf(step: Step, host: HostPlan): string {
 const lineMarks = { removed: "-", added: "+", same: " " } as const;
 const lineStyles = { removed: "red", added: "green", same: "dim" } as const;
 
-/** Returns what changes in a file that is there; nothing where that is not known, or nearly all does. */
+/**
+ * Formats a step that rewrites a file as a diff. Returns `undefined` if the old content is unknown or almost every line
+ * changes.
+ */
 function formatChangedFile({ do: effect, before }: Step, paint: Paint): string[] | undefined {
   if (before === undefined || !("write" in effect)) return undefined;
   const lines = changedLines(before, effect.write.text ?? "");
@@ -111,7 +114,7 @@ function formatChangedFile({ do: effect, before }: Step, paint: Paint): string[]
   ];
 }
 
-/** Returns the lines of one effect: as a person would do it by hand. */
+/** Formats a step's effect as the shell commands or file content that an administrator would type. */
 export function formatEffect({ do: effect }: Pick<Step, "do">): string[] {
   const texts = effectTexts(effect);
   if (!("write" in effect)) {

@@ -3,10 +3,10 @@ import type { Surroundings } from "../surroundings.ts";
 import { type Paint, painter } from "./colour.ts";
 
 const problemsMax = 50;
-/** Of a larger file no line is shown: the place is said. */
+/** Problems in larger files are printed without a source excerpt. */
 const shownBytesMax = 8 * 1024 * 1024;
 
-/** Prints problems on standard error: each with the line that it is about, why, and how to mend it. */
+/** Prints problems to stderr, each with its source excerpt, reason and fix. */
 export async function printProblems(
   it: Surroundings,
   problems: readonly Problem[],
@@ -23,7 +23,7 @@ export async function printProblems(
 }
 
 /**
- * Returns a problem as text; `source` holds the lines of the file that it is in.
+ * Formats a problem. `source` has the lines of the file that the problem refers to.
  *
  *     shop.yaml:14:7: TOSCA_PROPERTY_MISSING
  *       14 |   web:
@@ -57,7 +57,7 @@ function excerpt(
   if (line === undefined || line.length > 400) return [];
   const number = String(position.line);
   const bar = paint("dim", "|");
-  // Tabs stay tabs, so that the caret stands below its character whatever the tab width is.
+  // Keep tabs, so that the caret lines up with its character at any tab width.
   const before = line.slice(0, position.column - 1).replaceAll(/[^\t]/g, " ");
   return [
     `  ${paint("dim", number)} ${bar} ${line}`,
@@ -79,6 +79,6 @@ async function readLines(it: Surroundings, file: string): Promise<string[] | und
     if (((await it.files.stat(file))?.sizeBytes ?? 0) > shownBytesMax) return undefined;
     return new TextDecoder().decode(await it.files.read(file)).split(/\r\n|\r|\n/);
   } catch {
-    return undefined; // the place is said without its line
+    return undefined; // the problem is printed without an excerpt
   }
 }

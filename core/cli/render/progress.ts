@@ -3,12 +3,12 @@ import type { Progress } from "../../api/mod.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { painter } from "./colour.ts";
 
-/** Clears the line that the terminal is on; as bytes, for what is written as text is shown and not obeyed. */
+/**
+ * The escape sequence that clears the current line. It is written as bytes, because `write` escapes control sequences.
+ */
 const cleared = new TextEncoder().encode("\r\x1b[K");
 
-/**
- * Shows how long work goes, on standard error: one line that is drawn anew on a terminal, a line for each event elsewhere.
- */
+/** Shows progress on stderr: one line that is redrawn on a terminal, or one line per update in a pipe. */
 export class ProgressView {
   readonly #it: Surroundings;
   #isDrawn = false;
@@ -32,7 +32,7 @@ export class ProgressView {
     this.#isDrawn = true;
   }
 
-  /** Takes the line away, so that what follows starts on a clean one. */
+  /** Erases the progress line, so that further output starts on an empty line. */
   clear(): void {
     if (this.#isDrawn) this.#it.stderr.writeBytes(cleared);
     this.#isDrawn = false;

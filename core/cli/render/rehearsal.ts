@@ -9,7 +9,7 @@ type HostRow = RehearsalView["hosts"][number];
 const indent = "  ";
 const dependentsNamedMax = 8;
 
-/** Returns what would become of services: a title, a table of instances, their sum, and a table of hosts. */
+/** Formats a rehearsal: a title, a table of affected instances, a summary, and a table of host capacity. */
 export function formatRehearsal(
   title: string,
   view: RehearsalView,
@@ -24,7 +24,7 @@ export function formatRehearsal(
     `\n${tableOf(hosts, hostColumns)}`;
 }
 
-/** Whether an instance finds no place, or may find none. */
+/** Whether an instance cannot be placed, or might not be. */
 export function isWaiting({ fate }: Pick<Row, "fate">): boolean {
   return fate === "waits";
 }

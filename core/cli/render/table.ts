@@ -1,12 +1,11 @@
 import { type Paint, styleOf } from "./colour.ts";
 import { fitWidths, widthOf, wrapCell } from "./fit_widths.ts";
 
-/** One column of a table. */
 export interface Column<Row> {
   readonly title: string;
   /** Shown with `-o wide` only. */
   readonly wide?: boolean;
-  /** Left out where every row is empty there. */
+  /** Hide the column if it is empty in every row. */
   readonly sparse?: boolean;
   readonly of: (row: Row) => string;
 }
@@ -14,10 +13,10 @@ export interface Column<Row> {
 const gap = "  ";
 
 /**
- * Returns rows as a table: titles in capitals, two blanks between columns, nothing cut off.
+ * Formats rows as a table with two spaces between columns. Text is never truncated.
  *
- * Where that is wider than `columnsMax`, cells are wrapped at blanks; where a table would still be too wide, or high and thin,
- * each row is a block with a line for each column.
+ * If the table is wider than `columnsMax`, cells wrap at spaces. If it would still be too wide or too tall, each row
+ * becomes a block with one line per column.
  */
 export function table<Row>(
   rows: readonly Row[],
@@ -36,7 +35,7 @@ export function table<Row>(
     formatCells(cells, widths, paint);
 }
 
-/** Returns what a row has in each column, on one line. */
+/** Returns a row's cell texts, each on one line. An empty cell becomes `-`. */
 export function cellsOf<Row>(row: Row, columns: readonly Column<Row>[]): string[] {
   return columns.map((column) => {
     const text = column.of(row);
@@ -44,7 +43,7 @@ export function cellsOf<Row>(row: Row, columns: readonly Column<Row>[]): string[
   });
 }
 
-/** Returns rows without titles, in columns of these widths. */
+/** Formats table rows at fixed column widths, without a header. */
 export function formatCells(
   cells: readonly (readonly string[])[],
   widths: readonly number[],

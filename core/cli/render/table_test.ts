@@ -12,7 +12,7 @@ const rows = [["web-0", "failed", "It ended with exit code 3 and said nothing"],
   "",
 ]];
 
-Deno.test("table() stays whole where there is room, and in a pipe", () => {
+Deno.test("table() does not wrap if the table fits or the width is unlimited", () => {
   const whole = [
     "NAME   PHASE   WHY",
     "web-0  failed  It ended with exit code 3 and said nothing",
@@ -23,7 +23,7 @@ Deno.test("table() stays whole where there is room, and in a pipe", () => {
   assert.equal(table(rows, columns, plain, 57), whole);
 });
 
-Deno.test("table() wraps the widest cells at blanks", () => {
+Deno.test("table() wraps the widest cells at spaces", () => {
   assert.equal(
     table(rows, columns, plain, 40),
     [
@@ -36,7 +36,7 @@ Deno.test("table() wraps the widest cells at blanks", () => {
   );
 });
 
-Deno.test("table() shows a block for each row where a table would be too wide, or high and thin", () => {
+Deno.test("table() prints each row as a block if the table would be too wide or too tall", () => {
   const blocks = [
     "NAME   web-0",
     "PHASE  failed",

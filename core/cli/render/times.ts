@@ -1,6 +1,6 @@
 import { formatDurationMs } from "../../base/mod.ts";
 
-/** Returns how long ago a time (RFC 3339) was, as `2m 30s`; nothing for no time. */
+/** Formats the time since an RFC 3339 timestamp, such as `2m 30s`. Returns an empty string for a missing timestamp. */
 export function ago(at: string | undefined, nowMs: number): string {
   const atMs = Date.parse(at ?? "");
   if (Number.isNaN(atMs)) return "";
@@ -8,13 +8,13 @@ export function ago(at: string | undefined, nowMs: number): string {
   return pastMs < 1_000 ? "0s" : formatDurationMs(Math.floor(pastMs / 1_000) * 1_000);
 }
 
-/** Returns how soon a time (RFC 3339) comes, as `in 2m 30s`; `due` where it has come. */
+/** Formats the time until an RFC 3339 timestamp, such as `in 2m 30s`, or `due` if the time has passed. */
 export function soon(at: string, nowMs: number): string {
   const leftMs = Date.parse(at) - nowMs;
   return leftMs <= 0 ? "due" : `in ${formatDurationMs(Math.ceil(leftMs / 1_000) * 1_000)}`;
 }
 
-/** Returns the day of a time (RFC 3339, or its date alone) as `17 January`, with the year where it is another one. */
+/** Formats an RFC 3339 date or timestamp as `17 January`. The year is added if it is not the current year. */
 export function dayOf(at: string, nowMs: number): string {
   const date = new Date(at);
   if (Number.isNaN(date.getTime())) return at;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { dayOf } from "./times.ts";
 
-Deno.test("dayOf() names the year where it is another one", () => {
+Deno.test("dayOf() includes the year only if it is not the current year", () => {
   const inDecember = Date.UTC(2026, 11, 18);
   assert.equal(dayOf("2026-12-31", inDecember), "31 December");
   assert.equal(dayOf("2027-01-17", inDecember), "17 January 2027");

@@ -4,7 +4,7 @@ import type { Paint } from "./colour.ts";
 
 type Row = readonly [name: string, text: string];
 
-/** Returns a type as people read it: each part is a row that can be wrapped below its second column. */
+/** Formats a type's definition as two-column rows, which `wrapText` can wrap with a hanging indent. */
 export function formatType(type: TypeDetail, paint: Paint, isWide: boolean): string {
   const { kind, name, profile, description, ancestors, units, constraints, example } = type;
   const facts: Row[] = [
@@ -55,7 +55,7 @@ function valueRow(value: ValueDefinition, isWide: boolean): Row {
   return [name, sentences(facts.join(", "), text)];
 }
 
-/** `a Port, by Reserves; at least 1`. */
+/** Describes a requirement's target, relationship and count, such as `Port, by Reserves, at least 1`. */
 function wantOf(
   { node, capability, relationship, min, max }: TypeDetail["requirements"][number],
 ): string {

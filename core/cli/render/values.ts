@@ -1,7 +1,10 @@
 import { Float } from "../../base/mod.ts";
 import { Call, Scalar, type Value, valueToJson } from "../../clout/mod.ts";
 
-/** Returns a value as a person would write it: `"on-failure"`, `10 s`, `[1, 2]`. What is known at run time alone is a call. */
+/**
+ * Formats a TOSCA value as it would be written in a template: `"on-failure"`, `10 s`, `[1, 2]`. A value known only at
+ * run time is shown as its function call.
+ */
 export function showValue(value: Value): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (value instanceof Scalar || value instanceof Float) return value.toString();

@@ -3,7 +3,7 @@ import { Float } from "../../base/mod.ts";
 import { Call, Scalar, type Value } from "../../clout/mod.ts";
 import { showValue } from "./values.ts";
 
-Deno.test("showValue() writes values as a person would", () => {
+Deno.test("showValue() formats values in template syntax", () => {
   const cases: readonly (readonly [Value, string])[] = [
     ['a "b"', '"a \\"b\\""'],
     [5n, "5"],

@@ -1,10 +1,10 @@
-/** Where less than this is left beside the first column, what belongs there begins on the next line. */
+/** If fewer columns than this remain beside the first column, the second column starts on the next line. */
 const besideMin = 24;
 const indentBelow = 6;
 
 /**
- * Returns a text in lines of at most so many characters, broken at blanks alone. What follows a broken line hangs: below the
- * last column of a row of columns (two blanks apart), else below its own beginning, four further in where it is a command.
+ * Wraps text at spaces, with a hanging indent. A line with columns (separated by two spaces) continues under its second
+ * column, a command continues four spaces further in, and other lines keep their indent.
  */
 export function wrapText(text: string, columns: number): string {
   return text.split("\n").flatMap((line) => wrapLine(line, columns)).join("\n");
@@ -16,7 +16,7 @@ function wrapLine(line: string, columns: number): string[] {
   const [row, first] = /^( *\S.*?  +)(?=\S)/.exec(line) ?? [];
   if (row === undefined) {
     const text = line.slice(indent);
-    // What is in brackets belongs together.
+    // Do not break inside square brackets.
     return /^(khutulun|\$) /.test(text)
       ? hanging(text.match(/\[[^\]]*\]\S*|\S+/g)!, indent, indent + 4, columns)
       : hanging(text.split(" "), indent, indent, columns);
@@ -30,7 +30,7 @@ function wrapLine(line: string, columns: number): string[] {
   return [first.trimEnd(), ...hanging(rest, below, below, columns)];
 }
 
-/** Fills lines with words; the first one is indented by `first`, the others by `next`. A word is never broken. */
+/** Wraps words into lines, indenting the first line by `first` and the others by `next`. Words are never broken. */
 function hanging(
   words: readonly string[],
   first: number,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { wrapText } from "./wrap.ts";
 
-Deno.test("wrapText() breaks at blanks, and lets what follows hang below its column", () => {
+Deno.test("wrapText() wraps at spaces, and indents continuation lines to their column", () => {
   const text = [
     "USAGE",
     "  khutulun service deploy NAME [TEMPLATE] [--input NAME=VALUE]...",
@@ -25,7 +25,7 @@ Deno.test("wrapText() breaks at blanks, and lets what follows hang below its col
   assert.equal(wrapText(text, 200), text);
 });
 
-Deno.test("wrapText() puts a column below where there is no room beside it, and breaks no word", () => {
+Deno.test("wrapText() moves the second column to the next line if space is short, and never breaks a word", () => {
   assert.equal(
     wrapText("  --input NAME=VALUE  Set an input of the template", 40),
     "  --input NAME=VALUE\n        Set an input of the template",

@@ -4,7 +4,7 @@ import { askWhy, explain } from "../commands/why.ts";
 import { wrapText } from "../render/wrap.ts";
 import type { TopRow } from "./rows.ts";
 
-/** Returns what `why` says of a row; of a problem that no instance has, what is known of it. */
+/** Returns the detail view of a row: the output of `why`, or the problem's own text if it concerns no instance. */
 export async function detailOf(
   client: Client,
   row: TopRow,

@@ -10,9 +10,9 @@ import { chosenAt, type TopView } from "./view.ts";
 export interface Scene {
   readonly board: BoardView;
   readonly view: TopView;
-  /** More of the row that is opened. */
+  /** The lines of the detail view, if a row is open. */
   readonly detail?: readonly string[];
-  /** Why this may be old. */
+  /** A warning that the displayed data may be stale. */
   readonly note?: string;
   readonly nowMs: number;
 }
@@ -22,16 +22,16 @@ export interface Size {
   readonly columns: number;
 }
 
-/** From here on a disk, memory or processor is nearly full. */
+/** Disk, memory or CPU usage from this fraction upwards is highlighted. */
 const nearlyFull = 0.9;
 
-/** With less room there are no hosts: problems and services can be chosen, and are to be seen. */
+/** On a shorter screen the host table is hidden, to leave room for the selectable problems and services. */
 const hostsFromRows = 10;
 
-/** Lines that are always there: the title, the keys, and empty ones around them. */
+/** The number of fixed lines: the title, the key help and their spacing. */
 const frameRows = 4;
 
-/** Returns the lines of a screen, no more and no longer than it has room for. */
+/** Renders one screen as lines that fit the terminal's size. */
 export function drawFrame(scene: Scene, size: Size, paint: Paint): string[] {
   const { detail, view } = scene;
   const room = Math.max(1, size.rows - frameRows);
@@ -50,12 +50,12 @@ export function drawFrame(scene: Scene, size: Size, paint: Paint): string[] {
   return lines.slice(0, size.rows);
 }
 
-/** Returns how many lines of an opened row are above the screen when its last one is seen. */
+/** Returns the maximum scroll offset of the detail view. */
 export function aboveMax(detail: readonly string[], { rows }: Size): number {
   return Math.max(0, detail.length - Math.max(1, rows - frameRows));
 }
 
-/** Returns all that a board has, for what is no terminal. */
+/** Renders the whole overview without a height limit, for output that is not a terminal. */
 export function drawAll(scene: Scene, columns: number, paint: Paint): string[] {
   const size = { rows: Infinity, columns };
   const head = [titleOf(scene), noteOf(scene)].map((line) => drawLine(line, columns, paint));
@@ -69,7 +69,7 @@ function titleOf({ board }: Scene): Line {
   return [[cluster.name, "bold"], text];
 }
 
-/** Says below the title why what is shown may be old. */
+/** Returns the line below the title that warns about stale data. */
 function noteOf({ board, note = board.isolated?.what ?? "" }: Scene): Line {
   return [[note, "yellow"]];
 }
@@ -82,8 +82,8 @@ function footerOf({ filter, isTyping, opened }: TopView): Line {
 }
 
 /**
- * Shares the room: a third for hosts, a third of the rest for problems, and what is left for services. What is not needed below is for
- * those above: no problem is left out while lines are empty.
+ * Divides the screen: a third for hosts, a third of the rest for problems, and the remainder for services. Space that a
+ * lower section does not need goes to the sections above.
  */
 function drawBoard(
   { board, nowMs, view }: Scene,
@@ -141,7 +141,7 @@ function drawCauses(
   { columns, nowMs, paint }: Look & { readonly nowMs: number },
 ): string[] {
   if (causes.length === 0) return [];
-  // Each has a line for its reason where that leaves room for all.
+  // Give each problem's reason its own line if all problems still fit.
   const isLong = causeRows(causes) <= room;
   const shown = around(causes, chosen, isLong ? causes.length : room - 2);
   const lines = shown.flatMap(({ each, at }): Line[] => {
@@ -156,7 +156,7 @@ function drawCauses(
   ].map((line) => drawLine(line, columns, paint)).concat("");
 }
 
-/** Returns how many lines problems take with a title, their reasons and an empty line. */
+/** Returns the height of the problem section, including its title, one line per reason and a blank line. */
 function causeRows(causes: readonly CauseView[]): number {
   return causes.length * 2 + 2;
 }
@@ -187,7 +187,7 @@ function serviceLine({ hosts, name, phase, ready, wanted }: ServiceRow): Line {
   return [name, [phase, styleOf(phase)], `${ready}/${wanted}`, hosts.join(" ")];
 }
 
-/** A chosen line is seen without colours too. */
+/** Marks the selected line with `>`, so that the selection is visible without colour. */
 function chosenLine(isChosen: boolean, line: Line): Line {
   const plain: Style | undefined = isChosen ? "bold" : undefined;
   return [
@@ -200,12 +200,12 @@ function moreLine(count: number, of: string): Line[] {
   return count > 0 ? [[[`  … and ${count} more ${of}`, "dim"]]] : [];
 }
 
-/** Returns the first rows that there is room for; the last line is for how many more there are. */
+/** Returns the first rows that fit. If rows are cut, reserves one line for the number of omitted rows. */
 function fitting<T>(rows: readonly T[], room: number): readonly T[] {
   return rows.length <= room ? rows : rows.slice(0, Math.max(1, room - 1));
 }
 
-/** Returns as many rows as there is room for, the chosen one among them, each with its place. */
+/** Returns a window of rows, with their indexes, that fits the space and contains the selected row. */
 function around<T>(
   rows: readonly T[],
   chosen: number,

@@ -1,4 +1,4 @@
-/** What a person does at the keyboard, whichever bytes the terminal sends for it. */
+/** A key press, independent of the terminal's escape sequences. */
 export type Key =
   | { readonly is: "up" | "down" | "pageUp" | "pageDown" | "first" | "last" }
   | { readonly is: "enter" | "escape" | "erase" | "clear" | "interrupt" }
@@ -29,7 +29,7 @@ const named: Readonly<Record<string, Exclude<Key["is"], "character">>> = {
 // deno-lint-ignore no-control-regex -- keys that are no characters begin with one
 const oneKey = /\x1b(?:\[[\d;]*[A-Za-z~]|O[A-Za-z])?|[^]/gu;
 
-/** Returns the keys in what a terminal has sent at once. Those that mean nothing here are left out. */
+/** Parses a chunk of terminal input into key presses. Unknown control sequences are dropped. */
 export function keysIn(text: string): Key[] {
   return (text.match(oneKey) ?? []).flatMap((each): Key[] => {
     const is = named[each];

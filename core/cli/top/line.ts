@@ -2,10 +2,10 @@ import { visibleLine } from "../../base/mod.ts";
 import type { Paint, Style } from "../render/colour.ts";
 import { widthOf } from "../render/fit_widths.ts";
 
-/** A line in pieces, each with its own style. */
+/** A line made of segments, each with an optional style. */
 export type Line = readonly (string | readonly [text: string, style: Style | undefined])[];
 
-/** Returns a line that is no longer than so many columns. What a terminal would obey is written out. */
+/** Renders a line, truncated to the given width and with control characters escaped. */
 export function drawLine(line: Line, columns: number, paint: Paint): string {
   let left = columns;
   return line.map((piece) => {
@@ -16,7 +16,7 @@ export function drawLine(line: Line, columns: number, paint: Paint): string {
   }).join("");
 }
 
-/** Returns rows in columns that are as wide as what is in them; the first row has titles. */
+/** Pads rows into aligned columns. The first row has the titles. */
 export function inColumns(rows: readonly Line[]): Line[] {
   const textOf = (piece: Line[number] = "") => typeof piece === "string" ? piece : piece[0];
   const count = Math.max(0, ...rows.map((row) => row.length));

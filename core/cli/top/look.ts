@@ -1,15 +1,18 @@
 import { pause } from "../past_restarts.ts";
 
-/** How often it is looked though nothing was told: hosts say every ten seconds how busy they are. */
+/** The refresh interval if no event arrives. Hosts report their load every ten seconds. */
 const lookEveryMs = 5_000;
 
-/** Decides when to look again: soon after something has happened, at once when a person wants to see something, or after a while. */
+/**
+ * Schedules refreshes of `top`: soon after a cluster event, immediately after a user action, and otherwise
+ * periodically.
+ */
 export class Look {
   #hasHeard = false;
   #isUrgent = false;
   #wake: () => void = () => {};
 
-  /** Takes note that something has happened. */
+  /** Records that a cluster event arrived. */
   heard(): void {
     this.#hasHeard = true;
     this.#wake();
@@ -20,7 +23,7 @@ export class Look {
     this.#wake();
   }
 
-  /** Resolves when it is time to look. Whatever happens during the rest is looked at once, at its end. */
+  /** Resolves when the next refresh is due. Events that arrive within `restMs` are coalesced into one refresh. */
   async next(restMs: number, signal: AbortSignal): Promise<void> {
     const beganMs = performance.now();
     while (!this.#isUrgent && !signal.aborted) {

@@ -6,7 +6,7 @@ import {
 } from "../../base/mod.ts";
 import type { BoardHost, BoardService, BoardView, CauseView } from "../../api/mod.ts";
 
-/** What can be chosen: a problem, or a service. */
+/** A selectable row: a problem or a service. */
 export type TopRow =
   | { readonly key: string; readonly cause: CauseView }
   | { readonly key: string; readonly service: ServiceRow };
@@ -17,11 +17,11 @@ export interface ServiceRow {
   readonly phase: string;
   readonly ready: number;
   readonly wanted: number;
-  /** Names of the hosts that have something of it. */
+  /** Names of the hosts that run instances of the service. */
   readonly hosts: readonly string[];
 }
 
-/** What a board has for a filter. */
+/** The rows of the cluster overview that match the filter. */
 export interface TopRows {
   readonly hosts: readonly BoardHost[];
   readonly causes: readonly CauseView[];
@@ -32,8 +32,8 @@ const phases = ["failed", "degraded", "working", "deleting"];
 const liveness = ["dead", "suspect", "left"];
 
 /**
- * Returns what is to be seen: what fails first, then by name, so that nothing jumps while it is read. A filter is in a name, a phase or a
- * host of each service; hosts that have one of those are seen too.
+ * Filters and sorts the overview: unhealthy rows first, then by name for a stable order. The filter matches a service's
+ * name, phase or hosts. The hosts of matching services are shown too.
  */
 export function rowsOf(board: BoardView, filter = ""): TopRows {
   const isMeant = (...words: readonly string[]) =>
@@ -55,7 +55,7 @@ export function rowsOf(board: BoardView, filter = ""): TopRows {
   };
 }
 
-/** Returns the rows that can be chosen, from top to bottom. */
+/** Returns the selectable rows, from top to bottom. */
 export function choices({ causes, services }: TopRows): TopRow[] {
   return [
     ...causes.map((cause) => ({ key: `cause ${cause.id}`, cause })),

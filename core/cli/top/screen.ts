@@ -7,7 +7,7 @@ import type { Key } from "./keys.ts";
 import { rowsOf, type TopRow } from "./rows.ts";
 import { firstView, press, type TopView } from "./view.ts";
 
-/** The screen of `khutulun top`: what is known, what a person has chosen to see of it, and how that was drawn last. */
+/** The screen of `khutulun top`. It holds the latest cluster data, the user's view state and the last drawn frame. */
 export class TopScreen {
   readonly paint: Paint;
   readonly #it: Surroundings;
@@ -23,7 +23,7 @@ export class TopScreen {
     this.paint = painter(it, it.stdout);
   }
 
-  /** The row of which more is shown. */
+  /** The row whose detail view is open. */
   get opened(): TopRow | undefined {
     return this.#view.opened?.row;
   }
@@ -37,20 +37,20 @@ export class TopScreen {
     this.draw();
   }
 
-  /** Shows more of a row, if that is still opened. */
+  /** Shows a row's details, unless the user has closed the row in the meantime. */
   showDetail(row: TopRow, lines: readonly string[]): void {
     if (this.opened?.key !== row.key) return;
     this.#detail = lines;
     this.draw();
   }
 
-  /** Says why what is shown may be old; nothing where it is not. */
+  /** Sets the warning about stale data, or clears it with `undefined`. */
   say(note: string | undefined): void {
     this.#note = note;
     this.draw();
   }
 
-  /** Takes a key; returns false where that ends it. */
+  /** Handles a key press. Returns false if the key quits. */
   take(key: Key): boolean {
     const before = this.opened?.key;
     const rows = rowsOf(this.#board, this.#view.filter);
@@ -62,7 +62,7 @@ export class TopScreen {
     return true;
   }
 
-  /** Draws all lines over those before: nothing is cleared first, so that nothing flickers. */
+  /** Overwrites the previous frame without clearing the screen first, to avoid flicker. */
   draw(): void {
     const scene = {
       board: this.#board,
@@ -78,7 +78,7 @@ export class TopScreen {
     this.#it.stdout.writeBytes(new TextEncoder().encode(text));
   }
 
-  /** Draws all again though nothing has changed: the terminal has another size. */
+  /** Forces a full redraw, after the terminal was resized. */
   redraw(): void {
     this.#drawn = "";
     this.draw();

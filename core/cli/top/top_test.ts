@@ -38,7 +38,7 @@ const board: BoardView = {
   }],
 };
 
-/** Types keys one after the other, and returns what is seen then; nothing where that ended it. */
+/** Applies key presses in order, and returns the resulting view state, or `undefined` if a key quit. */
 function after(text: string, view: TopView | undefined = firstView): TopView | undefined {
   for (const key of keysIn(text)) {
     if (view === undefined) break;
@@ -47,7 +47,7 @@ function after(text: string, view: TopView | undefined = firstView): TopView | u
   return view;
 }
 
-Deno.test("drawAll() has what fails first, and what a terminal would obey is written out", () => {
+Deno.test("drawAll() lists unhealthy rows first, and escapes control sequences", () => {
   assert.deepEqual(drawAll({ board, view: firstView, nowMs }, Infinity, plain), [
     "home: 1 of 2 hosts alive, 3 of 4 instances ready",
     "",
@@ -65,13 +65,13 @@ Deno.test("drawAll() has what fails first, and what a terminal would obey is wri
   ]);
 });
 
-Deno.test("keysIn() knows arrows in both ways, Escape alone, and characters that take two code units", () => {
+Deno.test("keysIn() parses both arrow key encodings, a lone Escape, and surrogate pairs", () => {
   const keys = keysIn("\x1b[Aj\x1bOB\x1b🚚\x1b[5~\x1b[24~\x03\t");
   const seen = keys.map((key) => key.is === "character" ? key.text : key.is);
   assert.deepEqual(seen, ["up", "j", "down", "escape", "🚚", "pageUp", "interrupt"]);
 });
 
-Deno.test("press() moves between rows, opens and closes one, and ends with q or Ctrl-C", () => {
+Deno.test("press() moves the selection, opens and closes a row, and quits on q or Ctrl-C", () => {
   const keys = choices(rowsOf(board)).map(({ key }) => key);
   assert.deepEqual(keys, ["cause 1", "service shop", "service team/clock"]);
   assert.equal(after("j")?.chosen, keys[1]);
@@ -84,7 +84,7 @@ Deno.test("press() moves between rows, opens and closes one, and ends with q or 
   assert.equal(after("\x03", opened), undefined);
 });
 
-Deno.test("press() takes letters for the filter while that is typed", () => {
+Deno.test("press() appends letters to the filter while the filter is being typed", () => {
   const typed = after("/teaq\x7fm")!;
   assert.deepEqual([typed.filter, typed.isTyping], ["team", true]);
   const { causes, hosts, services } = rowsOf(board, typed.filter);
@@ -94,7 +94,7 @@ Deno.test("press() takes letters for the filter while that is typed", () => {
   assert.deepEqual(after("/x\x1b"), firstView);
 });
 
-Deno.test("drawFrame() fits every size, and shows the chosen row from ten lines on", () => {
+Deno.test("drawFrame() fits any screen size, and shows the selected row on screens of ten or more lines", () => {
   const random = new SeededRandom(7);
   const upTo = (most: number) => Math.floor(random.next() * most);
   for (let turn = 0; turn < 300; turn++) {
@@ -122,7 +122,7 @@ Deno.test("drawFrame() fits every size, and shows the chosen row from ten lines 
   }
 });
 
-Deno.test("drawFrame() leaves out no problem and no host while lines are empty", () => {
+Deno.test("drawFrame() omits no problem or host while the screen has unused lines", () => {
   const causes = Array.from({ length: 6 }, (_, at) => ({ ...board.causes[0], id: String(at) }));
   const view = firstView;
   const draw = (of: BoardView) =>
@@ -137,7 +137,7 @@ Deno.test("drawFrame() leaves out no problem and no host while lines are empty",
   );
 });
 
-Deno.test("drawFrame() shows more of a row as far as it was scrolled", () => {
+Deno.test("drawFrame() shows the detail view at its scroll offset", () => {
   const detail = Array.from({ length: 30 }, (_, at) => `line ${at}`);
   const size = { rows: 24, columns: 80 };
   assert.equal(aboveMax(detail, size), 10);
@@ -146,7 +146,7 @@ Deno.test("drawFrame() shows more of a row as far as it was scrolled", () => {
   assert.deepEqual([lines[1], lines[2], lines[21]], ["The agent is away", "line 10", "line 29"]);
 });
 
-Deno.test("all keys are safe in all views", () => {
+Deno.test("press() does not throw for random key sequences", () => {
   const random = new SeededRandom(3);
   const keys: Key[] = keysIn("jkgG/q\r\x1b \x7f\x15\x1b[A\x1b[Bx");
   let view: TopView | undefined = firstView;

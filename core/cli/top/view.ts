@@ -1,20 +1,20 @@
 import type { Key } from "./keys.ts";
 import { choices, type TopRow, type TopRows } from "./rows.ts";
 
-/** What a person has chosen to see. */
+/** The user's view state: selection, filter and open row. */
 export interface TopView {
-  /** The key of the chosen row; the first one where that is gone. */
+  /** The key of the selected row. If that row no longer exists, the first row is selected. */
   readonly chosen?: string;
   readonly filter: string;
-  /** The filter is being typed. */
+  /** Whether the user is typing the filter. */
   readonly isTyping: boolean;
-  /** A row of which more is shown, and how many lines of that are above the screen. */
+  /** The row whose detail view is open, and the view's scroll offset. */
   readonly opened?: { readonly row: TopRow; readonly above: number };
 }
 
 export const firstView: TopView = { filter: "", isTyping: false };
 
-/** How far a page goes. */
+/** The number of rows that Page Up and Page Down move. */
 const pageRows = 10;
 
 const moves: Partial<Record<Key["is"], number>> = {
@@ -28,9 +28,9 @@ const moves: Partial<Record<Key["is"], number>> = {
 const letters: Readonly<Record<string, number>> = { k: -1, j: 1, g: -Infinity, G: Infinity };
 
 /**
- * Returns what is seen after a key; nothing where that ends it.
+ * Returns the view state after a key press, or `undefined` if the key quits.
  *
- * @param aboveMax How many lines of an opened row are above the screen at its end.
+ * @param aboveMax The maximum scroll offset of the detail view.
  */
 export function press(
   view: TopView,
@@ -63,7 +63,7 @@ export function press(
   return { ...view, chosen: all[Math.min(Math.max(at + step, 0), all.length - 1)].key };
 }
 
-/** Returns the place of the chosen row. */
+/** Returns the index of the selected row. */
 export function chosenAt({ chosen }: TopView, all: readonly TopRow[]): number {
   return Math.max(0, all.findIndex(({ key }) => key === chosen));
 }

@@ -5,8 +5,8 @@ import { wordsOf } from "./pieces.ts";
 const filesMax = 20;
 
 /**
- * Returns the files of a folder that a Containerfile copies into its image. Nothing where it takes more than files that are right
- * beside it: those alone can come with a template.
+ * Returns the files that a Containerfile copies into its image. Returns `undefined` if it copies anything but files
+ * from its own folder, because only those can be uploaded with a template.
  */
 export async function copiedFiles(
   files: ImportFiles,
@@ -38,7 +38,7 @@ export async function copiedFiles(
   return found.size <= filesMax ? [...found] : undefined;
 }
 
-/** Returns the words of `["a", "b"]`. */
+/** Parses the JSON form of a Containerfile instruction: `["a", "b"]`. */
 function listed(text: string): readonly string[] {
   return [...text.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word]) => word);
 }

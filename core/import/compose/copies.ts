@@ -3,17 +3,17 @@ import { NodeDraft } from "../draft/mod.ts";
 import type { Whole } from "./service.ts";
 import { entriesOf } from "./tree.ts";
 
-/** A part of a file that others take over: `x-common: &common`, or a service. */
+/** A part of a compose file that services can inherit from: an anchor such as `x-common: &common`, or a service. */
 interface Region {
   readonly name: string;
   readonly isService: boolean;
   readonly value: YamlNode;
 }
 
-/** Fewer properties in common than these are easier to read where they are. */
+/** With fewer shared properties than this, repeating them is easier to read than a `copy`. */
 const sharedMin = 2;
 
-/** Has node templates copy what their services took over from one place, by `<<` or `extends`. */
+/** Converts compose inheritance (`<<` and `extends`) to TOSCA's `copy`, so that shared properties are written once. */
 export function shareCopies({ draft, root, services }: Whole): void {
   const regions = [
     ...entriesOf(root).filter(({ name }) => name.startsWith("x-")).map(
@@ -50,7 +50,7 @@ function contains({ source, start, end }: YamlNode, at: YamlNode): boolean {
   return source === at.source && start <= at.start && at.end <= end;
 }
 
-/** Returns a node with the properties that all of some nodes have alike. It is none of the template yet. */
+/** Returns a node with the properties that are equal in all the given nodes. The node is not added to the template. */
 function sharedBy(nodes: readonly NodeDraft[]): NodeDraft {
   const shared = new NodeDraft("", nodes[0].type);
   shared.count = 0;
@@ -62,12 +62,15 @@ function sharedBy(nodes: readonly NodeDraft[]): NodeDraft {
   return shared;
 }
 
-/** Leaves out of a node what it has from another one, and returns whether that was worth it. */
+/**
+ * Makes `node` a `copy` of `source`, and removes the inherited properties. Returns false if that is impossible or saves
+ * too little.
+ */
 function copyFrom(node: NodeDraft, source: NodeDraft): boolean {
   const same = [...source.properties].filter(([name, value]) =>
     isSame(node.properties.get(name), value)
   );
-  // What a copy lacks cannot be taken away from it.
+  // A `copy` cannot remove anything that it inherits.
   const isWhole = [...source.properties.keys()].every((name) => node.properties.has(name)) &&
     [...source.artifacts.keys()].every((name) => node.artifacts.has(name)) &&
     (source.requirements.length === 0 || node.requirements.length > 0);

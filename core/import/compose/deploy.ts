@@ -4,7 +4,7 @@ import { amount, part, spanOf } from "./running.ts";
 import type { KeyImport, KeyImports, Service } from "./service.ts";
 import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
 
-/** How many containers there are, where, and how they are updated: what a stack says to Swarm. */
+/** Converters for the keys about replicas, placement, updates and GPUs, most of which come from Docker Swarm. */
 export const deployKeys: KeyImports = {
   scale: replicas,
 
@@ -90,7 +90,7 @@ const parts: KeyImports = {
     });
   },
 
-  // A service of ours is taken back as it was changed.
+  // Khutulun uses the same settings for a rollback as for an update.
   rollback_config: (it, value) => it.say("differs", value, "a rollback goes the way of an update"),
 
   placement(it, value) {
@@ -135,7 +135,7 @@ const parts: KeyImports = {
   },
 };
 
-/** A network of one host keeps all that are on it there. */
+/** Removes a service from single-host networks, which would pin all of its instances to one host. */
 function leaveNetworks(it: Service, value: YamlNode): void {
   const { requirements } = it.outside;
   const single = [...it.whole.networks.values()].filter(({ properties }) =>

@@ -1,11 +1,11 @@
-/** A variable of a file such as `.env`. */
+/** A variable assignment in a file such as `.env`. */
 export interface Assignment {
   readonly name: string;
-  /** Without quotes; absent where only the name is there. */
+  /** The unquoted value. Absent if the line has only a name. */
   readonly value?: string;
-  /** Whether variables in it are meant: not where it is in single quotes. */
+  /** Whether variables in the value are interpolated, which single quotes prevent. */
   readonly isOpen: boolean;
-  /** Whether the text after the equals sign is the value as it is, for every program that reads such files. */
+  /** Whether the value has no quotes, comments or variables, so that every env-file parser reads it the same way. */
   readonly isPlain: boolean;
   readonly line: number;
 }
@@ -13,7 +13,7 @@ export interface Assignment {
 const assignment =
   /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*(?:[=:][ \t]*(?:"((?:[^"\\]|\\[^])*)"|'([^']*)'|([^\n]*)))?[ \t]*(?:#.*)?$/gm;
 
-/** Returns the variables of a file as compose reads it: with quotes, comments and `export`. */
+/** Parses an env file as compose does, with quotes, comments and `export`. */
 export function readDotenv(text: string): readonly Assignment[] {
   const found: Assignment[] = [];
   for (const match of text.matchAll(assignment)) {

@@ -50,12 +50,15 @@ export const environmentKeys: KeyImports = {
   },
 };
 
-/** Gives a container a variable, from a secret where the user says so. Without a text it has that of the user's own shell. */
+/**
+ * Sets a container's environment variable, from a secret if `--secret` names the variable. If `text` is `undefined`,
+ * compose would take the value from the user's shell.
+ */
 function setVariable(it: Service, name: string, text: string | undefined, at: YamlNode): Place {
   const { variables, secrets } = it.whole;
   const uses = text === undefined ? [] : usesOf(text);
   for (const each of uses) secrets.seen.add(each);
-  // A secret for `${X}` is one for the variable where that is its whole value.
+  // `--secret X=…` also applies to a variable whose whole value is `${X}`.
   const isWhole = uses.length === 1 && /^\$\{?\w+[^}]*\}?$/.test(text!);
   const use = secrets.useFor(name, ...isWhole ? uses : []);
   if (use) {
@@ -82,14 +85,14 @@ function setVariable(it: Service, name: string, text: string | undefined, at: Ya
   return place;
 }
 
-/** Stands for the value of a variable that is given later: it may well be a secret. */
+/** Placeholder for a value that is supplied later, and may therefore be a secret. */
 const unknownValue = "${}";
 
 function usesOf(text: string): readonly string[] {
   return piecesOf(text).flatMap((piece) => typeof piece === "string" ? [] : [piece.name]);
 }
 
-/** A file elsewhere on a host stays there. */
+/** Converts an `env_file` with an absolute path, which is read on the host instead of being uploaded. */
 function ofHost(it: Service, item: YamlNode, path: string): Place {
   const before = it.node.properties.get("environment_files") as Writable[] | undefined;
   const place = it.set("environment_files", [...before ?? [], literal(path)]);
@@ -98,7 +101,10 @@ function ofHost(it: Service, item: YamlNode, path: string): Place {
   return place;
 }
 
-/** Has a file with variables come with the template; one that podman would read in another way is taken apart. */
+/**
+ * Uploads an env file as an artifact. If podman would parse the file differently, or it has secrets, inlines its
+ * variables instead.
+ */
 async function environmentFile(it: Service, item: YamlNode, path: string): Promise<Place> {
   const assignments = readDotenv(await readText(it.whole.files, path));
   const { secrets } = it.whole;
@@ -120,7 +126,7 @@ async function environmentFile(it: Service, item: YamlNode, path: string): Promi
   return place;
 }
 
-/** What a service says itself wins over the file. */
+/** Inlines the variables of an env file. The service's own `environment` takes precedence. */
 function taken(it: Service, item: YamlNode, assignments: readonly Assignment[]): Place {
   const own = new Set(pairsOf(get(it.written, "environment")).map(({ name }) => name));
   for (const { name, value, isOpen } of assignments) {
@@ -131,7 +137,7 @@ function taken(it: Service, item: YamlNode, assignments: readonly Assignment[]):
   return it.node.at("properties", "environment");
 }
 
-/** Returns secrets or configs that a service is given, in the short or the long form. */
+/** Normalises a service's `secrets` or `configs`, in short or long syntax. */
 function grantsOf(value: YamlNode) {
   return itemsOf(value).flatMap((item) =>
     item.kind === "map"
@@ -140,7 +146,7 @@ function grantsOf(value: YamlNode) {
   );
 }
 
-/** Returns the secrets that a service is given, by their paths in the container. */
+/** Returns the names of a service's secrets, keyed by their path in the container. */
 function grantedSecrets(it: Service): ReadonlyMap<string, string> {
   const grants = itemsOf(get(it.written, "secrets")).length > 0
     ? grantsOf(get(it.written, "secrets")!)
@@ -153,7 +159,9 @@ function secretPath(name: string, more: YamlNode | undefined): string {
   return target.startsWith("/") ? target : `/run/secrets/${target}`;
 }
 
-/** A secret is a file in the container. The variable that has its path is the one that the service has for it, if any. */
+/**
+ * Mounts a secret as a file. Reuses the service's variable that holds the file's path, or adds a `NAME_FILE` variable.
+ */
 function mountSecret(it: Service, name: string, more: YamlNode | undefined, at: YamlNode): void {
   const { root, variables, secrets } = it.whole;
   const path = secretPath(name, more);

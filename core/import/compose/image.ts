@@ -55,7 +55,7 @@ export const imageKeys: KeyImports = {
   },
 };
 
-/** Tells that an image may be another one on each host. */
+/** Adds a note if an image has no pinned version, because hosts could then pull different images. */
 export function imageVersion(it: Service, value: YamlNode, place: Place): void {
   const text = textOf(value) ?? "";
   const now = it.whole.variables.now(text) ?? text.replaceAll(/\$\{[^}]*\}/g, "x");
@@ -65,7 +65,10 @@ export function imageVersion(it: Service, value: YamlNode, place: Place): void {
   it.say("decide", value, what, { place });
 }
 
-/** Returns an image with its registry: what has none is on Docker Hub for compose, and anywhere for podman. */
+/**
+ * Returns a fully qualified image name. Compose defaults to Docker Hub, whereas podman searches any configured
+ * registry.
+ */
 function imageOf(it: Service, value: YamlNode): Writable {
   const text = textOf(value) ?? "";
   const { variables, draft } = it.whole;
@@ -102,7 +105,7 @@ function buildOf(it: Service, value: YamlNode) {
   };
 }
 
-/** What is built of folders has to be built by whoever has them. */
+/** Converts a `build` whose context cannot be uploaded, with a note on how to build the image manually. */
 function builtByHand(it: Service, value: YamlNode): Place {
   const { folder, file, target, args } = buildOf(it, value);
   const given = get(it.written, "image");

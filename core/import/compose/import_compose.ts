@@ -10,7 +10,7 @@ import { readDotenv } from "./dotenv.ts";
 import { importProject } from "./import_project.ts";
 import { readProject } from "./read_project.ts";
 
-/** Returns what compose files become, laid over each other in the order given. */
+/** Converts compose files to a template draft. Later files override earlier ones. */
 export async function importCompose(
   files: ImportFiles,
   paths: readonly string[],
@@ -22,7 +22,7 @@ export async function importCompose(
   return await importProject(files, draft, { ...written, known }, options);
 }
 
-/** Returns the values of variables that the user keeps in a file; the file has to be there where it was named. */
+/** Reads variable values from `--env FILE`, which must exist, or from an optional `.env` next to the compose file. */
 async function knownValues(
   files: ImportFiles,
   folder: string,

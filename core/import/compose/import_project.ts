@@ -32,19 +32,19 @@ const keys: KeyImports = {
   ...deployKeys,
   ...optionKeys,
   ...orderKeys,
-  // Logs are in the journal of the host.
+  // Ignored, because logs always go to the host's journal.
   logging: () => {},
-  // They are for whoever types the command, and for whoever develops.
+  // Ignored, because these keys only affect interactive use and development.
   attach: () => {},
   develop: () => {},
 };
 
-/** What others depend on comes first, whatever the order of the file is. */
+/** Keys that are converted first, because the conversion of other keys depends on them. */
 const first = ["network_mode", "networks", "image", "build"];
 
 /**
- * Returns what a project becomes. `more` are keys that it has besides those of compose: what was read of other files is imported
- * the same way.
+ * Converts a compose project to a template draft. `more` adds converters for keys that compose does not have, which the
+ * quadlet import uses.
  */
 export async function importProject(
   files: ImportFiles,
@@ -114,14 +114,14 @@ async function importService(it: Service, keys: KeyImports): Promise<void> {
   if (!node.properties.has("image") && !node.artifacts.has("containerfile")) {
     it.say("decide", written, "it has no image", { place: node.at(), fix: "Give it one" });
   }
-  // Others call a service by its own name, and not by that of its pod.
+  // Other containers use the service's name rather than its pod's name, so add an alias.
   addAliases(it, [
     ...pod && !get(written, "network_mode") && !get(written, podKey) ? [name] : [],
     ...links.get(name) ?? [],
   ]);
 }
 
-/** Has comments on parts of the file that are no services stand at what those became. */
+/** Maps the lines of the top-level sections to their nodes, so that comments on networks and volumes are preserved. */
 function nameSections({ draft, root, networks, directories }: Whole): void {
   for (const { name, at } of entriesOf(get(root, "networks"))) {
     const node = networks.get(name);

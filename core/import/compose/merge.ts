@@ -1,13 +1,13 @@
 import { type YamlEntry, YamlList, YamlMap, type YamlNode } from "../../yaml/mod.ts";
 import { entriesOf, mapOf, namedOf, pairsOf, scalar, textOf } from "./tree.ts";
 
-/** Keys of services whose lists name things: `A=b` and `A: b` say the same. */
+/** Keys that accept a list or a map: `A=b` and `A: b` are equivalent. */
 const paired = new Set(["environment", "labels", "annotations", "sysctls", "args", "extra_hosts"]);
 const named = new Set(["depends_on", "networks"]);
-/** Keys whose value is a whole: another one replaces it. */
+/** Keys whose value is replaced by an override instead of being merged. */
 const whole = new Set(["command", "entrypoint", "test"]);
 
-/** How a later file says that it does not add to what an earlier one has. */
+/** The YAML tags `!reset` and `!override`, with which a later compose file turns off merging. */
 type Mark = "reset" | "override" | undefined;
 
 export function markOf(node: YamlNode): Mark {
@@ -17,9 +17,9 @@ export function markOf(node: YamlNode): Mark {
   return found?.[1] as Mark;
 }
 
-/** Lays a value over another one as compose does with several files; `path` is where both are. */
+/** Merges `over` into `under` by the rules of compose. `path` is their position in the file. */
 export function overlay(under: YamlNode, over: YamlNode, path: readonly string[]): YamlNode {
-  // Only below a service, a volume and the like do keys have a meaning: above them are names that people chose.
+  // The first two levels are section names and user-chosen names, to which the per-key merge rules do not apply.
   const key = path.length > 2 ? path.at(-1)! : "";
   if (markOf(over) === "override" || whole.has(key)) return over;
   if (under.kind === "list" && over.kind === "list" && !paired.has(key) && !named.has(key)) {
@@ -51,7 +51,7 @@ function overlayMap(under: YamlNode, over: YamlNode, path: readonly string[]): Y
   return new YamlMap([...entries.values()], over.source, over.start, over.end);
 }
 
-/** Adds the items of a list; of volumes and devices a later one at the same place wins. */
+/** Concatenates two lists without duplicates. For volumes and devices, the later item with the same target wins. */
 function joined(under: YamlList, over: YamlList, key: string): YamlNode {
   const placeOf = (item: YamlNode) =>
     key === "volumes" || key === "devices" ? targetOf(item) : sameOf(item);
@@ -60,7 +60,7 @@ function joined(under: YamlList, over: YamlList, key: string): YamlNode {
   return new YamlList([...items.values()], over.source, over.start, over.end);
 }
 
-/** Returns where a volume or a device is in the container. */
+/** Returns the path of a volume or device inside the container. */
 export function targetOf(item: YamlNode): string {
   if (item.kind === "map") return textOf(item.get("target")) ?? sameOf(item);
   const parts = (textOf(item) ?? "").replaceAll(/\$\{[^}]*\}/g, (each) => each.replaceAll(":", ""))
@@ -68,7 +68,7 @@ export function targetOf(item: YamlNode): string {
   return parts[1] ?? parts[0];
 }
 
-/** Returns a text that is the same for items that say the same. */
+/** Returns a canonical string for comparing list items. */
 function sameOf(item: YamlNode): string {
   if (item.kind === "scalar") return textOf(item) ?? "";
   if (item.kind === "list") return JSON.stringify(item.items.map(sameOf));

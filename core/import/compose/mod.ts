@@ -1,4 +1,7 @@
-/** Compose files, laid over each other, to a template; and other files that say the same as a compose file would. */
+/**
+ * Converts compose files to a template draft. `importProject()` runs one converter (`KeyImport`) for each key of each
+ * service. The quadlet import reuses it by first translating quadlets to a compose project.
+ */
 export { importCompose } from "./import_compose.ts";
 export { importProject } from "./import_project.ts";
 export { imageVersion } from "./image.ts";

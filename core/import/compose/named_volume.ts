@@ -3,7 +3,7 @@ import { literal, type NodeDraft } from "../draft/mod.ts";
 import type { Service } from "./service.ts";
 import { get, isTrue, pairsOf, textOf } from "./tree.ts";
 
-/** Returns the directory that a named volume becomes, which is made at its first use. */
+/** Returns the `Directory` node for a named volume, creating the node on first use. */
 export function volumeNode(it: Service, item: YamlNode, name: string): NodeDraft {
   const { directories, draft, root } = it.whole;
   const known = directories.get(`volume ${name}`);
@@ -17,7 +17,7 @@ export function volumeNode(it: Service, item: YamlNode, name: string): NodeDraft
   return node;
 }
 
-/** Says of a directory what the volume's own part of the compose file says. */
+/** Applies a volume's top-level definition to its `Directory` node. */
 function describe(it: Service, volume: YamlNode, name: string, node: NodeDraft): void {
   const driver = textOf(get(volume, "driver")) ?? "local";
   const place = node.at();
@@ -49,7 +49,7 @@ function describe(it: Service, volume: YamlNode, name: string, node: NodeDraft):
   if (options.size > 0) mountOptions(it, volume, node, options);
 }
 
-/** Options of the local driver are those of mount. */
+/** Converts the `driver_opts` of the local volume driver, which are mount(8) options. */
 function mountOptions(
   it: Service,
   volume: YamlNode,

@@ -3,7 +3,7 @@ import type { Draft, NodeDraft, NoteKind, Place } from "../draft/mod.ts";
 import type { KeyImports, Service } from "./service.ts";
 import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
 
-/** Options of a service for one of its networks that podman has too, where that is the only one. */
+/** Per-network options and their podman flags. They are converted only if the service is on exactly one network. */
 const ofNetwork: Readonly<Record<string, string>> = {
   ipv4_address: "--ip",
   ipv6_address: "--ip6",
@@ -49,7 +49,7 @@ export const networkKeys: KeyImports = {
     return it.outside.at("properties", "aliases");
   },
 
-  // The other names are given to the service that is linked.
+  // Link aliases are added to the target service instead; see `linkedNames()`.
   links: (it) => it.node.at("requirements"),
 
   external_links(it, value) {
@@ -57,7 +57,7 @@ export const networkKeys: KeyImports = {
   },
 };
 
-/** Gives a service other names, where others can call it by them. */
+/** Adds DNS aliases to a service, if the service is on a network that supports them. */
 export function addAliases(it: Service, names: readonly string[]): void {
   const outside = it.outside;
   if (!outside.requirements.some(([name]) => name === "network")) return;
@@ -77,7 +77,7 @@ export function addAliases(it: Service, names: readonly string[]): void {
   it.say("lost", it.written, what, { place: outside.at() });
 }
 
-/** Returns the names that services have for others by their `links`, by the services that they lead to. */
+/** Returns the aliases that `links` define, keyed by the target service. */
 export function linkedNames(
   services: ReadonlyMap<string, YamlNode>,
 ): ReadonlyMap<string, readonly string[]> {
@@ -97,7 +97,7 @@ function isSpanning(network: NodeDraft): boolean {
 
 const usualNetwork = "default";
 
-/** Returns the names of the networks that a service is on, as compose has them. */
+/** Returns the compose names of a service's networks. */
 export function networksOf(service: YamlNode): readonly string[] {
   if (get(service, "network_mode")) return [];
   const given = get(service, "networks");
@@ -105,7 +105,10 @@ export function networksOf(service: YamlNode): readonly string[] {
   return names.length > 0 ? names : [usualNetwork];
 }
 
-/** Makes the networks that services have in common. One that is alone needs none: nothing calls it by its name. */
+/**
+ * Creates the `Network` nodes. The default network is omitted if only one service uses it, because no name lookup is
+ * needed.
+ */
 export function makeNetworks(
   draft: Draft,
   root: YamlNode,

@@ -2,13 +2,13 @@ import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import type { KeyImport, KeyImports, Service } from "./service.ts";
 import { entriesOf, isTrue, itemsOf, pairsOf, textOf } from "./tree.ts";
 
-/** Options of a container's network and of what else it has in common with its pod: they are the pod's where it is in one. */
+/** Podman options for resources that a pod's containers share. They are set on the pod if the container is in one. */
 const ofPod = new Set(
   ["--hostname", "--dns", "--dns-option", "--dns-search", "--add-host", "--mac-address"]
     .concat(["--shm-size", "--sysctl", "--userns"]),
 );
 
-/** What `podman run` has an option for, word by word. */
+/** Converters for the keys that map directly to options of `podman run`. */
 export const optionKeys: KeyImports = {
   hostname: one("--hostname"),
   mac_address: one("--mac-address"),

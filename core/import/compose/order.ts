@@ -3,7 +3,7 @@ import type { Draft, NodeDraft, Place } from "../draft/mod.ts";
 import type { KeyImports } from "./service.ts";
 import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
 
-/** What starts before what, and only when asked for. */
+/** Converters for start order (`depends_on`) and optional services (`profiles`). */
 export const orderKeys: KeyImports = {
   depends_on(it, value) {
     let place: Place | undefined;
@@ -62,7 +62,7 @@ export const orderKeys: KeyImports = {
   },
 };
 
-/** Returns the services that others wait for until they have ended. */
+/** Returns the services that must complete before others start. They become jobs. */
 export function jobsOf(services: ReadonlyMap<string, YamlNode>): ReadonlySet<string> {
   const found = [...services.values()].flatMap((service) =>
     entriesOf(get(service, "depends_on")).filter(({ value }) =>
@@ -72,7 +72,7 @@ export function jobsOf(services: ReadonlyMap<string, YamlNode>): ReadonlySet<str
   return new Set(found.filter((name) => services.has(name)));
 }
 
-/** Returns the service whose network another one has, as `network_mode` says; nothing where it has its own. */
+/** Returns the service whose network namespace this service joins through `network_mode`, or `undefined`. */
 function ownerOf(services: ReadonlyMap<string, YamlNode>, name: string): string | undefined {
   const mode = /^(service|container):(.*)$/.exec(
     textOf(get(services.get(name), "network_mode")) ?? "",
@@ -83,10 +83,10 @@ function ownerOf(services: ReadonlyMap<string, YamlNode>, name: string): string 
     ?.[0];
 }
 
-/** The key with the name of a pod, of which compose knows nothing. */
+/** A key that compose does not have, with which the quadlet import names a container's pod. */
 export const podKey = "Pod";
 
-/** Makes a pod for each group of services that have one network in common. */
+/** Creates a `Pod` node for each group of services that share a network namespace. */
 export function makePods(
   draft: Draft,
   services: ReadonlyMap<string, YamlNode>,

@@ -1,15 +1,15 @@
-/** A variable in a text, as `${NAME:-default}`. */
+/** A variable reference in a string, such as `${NAME:-default}`. */
 export interface Use {
   readonly name: string;
   readonly operator?: ":-" | "-" | ":?" | "?" | ":+" | "+";
-  /** What stands after the operator. */
+  /** The text after the operator. */
   readonly rest: string;
 }
 
-/** A part of a text: what stands there as it is, or a variable. */
+/** A segment of a string: literal text or a variable reference. */
 export type Piece = string | Use;
 
-/** Returns the parts of a text with variables, as compose reads it; `$$` is a dollar sign. */
+/** Splits a string into literal text and variable references, as compose does. `$$` is a literal dollar sign. */
 export function piecesOf(text: string): readonly Piece[] {
   const pieces: Piece[] = [];
   const add = (piece: Piece) => {
@@ -32,7 +32,7 @@ export function piecesOf(text: string): readonly Piece[] {
   return pieces;
 }
 
-/** Returns what begins with a dollar sign, and how long it is. */
+/** Parses the token at a dollar sign, and returns the token and its length. */
 function pieceAt(text: string, at: number): readonly [Piece, number] {
   if (text[at + 1] === "$") return ["$", 2];
   const bare = /^[A-Za-z_]\w*/.exec(text.slice(at + 1));
@@ -47,7 +47,7 @@ function pieceAt(text: string, at: number): readonly [Piece, number] {
   ];
 }
 
-/** Returns where a brace is closed; nothing where it is not. */
+/** Returns the index of the matching closing brace, or `undefined` if there is none. */
 function closing(text: string, at: number): number | undefined {
   let depth = 0;
   for (let next = at; next < text.length; next++) {
@@ -57,7 +57,7 @@ function closing(text: string, at: number): number | undefined {
   return undefined;
 }
 
-/** Splits a text where a character stands outside of variables: `${IP:-::1}:80` has two parts at colons. */
+/** Splits a string at a character, except inside variable references: `${IP:-::1}:80` has two parts at `:`. */
 export function splitOutside(text: string, character: string): readonly string[] {
   const parts = [""];
   let depth = 0;
@@ -70,7 +70,7 @@ export function splitOutside(text: string, character: string): readonly string[]
   return parts;
 }
 
-/** Returns a command line as words, as a shell would split it; variables stay whole. */
+/** Splits a command line into words as a shell does. Variable references are kept intact. */
 export function wordsOf(text: string): readonly string[] {
   const words: string[] = [];
   let word: string | undefined;

@@ -2,11 +2,11 @@ import { joinPath, relativePath, shellQuote } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Service, Whole } from "./service.ts";
 
-/** Names of files, where nothing is there to tell a file from a folder. */
+/** File extensions, for guessing whether a path that does not exist is a file or a folder. */
 export const looksLikeFile =
   /[^/]\.(conf|cfg|ini|ya?ml|toml|json|sh|sql|env|xml|txt|pem|crt|key|htpasswd|js|py|php|cnf|properties|db|sqlite3?|html?|rules|list|lua|vcl|template)$/i;
 
-/** Returns where on a host something is that was beside the compose file, or in the user's home directory. */
+/** Returns the host path for a bind mount that was relative to the compose file or to the user's home directory. */
 export function placeOnHost({ files, options, folder }: Whole, path: string): string {
   const home = `/srv/${options.project}`;
   if (path.startsWith("~")) return joinPath(home, path.replace(/^~\/*/, ""));
@@ -18,7 +18,7 @@ export function placeOnHost({ files, options, folder }: Whole, path: string): st
   return joinPath(home, inside.startsWith("../") ? whole.split("/").at(-1)! : inside);
 }
 
-/** Tells that a directory is somewhere else, and how what is in it comes there. */
+/** Adds a note that a directory has a new location, with the command that copies its contents. */
 export async function sayMoved(
   it: Service,
   item: YamlNode,

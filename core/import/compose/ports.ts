@@ -4,7 +4,7 @@ import { splitOutside } from "./pieces.ts";
 import type { KeyImports, Service } from "./service.ts";
 import { itemsOf, textOf } from "./tree.ts";
 
-/** A published port as compose has it; texts may have variables. */
+/** A published port of a compose service. The strings may contain variables. */
 interface Published {
   readonly address?: string;
   readonly port?: string;
@@ -13,7 +13,7 @@ interface Published {
   readonly name?: string;
 }
 
-/** What people call a port by which a kind of program is usually reached. */
+/** Conventional node names for well-known ports. */
 const usualNames: Readonly<Record<string, string>> = {
   21: "ftp",
   22: "ssh",
@@ -46,7 +46,7 @@ export const portKeys: KeyImports = {
     });
     return places[0];
   },
-  // It says what others on the network can reach anyway.
+  // Ignored, because containers on the same network can reach every port anyway.
   expose: () => {},
 };
 
@@ -99,7 +99,7 @@ function portText(port: Writable): string {
   return typeof port === "number" ? String(port) : "port";
 }
 
-/** What a `Port` cannot say is left to podman, and nothing reserves it. */
+/** Passes a mapping that a `Port` node cannot express to `podman --publish`. The port is then not reserved. */
 function byPodman(it: Service, item: YamlNode, published: Published): Place {
   const { address = "", port = "", inside, protocol } = published;
   const ip = address.includes(":") && !address.includes("$") ? `[${address}]` : address;

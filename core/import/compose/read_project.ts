@@ -4,22 +4,22 @@ import { type Commented, type Draft, type ImportFiles, limits, readText } from "
 import { overlay } from "./merge.ts";
 import { entriesOf, get, itemsOf, mapOf, type Pair, textOf } from "./tree.ts";
 
-/** Compose files laid over each other. */
+/** The merged contents of one or more compose files. */
 export interface Project {
-  /** The whole as one map: `services`, `volumes`, `networks`, `secrets`, `configs`. */
+  /** The merged top-level map: `services`, `volumes`, `networks`, `secrets`, `configs`. */
   readonly root: YamlNode;
-  /** The folder of the first file: paths are meant from there. */
+  /** The folder of the first file, against which relative paths are resolved. */
   readonly folder: string;
-  /** The files that are laid over each other. Paths in others are meant from where those are. */
+  /** The files named on the command line. Paths in included files are resolved against those files' own folders. */
   readonly given: ReadonlySet<string>;
   readonly texts: readonly Commented[];
-  /** Values of variables. */
+  /** Variable values from the env file. */
   readonly known: ReadonlyMap<string, string>;
 }
 
 const sections = ["services", "volumes", "networks", "secrets", "configs"];
 
-/** Reads compose files, what they include and what their services extend. */
+/** Reads and merges compose files, resolving `include` and `extends`. */
 export async function readProject(
   files: ImportFiles,
   draft: Draft,
@@ -58,7 +58,7 @@ class ProjectReader {
     return { root: root!, folder: this.folder, given: new Set(paths), texts };
   }
 
-  /** Reads a file with what it includes; `above` are the files that have led to it. */
+  /** Reads a file and its includes. `above` is the chain of including files, for cycle detection. */
   async #file(path: string, above: readonly string[]): Promise<YamlNode> {
     const own = await this.#root(path);
     const services = get(own, "services");
@@ -93,7 +93,7 @@ class ProjectReader {
     return root;
   }
 
-  /** Returns a service with what it extends below it. */
+  /** Returns a service merged with the service that it extends. */
   async #extended(
     path: string,
     name: string,
@@ -126,7 +126,10 @@ class ProjectReader {
     ]);
   }
 
-  /** Returns the path of a file that another one names; nothing where it is not to be read. */
+  /**
+   * Resolves the path of an included or extended file. Adds a note and returns `undefined` if the file is outside the
+   * project folder.
+   */
   #inside(from: string, node: YamlNode, noun: string): string | undefined {
     const name = textOf(node) ?? "";
     const path = normalPath(joinPath(parentOf(from), name));
@@ -159,14 +162,14 @@ class ProjectReader {
   }
 }
 
-/** Returns the map that a compose file is. */
+/** Parses a compose file and returns its top-level map. Fails with a specific message for other kinds of file. */
 function rootOf(text: string, path: string): YamlNode {
   const what = `Cannot import "${path}"`;
   if ((text.match(/(?<=[\s,[:-])\*[\w.-]+/g)?.length ?? 0) > limits.aliasesMax) {
     fail("IMPORT_LIMIT", { what, why: `It has more than ${limits.aliasesMax} aliases` });
   }
   const { value, problems } = parseYaml(text, path);
-  // Compose has two tags of its own: !reset and !override.
+  // Unknown tags are allowed, because compose defines `!reset` and `!override`.
   const broken = problems.find(({ code }) => code !== "YAML_TAG");
   if (broken) throw new ProblemError(broken);
   const fix = "Name a compose file, a quadlet or a unit";
@@ -192,7 +195,7 @@ function rootOf(text: string, path: string): YamlNode {
   fail("IMPORT_FORM", { what, where, why: 'It is no compose file: it has no "services"', fix });
 }
 
-/** Aliases of aliases can make a small file large. */
+/** Limits the expanded size of the YAML, because nested aliases can make a small file huge. */
 function checkSize(root: YamlNode, path: string): void {
   let count = 0;
   const waiting: YamlNode[] = [root];

@@ -5,7 +5,7 @@ import { piecesOf, wordsOf } from "./pieces.ts";
 import type { KeyImport, KeyImports, Service } from "./service.ts";
 import { entriesOf, get, isTrue, itemsOf, pairsOf, textOf } from "./tree.ts";
 
-/** What a service runs, when it is started again, and how much it may take. */
+/** Converters for a service's command, user, labels, restart policy, health check and resource limits. */
 export const runningKeys: KeyImports = {
   command: words("command"),
   entrypoint: words("entrypoint"),
@@ -67,7 +67,7 @@ export const runningKeys: KeyImports = {
   healthcheck,
 };
 
-/** A job that fails is tried again a few times: it is not for ever that others wait for it. */
+/** Converts a job's restart policy to a limited number of retries, so that dependent services do not wait forever. */
 function retries(it: Service, value: YamlNode, policy: string, most: number): Place | void {
   if (/^(no|false)$/.test(policy)) return;
   const place = it.set("retries", most > 0 ? most : usualRetries);
@@ -95,7 +95,10 @@ function texts(property: string): KeyImport {
   return (it, value) => it.set(property, itemsOf(value).map((item) => it.text(item)));
 }
 
-/** Has a quantity in the template, where a variable cannot stand. */
+/**
+ * Returns a converter for a quantity. Variables are substituted at import time, because a quantity cannot contain an
+ * input.
+ */
 function quantity(property: string, read: (text: string) => Writable | undefined): KeyImport {
   return (it, value) => {
     const given = it.whole.variables.settled(value, it.name);
@@ -123,9 +126,9 @@ export function spanOf(text: string): string | undefined {
   return milliseconds === undefined ? undefined : duration(milliseconds);
 }
 
-/** What docker waits for an answer, and between two checks, where the file is silent. */
+/** Docker's default timeout and interval for health checks. */
 const usualWaitMs = 30_000;
-/** After so many failures in a row docker takes a container for unhealthy, where the file is silent. */
+/** Docker's default number of consecutive failures before a container is unhealthy. */
 const usualRetries = 3;
 
 function healthcheck(it: Service, value: YamlNode): Place | void {
@@ -134,14 +137,14 @@ function healthcheck(it: Service, value: YamlNode): Place | void {
   const settled = (key: string) => it.whole.variables.settled(get(value, key), it.name);
   const spans = (key: string) => parseDurationMs(settled(key) ?? "");
   if (!command) {
-    // The image's own check, if it has one, is not known here.
+    // The importer cannot see a health check that the image defines.
     if (entriesOf(value).every(({ name }) => name === "disable")) return it.node.at();
     it.say("lost", value, "a health check without a command: the image's own is not known here");
     return;
   }
   const interval = spans("interval");
   const retries = Number(settled("retries")) || usualRetries;
-  // It is unhealthy after so many failures in a row: until then it may still be starting.
+  // Docker tolerates `retries` consecutive failures, so that time counts towards the start period.
   const start = (spans("start_period") ?? 0) +
     retries * (interval ?? usualWaitMs);
   return it.whole.draft.policy(`${it.node.name}-answers`, "HealthCheck", it.node.name, {
@@ -150,12 +153,15 @@ function healthcheck(it: Service, value: YamlNode): Place | void {
     ...(interval && { interval: duration(interval) }),
     timeout: duration(spans("timeout") || usualWaitMs),
     start: duration(start),
-    // Compose has no such key; podman's quadlets say the same in another way.
+    // `restart` is not a compose key. The quadlet import sets it for `HealthOnFailure`.
     ...(isTrue(get(value, "restart")) && { restart_after: retries }),
   });
 }
 
-/** Returns the command of a health check, without a shell where that has nothing to do; no words where there is to be none. */
+/**
+ * Returns a health check's command, using a shell only if the command needs one. An empty array means that the check is
+ * disabled.
+ */
 function checkOf(it: Service, test: YamlNode | undefined): readonly Writable[] | undefined {
   if (!test) return undefined;
   const items = itemsOf(test);

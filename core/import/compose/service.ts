@@ -14,7 +14,7 @@ import {
 import { textOf } from "./tree.ts";
 import type { Variables } from "./variables.ts";
 
-/** What all services of a project share while they are imported. */
+/** The state that all services of a project share during an import. */
 export interface Whole {
   readonly draft: Draft;
   readonly variables: Variables;
@@ -24,22 +24,25 @@ export interface Whole {
   readonly root: YamlNode;
   /** The folder of the compose file. */
   readonly folder: string;
-  /** The files that are laid over each other: paths in them are meant from that folder, in others from their own. */
+  /**
+   * The files named on the command line. Their paths are relative to `folder`; paths in included files are relative to
+   * those files.
+   */
   readonly given: ReadonlySet<string>;
   readonly services: ReadonlyMap<string, YamlNode>;
-  /** The pod of each service that has its network in common with another one. */
+  /** The pod of each service that shares a network namespace with another service. */
   readonly pods: ReadonlyMap<string, NodeDraft>;
-  /** Other names that services have, by their own. */
+  /** The aliases that `links` define, keyed by service name. */
   readonly links: ReadonlyMap<string, readonly string[]>;
-  /** Services that are to end before others start. */
+  /** Services that must complete before others start. */
   readonly jobs: ReadonlySet<string>;
-  /** Nodes of networks, by the names that compose has for them. */
+  /** `Network` nodes, keyed by compose network name. */
   readonly networks: ReadonlyMap<string, NodeDraft>;
-  /** Nodes of directories, by what is mounted. */
+  /** `Directory` nodes, keyed by mount source (`volume NAME` or `path PATH`). */
   readonly directories: Map<string, NodeDraft>;
 }
 
-/** One service that is being imported. */
+/** The conversion state of one compose service. */
 export class Service {
   readonly #fileNames = new Map<string, string>();
 
@@ -47,27 +50,27 @@ export class Service {
     readonly whole: Whole,
     readonly name: string,
     readonly written: YamlNode,
-    /** The container that it becomes. */
+    /** The `Container` node that is generated for the service. */
     readonly node: NodeDraft,
   ) {}
 
-  /** What has its network: its pod, or itself. */
+  /** The node that owns the network namespace: the service's pod, or else its container. */
   get outside(): NodeDraft {
     return this.whole.pods.get(this.name) ?? this.node;
   }
 
-  /** Returns a scalar as the template has it. */
+  /** Converts a scalar to a template value, turning variables into inputs. */
   text(node: YamlNode | undefined): Writable {
     return node ? this.whole.variables.text(textOf(node) ?? "", node) : "";
   }
 
-  /** Returns a name as a key of the template, which can have no input in it. */
+  /** Converts a name to a map key. Variables are substituted at import time, because keys cannot contain inputs. */
   key(name: string, at: YamlNode): string {
     if (!name.includes("$")) return name;
     return literal(this.whole.variables.settledText(name, at, this.name) ?? name);
   }
 
-  /** Sets a property, and returns its place. */
+  /** Sets a property of the container, and returns the property's path in the template. */
   set(property: string, value: Writable): Place {
     this.node.properties.set(property, value);
     return this.node.at("properties", property);
@@ -82,7 +85,7 @@ export class Service {
     this.whole.draft.say(kind, { at, what, service: this.name, ...more });
   }
 
-  /** Returns the path of something that a compose file names, as the user would type it. */
+  /** Resolves a path from a compose file to a path relative to the working directory. */
   path(name: string, at: YamlNode): string {
     const { file } = at.source;
     const folder = this.whole.given.has(file) ? this.whole.folder : parentOf(file);
@@ -90,8 +93,8 @@ export class Service {
   }
 
   /**
-   * Has a file come with the template, and returns the name of its artifact; nothing where another file of this container has the
-   * same name, as both would be in one folder of the host.
+   * Adds a file to the container as an artifact, and returns the artifact's name. Returns `undefined` if another
+   * artifact has the same file name, because both would be stored in one folder on the host.
    */
   bring(
     path: string,
@@ -118,7 +121,7 @@ export class Service {
   }
 }
 
-/** Imports one key of a service, and returns what it became, if that is one place. */
+/** Converts one key of a compose service. Returns the resulting path in the template, if there is a single one. */
 export type KeyImport = (it: Service, value: YamlNode) => Place | void | Promise<Place | void>;
 
 export type KeyImports = Readonly<Record<string, KeyImport>>;

@@ -1,15 +1,17 @@
 import { Float } from "../../base/mod.ts";
 import { YamlMap, type YamlNode, YamlScalar } from "../../yaml/mod.ts";
 
-/** `NAME=VALUE` of a list, or `NAME: VALUE` of a map. */
+/** A `NAME=VALUE` list item, or a `NAME: VALUE` map entry. */
 export interface Pair {
   readonly name: string;
-  /** Absent where only the name is given. */
+  /** Absent if only the name is given. */
   readonly value?: YamlNode;
   readonly at: YamlNode;
 }
 
-/** Returns a scalar as its file has it: `1.10` and `007` stay what they are. Nothing for null, lists and maps. */
+/**
+ * Returns a scalar's source text, so that `1.10` and `007` are preserved. Returns `undefined` for null, lists and maps.
+ */
 export function textOf(node: YamlNode | undefined): string | undefined {
   if (node?.kind !== "scalar" || node.value === null) return undefined;
   if (typeof node.value === "string") return node.value;
@@ -22,19 +24,19 @@ export function isTrue(node: YamlNode | undefined): boolean {
   return /^(true|yes|on|1)$/i.test(textOf(node) ?? "");
 }
 
-/** Returns the items of a list; what is no list is one by itself. */
+/** Returns the items of a list. A single value is treated as a list of one item. */
 export function itemsOf(node: YamlNode | undefined): readonly YamlNode[] {
   if (node?.kind === "list") return node.items;
   return node === undefined || (node.kind === "scalar" && node.value === null) ? [] : [node];
 }
 
-/** Returns the entries of a map; keys are text. */
+/** Returns the entries of a map, with keys as strings. */
 export function entriesOf(node: YamlNode | undefined): readonly Required<Pair>[] {
   if (node?.kind !== "map") return [];
   return node.entries.map(({ key, value }) => ({ name: textOf(key) ?? "", value, at: key }));
 }
 
-/** Returns the value under a key of a map. */
+/** Returns the value at a path of map keys, or `undefined`. */
 export function get(node: YamlNode | undefined, ...path: readonly string[]): YamlNode | undefined {
   return path.reduce<YamlNode | undefined>(
     (at, key) => at?.kind === "map" ? at.get(key) : undefined,
@@ -42,7 +44,7 @@ export function get(node: YamlNode | undefined, ...path: readonly string[]): Yam
   );
 }
 
-/** Returns pairs that are written as a list or as a map. */
+/** Normalises name-value pairs that are written as a list or as a map. */
 export function pairsOf(node: YamlNode | undefined, between = "="): readonly Pair[] {
   if (node?.kind === "map") {
     return entriesOf(node).map(({ name, value, at }) => {
@@ -59,18 +61,18 @@ export function pairsOf(node: YamlNode | undefined, between = "="): readonly Pai
   });
 }
 
-/** Returns names that are written as a list, or as the keys of a map with what is said of each. */
+/** Normalises names that are written as a list, or as a map from name to options. */
 export function namedOf(node: YamlNode | undefined): readonly Pair[] {
   if (node?.kind === "map") return entriesOf(node);
   return itemsOf(node).map((item) => ({ name: textOf(item) ?? "", at: item }));
 }
 
-/** Makes a text that stands where something else does. */
+/** Creates a string node with the source position of `at`. */
 export function scalar(text: string, at: YamlNode): YamlScalar {
   return new YamlScalar(text, at.source, at.start, at.end);
 }
 
-/** Makes a map that stands where something else does. */
+/** Creates a map node with the source position of `at`. */
 export function mapOf(pairs: readonly Pair[], at: YamlNode): YamlMap {
   const entries = pairs.map(({ name, value, at: site }) => ({
     key: scalar(name, site),

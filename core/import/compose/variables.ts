@@ -3,16 +3,16 @@ import { type Draft, type InputDraft, literal, looksSecret } from "../draft/mod.
 import { type Piece, piecesOf, splitOutside, type Use } from "./pieces.ts";
 import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
 
-/** Variables of compose files: they become inputs of the template. */
+/** Converts the variables of compose files to template inputs. */
 export class Variables {
-  /** Variables whose values are integers wherever they stand alone. */
+  /** Variables that are used as a port or replica count, and therefore become integer inputs. */
   readonly #integers = new Set<string>();
-  /** Variables of which it was told already that they look like secrets. */
+  /** Variables that were already reported as possible secrets. */
   readonly told = new Set<string>();
 
   constructor(
     readonly draft: Draft,
-    /** Values that the user keeps beside the compose file. */
+    /** Variable values from the env file. */
     readonly known: ReadonlyMap<string, string>,
     services: YamlNode | undefined,
   ) {
@@ -25,7 +25,7 @@ export class Variables {
     }
   }
 
-  /** Returns what a text says in the template: itself, an input, or both joined. */
+  /** Converts a string to a template value: a literal, a `$get_input`, or a `$concat` of both. */
   text(text: string, at: YamlNode): Writable {
     const pieces = piecesOf(text).map((piece) => this.#piece(piece, at));
     const parts = pieces.reduce<Writable[]>((all, piece) => {
@@ -38,7 +38,7 @@ export class Variables {
     return asText(parts[0]);
   }
 
-  /** Returns an integer, or the input that has one; nothing where the text is neither. */
+  /** Converts a string to an integer or an integer input. Returns `undefined` if it is neither. */
   integer(text: string, at: YamlNode): Writable | undefined {
     const [use, ...more] = piecesOf(text.trim());
     if (typeof use === "object" && more.length === 0 && this.#integers.has(use.name)) {
@@ -49,7 +49,7 @@ export class Variables {
     return now !== undefined && /^\d+$/.test(now) ? Number(now) : undefined;
   }
 
-  /** Returns a text with the values that variables have today; nothing where one of them has none. */
+  /** Substitutes the current values of variables into a string. Returns `undefined` if a variable has no value. */
   now(text: string): string | undefined {
     const values = piecesOf(text).map((piece) =>
       typeof piece === "string" ? piece : this.#valueOf(piece)
@@ -58,14 +58,15 @@ export class Variables {
   }
 
   /**
-   * Returns a text whose variables have to be settled now, as the template has no place for an input there. Tells so.
+   * Substitutes variables at import time, for places where the template cannot use an input. Adds a note about the
+   * substitution.
    */
   settled(node: YamlNode | undefined, service: string): string | undefined {
     const text = textOf(node);
     return node && text !== undefined ? this.settledText(text, node, service) : undefined;
   }
 
-  /** The same for a part of what stands at a place. */
+  /** Like `resolve()`, for a string that is only part of the node `at`. */
   settledText(text: string, at: YamlNode, service: string): string | undefined {
     const value = this.now(text);
     const names = piecesOf(text).flatMap((piece) => typeof piece === "string" ? [] : [piece.name]);
@@ -87,7 +88,7 @@ export class Variables {
     return this.#integers.has(piece.name) ? { $text: [call] } : call;
   }
 
-  /** `${NAME:+text}` is the text where the variable has a value: that is settled now. */
+  /** Evaluates `${NAME:+text}` at import time, and adds a note that the value is fixed. */
   #alternative(use: Use, at: YamlNode): string {
     const value = this.#valueOf(use) ?? "";
     this.draft.say("differs", {
@@ -134,7 +135,7 @@ export class Variables {
     }
   }
 
-  /** A variable can have another default at each place; an input has one. */
+  /** Handles a repeated variable. Compose allows a different default at each use, but an input has only one. */
   #again(input: InputDraft, use: Use, value: string | undefined, at: YamlNode): void {
     if (!use.operator?.endsWith("-") || value === undefined || this.known.has(use.name)) return;
     const given = input.type === "integer" ? Number(value) : literal(value);
@@ -154,7 +155,7 @@ function asText(value: Writable): Writable {
   return typeof value === "string" ? literal(value) : value;
 }
 
-/** Returns the texts of a service that are whole numbers in a template: ports and numbers of copies. */
+/** Returns the strings of a service that must be integers in a template: ports and replica counts. */
 function integerTexts(service: YamlNode): readonly string[] {
   const ports = itemsOf(get(service, "ports")).flatMap((port) => {
     if (port.kind === "map") return [textOf(port.get("published")), textOf(port.get("target"))];

@@ -7,7 +7,7 @@ import { get, isTrue, itemsOf, textOf } from "./tree.ts";
 import { volumeNode } from "./named_volume.ts";
 import { looksLikeFile, placeOnHost, sayMoved } from "./place_on_host.ts";
 
-/** What a service mounts; texts may have variables. */
+/** A mount of a compose service. The strings may contain variables. */
 interface Mount {
   readonly kind?: string;
   readonly source: string;
@@ -36,7 +36,7 @@ function mountOf(item: YamlNode): Mount {
       options: isTrue(item.get("read_only")) ? ["ro"] : [],
     };
   }
-  // A path of Windows has a colon of its own: `C:\\data:/data`. Its folder is beside the file for others.
+  // A Windows path contains a colon (`C:\\data:/data`). Treat it as a folder next to the compose file.
   const text = (textOf(item) ?? "").replace(
     /^[A-Za-z]:[\\/]+([^:]*)(?=:)/,
     (_, path) => `./${path.replaceAll("\\", "/")}`,
@@ -46,7 +46,7 @@ function mountOf(item: YamlNode): Mount {
   return { source, target, options: options.split(",").filter((each) => each !== "") };
 }
 
-/** Parts of a host that are its own: no data of a service, and never to be copied to another host. */
+/** System paths of a host. They are not service data, and must never be copied to another host. */
 const ofHost =
   /^\/($|(proc|sys|dev|run|etc|usr|lib|lib64|bin|sbin|boot|tmp|var\/(run|log|lock|lib\/docker|cache))(\/|$))/;
 const engineSocket = /(docker|podman)\.sock$/;
@@ -76,7 +76,7 @@ async function mount(it: Service, item: YamlNode, mounted: Mount): Promise<Place
   return it.node.addArguments("--volume", variables.text(words.join(":"), item));
 }
 
-/** Whoever has this socket commands the engine as root. */
+/** Replaces a mount of the Docker socket with podman's socket, and warns that it grants root access. */
 function engine(it: Service, item: YamlNode, target: string): Place {
   const place = it.node.addArguments("--volume", `/run/podman/podman.sock:${target}`);
   it.say(
@@ -91,14 +91,17 @@ function engine(it: Service, item: YamlNode, target: string): Place {
   return place;
 }
 
-/** A mount without a name is lost with `down -v` only, and no other container has it. */
+/** Converts an anonymous volume to a `Directory` node that only this container uses. */
 function anonymous(it: Service, item: YamlNode, mounted: Mount): Place {
   const name = mounted.target.split("/").filter((part) => part !== "").at(-1) ?? "data";
   const node = it.whole.draft.node(it.whole.draft.freeName(`${it.name}-${name}`), "Directory");
   return use(it, item, mounted, node);
 }
 
-/** Mounts what is beside the compose file: a file comes with the template, a folder has a place of its own on the host. */
+/**
+ * Converts a bind mount with a relative path. A file is uploaded with the template; a folder gets a fixed path on the
+ * host.
+ */
 async function beside(it: Service, item: YamlNode, mounted: Mount, source: string): Promise<Place> {
   const { inPlace } = it.whole.options;
   const isHome = source.startsWith("~");
@@ -129,7 +132,7 @@ async function beside(it: Service, item: YamlNode, mounted: Mount, source: strin
   return place;
 }
 
-/** Files that programs write themselves. */
+/** Names of files that programs typically write to. */
 const written = /\.(db|sqlite3?|log|pid)$|acme\.json$/i;
 
 function file(it: Service, item: YamlNode, mounted: Mount, path: string): Place {
@@ -154,7 +157,7 @@ function file(it: Service, item: YamlNode, mounted: Mount, path: string): Place 
   return place;
 }
 
-/** What comes with a template is for reading alone: a file that its program writes has a place on the host. */
+/** Mounts a writable file from a host path, because uploaded artifacts are read-only. */
 function writtenFile(it: Service, item: YamlNode, { target }: Mount, path: string): Place {
   const { options, variables } = it.whole;
   const there = placeOnHost(it.whole, path);
@@ -180,7 +183,7 @@ function fileOf(it: Service, { target }: Mount, source: string): Place {
   return it.node.at("properties", "files", path);
 }
 
-/** Mounts a directory whose path is known, or an input. */
+/** Mounts a host directory whose path is a literal or an input. */
 function directory(
   it: Service,
   item: YamlNode,

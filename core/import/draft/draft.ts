@@ -2,7 +2,7 @@ import { positionOf, type Writable, type YamlNode } from "../../yaml/mod.ts";
 import type { NoteKind, Site, TakenNote } from "./notes.ts";
 import type { Names } from "./values.ts";
 
-/** Where something is below `service_template`: keys and indexes. */
+/** A path below `service_template`, as map keys and list indexes. */
 export type Place = readonly (string | number)[];
 
 /** An input of the template. */
@@ -12,19 +12,19 @@ export interface InputDraft {
   description?: string;
 }
 
-/** A node template that is being made. */
+/** A node template under construction. */
 export class NodeDraft {
   readonly properties: Names = new Map();
   readonly artifacts: Names = new Map();
   readonly requirements: (readonly [requirement: string, target: Writable])[] = [];
   description?: string;
   count?: Writable;
-  /** The node template of which it has what it does not say itself. */
+  /** The node template from which this node inherits, through TOSCA's `copy`. */
   copy?: string;
 
   constructor(readonly name: string, readonly type: string) {}
 
-  /** Adds a requirement, once; `properties` are those of its relationship. Returns its place. */
+  /** Adds a requirement unless it already exists, and returns its path. `properties` belong to the relationship. */
   require(requirement: string, target: string, properties: Record<string, Writable> = {}): Place {
     const value = Object.keys(properties).length === 0
       ? target
@@ -35,14 +35,14 @@ export class NodeDraft {
     return this.at("requirements", at);
   }
 
-  /** Adds words for podman. Returns their place. */
+  /** Appends to the `podman_arguments` property, and returns the property's path. */
   addArguments(...words: readonly Writable[]): Place {
     const before = this.properties.get("podman_arguments") as Writable[] | undefined;
     this.properties.set("podman_arguments", [...before ?? [], ...words]);
     return this.at("properties", "podman_arguments");
   }
 
-  /** Returns the map that a property is, which is made where there is none. */
+  /** Returns the value of a map property, creating an empty map if needed. */
   map(property: string): Names {
     const map = this.properties.get(property) as Names | undefined ?? new Map();
     this.properties.set(property, map);
@@ -54,36 +54,36 @@ export class NodeDraft {
   }
 }
 
-/** What is said of one line of an imported file. */
+/** The fields of a new note about one line of an imported file. */
 export interface NoteParts {
   readonly at: Site | YamlNode;
-  /** What of the template it is about; the node that the line became where absent. */
+  /** Where the note appears in the template. Defaults to the part that was generated from the line. */
   readonly place?: Place;
   readonly service?: string;
-  /** See `TakenNote`. */
+  /** See `RawNote.item`. */
   readonly item?: string;
   readonly what: string;
   readonly fix?: string;
 }
 
-/** The template that an import makes, with what it has to tell, and which line became what. */
+/** A template under construction, with the import's notes and a map from source lines to template paths. */
 export class Draft {
   readonly inputs = new Map<string, InputDraft>();
   readonly nodes = new Map<string, NodeDraft>();
   readonly policies = new Map<string, Writable>();
   readonly notes: (TakenNote & { readonly place?: Place })[] = [];
-  /** What a line became, by its file and number. The first thing that it became counts. */
+  /** The template path generated from each source line, by file and line number. The first mapping wins. */
   readonly origins = new Map<string, Map<number, Place>>();
-  /** What is said beside a place, for who reads the template. */
+  /** Explanatory end-of-line comments for the generated template. */
   readonly remarks: (readonly [Place, string])[] = [];
   readonly #taken = new Set<string>();
 
-  /** Keeps names for what is to have them, so that nothing else gets one of them. */
+  /** Reserves node names, so that `freeName()` does not return them. */
   reserve(names: Iterable<string>): void {
     for (const name of names) this.#taken.add(name);
   }
 
-  /** Returns the first of some names that is free, or the last one with a number. */
+  /** Claims the first unused candidate name. If all are taken, appends a number to the last candidate. */
   freeName(...wishes: readonly string[]): string {
     const names = wishes.map(cleanName);
     let name = names.find((each) => !this.#taken.has(each)) ?? names.at(-1)!;
@@ -92,7 +92,7 @@ export class Draft {
     return name;
   }
 
-  /** Makes a node template whose name is free, or was reserved for it. It stands after the others, or before one of them. */
+  /** Adds a node template with an unused or reserved name, at the end or in front of `before`. */
   node(name: string, type: string, before?: NodeDraft): NodeDraft {
     const node = new NodeDraft(name, type);
     this.nodes.set(name, node);
@@ -128,7 +128,7 @@ export class Draft {
     });
   }
 
-  /** Says what a line became: a comment on it goes there. */
+  /** Records the template path generated from a source line, so that the line's comments can be moved there. */
   became(at: Site | YamlNode, place: Place): void {
     const { file, line } = siteOf(at);
     let lines = this.origins.get(file);
@@ -141,7 +141,7 @@ export function siteOf(at: Site | YamlNode): Site {
   return "line" in at ? at : positionOf(at);
 }
 
-/** Returns a name as people write names of nodes: letters, digits and dashes. */
+/** Converts text to a node name: letters, digits, underscores and dashes. */
 export function cleanName(text: string): string {
   return text.replaceAll(/[^A-Za-z0-9_]+/g, "-").replaceAll(/^-+|-+$/g, "") || "node";
 }

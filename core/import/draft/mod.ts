@@ -1,4 +1,7 @@
-/** The template that an import makes: its parts, its notes, and its text with the comments of the imported files. */
+/**
+ * The output side of an import, shared by all formats. `Draft` collects nodes, inputs, policies and notes.
+ * `writeTemplate()` turns a draft into YAML and carries over the comments of the imported files.
+ */
 export { cleanName, Draft, type InputDraft, NodeDraft, type Place, siteOf } from "./draft.ts";
 export { gathered, type Note, type NoteKind, type Site } from "./notes.ts";
 export { type Commented, isSetting } from "./place_comments.ts";

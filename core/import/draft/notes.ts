@@ -1,6 +1,9 @@
 import { shellQuote } from "../../base/mod.ts";
 
-/** What an import has to tell: what a person has to decide, what is not as it was, and what has no place in a template. */
+/**
+ * `decide`: the user must make a decision. `differs`: the behaviour changes. `lost`: the setting could not be
+ * converted.
+ */
 export type NoteKind = "decide" | "differs" | "lost";
 
 /** A line of a file that was imported. */
@@ -11,22 +14,22 @@ export interface Site {
 
 export interface Note extends Site {
   readonly kind: NoteKind;
-  /** The services that it is about; none where it is about the file. */
+  /** The services that the note concerns. Empty if the note concerns the whole file. */
   readonly services: readonly string[];
   readonly what: string;
-  /** What to do. */
+  /** The suggested action. */
   readonly fix?: string;
 }
 
-/** A note as it is taken. What is said of several things alike is told once: `./a` and `./b` are its items. */
+/** A note before merging. Notes that differ only in `item` or `services` are merged into one. */
 export interface TakenNote extends Note {
-  /** What the sentence `what` is about: it begins with a verb then. `{}` in `fix` stands for it. */
+  /** The subject of `what`, which then starts with a verb. It replaces `{}` in `fix`. */
   readonly item?: string;
 }
 
 const kinds: readonly NoteKind[] = ["decide", "differs", "lost"];
 
-/** Returns notes as they are told: what is to decide first, and once what is the same of several services. */
+/** Merges equivalent notes, and sorts them by kind with decisions first. */
 export function gathered(notes: readonly TakenNote[]): readonly Note[] {
   const groups = new Map<string, TakenNote[]>();
   for (const note of notes) {
@@ -37,7 +40,7 @@ export function gathered(notes: readonly TakenNote[]): readonly Note[] {
   return kinds.flatMap((kind) => found.filter((note) => note.kind === kind));
 }
 
-/** Returns one note for several that say the same. */
+/** Merges equivalent notes into one note that lists all their services and items. */
 export function told(notes: readonly TakenNote[]): Note {
   const { kind, file, line, what, fix } = notes[0];
   const services = [...new Set(notes.flatMap((note) => note.services))];

@@ -2,19 +2,19 @@ import { type Comment, commentsOf, type Layout, pathKey } from "../../yaml/mod.t
 import type { Draft, Place } from "./draft.ts";
 import { type TakenNote, told } from "./notes.ts";
 
-/** A file that was imported, whose comments are to be kept. */
+/** An imported file whose comments are carried over to the template. */
 export interface Commented {
-  /** As positions in it name it. */
+  /** The file name, as it appears in source positions. */
   readonly file: string;
   readonly text: string;
-  /** Where it is no YAML. */
+  /** The file's comments, if the file is not YAML. */
   readonly comments?: readonly Comment[];
 }
 
 const columnsMax = 90;
 const besideMax = 60;
 
-/** A setting that is commented out: it would be none in a template. */
+/** Matches a commented-out setting. Such comments are dropped, because the setting would be invalid in a template. */
 const setting = /^(-\s*)?["']?[\w./-]+["']?\s*(:(\s|$)|=)|^-(\s|$)|^[\w./-]+:$|^[[{<]/;
 
 export function isSetting(comment: Comment): boolean {
@@ -22,16 +22,16 @@ export function isSetting(comment: Comment): boolean {
     !/^(note|todo|fixme|see|warning|important|hint|tip)\b/i.test(comment.text);
 }
 
-/** Returns what stands above a template, and around its parts. */
+/** Assigns the imported comments and the notes to the template's header and to paths within the template. */
 export function placeComments(
   draft: Draft,
   files: readonly Commented[],
-  /** Returns where in the template a place is; nothing where it is not. */
+  /** Resolves a path to its actual position in the template, or `undefined` if it does not exist. */
   find: (place: Place) => Place | undefined,
 ): {
   readonly head: readonly string[];
   readonly layout: ReadonlyMap<string, Layout>;
-  /** How many settings were commented out, and have stayed behind. */
+  /** The number of commented-out settings that were dropped. */
   readonly settings: number;
 } {
   let count = 0;
@@ -56,7 +56,7 @@ export function placeComments(
     const settings = new Set(comments.filter(isSetting).map(({ line }) => line));
     count += settings.size;
     for (const comment of comments) {
-      // What is said of settings that are commented out stays behind with them.
+      // Drop commented-out settings, and the comment line directly above each.
       if (settings.has(comment.line) || (comment.isAlone && settings.has(comment.line + 1))) {
         continue;
       }
@@ -71,7 +71,7 @@ export function placeComments(
   const origins = new Map([...draft.origins].map(([file, lines]) => [file, sorted(lines)]));
   for (const note of draft.notes) {
     const { kind, file, line, what, fix } = told([note]);
-    // What to do may be a command: it stays on one line.
+    // The fix may be a command, so it is not wrapped.
     const at = note.place ?? nearest(draft, note, placeOf(origins.get(file) ?? [], line));
     add(at, [...wrapped(`${kind}: ${what}`), ...(fix ? [fix] : [])]);
   }
@@ -90,7 +90,7 @@ function sorted(lines: ReadonlyMap<number, Place>): Origins {
   return [...lines].sort(([a], [b]) => a - b);
 }
 
-/** Returns the number of the next line that says something: no comment, no empty line, and no mark where a document begins. */
+/** Returns the number of the next line that is not a comment, a blank line or a document marker. */
 function nextLine(rows: readonly string[], line: number): number {
   for (let at = line; at < rows.length; at++) {
     if (!/^\s*(#|;|$)|^---/.test(rows[at])) return at + 1;
@@ -98,7 +98,7 @@ function nextLine(rows: readonly string[], line: number): number {
   return line;
 }
 
-/** Returns what a line became, or what the nearest one before it became. */
+/** Returns the template path generated from a source line, or from the nearest mapped line above it. */
 function placeOf(origins: Origins, line: number): Place | undefined {
   let low = 0;
   let high = origins.length;
@@ -110,13 +110,13 @@ function placeOf(origins: Origins, line: number): Place | undefined {
   return origins[low - 1]?.[1];
 }
 
-/** What several services have in common is said of the first one that it is about. */
+/** If a note maps only to a top-level section, attaches the note to its first service instead. */
 function nearest({ nodes }: Draft, note: TakenNote, found: Place = ["node_templates"]): Place {
   const node = nodes.get(note.services[0] ?? "");
   return found.length === 1 && node ? node.at() : found;
 }
 
-/** Returns the name of a place, or of what it is in where nothing is there. */
+/** Returns the layout key of a template path, or of its nearest existing ancestor. */
 function keyOf(place: Place, find: (place: Place) => Place | undefined): string {
   let at = place;
   while (at.length > 1 && !find(at)) at = at.slice(0, -1);

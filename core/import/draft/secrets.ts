@@ -2,11 +2,11 @@ import { cleanName } from "./draft.ts";
 
 const secretName =
   /PASS(WORD|WD|PHRASE|WRD)?(_|$)|PASSWORD|SECRET|TOKEN|PRIVATE_?KEY|API_?KEY|ACCESS_?KEY|ENCRYPTION_?KEY|APP_KEY|CREDENTIAL|MASTER_?KEY/i;
-/** What such a name has where its value is something about a secret, and none itself. */
+/** Matches variables that configure a secret but do not contain one, such as `TOKEN_TTL`. */
 const notSecret =
   /_(FILE|PATH|DIR|URL|URI|TTL|LENGTH|LIFETIME|EXPIR\w*|ENABLED?|POLICY|NAME|HEADER|TYPE|ALGORITHM|HASHER|AGE|TIMEOUT|RESET|LIMIT)$|^(ALLOW|DISABLE|ENABLE|REQUIRE|USE)_/i;
 
-/** Whether a variable looks as if its value were to be kept from others. */
+/** Guesses from a variable's name and value whether the value is a secret. */
 export function looksSecret(name: string, value: string): boolean {
   if (value === "" || /^(true|false|yes|no|on|off|none|\d{1,3})$/i.test(value)) return false;
   if (/:\/\/[^/\s:@]*:[^@/\s]+@/.test(value)) return true;
@@ -20,21 +20,21 @@ export interface SecretUse {
   readonly secret: string;
 }
 
-/** Which variables come from secrets, and names for those that could: the same value gets the same name. */
+/** Tracks which variables come from secrets, and suggests secret names. Equal values get the same name. */
 export class SecretNames {
   readonly #names = new Map<string, string>();
-  /** Names of variables that have been taken from a secret. */
+  /** The `--secret` variables that matched a variable of a service. */
   readonly used = new Set<string>();
-  /** Names of all variables, for who misspells one. */
+  /** All variable names, for suggestions after a typo in `--secret`. */
   readonly seen = new Set<string>();
 
   constructor(
     readonly project: string,
-    /** Names of variables with the names of secrets, as the user gives them. */
+    /** The `--secret` options: variable name to secret name. */
     readonly given: ReadonlyMap<string, string>,
   ) {}
 
-  /** Returns the secret for a variable, where the user gives one for it, or for one of the names in its value. */
+  /** Returns the secret that `--secret` assigns to a variable, or to one of the variables that its value refers to. */
   useFor(variable: string, ...others: readonly string[]): SecretUse | undefined {
     for (const name of [variable, ...others, `${variable}_FILE`]) {
       this.seen.add(name.replace(/_FILE$/, ""));
@@ -47,7 +47,7 @@ export class SecretNames {
     return undefined;
   }
 
-  /** Returns what to do with a value that looks like a secret. */
+  /** Returns the commands that move a variable's value into a secret. */
   adviceFor(service: string, variable: string, value: string): string {
     const secret = this.nameFor(service, variable, value);
     return `khutulun secret set ${secret}, then import again with --replace --secret ${variable}=${secret}`;
@@ -67,7 +67,7 @@ export class SecretNames {
   }
 }
 
-/** Returns a text as a name that secrets can have: lower-case letters, digits and dashes, at most 63. */
+/** Converts text to a valid secret name: at most 63 lower-case letters, digits and dashes. */
 export function secretLabel(text: string): string {
   const name = cleanName(text.toLowerCase().replaceAll("_", "-")).replaceAll(/-+/g, "-");
   return name.slice(0, 63).replaceAll(/^-+|-+$/g, "");

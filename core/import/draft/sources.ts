@@ -3,46 +3,45 @@ import type { Draft } from "./draft.ts";
 import type { Commented } from "./place_comments.ts";
 import { secretLabel, type SecretNames } from "./secrets.ts";
 
-/** Bounds on what is imported: people write kilobytes by hand. */
+/** Size limits for imported files. Hand-written files are far smaller. */
 export const limits = {
-  /** Of each file. */
+  /** Per file. */
   bytesMax: 1024 * 1024,
-  /** Of each file. */
+  /** YAML aliases per file. */
   aliasesMax: 10_000,
-  /** Values of all files together, counted again at each alias. */
+  /** YAML values in all files together, after aliases are expanded. */
   valuesMax: 200_000,
-  /** Files that are included by others. */
+  /** Files in total, counting included files. */
   filesMax: 100,
 } as const;
 
-/** The files that an import may look at. Paths are as the user gave them, or beside those. */
+/** Read-only file access for an import. Paths are those that the user gave, or are derived from them. */
 export interface ImportFiles {
-  /** Returns what a file holds; nothing where there is no such file. */
+  /** Returns a file's bytes, or `undefined` if the file does not exist. */
   read(path: string): Promise<Uint8Array | undefined>;
   kind(path: string): Promise<"file" | "directory" | undefined>;
-  /** Whether only its owner can read a file. */
+  /** Whether only the owner can read a file. */
   isPrivate?(path: string): Promise<boolean>;
-  /** Returns the names in a folder; none where there is no such folder. */
+  /** Lists a folder. Returns an empty array if the folder does not exist. */
   list(path: string): Promise<readonly string[]>;
-  /** Returns the whole path of a relative one. */
+  /** Resolves a relative path to an absolute one. */
   absolute(path: string): string;
 }
 
-/** What is asked of an import. */
 export interface ImportOptions {
-  /** The service's name, for directories and secrets. The imported files say it where absent. */
+  /** The service name, used to name directories and secrets. By default it is derived from the imported files. */
   readonly project?: string;
-  /** The whole path of the folder that the template will be in: files that come with it are named from there. */
+  /** The absolute path of the template's folder. Artifact paths are written relative to it. */
   readonly folder: string;
-  /** The file with values of variables; `.env` beside the first file where absent. */
+  /** The file with variable values. Defaults to `.env` next to the first file. */
   readonly env?: string;
-  /** Names of variables whose values are in secrets, and the names of these. */
+  /** Maps variable names to the secrets that hold their values. */
   readonly secrets: ReadonlyMap<string, string>;
-  /** Whether directories stay where they are, beside the imported file. */
+  /** Keep data directories at their current paths instead of moving them to `/srv`. */
   readonly inPlace: boolean;
 }
 
-/** What an import has made. */
+/** The result of a format's importer, before the template is written. */
 export interface Drafted {
   readonly project: string;
   readonly draft: Draft;
@@ -50,17 +49,17 @@ export interface Drafted {
   readonly secrets: SecretNames;
 }
 
-/** Returns the name of a service for a text such as the name of a folder. */
+/** Derives a valid service name from text such as a folder name. */
 export function projectName(text: string): string {
   return secretLabel(text) || "service";
 }
 
-/** Whether bytes are text: no text has a zero byte. */
+/** Whether bytes look like text, which has no zero byte. */
 export function isTextFile(bytes: Uint8Array): boolean {
   return !bytes.includes(0);
 }
 
-/** Returns the text of a file that has to be there, with line feeds alone and without a byte order mark. */
+/** Reads a required text file, normalising line endings and removing any byte order mark. */
 export async function readText(files: ImportFiles, path: string): Promise<string> {
   const what = `Cannot import "${path}"`;
   const kind = await files.kind(path);

@@ -1,15 +1,15 @@
 import { Float } from "../../base/mod.ts";
 import type { Writable } from "../../yaml/mod.ts";
 
-/** A text as TOSCA takes it: one that begins with `$` would be a call. */
+/** Escapes a leading `$`, which TOSCA would read as a function call. */
 export function literal(text: string): string {
   return text.startsWith("$") ? `$${text}` : text;
 }
 
-/** A value of a map whose keys are names that people chose. */
+/** A map with user-chosen keys, such as environment variables. */
 export type Names = Map<string, Writable>;
 
-/** Returns a decimal number; nothing for a text that is none. */
+/** Parses a decimal number. Returns `undefined` for invalid text. */
 export function float(text: string): Float | undefined {
   return /^\d*\.?\d+$|^\d+\.$/.test(text.trim()) ? new Float(Number(text)) : undefined;
 }
@@ -17,7 +17,7 @@ export function float(text: string): Float | undefined {
 const sizeUnits: Readonly<Record<string, number>> = { b: 0, k: 1, m: 2, g: 3, t: 4 };
 const sizeNames = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-/** Returns an amount of memory as a `Size`: `1.5g` is `1536 MiB`; nothing for a text that is none. */
+/** Converts a memory amount to a TOSCA `Size`: `1.5g` becomes `1536 MiB`. Returns `undefined` for invalid text. */
 export function size(text: string): string | undefined {
   const found = /^(\d+(?:\.\d+)?)\s*([bkmgt]?)(?:i?b)?$/i.exec(text.trim());
   if (!found) return undefined;
@@ -33,7 +33,7 @@ const spans: readonly (readonly [string, number])[] = [["h", 3_600_000], ["m", 6
   1000,
 ]];
 
-/** Returns milliseconds as a `Duration`, in the largest unit that needs no fraction: `90 s`, `2 m`. */
+/** Formats milliseconds as a TOSCA `Duration`, in the largest unit that needs no fraction: `90 s`, `2 m`. */
 export function duration(milliseconds: number): string {
   const [unit, length] =
     spans.find(([, each]) => milliseconds >= each && milliseconds % each === 0) ?? ["ms", 1];

@@ -3,13 +3,10 @@ import { type Commented, placeComments } from "./place_comments.ts";
 import type { Draft, NodeDraft, Place } from "./draft.ts";
 import type { Names } from "./values.ts";
 
-/** Types whose templates are read line by line; others are short. */
+/** Node types that are written in block style. Other nodes are short enough for flow style. */
 const tallTypes = new Set(["Container", "Process", "Pod"]);
 
-/**
- * Returns a draft as the text of a template. Comments of the imported files stand at what their lines became, and each note stands
- * at what it is about.
- */
+/** Writes a draft as a YAML template. Imported comments and notes are placed next to the parts that they concern. */
 export function writeTemplate(
   draft: Draft,
   files: readonly Commented[],
@@ -34,7 +31,7 @@ export function writeTemplate(
   return { template: top === "" ? text : `${top}\n${text}`, settings };
 }
 
-/** Gives each part of a template that is read by itself lines of its own, and an empty line above. */
+/** Adds layout hints: block style and a preceding blank line for each major part of the template. */
 function withRows(
   comments: ReadonlyMap<string, Layout>,
   nodes: readonly NodeDraft[],
@@ -60,7 +57,7 @@ function withRows(
   return layout;
 }
 
-/** What runs comes first, and what podman alone understands last. */
+/** Property order: the image and command first, and raw podman and systemd settings last. */
 const firstProperties = ["image", "pull", "entrypoint", "command"];
 const lastProperties = ["podman_arguments", "settings"];
 
@@ -98,7 +95,7 @@ function nodeOf(node: NodeDraft, nodes: readonly NodeDraft[]): Writable {
   };
 }
 
-/** What a node template copies is said where it is written. */
+/** Redirects a path in a node that uses `copy` to the source node, where the inherited value is written. */
 function ofCopied({ nodes }: Draft, place: Place): Place {
   const copy = place[0] === "node_templates" ? nodes.get(String(place[1]))?.copy : undefined;
   return copy === undefined ? place : [place[0], copy, ...place.slice(2)];

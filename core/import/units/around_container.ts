@@ -2,10 +2,10 @@ import type { Pair } from "../compose/mod.ts";
 import { list, text } from "./quadlet.ts";
 import type { Setting, UnitFile, UnitReader } from "./unit_file.ts";
 
-/** Lines of [Service] that are read here, or say nothing for a container: its image is pulled before it starts. */
+/** [Service] keys that are converted here or do not matter for a container, whose image is pulled before it starts. */
 const known = new Set(["Restart", "RestartSec", "TimeoutStopSec", "TimeoutStartSec", "Type"]);
 
-/** Returns what a quadlet says besides its container: when that is started again, and after what. */
+/** Converts a quadlet's [Unit] and [Service] sections, such as restart policy and dependencies, to compose keys. */
 export function aroundContainer(reader: UnitReader, unit: UnitFile): readonly Pair[] {
   const pairs: Pair[] = [];
   const add = (name: string, setting: Setting | undefined, value = setting?.value ?? "") => {
@@ -27,12 +27,12 @@ export function aroundContainer(reader: UnitReader, unit: UnitFile): readonly Pa
   return pairs;
 }
 
-/** There are more reasons to start again in systemd than here. */
+/** Maps systemd's `Restart=` values to the three that Khutulun supports. */
 export function restartOf(value: string): string {
   return /^(no|always)$/.test(value) ? value : "on-failure";
 }
 
-/** Returns the services that a unit starts after, by their names, without those that the host itself has for its start. */
+/** Returns the services that a unit depends on, excluding system services and units that quadlet generates. */
 export function neededUnits(unit: UnitFile): readonly (readonly [string, Setting])[] {
   const found = new Map<string, Setting>();
   for (const key of ["After", "Requires", "BindsTo", "Wants"]) {

@@ -5,8 +5,8 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 
 /**
- * Returns the calendar (systemd.time(7)) that comes near to "each time so long after the last one". Nothing where the hour or the day
- * is no multiple of that.
+ * Approximates a timer interval with a calendar expression (systemd.time(7)). Returns `undefined` if the interval does
+ * not evenly divide an hour or a day, and is not a week.
  */
 export function calendarOf(span: string): string | undefined {
   const text = composeSpan(span);

@@ -1,15 +1,14 @@
 import { unitWords } from "./words.ts";
 
-/** A command of a unit. */
+/** A parsed `Exec…=` command line. */
 export interface ExecLine {
   readonly words: readonly string[];
-  /** The characters before it that have a meaning: `-`, `@`, `:`, `+`, `!`. */
+  /** The special prefix characters: `-`, `@`, `:`, `+`, `!`. */
   readonly prefix: string;
 }
 
 /**
- * Returns what `ExecStart=` runs. Systemd replaces variables in it, and splits those without braces into words: a shell does the same
- * where there are some.
+ * Parses `ExecStart=`. A command with variables is wrapped in `sh -c`, which expands and splits them as systemd does.
  */
 export function execLine(text: string): ExecLine {
   const [, prefix, rest] = /^([-@:+!|]*)\s*([^]*)$/.exec(text)!;

@@ -11,8 +11,8 @@ import { QuadletVolumes } from "./quadlet_volumes.ts";
 import { type UnitFile, UnitReader } from "./unit_file.ts";
 
 /**
- * Returns what containers of podman's quadlets become, with the pods, networks and volumes that they name. They are written as one
- * compose file first: what follows is the same for both.
+ * Converts quadlet containers, with their pods, networks and volumes, to a template draft. The quadlets are first
+ * translated to a compose project, so that both formats share one converter.
  */
 export async function importQuadlets(
   files: ImportFiles,
@@ -42,7 +42,7 @@ export async function importQuadlets(
   return await importProject(files, draft, written, { ...options, project }, quadletKeys);
 }
 
-/** Returns the containers among some files, and those of the pods among them. */
+/** Returns the named `.container` files, and the containers that belong to the named `.pod` files. */
 async function containersOf(
   reader: UnitReader,
   paths: readonly string[],
@@ -63,12 +63,12 @@ async function containersOf(
   return [...found.values()].filter(({ settings }) => settings.length > 0);
 }
 
-/** What a pod says of itself alone. */
+/** [Pod] keys that have no equivalent in a template and are ignored. */
 const ofPodAlone = new Set(["PodName", "ServiceName", "ExitPolicy"]);
 
-/** Quadlets that belong together. */
+/** A set of quadlets that are imported together. */
 class QuadletSet {
-  /** By their names; one without a file of its own has none. */
+  /** Pods by name. The value is `undefined` if the pod has no file. */
   readonly pods = new Map<string, UnitFile | undefined>();
   readonly #networks: QuadletNetworks;
   readonly #volumes: QuadletVolumes;
@@ -78,7 +78,7 @@ class QuadletSet {
     this.#volumes = new QuadletVolumes(reader, inPlace);
   }
 
-  /** Returns all of them as a compose file would have them. */
+  /** Translates the containers to the top-level map of a compose file. */
   async root(containers: readonly UnitFile[]): Promise<YamlNode> {
     const services: Pair[] = [];
     for (const unit of containers) {
@@ -117,7 +117,7 @@ class QuadletSet {
     ];
   }
 
-  /** What a pod says is said of its first container, as that one has the pod around it. */
+  /** Returns a pod's settings as keys for its first container, whose converters apply them to the pod. */
   async #ofPod(pod: UnitFile): Promise<readonly Pair[]> {
     const own = sectionPairs(pod, "Pod").filter(({ name }) => !ofPodAlone.has(name));
     return [
@@ -127,7 +127,7 @@ class QuadletSet {
   }
 }
 
-/** A pod and its container can say the same key: what is a list has the items of both. */
+/** Merges duplicate keys from a pod and its container. Lists are concatenated; otherwise the later value wins. */
 function merged(pairs: readonly Pair[]): readonly Pair[] {
   const found = new Map<string, Pair>();
   for (const pair of pairs) {

@@ -15,11 +15,11 @@ import { execLine } from "./exec_line.ts";
 import { importService } from "./process.ts";
 import { type Setting, type UnitFile, UnitReader } from "./unit_file.ts";
 
-/** Keys of [Unit] that are about its manual, or that systemd orders at the start of a host. */
+/** [Unit] keys for documentation, ordering and start limits, which are converted separately or ignored. */
 const ofHost =
   /^(Description|Documentation|After|Before|Wants|Requires|BindsTo|PartOf|StartLimit\w+|DefaultDependencies|RequiresMountsFor|Conflicts)$/;
 
-/** Returns what services of systemd become, with the timers that start them. */
+/** Converts systemd services, and the timers that start them, to a template draft. */
 export async function importUnits(
   files: ImportFiles,
   paths: readonly string[],
@@ -50,7 +50,7 @@ export async function importUnits(
   return { project, draft, texts: reader.texts, secrets };
 }
 
-/** What units that are imported together share. */
+/** The state that all units of one import share. */
 interface Units {
   readonly draft: Draft;
   readonly reader: UnitReader;
@@ -96,7 +96,7 @@ function importUnit(
   if (start && /\/systemd\/(system|user)\//.test(path)) replace(draft, node, unit, start);
 }
 
-/** A unit of this host would run beside the process that was made of it. */
+/** Sets `replaces`, because the installed unit would otherwise keep running alongside the imported process. */
 function replace(draft: Draft, node: NodeDraft, { name }: UnitFile, at: Setting["at"]): void {
   node.properties.set("replaces", name);
   draft.say("decide", {
@@ -114,7 +114,7 @@ function startLimit(draft: Draft, unit: UnitFile, node: NodeDraft): void {
   if (limit > 0) draft.policy(`${node.name}-restarts`, "Restart", node.name, { limit });
 }
 
-/** What runs and ends is started by hand, or with its host. */
+/** Schedules a oneshot unit that has no timer: `once` if it was enabled at boot, or else `by-hand`. */
 function unscheduled(draft: Draft, node: NodeDraft, unit: UnitFile): void {
   const boot = unit.last("Install", "WantedBy");
   node.properties.set("schedule", boot ? "once" : "by-hand");
@@ -127,7 +127,7 @@ function unscheduled(draft: Draft, node: NodeDraft, unit: UnitFile): void {
   });
 }
 
-/** Gives a process the calendar of its timer. */
+/** Converts a timer to the process's `schedule` property. */
 function schedule(draft: Draft, node: NodeDraft, timer: UnitFile): void {
   const place = node.at("properties", "schedule");
   node.properties.set("schedule", "by-hand");

@@ -15,19 +15,19 @@ import { execLine } from "./exec_line.ts";
 import type { Setting, UnitFile } from "./unit_file.ts";
 import { composeSpan, unitWords } from "./words.ts";
 
-/** A unit that is being imported. */
+/** The conversion state of one systemd service. */
 export interface ProcessImport {
   readonly draft: Draft;
   readonly unit: UnitFile;
   readonly node: NodeDraft;
   readonly secrets: SecretNames;
-  /** Whether it runs and ends, in place of running on. */
+  /** Whether the unit runs to completion instead of running continuously. */
   readonly isJob: boolean;
 }
 
 type KeyImport = (it: ProcessImport, last: Setting, all: readonly Setting[]) => Place | void;
 
-/** Lines of [Service] that properties of a `Process` say. The others are taken as they are. */
+/** Converters for the [Service] keys that map to `Process` properties. Other keys are copied to `settings`. */
 const keys: Readonly<Record<string, KeyImport>> = {
   ExecStart(it, last, all) {
     const { words, prefix } = execLine(last.value);
@@ -126,7 +126,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
     say(it, "lost", last, `CPUQuota=${last.value}`);
   },
 
-  // What runs is watched in the foreground, and a unit of ours stays when it has ended.
+  // Ignored, because the process is supervised in the foreground and Khutulun keeps the unit after the process exits.
   PIDFile: () => {},
   RemainAfterExit: () => {},
   BusName: () => {},
@@ -152,11 +152,11 @@ function setVariable(it: ProcessImport, name: string, value: string, at: Setting
   return place;
 }
 
-/** Lines of which a unit can have several that add up, joined by a blank; commands by a semicolon. */
+/** Keys that may be repeated in a unit, and whose values can be joined with spaces. */
 const joined =
   /^(.*Paths|.*Directories|.*Directory|CapabilityBoundingSet|AmbientCapabilities|SystemCallFilter|RestrictAddressFamilies|SupplementaryGroups|DeviceAllow|UnsetEnvironment|PassEnvironment|.*Preserve)$/;
 
-/** Has a `Process` say what the [Service] section of its unit says. */
+/** Converts a unit's [Service] section to properties of a `Process` node. */
 export function importService(it: ProcessImport): void {
   for (const key of it.unit.keys("Service")) {
     const all = it.unit.all("Service", key);
@@ -167,7 +167,7 @@ export function importService(it: ProcessImport): void {
   }
 }
 
-/** Takes a line into `settings`, which has one value for each key. */
+/** Copies a key to the `settings` property, which holds one value per key. */
 function further(it: ProcessImport, key: string, all: readonly Setting[]): Place {
   const place = it.node.at("properties", "settings", key);
   const between = key.startsWith("Exec") ? " ; " : joined.test(key) ? " " : undefined;

@@ -3,10 +3,10 @@ import { mapOf, type Pair, scalar } from "../compose/mod.ts";
 import type { Setting, UnitFile } from "./unit_file.ts";
 import { composeSpan, unitWords } from "./words.ts";
 
-/** How the values of a key are read: the last one, each line, or each word of each line. */
+/** How to read a key: its last value, each line, each word of each line, or a duration. */
 type Form = "one" | "lines" | "words" | "span";
 
-/** Keys of [Container] with those that compose has for the same. */
+/** [Container] keys and their compose equivalents. */
 const sameAsCompose: Readonly<Record<string, readonly [string, Form]>> = {
   AddCapability: ["cap_add", "words"],
   AddDevice: ["devices", "lines"],
@@ -36,7 +36,7 @@ const sameAsCompose: Readonly<Record<string, readonly [string, Form]>> = {
   WorkingDir: ["working_dir", "one"],
 };
 
-/** Keys for which podman alone has an option. One that ends with an equals sign goes on with the value. */
+/** Keys that map to a podman option. If the option ends with `=`, the value is appended to the same word. */
 const podmanOptions: Readonly<Record<string, string>> = {
   CgroupsMode: "--cgroups",
   GIDMap: "--gidmap",
@@ -56,7 +56,7 @@ const podmanOptions: Readonly<Record<string, string>> = {
   Unmask: "--security-opt unmask=",
 };
 
-/** The same for keys that are true or false. */
+/** Boolean keys that map to podman options. */
 const podmanFlags: Readonly<Record<string, readonly string[]>> = {
   EnvironmentHost: ["--env-host"],
   NoNewPrivileges: ["--security-opt", "no-new-privileges"],
@@ -64,7 +64,9 @@ const podmanFlags: Readonly<Record<string, readonly string[]>> = {
   SecurityLabelNested: ["--security-opt", "label=nested"],
 };
 
-/** Keys that are read together with others, or have no effect here: logs are in the journal, and images are pulled before. */
+/**
+ * Keys that are converted elsewhere, or are irrelevant because logs go to the journal and images are pulled in advance.
+ */
 const passedOver = new Set(
   [
     "Image",
@@ -90,7 +92,7 @@ const passedOver = new Set(
     .concat(["HealthMaxLogSize", "Retry", "RetryDelay", "ExposeHostPort", "ContainerName"]),
 );
 
-/** Returns what a section of a quadlet says, with the keys that compose or `quadletKeys` have for it. */
+/** Translates a quadlet section to compose keys, and to the extra keys of `quadletKeys`. */
 export function sectionPairs(unit: UnitFile, section: string): readonly Pair[] {
   const pairs: Pair[] = [];
   const podman: YamlNode[] = [];
@@ -110,7 +112,7 @@ export function sectionPairs(unit: UnitFile, section: string): readonly Pair[] {
   return first ? [...pairs, { name: "PodmanArgs", at: first, value: list(podman, first) }] : pairs;
 }
 
-/** Returns what some keys say in another form than compose does. */
+/** Translates the keys whose format differs from compose. */
 function special(
   unit: UnitFile,
   section: string,
@@ -133,7 +135,7 @@ function special(
     case "HealthCmd":
       return [{ name: "healthcheck", at: last.at, value: healthcheck(unit, section, last) }];
     case "Notify":
-      // A service is ready when its health check succeeds.
+      // `Notify=healthy` needs no conversion, because an instance is ready when its health check passes.
       return /^(healthy|false|no|0)$/i.test(last.value)
         ? []
         : [{ name: key, at: last.at, value: one }];
@@ -144,7 +146,7 @@ function special(
   return [{ name: key, at: last.at, value: one }];
 }
 
-/** A text of a unit as a compose file has it: there a dollar sign begins a variable. */
+/** Creates a compose string from a unit's value, escaping `$` so that it does not start a variable. */
 export function text(value: string, at: YamlNode): YamlNode {
   return scalar(value.replaceAll("$$", "$").replaceAll("$", "$$$$"), at);
 }
@@ -176,7 +178,7 @@ function optionOf(key: string, setting: Setting): readonly YamlNode[] {
   return [text(flag, setting.at), text(start + setting.value, setting.at)];
 }
 
-/** One word, or several as a list in JSON. */
+/** Parses `Entrypoint=`, which is a single word or a JSON array. */
 function entrypoint(setting: Setting): readonly YamlNode[] {
   const words = jsonWords(setting.value) ?? [setting.value];
   return words.map((word) => text(word, setting.at));

@@ -2,7 +2,7 @@ import type { Pair } from "../compose/mod.ts";
 import { text } from "./quadlet.ts";
 import type { UnitFile, UnitReader } from "./unit_file.ts";
 
-/** Returns the image of a container: its own line says it, or another quadlet that pulls it, or builds it. */
+/** Resolves a container's `Image=`, which is an image name or a reference to an `.image` or `.build` quadlet. */
 export async function imageOf(reader: UnitReader, unit: UnitFile): Promise<readonly Pair[]> {
   const image = unit.last("Container", "Image");
   if (!image) return [];

@@ -11,16 +11,16 @@ import { duration, literal, type Place, secretLabel } from "../draft/mod.ts";
 import { parseDurationMs } from "../../base/mod.ts";
 import { composeSpan } from "./words.ts";
 
-/** Keys of quadlets of which compose has none, or means something else by them. */
+/** Converters for quadlet keys that compose lacks or interprets differently. */
 export const quadletKeys: KeyImports = {
-  // A name without a registry is looked for where the host's configuration says.
+  // Unlike in compose, a short image name is kept, because podman resolves it with the host's registry configuration.
   Image(it, value) {
     const place = it.set("image", it.text(value));
     imageVersion(it, value, place);
     return place;
   },
 
-  // Another quadlet builds it; the value is the command for that.
+  // The image comes from a `.build` quadlet. The value is the equivalent `podman build` command.
   Build(it, value) {
     const command = textOf(value) ?? "";
     const place = it.set("image", /--tag (\S+)/.exec(command)![1]);
@@ -63,7 +63,7 @@ export const quadletKeys: KeyImports = {
     if (milliseconds !== undefined) return it.set("restart_delay", duration(milliseconds));
   },
 
-  // The service of the pod is what starts it.
+  // `makePods()` has already added the container to its pod.
   Pod: (it) => it.node.at("requirements"),
 
   Replaces(it, value) {
@@ -92,7 +92,7 @@ function words(ownerOf: (it: Service) => Service["node"]): KeyImport {
     ownerOf(it).addArguments(...itemsOf(value).map((item): Writable => it.text(item)));
 }
 
-/** `Secret=NAME,type=env,target=VARIABLE`: a secret of podman becomes one of the cluster. */
+/** Converts a podman secret (`Secret=NAME,type=env,target=VARIABLE`) to a cluster secret. */
 function secret(it: Service, item: YamlNode): Place {
   const [name, ...rest] = (textOf(item) ?? "").split(",");
   const options = new Map(

@@ -3,24 +3,24 @@ import { mapOf, type Pair } from "../compose/mod.ts";
 import { list, text } from "./quadlet.ts";
 import type { Setting, UnitFile, UnitReader } from "./unit_file.ts";
 
-/** Networks that are made with the container, and leave nothing to say. */
+/** Network modes that are private to the container and need no `Network` node. */
 const ownNetwork = /^(private|pasta|slirp4netns)$/;
 
-/** Options of `Network=` with the names that compose has for them. */
+/** `Network=` options and their compose equivalents. */
 const optionNames: Readonly<Record<string, string>> = {
   ip: "ipv4_address",
   ip6: "ipv6_address",
   mac: "mac_address",
 };
 
-/** The networks of some quadlets, as a compose file would have them. */
+/** Translates the networks of quadlets to compose networks. */
 export class QuadletNetworks {
-  /** By their names, with what their own files say. */
+  /** The compose definitions of the networks found so far, by name. */
   readonly found = new Map<string, Pair>();
 
   constructor(readonly reader: UnitReader) {}
 
-  /** Returns on which networks a container or a pod is, and under which names. */
+  /** Returns the compose keys for a container's or pod's networks and aliases. */
   async of(unit: UnitFile, section: "Container" | "Pod"): Promise<readonly Pair[]> {
     const networks: Pair[] = [];
     for (const setting of unit.all(section, "Network")) {
@@ -46,7 +46,7 @@ export class QuadletNetworks {
     ];
   }
 
-  /** Returns what the file of a network says; one without a file was made by others. */
+  /** Translates a `.network` file. A network without a file is treated as external. */
   async #file(unit: UnitFile, name: string, stem: string, { at }: Setting): Promise<Pair> {
     const file = name.endsWith(".network") ? await this.reader.beside(unit.path, name) : undefined;
     if (!file) return external(stem, at);
@@ -63,12 +63,12 @@ export class QuadletNetworks {
   }
 }
 
-/** What was made by hand, or by others. */
+/** Returns the compose definition of an external network or volume. */
 export function external(name: string, at: YamlNode): Pair {
   return { name, at, value: mapOf([{ name: "external", at, value: text("true", at) }], at) };
 }
 
-/** Returns what `network_mode` says of a network that is none of podman's own; nothing for those. */
+/** Returns the compose `network_mode` for a `Network=` value, or `undefined` for a named podman network. */
 function modeOf(value: string): string | undefined {
   const [name] = value.split(":");
   if (name.endsWith(".container")) return `service:${name.replace(/\.container$/, "")}`;

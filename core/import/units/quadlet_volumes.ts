@@ -4,14 +4,14 @@ import { external } from "./quadlet_networks.ts";
 import { list, text } from "./quadlet.ts";
 import type { Setting, UnitFile, UnitReader } from "./unit_file.ts";
 
-/** The volumes of some quadlets, as a compose file would have them. */
+/** Translates the volumes of quadlets to compose volumes. */
 export class QuadletVolumes {
-  /** By their names, with what their own files say. */
+  /** The compose definitions of the named volumes found so far, by name. */
   readonly found = new Map<string, Pair>();
 
   constructor(readonly reader: UnitReader, readonly inPlace: boolean) {}
 
-  /** Returns what a container mounts. */
+  /** Returns the compose `volumes` key for a container's mounts. */
   async of(unit: UnitFile, settings: readonly Setting[]): Promise<readonly Pair[]> {
     const items: YamlNode[] = [];
     for (const { value, at } of settings) {
@@ -41,7 +41,10 @@ export class QuadletVolumes {
     return { name: stem, at, value: mapOf([...pairs, ...of("Driver", "driver")], at) };
   }
 
-  /** A volume stays where podman has it, with what is in it, if that is asked for. */
+  /**
+   * With `--in-place`, binds the volume's existing podman directory. Otherwise adds a note that the volume starts
+   * empty.
+   */
   #stored(file: UnitFile, stem: string, at: YamlNode): readonly Pair[] {
     if (!this.inPlace) {
       this.reader.draft.say("differs", {

@@ -2,26 +2,26 @@ import { joinPath, parentOf } from "../../base/mod.ts";
 import { type Comment, SourceText, YamlScalar } from "../../yaml/mod.ts";
 import { type Commented, type Draft, type ImportFiles, readText } from "../draft/mod.ts";
 
-/** One assignment of a unit: `Image=nginx`. */
+/** One assignment in a unit file, such as `Image=nginx`. */
 export interface Setting {
   readonly section: string;
   readonly key: string;
-  /** With specifiers such as `%n` resolved, as far as that is possible. */
+  /** The value, with specifiers such as `%n` expanded if possible. */
   readonly value: string;
-  /** Where it stands. */
+  /** The source position. */
   readonly at: YamlScalar;
 }
 
-/** A unit of systemd, or a quadlet, with its drop-ins. */
+/** A systemd unit or a quadlet, merged with its drop-ins. */
 export class UnitFile {
-  /** Its name without the ending. */
+  /** The file name without its extension. */
   readonly name: string;
 
   constructor(readonly path: string, readonly settings: readonly Setting[]) {
     this.name = path.slice(path.lastIndexOf("/") + 1).replace(/\.\w+$/, "");
   }
 
-  /** Returns the assignments of a key. An empty one takes back those before it. */
+  /** Returns the assignments of a key. As in systemd, an empty assignment resets the earlier ones. */
   all(section: string, key: string): readonly Setting[] {
     const found = this.settings.filter((each) => each.section === section && each.key === key);
     return found.slice(found.findLastIndex(({ value }) => value === "") + 1);
@@ -31,21 +31,21 @@ export class UnitFile {
     return this.all(section, key).at(-1);
   }
 
-  /** Returns all keys of a section, each once, in the order of the file. */
+  /** Returns the distinct keys of a section, in file order. */
   keys(section: string): readonly string[] {
     const names = this.settings.filter((each) => each.section === section).map(({ key }) => key);
     return [...new Set(names)];
   }
 }
 
-/** Reads units, once each, and keeps their texts for the comments. */
+/** Reads and caches unit files, and keeps their text so that comments can be carried over. */
 export class UnitReader {
   readonly texts: Commented[] = [];
   readonly #known = new Map<string, UnitFile>();
 
   constructor(readonly files: ImportFiles, readonly draft: Draft) {}
 
-  /** Returns a unit with its drop-ins, the files of the folder `NAME.d`. */
+  /** Reads a unit and its drop-ins from the folder `NAME.d`. */
   async read(path: string): Promise<UnitFile> {
     const known = this.#known.get(path);
     if (known) return known;
@@ -58,7 +58,7 @@ export class UnitReader {
     return unit;
   }
 
-  /** Returns a unit beside another one; nothing where there is none. */
+  /** Reads a unit from the same folder as `path`. Returns `undefined` if the file does not exist. */
   async beside(path: string, name: string): Promise<UnitFile | undefined> {
     const other = joinPath(parentOf(path), name);
     return await this.files.kind(other) === "file" ? await this.read(other) : undefined;
@@ -71,7 +71,7 @@ export class UnitReader {
     return settings.map((each) => ({ ...each, value: this.#resolved(each, unit) }));
   }
 
-  /** Resolves specifiers (systemd.unit(5), "Specifiers") that follow from where a unit is. */
+  /** Expands the specifiers (systemd.unit(5), "Specifiers") that can be derived from the unit's path. */
   #resolved({ value, at }: Setting, unit: string): string {
     const file = unit.slice(unit.lastIndexOf("/") + 1);
     const name = file.replace(/\.\w+$/, "");
@@ -97,7 +97,7 @@ export class UnitReader {
   }
 }
 
-/** Returns the assignments and the comments of a text in systemd's syntax. */
+/** Parses systemd unit syntax into assignments and comments. */
 export function parse(text: string, path: string) {
   const source = new SourceText(path, text);
   const settings: Setting[] = [];
@@ -118,7 +118,7 @@ export function parse(text: string, path: string) {
     const equals = line.indexOf("=");
     if (head || equals < 1) continue;
     let value = line.slice(equals + 1).trim();
-    // A backslash at the end of a line takes in the next one; comments between are passed over.
+    // A trailing backslash continues the line. Comment lines in between are skipped.
     while (value.endsWith("\\") && at + 1 < lines.length) {
       const next = lines[++at].trim();
       offset += lines[at].length + 1;

@@ -33,7 +33,7 @@ export function unitWords(text: string): readonly string[] {
   return word === undefined ? words : [...words, word];
 }
 
-/** Returns what an escape stands for, and how many characters it has after its backslash. */
+/** Decodes an escape sequence, and returns its value and its length after the backslash. */
 function escapeAt(text: string, at: number): readonly [string, number] {
   const code = /^(?:x([0-9a-fA-F]{2})|u([0-9a-fA-F]{4})|([0-7]{3}))/.exec(text.slice(at, at + 5));
   if (code) {
@@ -51,7 +51,7 @@ const units: readonly (readonly [RegExp, string])[] = [
   [/(\d)\s*(?:msec|milliseconds?)\b/g, "$1ms"],
 ];
 
-/** Returns a length of time of systemd in the words that compose has for it: `5min 20s` is `5m20s`. */
+/** Converts a systemd time span to compose syntax: `5min 20s` becomes `5m20s`. */
 export function composeSpan(text: string): string {
   const plain = units.reduce((all, [unit, short]) => all.replaceAll(unit, short), text.trim());
   return plain.replaceAll(/\s+/g, "").replace(/^(\d+)w$/, (_, weeks) => `${Number(weeks) * 7}d`);
