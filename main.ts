@@ -18,19 +18,19 @@ import {
 } from "./core/platform/terminal/mod.ts";
 import { lazyConnection } from "./core/wiring/lazy_connection.ts";
 import {
+  agentSocket,
   homeDirectory,
   isListening,
-  pathsOf,
   programName,
-  rootOf,
-  socketOf,
+  resolvePaths,
+  resolveRoot,
   startCommand,
 } from "./core/wiring/places.ts";
 import { version } from "./core/wiring/version.ts";
 
 const here = new URL("./", import.meta.url);
 
-const surroundings: Surroundings = {
+const env: Surroundings = {
   version,
   get program() {
     return programName();
@@ -57,13 +57,13 @@ const surroundings: Surroundings = {
     const context = contextOf(root);
     if (context !== undefined) return contextConnection(context);
     const user = Deno.env.get("SUDO_USER");
-    return connectToSocket(socketOf(root), { startCommand: startCommand(root), user });
+    return connectToSocket(agentSocket(root), { startCommand: startCommand(root), user });
   },
   async isAgentStarting(root) {
-    const socket = socketOf(root);
-    if (rootOf(root) !== undefined || contextOf(root) !== undefined) return false;
+    const socket = agentSocket(root);
+    if (resolveRoot(root) !== undefined || contextOf(root) !== undefined) return false;
     if (await isListening(socket)) return false;
-    const isSystem = socket === pathsOf(undefined, "system").socket;
+    const isSystem = socket === resolvePaths(undefined, "system").socket;
     const { isAgentStarting } = await import("./core/wiring/install.ts");
     return await isAgentStarting(isSystem ? "system" : "user");
   },
@@ -85,7 +85,7 @@ const surroundings: Surroundings = {
     return (await import("./core/wiring/contexts.ts")).readCertificate(certificate);
   },
   async restoreState(...given) {
-    return await (await import("./core/wiring/restore_state.ts")).restoreOwnState(...given);
+    return await (await import("./core/wiring/restore_state.ts")).restoreHostState(...given);
   },
   async join(options, say) {
     return await (await import("./core/wiring/join.ts")).join(options, say);
@@ -136,7 +136,7 @@ const surroundings: Surroundings = {
     return (await readEmbedded(here)).profiles;
   },
   async placeProfile(name, files) {
-    return await (await import("./core/wiring/editor.ts")).placeProfile(name, files);
+    return await (await import("./core/wiring/editor.ts")).cacheProfile(name, files);
   },
   startChecker(hear, onEnd) {
     const starting = import("./core/wiring/editor.ts").then((each) =>
@@ -149,7 +149,7 @@ const surroundings: Surroundings = {
 /** Returns the context that commands use, or `undefined` if they use this host's agent. */
 function contextOf(root: string | undefined): string | undefined {
   const context = Deno.env.get("KHUTULUN_CONTEXT") || userContexts().currentSync();
-  return rootOf(root) !== undefined || context === "none" ? undefined : context;
+  return resolveRoot(root) !== undefined || context === "none" ? undefined : context;
 }
 
 /** Contexts are stored in the user's XDG configuration directory, regardless of which user runs the agent. */
@@ -175,9 +175,9 @@ function contextConnection(name: string): Connection {
       name,
       text,
       Date.now(),
-      (message) => surroundings.stderr.write(`${message}\n`),
+      (message) => env.stderr.write(`${message}\n`),
     );
   });
 }
 
-Deno.exit(await runCli(Deno.args, surroundings));
+Deno.exit(await runCli(Deno.args, env));

@@ -5,8 +5,8 @@ import {
   type ServiceFlags,
   serviceFlags,
   serviceName,
-  shownAliases,
-  shownFlags,
+  serviceOutputAliases,
+  serviceOutputFlags,
 } from "./service_flags.ts";
 
 export type AdoptFlags = ServiceFlags & {
@@ -71,7 +71,7 @@ export const ejectCommand = command<EjectFlags, [string]>({
   load: async () => (await import("./commands/eject.ts")).eject,
   parameters: {
     flags: {
-      ...shownFlags,
+      ...serviceOutputFlags,
       confirm: {
         kind: "boolean",
         optional: true,
@@ -82,7 +82,7 @@ export const ejectCommand = command<EjectFlags, [string]>({
       wait: waitFlag,
       timeout: timeoutFlag,
     },
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: serviceName,
   },
 });

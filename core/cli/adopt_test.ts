@@ -2,7 +2,7 @@ import { deepEqual, equal, match } from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../tests/support/fake_agent.ts";
 import { problemsOf } from "../../tests/import/samples.ts";
 import { runInMemory } from "../../tests/support/fake_surroundings.ts";
-import { adoptedName, adoptedTemplate } from "./adopted_template.ts";
+import { deriveServiceName, generateTemplate } from "./adopted_template.ts";
 
 const agent = () => fakeAgent({ services: { outputs: () => Promise.resolve({}) } });
 const world = () => ({ connection: serveInMemory(agent()) });
@@ -49,9 +49,9 @@ Deno.test("adopt generates a valid template for any unit name and set of ports",
     { ...found, unit: "getmail@Ann.service", ports: [] },
     { ...found, container: "Shop_1", ports: ["tcp/80"] },
   ];
-  deepEqual(cases.map(adoptedName), ["nginx", "http", "getmail-ann", "shop-1"]);
+  deepEqual(cases.map(deriveServiceName), ["nginx", "http", "getmail-ann", "shop-1"]);
   for (const each of cases) {
-    const template = adoptedTemplate(each, adoptedName(each));
+    const template = generateTemplate(each, deriveServiceName(each));
     deepEqual(await problemsOf(template), [], template);
   }
 });

@@ -10,22 +10,22 @@ const knownPorts: Readonly<Record<string, string>> = {
 };
 
 /** Derives a valid service name from the name of the unit or container. */
-export function adoptedName({ container, unit }: FoundService): string {
+export function deriveServiceName({ container, unit }: FoundService): string {
   const name = container ?? unit!.replace(/\.service$/, "");
   const plain = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-").replaceAll(/^-+|-+$/g, "");
   return plain.slice(0, 50).replace(/-$/, "") || "adopted";
 }
 
 /** Returns the listening ports (`tcp/80`), keyed by the name of their `Port` node. */
-export function adoptedPorts({ ports }: FoundService): ReadonlyMap<string, string> {
+export function namedPorts({ ports }: FoundService): ReadonlyMap<string, string> {
   return new Map(
     ports.map((key) => [knownPorts[key] ?? key.replace("tcp/", "port-").replace("/", "-"), key]),
   );
 }
 
 /** Generates the template that describes a running unit or container, pinned to its current host. */
-export function adoptedTemplate(found: FoundService, name: string): string {
-  const ports = [...adoptedPorts(found)].map(([node, key]): [string, string] =>
+export function generateTemplate(found: FoundService, name: string): string {
+  const ports = [...namedPorts(found)].map(([node, key]): [string, string] =>
     node === name ? [`${node}-port`, key] : [node, key]
   );
   const subject = found.unit === undefined

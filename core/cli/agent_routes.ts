@@ -18,9 +18,9 @@ type SeedFlags = SeedOptions & { readonly install?: boolean };
 export const seedCommand = command<SeedFlags, []>({
   brief: "Run the agent of this host, and create a cluster if the host has none",
   load: async () => {
-    const { seedAndInstall, seedHere } = await import("./commands/install.ts");
+    const { seedAndInstall, seedInForeground } = await import("./commands/install.ts");
     return async (it, { install, ...options }) =>
-      install ? await seedAndInstall(it, options) : await seedHere(it, options);
+      install ? await seedAndInstall(it, options) : await seedInForeground(it, options);
   },
   parameters: {
     flags: {

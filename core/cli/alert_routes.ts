@@ -11,8 +11,11 @@ import {
 
 export type AddAlertFlags = AgentFlags & OutputFlags & Omit<Receiver, "name">;
 
-const listed = { flags: { root: rootFlag, output: outputFlag }, aliases: { o: "output" } } as const;
-const named = {
+const listParameters = {
+  flags: { root: rootFlag, output: outputFlag },
+  aliases: { o: "output" },
+} as const;
+const receiverName = {
   kind: "tuple",
   parameters: [{ parse: parseLabel, placeholder: "NAME", brief: "Name of the receiver" }],
 } as const;
@@ -26,9 +29,9 @@ const add = command<AddAlertFlags, [string]>({
   ].join(" "),
   load: async () => (await import("./commands/alerts.ts")).addReceiver,
   parameters: {
-    ...listed,
+    ...listParameters,
     flags: {
-      ...listed.flags,
+      ...listParameters.flags,
       command: textFlag("COMMAND", "Run this line with sh"),
       mail: { ...textFlag("ADDRESS", "Send mail with sendmail (repeatable)"), variadic: true },
       from: textFlag("ADDRESS", "With --mail: use this sender"),
@@ -53,7 +56,7 @@ const add = command<AddAlertFlags, [string]>({
         parse: parseQuiet,
       },
     },
-    positional: named,
+    positional: receiverName,
   },
 });
 
@@ -64,17 +67,17 @@ export const alertRoutes = group({
     list: command<AgentFlags & OutputFlags, []>({
       brief: "List receivers, and whether messages reach them",
       load: async () => (await import("./commands/alerts.ts")).listReceivers,
-      parameters: listed,
+      parameters: listParameters,
     }),
     test: command<AgentFlags, [string]>({
       brief: "Send a test message from this host",
       load: async () => (await import("./commands/alerts.ts")).testReceiver,
-      parameters: { flags: { root: rootFlag }, positional: named },
+      parameters: { flags: { root: rootFlag }, positional: receiverName },
     }),
     remove: command<AgentFlags, [string]>({
       brief: "Remove a receiver",
       load: async () => (await import("./commands/alerts.ts")).removeReceiver,
-      parameters: { flags: { root: rootFlag }, positional: named },
+      parameters: { flags: { root: rootFlag }, positional: receiverName },
     }),
   },
 });

@@ -15,7 +15,7 @@ import { usageOf, type UsageParameters } from "./usage.ts";
 
 /** The context that the argument parser passes to a command. */
 export interface CliContext extends CommandContext {
-  readonly surroundings: Surroundings;
+  readonly env: Surroundings;
   /** During shell completion: the words before the word being completed. */
   readonly typed?: readonly string[];
   /** Set when the command has finished. */
@@ -24,7 +24,7 @@ export interface CliContext extends CommandContext {
 
 /** A command's implementation. It returns the exit code, which defaults to 0. Thrown problems are printed. */
 export type Action<Flags, Args extends BaseArgs> = (
-  it: Surroundings,
+  env: Surroundings,
   flags: Flags,
   ...args: Args
 ) => Promise<number | void>;
@@ -51,8 +51,8 @@ export function command<
       const action = await parts.load();
       return async function (this: CliContext, flags: Flags, ...args: Args) {
         this.exitCode = await runAction(
-          this.surroundings,
-          () => action(this.surroundings, flags, ...args),
+          this.env,
+          () => action(this.env, flags, ...args),
         );
       };
     },

@@ -20,7 +20,7 @@ export const completionRoutes = group({
     words: command<NoFlags, string[]>({
       brief: "Print proposals for the last word, for completion scripts",
       usage: ["-- WORD..."],
-      load: async () => (await import("./commands/completion.ts")).proposeWords,
+      load: async () => (await import("./commands/completion.ts")).printCompletions,
       parameters: {
         positional: {
           kind: "array",

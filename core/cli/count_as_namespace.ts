@@ -7,10 +7,10 @@ import { withAgent } from "./with_agent.ts";
  * the value is a number and no such namespace exists.
  */
 export async function isCountAsNamespace(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags & NamespaceFlags,
 ): Promise<boolean> {
   if (!/^\d+$/.test(flags.namespace ?? "")) return false;
-  const all = await withAgent(it, flags, (client) => client.call("namespaces", {}));
+  const all = await withAgent(env, flags, (client) => client.call("namespaces", {}));
   return !all.some(({ name }) => name === flags.namespace);
 }

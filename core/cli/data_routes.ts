@@ -131,7 +131,7 @@ const restore = command<RestoreFlags, [string, string?]>({
   },
 });
 
-const exported = command<ExportFlags, [string, string]>({
+const exportCommand = command<ExportFlags, [string, string]>({
   brief: "Export a directory of a service as a tar file",
   usage: ["SERVICE DIRECTORY --to FILE"],
   details: [
@@ -177,7 +177,7 @@ const backup = command<BackupFlags, [string, string?]>({
   brief: "Back up the data of a service now, as its Backup policies say",
   details:
     "Programs that use it may be stopped meanwhile. For the policy: khutulun type show Backup",
-  load: async () => (await import("./commands/backups.ts")).makeBackup,
+  load: async () => (await import("./commands/backups.ts")).createDataBackup,
   parameters: {
     flags: {
       ...flags,
@@ -197,7 +197,7 @@ const backup = command<BackupFlags, [string, string?]>({
   },
 });
 
-const listed = {
+const listParameters = {
   flags: { ...flags, watch: watchFlag },
   aliases: { ...aliases, w: "watch" },
   positional: {
@@ -246,15 +246,15 @@ export const dataRoutes = group({
     list: command<DataFlags & WatchFlags, [string?]>({
       brief: "List the data of services with its host, state and path",
       load: async () => (await import("./commands/data.ts")).listData,
-      parameters: listed,
+      parameters: listParameters,
     }),
     backup,
     backups: command<DataFlags & WatchFlags, [string?]>({
       brief: "List backups with their age, and when the next is due",
       load: async () => (await import("./commands/backups.ts")).listBackups,
-      parameters: listed,
+      parameters: listParameters,
     }),
-    export: exported,
+    export: exportCommand,
     restore,
     purge,
   },

@@ -14,20 +14,20 @@ import {
   type DeleteFlags,
   type DeployFlags,
   dryRunFlag,
-  madeAliases,
-  madeFlags,
   nameAndTemplate,
   type PlanFlags,
   type PlannedFlags,
   plannedFlags,
   type RollbackFlags,
+  rolloutFlags,
   serviceAliases,
   type ServiceFlags,
   serviceFlags,
   serviceName,
-  shownAliases,
-  shownFlags,
-  turnFlags,
+  serviceOutputAliases,
+  serviceOutputFlags,
+  templateAliases,
+  templateFlags,
   type UpdateFlags,
 } from "./service_flags.ts";
 
@@ -37,7 +37,7 @@ export const plan = command<PlanFlags, [string, string?]>({
   load: async () => (await import("./commands/plan.ts")).planService,
   parameters: {
     flags: {
-      ...madeFlags,
+      ...templateFlags,
       save: {
         kind: "parsed",
         parse: String,
@@ -46,7 +46,7 @@ export const plan = command<PlanFlags, [string, string?]>({
         brief: "Save the plan to a file for service deploy --plan",
       },
     },
-    aliases: madeAliases,
+    aliases: templateAliases,
     positional: nameAndTemplate,
   },
 });
@@ -65,7 +65,7 @@ export const deploy = command<DeployFlags, [string, string?]>({
   load: async () => (await import("./commands/deploy.ts")).deployService,
   parameters: {
     flags: {
-      ...madeFlags,
+      ...templateFlags,
       dryRun: dryRunFlag,
       plan: {
         kind: "parsed",
@@ -74,12 +74,12 @@ export const deploy = command<DeployFlags, [string, string?]>({
         placeholder: "FILE",
         brief: "Deploy a plan from service plan --save; fails if anything has changed since",
       },
-      ...turnFlags,
+      ...rolloutFlags,
       confirm: confirmEmptyFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
     },
-    aliases: madeAliases,
+    aliases: templateAliases,
     positional: nameAndTemplate,
   },
 });
@@ -95,14 +95,14 @@ export const update = command<UpdateFlags, [string, string?]>({
   load: async () => (await import("./commands/deploy.ts")).updateService,
   parameters: {
     flags: {
-      ...madeFlags,
+      ...templateFlags,
       dryRun: dryRunFlag,
-      ...turnFlags,
+      ...rolloutFlags,
       confirm: confirmEmptyFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
     },
-    aliases: madeAliases,
+    aliases: templateAliases,
     positional: nameAndTemplate,
   },
 });
@@ -114,7 +114,7 @@ export const scale = command<PlannedFlags, [string, ...string[]]>({
   load: async () => (await import("./commands/deploy.ts")).scaleService,
   parameters: {
     flags: plannedFlags,
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: {
       kind: "array",
       minimum: 2,
@@ -132,7 +132,7 @@ export const rollback = command<RollbackFlags, [string]>({
   load: async () => (await import("./commands/history.ts")).rollbackService,
   parameters: {
     flags: {
-      ...shownFlags,
+      ...serviceOutputFlags,
       to: {
         kind: "parsed",
         parse: parseCount,
@@ -146,7 +146,7 @@ export const rollback = command<RollbackFlags, [string]>({
       wait: waitFlag,
       timeout: timeoutFlag,
     },
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: serviceName,
   },
 });
@@ -171,7 +171,7 @@ export const remove = command<DeleteFlags, [string]>({
   load: async () => (await import("./commands/deploy.ts")).deleteService,
   parameters: {
     flags: {
-      ...shownFlags,
+      ...serviceOutputFlags,
       forget: {
         kind: "parsed",
         parse: parseLabel,
@@ -197,7 +197,7 @@ export const remove = command<DeleteFlags, [string]>({
       wait: waitFlag,
       timeout: timeoutFlag,
     },
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: serviceName,
   },
 });

@@ -117,7 +117,7 @@ export function parseTimeout(text: string): number {
 }
 
 /** Parses a duration into milliseconds, allowing `0s`. */
-export function parseSpan(text: string): number {
+export function parseDurationOrZero(text: string): number {
   return parseDurationMs(text) === 0 ? 0 : parseTimeout(text);
 }
 

@@ -19,32 +19,36 @@ import type { Surroundings } from "./surroundings.ts";
  * Throws on failure or timeout. Prints new data-loss warnings and appends them to `problems`.
  */
 export async function followChange(
-  it: Surroundings,
+  env: Surroundings,
   flags: ServiceFlags & WaitFlags,
   ref: ServiceRef,
   { generation, problems }: { readonly generation: number; readonly problems: Problem[] },
 ): Promise<"settled" | "waiting" | "interrupted"> {
   const input = { path: { namespace: ref.namespace, name: ref.service }, query: { generation } };
   let last: Progress | undefined;
-  const end = await showProgress(it, flags, async ({ client, signal, answered }, view) => {
-    for await (const progress of client.stream("follow", input, signal, answered)) {
-      last = progress;
-      const { problem: found } = progress;
-      if (found?.code === "AGENT_DATA_UNKEPT") {
-        if (problems.some(({ what }) => what === found.what)) continue;
-        problems.push(found);
-        view.clear();
-        await printProblems(it, [found]);
-        continue;
+  const end = await showProgress(
+    env,
+    flags,
+    async ({ client, signal, markConnected: answered }, view) => {
+      for await (const progress of client.stream("follow", input, signal, answered)) {
+        last = progress;
+        const { problem: found } = progress;
+        if (found?.code === "AGENT_DATA_UNKEPT") {
+          if (problems.some(({ what }) => what === found.what)) continue;
+          problems.push(found);
+          view.clear();
+          await printProblems(env, [found]);
+          continue;
+        }
+        if (progress.kind === "step" || progress.kind === "phase") view.show(progress);
+        if (progress.kind === "failed") throw notReady(ref, progress);
       }
-      if (progress.kind === "step" || progress.kind === "phase") view.show(progress);
-      if (progress.kind === "failed") throw notReady(ref, progress);
-    }
-  });
+    },
+  );
   if (end === "interrupted") return "interrupted";
   if (end === "done") {
     if (last?.kind !== "settled" || last.done >= last.total) return "settled";
-    it.stderr.write(`${last.message}\n`);
+    env.stderr.write(`${last.message}\n`);
     return "waiting";
   }
   fail("CLI_TIMEOUT", {

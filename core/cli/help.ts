@@ -10,18 +10,20 @@ export interface HelpParts {
 }
 
 /** Options that nearly every command takes. The help lists them last. */
-const common = ["namespace", "output", "root"];
+const commonOptions = ["namespace", "output", "root"];
 
 export function commandHelp(
   parts: HelpParts,
   { flags = {}, aliases = {}, positional }: UsageParameters,
 ): string {
   const letters = Object.entries(aliases);
-  const own = Object.entries(flags).filter(([name]) => !common.includes(name));
-  const others = common.flatMap((name) => name in flags ? [[name, flags[name]] as const] : []);
-  const options = [...own, ...others].map(([name, flag]): Row => {
+  const specific = Object.entries(flags).filter(([name]) => !commonOptions.includes(name));
+  const others = commonOptions.flatMap((name) =>
+    name in flags ? [[name, flags[name]] as const] : []
+  );
+  const options = [...specific, ...others].map(([name, flag]): Row => {
     const letter = letters.find(([, each]) => each === name)?.[0];
-    return [`${letter ? `-${letter}, ` : "    "}${optionOf(name, flag)}`, describeFlag(flag)];
+    return [`${letter ? `-${letter}, ` : "    "}${formatOption(name, flag)}`, describeFlag(flag)];
   });
   const given = positional?.kind === "tuple"
     ? positional.parameters
@@ -60,18 +62,18 @@ function section(title: string, rows: readonly Row[]): string {
   }`;
 }
 
-function optionOf(name: string, { kind, placeholder, withNegated = true }: UsageFlag): string {
+function formatOption(name: string, { kind, placeholder, withNegated = true }: UsageFlag): string {
   const word = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   if (kind === "boolean") return withNegated ? `--[no-]${word}` : `--${word}`;
   return `--${word} ${placeholder ?? (kind === "enum" ? "FORMAT" : "VALUE")}`;
 }
 
 /** Returns an option's description, with its allowed values and its default. */
-function describeFlag({ kind, brief = "", values = [], default: standard }: UsageFlag): string {
+function describeFlag({ kind, brief = "", values = [], default: defaultValue }: UsageFlag): string {
   if (kind === "enum") {
-    const words = values.map((each) => each === standard ? `${each} (default)` : each);
+    const words = values.map((each) => each === defaultValue ? `${each} (default)` : each);
     return `${brief}: ${words.slice(0, -1).join(", ")} or ${words.at(-1)}`;
   }
-  if (standard === undefined) return brief;
-  return `${brief} (default${kind === "boolean" ? "" : `: ${standard}`})`;
+  if (defaultValue === undefined) return brief;
+  return `${brief} (default${kind === "boolean" ? "" : `: ${defaultValue}`})`;
 }

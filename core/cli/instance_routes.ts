@@ -16,9 +16,9 @@ import {
   plannedFlags,
   serviceAliases,
   serviceFlags,
+  serviceOutputAliases,
+  serviceOutputFlags,
   serviceParameter,
-  shownAliases,
-  shownFlags,
 } from "./service_flags.ts";
 
 export const move = command<MoveFlags, [string, string]>({
@@ -30,7 +30,7 @@ export const move = command<MoveFlags, [string, string]>({
   load: async () => (await import("./commands/move.ts")).moveInstance,
   parameters: {
     flags: {
-      ...shownFlags,
+      ...serviceOutputFlags,
       to: {
         kind: "parsed",
         parse: String,
@@ -55,7 +55,7 @@ export const move = command<MoveFlags, [string, string]>({
       wait: waitFlag,
       timeout: { ...timeoutFlag, default: "1d" },
     },
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: {
       kind: "tuple",
       parameters: [
@@ -93,7 +93,7 @@ export const restart = command<PlannedFlags, [string, ...string[]]>({
   load: async () => (await import("./commands/deploy.ts")).restartService,
   parameters: {
     flags: plannedFlags,
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: instancesParameter,
   },
 });
@@ -108,7 +108,7 @@ export const stop = command<PlannedFlags, [string, ...string[]]>({
   load: async () => (await import("./commands/stop.ts")).stopService,
   parameters: {
     flags: plannedFlags,
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: instancesParameter,
   },
 });
@@ -119,7 +119,7 @@ export const start = command<PlannedFlags, [string, ...string[]]>({
   load: async () => (await import("./commands/stop.ts")).startService,
   parameters: {
     flags: plannedFlags,
-    aliases: shownAliases,
+    aliases: serviceOutputAliases,
     positional: instancesParameter,
   },
 });

@@ -4,9 +4,9 @@ import { type AgentFlags, type NamespaceFlags, type OutputFlags, timeoutFlag } f
 import type { WatchFlags } from "./flags.ts";
 import {
   type ServiceFlags,
+  serviceOutputAliases,
+  serviceOutputFlags,
   serviceParameter,
-  shownAliases,
-  shownFlags,
   watchedService,
 } from "./service_flags.ts";
 
@@ -57,7 +57,7 @@ export const jobRoutes = group({
       load: async () => (await actions()).runJob,
       parameters: {
         flags: {
-          ...shownFlags,
+          ...serviceOutputFlags,
           wait: {
             kind: "boolean",
             optional: true,
@@ -66,14 +66,18 @@ export const jobRoutes = group({
           },
           timeout: { ...timeoutFlag, default: "1d" },
         },
-        aliases: shownAliases,
+        aliases: serviceOutputAliases,
         positional: jobOfService,
       },
     }),
     cancel: command<ServiceFlags & OutputFlags, [string, string]>({
       brief: "Cancel the current run of a job",
       load: async () => (await actions()).cancelJob,
-      parameters: { flags: shownFlags, aliases: shownAliases, positional: jobOfService },
+      parameters: {
+        flags: serviceOutputFlags,
+        aliases: serviceOutputAliases,
+        positional: jobOfService,
+      },
     }),
     history: command<ServiceFlags & OutputFlags & WatchFlags, [string, string]>({
       brief: "List the last 50 runs of a job, oldest first",

@@ -7,13 +7,13 @@ const requestBytesMax = 64 * 1024 * 1024;
 const filesMax = 2_000;
 
 /** Smaller files always stay in the request, and are never pre-uploaded. */
-const aheadBytesMin = 1024 * 1024;
+const preUploadBytesMin = 1024 * 1024;
 
 /** Files of at least this size are streamed instead of held in memory. */
 export const largeBytesMin = 8 * 1024 * 1024;
 
 /** The chunk size for reading and sending large files. */
-export const pieceBytes = 4 * 1024 * 1024;
+export const chunkBytes = 4 * 1024 * 1024;
 
 /** A file's bytes, or a reader for a large file. */
 export type Content = Uint8Array | LargeContent;
@@ -24,7 +24,7 @@ export interface PackedFile {
 }
 
 /** A large file that must be sent to the agent before the request that refers to it by digest. */
-export interface FileAhead {
+export interface PreUpload {
   readonly name: string;
   readonly digest: string;
   readonly executable: boolean;
@@ -34,23 +34,23 @@ export interface FileAhead {
 /** Encodes files, keyed by package path, for a request. Also returns the large files that must be pre-uploaded. */
 export async function packFiles(
   files: ReadonlyMap<string, PackedFile>,
-): Promise<{ readonly files: Upload["files"]; readonly ahead: readonly FileAhead[] }> {
+): Promise<{ readonly files: Upload["files"]; readonly ahead: readonly PreUpload[] }> {
   const totalBytes = [...files.values()].reduce((sum, { content }) => sum + sizeOf(content), 0);
-  const isAhead = (path: string, content: Content) =>
-    totalBytes > requestBytesMax && sizeOf(content) >= aheadBytesMin && !/\.ya?ml$/i.test(path);
+  const needsPreUpload = (path: string, content: Content) =>
+    totalBytes > requestBytesMax && sizeOf(content) >= preUploadBytesMin && !/\.ya?ml$/i.test(path);
   const packed: Record<string, Upload["files"][string]> = {};
-  const ahead: FileAhead[] = [];
-  let bytesHere = 0;
+  const ahead: PreUpload[] = [];
+  let inlineBytes = 0;
   for (const [path, { content, executable }] of files) {
-    if (isAhead(path, content)) {
+    if (needsPreUpload(path, content)) {
       const large = content instanceof Uint8Array ? largeContent(content) : content;
       const digest = await digestOf(large);
       ahead.push({ name: path, digest, executable, content: large });
       packed[path] = { digest, executable };
       continue;
     }
-    bytesHere += sizeOf(content);
-    checkBounds(bytesHere, files.size);
+    inlineBytes += sizeOf(content);
+    checkBounds(inlineBytes, files.size);
     const bytes = content instanceof Uint8Array
       ? content
       : await content.readPart(0, content.sizeBytes);
@@ -64,7 +64,7 @@ export async function packFiles(
  * pre-uploaded.
  */
 export function checkContents(contents: ReadonlyMap<string, Content>): void {
-  const here = [...contents.values()].filter((each) => sizeOf(each) < aheadBytesMin);
+  const here = [...contents.values()].filter((each) => sizeOf(each) < preUploadBytesMin);
   checkBounds(here.reduce((sum, each) => sum + sizeOf(each), 0), contents.size);
 }
 
@@ -84,7 +84,7 @@ function checkBounds(bytes: number, files: number): void {
 export async function digestOf({ sizeBytes, readPart }: LargeContent): Promise<string> {
   const { createHash } = await import("node:crypto");
   const hash = createHash("sha256");
-  for (let at = 0; at < sizeBytes; at += pieceBytes) hash.update(await readPart(at, pieceBytes));
+  for (let at = 0; at < sizeBytes; at += chunkBytes) hash.update(await readPart(at, chunkBytes));
   return `sha256:${hash.digest("hex")}`;
 }
 

@@ -10,31 +10,31 @@ import { noSuchPath, readFolder } from "./upload.ts";
 const windowBytes = 256 * 1024;
 
 /** Whether a path is an archive, or a folder with the layout of a CSAR archive. */
-export async function isPackage(it: Surroundings, path: string): Promise<boolean> {
+export async function isPackage(env: Surroundings, path: string): Promise<boolean> {
   if (/\.(csar|zip|tar|tar\.gz|tgz)$/i.test(path.replace(/[?#].*$/, ""))) return true;
-  if (isUrl(path) || (await it.files.stat(path))?.kind !== "directory") return false;
+  if (isUrl(path) || (await env.files.stat(path))?.kind !== "directory") return false;
   for (const meta of ["TOSCA.meta", "TOSCA-Metadata/TOSCA.meta"]) {
-    if ((await it.files.stat(joinPath(path, meta)))?.kind === "file") return true;
+    if ((await env.files.stat(joinPath(path, meta)))?.kind === "file") return true;
   }
   return false;
 }
 
 /** Opens an archive or a CSAR folder. A local archive is read lazily. */
-export async function openPackage(it: Surroundings, remote: RemoteFiles, path: string) {
+export async function openPackage(env: Surroundings, remote: RemoteFiles, path: string) {
   const { openArchive, openArchiveFrom, openFolder } = await import("../tosca/mod.ts");
-  if (isUrl(path)) return opened(await openArchive(await remote.require(path), path));
-  const info = await it.files.stat(path) ?? noSuchPath(path);
+  if (isUrl(path)) return unwrap(await openArchive(await remote.require(path), path));
+  const info = await env.files.stat(path) ?? noSuchPath(path);
   if (info.kind === "file") {
-    return opened(await openArchiveFrom(sourceOf(it, path, info.sizeBytes), path));
+    return unwrap(await openArchiveFrom(bufferedSource(env, path, info.sizeBytes), path));
   }
   const folder = normalPath(path);
   const contents = new Map(
-    [...await readFolder(it, folder)].map(([file, bytes]) => [
+    [...await readFolder(env, folder)].map(([file, bytes]) => [
       folder === "" ? file : file.slice(folder.length + 1),
       bytes,
     ]),
   );
-  return opened(await openFolder(contents, path));
+  return unwrap(await openFolder(contents, path));
 }
 
 /** Extracts all files of an opened archive into memory. */
@@ -49,16 +49,16 @@ export async function unpackPackage(
 }
 
 /** Gives random access to a local archive, with a read-ahead buffer because most reads are close together. */
-function sourceOf(it: Surroundings, path: string, length: number): ArchiveSource {
+function bufferedSource(env: Surroundings, path: string, length: number): ArchiveSource {
   let window: { offset: number; bytes: Uint8Array } = { offset: 0, bytes: new Uint8Array() };
   return {
     length,
     async read(offset, count) {
-      if (count > windowBytes) return await it.files.readPart(path, offset, count);
+      if (count > windowBytes) return await env.files.readPart(path, offset, count);
       const { bytes } = window;
       const isInside = offset >= window.offset && offset + count <= window.offset + bytes.length;
       if (!isInside) {
-        window = { offset, bytes: await it.files.readPart(path, offset, windowBytes) };
+        window = { offset, bytes: await env.files.readPart(path, offset, windowBytes) };
       }
       const at = offset - window.offset;
       return window.bytes.subarray(at, at + count);
@@ -66,7 +66,7 @@ function sourceOf(it: Surroundings, path: string, length: number): ArchiveSource
   };
 }
 
-function opened<T>({ value, problems }: Outcome<T | undefined>): T {
+function unwrap<T>({ value, problems }: Outcome<T | undefined>): T {
   if (value === undefined) throw new ProblemsError(problems);
   return value;
 }

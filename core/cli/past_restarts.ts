@@ -5,53 +5,57 @@ import type { Surroundings } from "./surroundings.ts";
 import { withAgent, withAgentNow } from "./with_agent.ts";
 
 /** The delay before reconnecting to an unreachable agent. */
-const againMs = 1_000;
+const retryDelayMs = 1_000;
 
-export interface Turn {
+export interface Attempt {
   readonly client: Client;
   readonly signal: AbortSignal;
   /** Call this after each response, to mark the agent as reachable. */
-  readonly answered: () => void;
+  readonly markConnected: () => void;
 }
 
 /** Called once with the reason when the agent becomes unreachable, and with `undefined` when it is reachable again. */
-export type Say = (why: string | undefined) => void;
+export type ConnectionListener = (why: string | undefined) => void;
 
 /**
  * Runs a long-lived action against the agent, and restarts the action after a transient failure such as an agent
  * restart. A failure before the first response is thrown.
  */
-export async function pastRestarts(
-  it: Surroundings,
+export async function withReconnect(
+  env: Surroundings,
   flags: AgentFlags,
   signal: AbortSignal,
-  turn: (turn: Turn) => Promise<void>,
-  say: Say = tellOf(it),
+  action: (action: Attempt) => Promise<void>,
+  onConnectionChange: ConnectionListener = connectionReporter(env),
 ): Promise<void> {
   let hasAnswered = false;
-  let isAway = false;
+  let isDisconnected = false;
   const answered = () => {
-    if (isAway) say(undefined);
-    isAway = false;
+    if (isDisconnected) onConnectionChange(undefined);
+    isDisconnected = false;
     hasAnswered = true;
   };
   while (!signal.aborted) {
     try {
-      const ask = hasAnswered ? withAgentNow : withAgent;
-      return await ask(it, flags, (client) => turn({ client, signal, answered }));
+      const connect = hasAnswered ? withAgentNow : withAgent;
+      return await connect(
+        env,
+        flags,
+        (client) => action({ client, signal, markConnected: answered }),
+      );
     } catch (error) {
       if (signal.aborted) return;
       const problems = toProblems(error, "continue");
-      if (!hasAnswered || !isPassing(problems)) throw error;
-      if (!isAway) say(problems[0].what);
-      isAway = true;
-      await pause(againMs, signal);
+      if (!hasAnswered || !isTransient(problems)) throw error;
+      if (!isDisconnected) onConnectionChange(problems[0].what);
+      isDisconnected = true;
+      await pause(retryDelayMs, signal);
     }
   }
 }
 
 /** Whether a retry may succeed: the agent or its shared storage is unreachable. */
-function isPassing(problems: readonly Problem[]): boolean {
+function isTransient(problems: readonly Problem[]): boolean {
   return ["unreachable", "unavailable"].includes(problemKind(problems[0]));
 }
 
@@ -68,9 +72,9 @@ export async function pause(durationMs: number, signal: AbortSignal): Promise<vo
 }
 
 /** Returns a listener that reports a lost or restored agent connection on stderr. */
-export function tellOf(it: Surroundings): Say {
+export function connectionReporter(env: Surroundings): ConnectionListener {
   return (why) =>
-    it.stderr.write(
+    env.stderr.write(
       why === undefined ? "The agent answers again\n" : `${why}. Waiting for the agent\n`,
     );
 }

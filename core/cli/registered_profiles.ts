@@ -12,30 +12,30 @@ interface Sources {
  * cluster. Without an agent, the first result is returned.
  */
 export async function withProfiles<S extends Sources, T extends { problems: readonly Problem[] }>(
-  it: Surroundings,
+  env: Surroundings,
   sources: S,
   read: (sources: S) => Promise<T>,
 ): Promise<T> {
   const answer = await read(sources);
   if (!answer.problems.some(({ code }) => code === "TOSCA_PROFILE_UNKNOWN")) return answer;
-  const registered = await registeredProfiles(it);
+  const registered = await registeredProfiles(env);
   const known = new Set(sources.profiles.map(({ name }) => name));
   const more = registered.filter(({ name }) => !known.has(name));
   if (more.length === 0) return answer;
   return await read({ ...sources, profiles: [...sources.profiles, ...more] });
 }
 
-async function registeredProfiles(it: Surroundings): Promise<readonly ProfileSource[]> {
-  const found = await registeredFiles(it);
+async function registeredProfiles(env: Surroundings): Promise<readonly ProfileSource[]> {
+  const found = await registeredFiles(env);
   const { findProfiles } = await import("../tosca/mod.ts");
   return [...found].flatMap(([name, files]) => findProfiles(files, { prefix: `${name}/` }));
 }
 
 /** Fetches the files of the profiles registered in the cluster. Returns an empty map if no agent responds. */
 export async function registeredFiles(
-  it: Surroundings,
+  env: Surroundings,
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>> {
-  const client = new Client(it.connect(undefined));
+  const client = new Client(env.connect(undefined));
   try {
     const found = await client.call("profiles", { query: {} });
     return new Map(found.map(({ name, files }) => [

@@ -15,12 +15,12 @@ export function isUrl(word: string): boolean {
 
 /** Downloads and caches remote files. Prints each file's digest, because the content behind a URL can change. */
 export class RemoteFiles {
-  readonly #it: Surroundings;
+  readonly #env: Surroundings;
   readonly #found = new Map<string, Uint8Array | { readonly failure: string }>();
   #leftBytes = limits.bytesMax;
 
-  constructor(it: Surroundings) {
-    this.#it = it;
+  constructor(env: Surroundings) {
+    this.#env = env;
   }
 
   /** Returns a file's bytes, or `undefined` if the download failed; `failure()` has the reason. */
@@ -34,10 +34,10 @@ export class RemoteFiles {
   async readAny(url: string): Promise<Content | undefined> {
     const known = this.#found.get(url);
     if (known instanceof Uint8Array) return known;
-    const found = await this.#it.downloadLarge(url, largeLimits);
+    const found = await this.#env.downloadLarge(url, largeLimits);
     if ("failure" in found) return void this.#found.set(url, found);
     const { sizeBytes, readPart } = found;
-    this.#tell(url, sizeBytes, await digestOf(found));
+    this.#report(url, sizeBytes, await digestOf(found));
     return sizeBytes < largeBytesMin ? await readPart(0, sizeBytes) : found;
   }
 
@@ -63,15 +63,15 @@ export class RemoteFiles {
       return { failure: `more than ${limits.filesMax} files would be fetched` };
     }
     const { timeoutMs } = limits;
-    const answer = await this.#it.download(url, { timeoutMs, bytesMax: this.#leftBytes });
+    const answer = await this.#env.download(url, { timeoutMs, bytesMax: this.#leftBytes });
     if ("failure" in answer) return answer;
     this.#leftBytes -= answer.bytes.length;
     const digest = await crypto.subtle.digest("SHA-256", answer.bytes as Uint8Array<ArrayBuffer>);
-    this.#tell(url, answer.bytes.length, `sha256:${new Uint8Array(digest).toHex()}`);
+    this.#report(url, answer.bytes.length, `sha256:${new Uint8Array(digest).toHex()}`);
     return answer.bytes;
   }
 
-  #tell(url: string, sizeBytes: number, digest: string): void {
-    this.#it.stderr.write(`fetched ${url} (${sizeBytes} bytes, ${digest})\n`);
+  #report(url: string, sizeBytes: number, digest: string): void {
+    this.#env.stderr.write(`fetched ${url} (${sizeBytes} bytes, ${digest})\n`);
   }
 }

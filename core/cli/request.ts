@@ -15,40 +15,42 @@ export interface SourcedRequest {
 
 /** Builds a deploy request from the template argument and the input flags. */
 export async function buildRequest(
-  it: Surroundings,
+  env: Surroundings,
   ref: ServiceRef,
   template: string | undefined,
   flags: InputFlags,
 ): Promise<SourcedRequest> {
-  const inputs = await readInputs(it, flags);
+  const inputs = await readInputs(env, flags);
   const asked = Object.keys(inputs).length > 0 ? { inputs } : {};
   if (template === undefined) return { ref, body: asked };
-  if (!await isPath(it, template)) return { ref, body: { ...asked, template: { name: template } } };
-  const source = await uploadTemplate(it, template);
+  if (!await isPath(env, template)) {
+    return { ref, body: { ...asked, template: { name: template } } };
+  }
+  const source = await uploadTemplate(env, template);
   return { ref, body: { ...asked, template: { upload: source.upload } }, source };
 }
 
 /** Template inputs, with the YAML nodes of the inputs that came from a file. */
-export interface WrittenInputs {
+export interface LocatedInputs {
   readonly inputs: JsonObject;
   readonly inputNodes: ReadonlyMap<string, YamlNode>;
 }
 
 /** Merges the inputs from `--inputs FILE` and `--input`. `--input` takes precedence. */
-export async function readInputs(it: Surroundings, flags: InputFlags): Promise<JsonObject> {
-  return (await readWrittenInputs(it, flags)).inputs;
+export async function readInputs(env: Surroundings, flags: InputFlags): Promise<JsonObject> {
+  return (await readLocatedInputs(env, flags)).inputs;
 }
 
 /** Like `readInputs()`, but also returns source positions for error messages. */
-export async function readWrittenInputs(
-  it: Surroundings,
+export async function readLocatedInputs(
+  env: Surroundings,
   flags: InputFlags,
-): Promise<WrittenInputs> {
+): Promise<LocatedInputs> {
   const inputs: Record<string, Json> = {};
   const inputNodes = new Map<string, YamlNode>();
   if (flags.inputs) {
     const { toJson } = await import("../yaml/mod.ts");
-    const root = await readInputsFile(it, flags.inputs);
+    const root = await readInputsFile(env, flags.inputs);
     if (root) Object.assign(inputs, toJson(root));
     for (const { key, value } of root?.entries ?? []) {
       if (key.kind === "scalar") inputNodes.set(String(key.value), value);
@@ -70,8 +72,8 @@ export async function readWrittenInputs(
 }
 
 /** Reads an inputs file as a YAML map. Returns `undefined` if the file is empty. */
-async function readInputsFile(it: Surroundings, path: string): Promise<YamlMap | undefined> {
-  const value = await readYamlFile(it, path, { what: `Cannot read the inputs file "${path}"` });
+async function readInputsFile(env: Surroundings, path: string): Promise<YamlMap | undefined> {
+  const value = await readYamlFile(env, path, { what: `Cannot read the inputs file "${path}"` });
   if (value === undefined || value.kind === "map") return value;
   throw new ProblemError({
     code: "CLI_FILE",

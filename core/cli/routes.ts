@@ -26,7 +26,12 @@ import { jobRoutes } from "./job_routes.ts";
 import { packageRoutes } from "./package_routes.ts";
 import type { VersionFlags } from "./commands/help.ts";
 import { rehearseCommand } from "./rehearse_routes.ts";
-import { type ChangeFlags, serviceParameter, shownAliases, shownFlags } from "./service_flags.ts";
+import {
+  type ChangeFlags,
+  serviceOutputAliases,
+  serviceOutputFlags,
+  serviceParameter,
+} from "./service_flags.ts";
 import { serviceRoutes } from "./service_routes.ts";
 import {
   auditCommand,
@@ -74,8 +79,8 @@ const certificateRenew = command<ChangeFlags, [string, string?]>({
   brief: "Replace certificates and their keys now, or retry a failed order",
   load: async () => (await import("./commands/certificates.ts")).renewCertificates,
   parameters: {
-    flags: { ...shownFlags, wait: waitFlag, timeout: timeoutFlag },
-    aliases: shownAliases,
+    flags: { ...serviceOutputFlags, wait: waitFlag, timeout: timeoutFlag },
+    aliases: serviceOutputAliases,
     positional: {
       kind: "tuple",
       parameters: [serviceParameter, {

@@ -14,7 +14,7 @@ import { exitCodes } from "./exit_codes.ts";
 import { painter } from "./render/colour.ts";
 import { findCommand } from "./find_command.ts";
 import { formatProblem } from "./render/problems.ts";
-import { columnsOf } from "./render/columns.ts";
+import { lineWidth } from "./render/columns.ts";
 import { wrapText } from "./render/wrap.ts";
 import { guardedOutput } from "./render/guarded_output.ts";
 import type { Surroundings } from "./surroundings.ts";
@@ -23,19 +23,19 @@ import type { Surroundings } from "./surroundings.ts";
 const helpColumnsMax = 100;
 
 /** Parses the arguments, runs the command and returns its exit code. */
-export async function runCli(words: readonly string[], world: Surroundings): Promise<number> {
-  const { args, it: given } = takeContext(words, world);
-  const it = withGuardedOutputs(given);
+export async function runCli(words: readonly string[], baseEnv: Surroundings): Promise<number> {
+  const { args, env: given } = takeContext(words, baseEnv);
+  const env = withGuardedOutputs(given);
   const inputs = args.length === 0 ? ["--help"] : args[0] === "--version" ? ["version"] : args;
-  const application = buildKhutulun(textsOf(it, args));
-  const columns = Math.min(columnsOf(it, it.stdout), helpColumnsMax);
+  const application = buildKhutulun(parserMessages(env, args));
+  const columns = Math.min(lineWidth(env, env.stdout), helpColumnsMax);
   const process = {
     // The parser writes only help text here. Commands write to the environment's stdout directly.
-    stdout: { write: (text: string) => it.stdout.write(wrapText(text, columns)) },
-    stderr: it.stderr,
+    stdout: { write: (text: string) => env.stdout.write(wrapText(text, columns)) },
+    stderr: env.stderr,
     exitCode: undefined as number | undefined,
   };
-  const context: CliContext = { process, surroundings: it };
+  const context: CliContext = { process, env };
   await run(application, inputs, context as CliContext & { process: typeof process });
   return context.exitCode ??
     (process.exitCode === 0 || process.exitCode === undefined
@@ -46,10 +46,10 @@ export async function runCli(words: readonly string[], world: Surroundings): Pro
 }
 
 /** Escapes control sequences in stdout and stderr. Uses a prototype instead of a copy, so that getters stay lazy. */
-function withGuardedOutputs(it: Surroundings): Surroundings {
-  return Object.create(it, {
-    stdout: { value: guardedOutput(it.stdout), enumerable: true },
-    stderr: { value: guardedOutput(it.stderr), enumerable: true },
+function withGuardedOutputs(env: Surroundings): Surroundings {
+  return Object.create(env, {
+    stdout: { value: guardedOutput(env.stdout), enumerable: true },
+    stderr: { value: guardedOutput(env.stderr), enumerable: true },
   });
 }
 
@@ -59,17 +59,17 @@ function withGuardedOutputs(it: Surroundings): Surroundings {
  */
 function takeContext(
   words: readonly string[],
-  it: Surroundings,
-): { readonly args: readonly string[]; readonly it: Surroundings } {
+  env: Surroundings,
+): { readonly args: readonly string[]; readonly env: Surroundings } {
   const [first, second] = words;
   const isJoined = first?.startsWith("--context=");
-  if (first !== "--context" && !isJoined) return { args: words, it };
+  if (first !== "--context" && !isJoined) return { args: words, env };
   const name = isJoined ? first.slice("--context=".length) : second;
-  if (!name) return { args: words, it };
-  const connect = () => it.connectContext(name);
+  if (!name) return { args: words, env };
+  const connect = () => env.connectContext(name);
   const isAgentStarting = () => Promise.resolve(false);
-  const far = { ...it, connect, isAgentStarting, context: name };
-  return { args: words.slice(isJoined ? 1 : 2), it: far };
+  const remote = { ...env, connect, isAgentStarting, context: name };
+  return { args: words.slice(isJoined ? 1 : 2), env: remote };
 }
 
 /** Whether the parser's exit code means an unknown command (-5) or invalid arguments (-4), also as an unsigned byte. */
@@ -78,8 +78,8 @@ function isUsage(code: number): boolean {
 }
 
 /** Replaces the argument parser's messages, so that usage errors are formatted like all other problems. */
-function textsOf(it: Surroundings, args: readonly string[]): ApplicationText {
-  const paint = painter(it, it.stderr);
+function parserMessages(env: Surroundings, args: readonly string[]): ApplicationText {
+  const paint = painter(env, env.stderr);
   const usage = (what: string, fix: string) =>
     formatProblem(problem("CLI_USAGE", { what, fix }), paint).trimEnd();
   const words = args.filter((arg) => !arg.startsWith("-"));

@@ -14,9 +14,9 @@ import {
   type ChangeFlags,
   dryRunFlag,
   type ServiceFlags,
+  serviceOutputAliases,
+  serviceOutputFlags,
   serviceParameter,
-  shownAliases,
-  shownFlags,
 } from "./service_flags.ts";
 
 export type RunFlags = ChangeFlags & InputFlags & {
@@ -50,7 +50,7 @@ export const run = command<RunFlags, [string, string, ...string[]]>({
   load: async () => (await import("./commands/run.ts")).runOperation,
   parameters: {
     flags: {
-      ...shownFlags,
+      ...serviceOutputFlags,
       input: { ...inputFlag, brief: "Set an input of the operation or workflow (repeatable)" },
       inputs: inputsFlag,
       parallel: {
@@ -65,7 +65,7 @@ export const run = command<RunFlags, [string, string, ...string[]]>({
       wait: { ...waitFlag, brief: "Wait until the run is over" },
       timeout: { ...timeoutFlag, default: "1h" },
     },
-    aliases: { ...shownAliases, i: "input" },
+    aliases: { ...serviceOutputAliases, i: "input" },
     positional: {
       kind: "array",
       minimum: 2,
@@ -84,7 +84,7 @@ export const runs = command<RunsFlags, [string, string?]>({
   load: async () => (await import("./commands/run.ts")).showRuns,
   parameters: {
     flags: {
-      ...shownFlags,
+      ...serviceOutputFlags,
       watch: watchFlag,
       cancel: {
         kind: "boolean",
@@ -94,7 +94,7 @@ export const runs = command<RunsFlags, [string, string?]>({
       },
       forget: forgetFlag,
     },
-    aliases: { ...shownAliases, w: "watch" },
+    aliases: { ...serviceOutputAliases, w: "watch" },
     positional: {
       kind: "tuple",
       parameters: [{ ...serviceParameter, proposeCompletions: serviceNames }, {

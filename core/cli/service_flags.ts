@@ -8,8 +8,8 @@ import {
   type NamespaceFlags,
   outputFlag,
   type OutputFlags,
+  parseDurationOrZero,
   parsePositive,
-  parseSpan,
   rootFlag,
   switchFlag,
   timeoutFlag,
@@ -24,14 +24,14 @@ export type ServiceFlags = AgentFlags & NamespaceFlags;
 export type PlanFlags = ServiceFlags & InputFlags & OutputFlags & { readonly save?: string };
 
 /** Options that control a rolling update. */
-export interface TurnFlags {
+export interface RolloutFlags {
   readonly parallel?: number;
   readonly pause?: number;
   readonly minUptime?: number;
   readonly rollback?: boolean;
 }
 
-export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & TurnFlags & {
+export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & RolloutFlags & {
   readonly confirm?: boolean;
   readonly dryRun?: boolean;
   readonly plan?: string;
@@ -43,7 +43,7 @@ export type ChangeFlags = ServiceFlags & OutputFlags & WaitFlags;
 /** The options of service changes that support `--dry-run`. */
 export type PlannedFlags = ChangeFlags & { readonly dryRun?: boolean };
 
-export type UpdateFlags = PlannedFlags & InputFlags & TurnFlags & { readonly confirm?: boolean };
+export type UpdateFlags = PlannedFlags & InputFlags & RolloutFlags & { readonly confirm?: boolean };
 
 export type DeleteFlags = PlannedFlags & {
   readonly forget?: readonly string[];
@@ -73,8 +73,12 @@ export type LogFlags = ServiceFlags & {
 };
 
 export const serviceFlags = { root: rootFlag, namespace: namespaceFlag } as const;
-export const shownFlags = { ...serviceFlags, output: outputFlag } as const;
-export const madeFlags = { ...shownFlags, input: inputFlag, inputs: inputsFlag } as const;
+export const serviceOutputFlags = { ...serviceFlags, output: outputFlag } as const;
+export const templateFlags = {
+  ...serviceOutputFlags,
+  input: inputFlag,
+  inputs: inputsFlag,
+} as const;
 export const serviceParameter = {
   parse: String,
   proposeCompletions: serviceNames,
@@ -102,12 +106,12 @@ export const confirmEmptyFlag = switchFlag(
   "Confirm a change that leaves an instance without its data",
 );
 export const plannedFlags = {
-  ...shownFlags,
+  ...serviceOutputFlags,
   dryRun: dryRunFlag,
   wait: waitFlag,
   timeout: timeoutFlag,
 } as const;
-export const turnFlags = {
+export const rolloutFlags = {
   parallel: {
     kind: "parsed",
     parse: parsePositive,
@@ -117,14 +121,14 @@ export const turnFlags = {
   },
   pause: {
     kind: "parsed",
-    parse: parseSpan,
+    parse: parseDurationOrZero,
     optional: true,
     placeholder: "DURATION",
     brief: "Wait this long after an instance is ready before changing the next",
   },
   minUptime: {
     kind: "parsed",
-    parse: parseSpan,
+    parse: parseDurationOrZero,
     optional: true,
     placeholder: "DURATION",
     brief: "Require each changed instance to stay up this long (default: 3s)",
@@ -136,9 +140,9 @@ export const turnFlags = {
   },
 } as const;
 export const serviceAliases = { n: "namespace" } as const;
-export const shownAliases = { n: "namespace", o: "output" } as const;
+export const serviceOutputAliases = { n: "namespace", o: "output" } as const;
 export const watchedService = {
-  flags: { ...shownFlags, watch: watchFlag },
-  aliases: { ...shownAliases, w: "watch" },
+  flags: { ...serviceOutputFlags, watch: watchFlag },
+  aliases: { ...serviceOutputAliases, w: "watch" },
 } as const;
-export const madeAliases = { ...shownAliases, i: "input" } as const;
+export const templateAliases = { ...serviceOutputAliases, i: "input" } as const;

@@ -7,9 +7,9 @@ import { run, runs } from "./run_routes.ts";
 import {
   type ServiceFlags,
   serviceName,
+  serviceOutputAliases,
+  serviceOutputFlags,
   serviceParameter,
-  shownAliases,
-  shownFlags,
   watchedService,
 } from "./service_flags.ts";
 
@@ -24,7 +24,11 @@ export const serviceRoutes = group({
     show: command<ServiceFlags & OutputFlags, [string]>({
       brief: "Show a service: instances, connections, inputs, outputs, history",
       load: async () => (await import("./commands/services.ts")).showService,
-      parameters: { flags: shownFlags, aliases: shownAliases, positional: serviceName },
+      parameters: {
+        flags: serviceOutputFlags,
+        aliases: serviceOutputAliases,
+        positional: serviceName,
+      },
     }),
     plan,
     deploy,
@@ -45,14 +49,18 @@ export const serviceRoutes = group({
     inputs: command<ServiceFlags & OutputFlags, [string]>({
       brief: "Show the inputs of a service, and which nodes can be scaled",
       load: async () => (await import("./commands/inputs.ts")).showInputs,
-      parameters: { flags: shownFlags, aliases: shownAliases, positional: serviceName },
+      parameters: {
+        flags: serviceOutputFlags,
+        aliases: serviceOutputAliases,
+        positional: serviceName,
+      },
     }),
     output: command<ServiceFlags & OutputFlags, [string, string?]>({
       brief: "Show the outputs of a service, or the value of one",
       load: async () => (await import("./commands/services.ts")).showOutputs,
       parameters: {
-        flags: shownFlags,
-        aliases: shownAliases,
+        flags: serviceOutputFlags,
+        aliases: serviceOutputAliases,
         positional: {
           kind: "tuple",
           parameters: [serviceParameter, {

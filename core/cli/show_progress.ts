@@ -1,5 +1,5 @@
 import type { AgentFlags, WaitFlags } from "./flags.ts";
-import { pastRestarts, tellOf, type Turn } from "./past_restarts.ts";
+import { type Attempt, connectionReporter, withReconnect } from "./past_restarts.ts";
 import { ProgressView } from "./render/progress.ts";
 import type { Surroundings } from "./surroundings.ts";
 
@@ -8,19 +8,19 @@ import type { Surroundings } from "./surroundings.ts";
  * agent restarts.
  */
 export async function showProgress(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags & WaitFlags,
-  follow: (turn: Turn, view: ProgressView) => Promise<void>,
+  follow: (attempt: Attempt, view: ProgressView) => Promise<void>,
 ): Promise<"done" | "interrupted" | "timeout"> {
-  const ending = new AbortController();
-  const { signal } = ending;
-  const unsubscribe = it.onInterrupt(() => ending.abort("interrupted"));
-  const timer = setTimeout(() => ending.abort("timeout"), flags.timeout);
-  const view = new ProgressView(it);
+  const controller = new AbortController();
+  const { signal } = controller;
+  const unsubscribe = env.onInterrupt(() => controller.abort("interrupted"));
+  const timer = setTimeout(() => controller.abort("timeout"), flags.timeout);
+  const view = new ProgressView(env);
   try {
-    await pastRestarts(it, flags, signal, (turn) => follow(turn, view), (why) => {
+    await withReconnect(env, flags, signal, (attempt) => follow(attempt, view), (why) => {
       view.clear();
-      tellOf(it)(why);
+      connectionReporter(env)(why);
     });
   } catch (error) {
     if (!signal.aborted) throw error;

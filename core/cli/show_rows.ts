@@ -1,35 +1,35 @@
 import type { Client } from "../api/mod.ts";
 import type { AgentFlags, OutputFlags, WatchFlags } from "./flags.ts";
-import { pastRestarts, pause } from "./past_restarts.ts";
+import { pause, withReconnect } from "./past_restarts.ts";
 import { ChangedRows } from "./render/changed_rows.ts";
-import { columnsOf } from "./render/columns.ts";
+import { lineWidth } from "./render/columns.ts";
 import { wrapText } from "./render/wrap.ts";
 import { LiveText } from "./render/live_text.ts";
-import { type Listing, printRows, tableOf } from "./render/output.ts";
+import { formatListing, type Listing, printRows } from "./render/output.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { untilInterrupted, withAgent } from "./with_agent.ts";
 
 /**
  * The poll interval for `--watch`. With a slow agent the interval grows, so that requests take at most 10% of the time.
  */
-const lookEveryMs = 1_000;
-const restsPerLook = 9;
+const pollIntervalMs = 1_000;
+const idleFactor = 9;
 
 /** Fetches rows from the agent and prints them. With `--watch`, keeps printing changes until Ctrl-C. */
 export async function showRows<Row>(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags & OutputFlags & WatchFlags,
   fetch: (client: Client) => Promise<readonly Row[]>,
   listing: Listing<Row>,
 ): Promise<void> {
   if (!flags.watch) {
-    return await printRows(it, flags.output, await withAgent(it, flags, fetch), listing);
+    return await printRows(env, flags.output, await withAgent(env, flags, fetch), listing);
   }
-  const { show, say } = viewOf(it, flags, listing);
+  const { show, say } = watchView(env, flags, listing);
   await untilInterrupted(
-    it,
+    env,
     (signal) =>
-      pastRestarts(it, flags, signal, async ({ client, answered }) => {
+      withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
         while (!signal.aborted) {
           const beginMs = performance.now();
           const rows = await unlessAborted(fetch(client), signal);
@@ -37,34 +37,34 @@ export async function showRows<Row>(
           answered();
           await show(rows);
           const tookMs = performance.now() - beginMs;
-          await pause(Math.max(lookEveryMs, restsPerLook * tookMs), signal);
+          await pause(Math.max(pollIntervalMs, idleFactor * tookMs), signal);
         }
       }, say),
   );
 }
 
 /** Returns the view for `--watch`: a table on a terminal is redrawn in place, and any other output is appended. */
-function viewOf<Row>(it: Surroundings, { output }: OutputFlags, listing: Listing<Row>) {
+function watchView<Row>(env: Surroundings, { output }: OutputFlags, listing: Listing<Row>) {
   const isTable = output === "table" || output === "wide";
-  if (!isTable || !it.stdout.isTerminal || it.env("TERM") === "dumb") {
-    const changes = new ChangedRows(it, output, listing);
+  if (!isTable || !env.stdout.isTerminal || env.env("TERM") === "dumb") {
+    const changes = new ChangedRows(env, output, listing);
     return { show: (rows: readonly Row[]) => changes.show(rows), say: undefined };
   }
-  const live = new LiveText(it);
-  const tableOfRows = (rows: readonly Row[]) => tableOf(it, output, rows, listing);
+  const live = new LiveText(env);
+  const tableOfRows = (rows: readonly Row[]) => formatListing(env, output, rows, listing);
   let last = "";
   return {
     show: (rows: readonly Row[]) => {
       last = rows.length === 0
         ? `There are no ${listing.plural}\n`
         : listing.isLog
-        ? newestThatFit(live, rows.slice(-it.stdout.rows()), tableOfRows)
+        ? newestThatFit(live, rows.slice(-env.stdout.rows()), tableOfRows)
         : tableOfRows(rows);
       live.show(last);
     },
     say: (why: string | undefined) => {
       if (why === undefined) return;
-      const note = wrapText(`${why}. Showing its last answer`, columnsOf(it, it.stdout));
+      const note = wrapText(`${why}. Showing its last answer`, lineWidth(env, env.stdout));
       live.show(`${last}\n${note}\n`);
     },
   };

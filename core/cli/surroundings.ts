@@ -42,7 +42,7 @@ export interface SourceInfo {
 }
 
 /** A file that is written in chunks under a temporary name. */
-export interface BegunFile {
+export interface PendingFile {
   write(bytes: Uint8Array): Promise<void>;
   /** Renames the file to its final path, replacing any existing file. */
   finish(): Promise<void>;
@@ -57,7 +57,7 @@ export interface UserFiles {
   readPart(path: string, offset: number, length: number): Promise<Uint8Array>;
   write(path: string, text: string): Promise<void>;
   /** Starts an atomic write of a file that only this user can read. */
-  begin(path: string): Promise<BegunFile>;
+  begin(path: string): Promise<PendingFile>;
   list(path: string): Promise<string[]>;
   /** Follows symbolic links. Returns `undefined` if the path does not exist. */
   stat(path: string): Promise<SourceInfo | undefined>;
@@ -223,7 +223,7 @@ export interface Surroundings {
    */
   join(
     options: JoinOptions,
-    say: (doing: string) => void,
+    onProgress: (doing: string) => void,
   ): Promise<{ readonly host: string; readonly cluster: string; readonly by?: string }>;
   /** Unpacks a backup into the empty state directory. */
   restoreState(
@@ -243,7 +243,7 @@ export interface Surroundings {
   install(
     kind: "install" | "upgrade" | "uninstall",
     options: SeedOptions,
-    say: (why: string) => void,
+    onProgress: (why: string) => void,
   ): Promise<void>;
   /**
    * Runs `work`, which restarts this host's agent, while writing heartbeats so that other hosts do not consider this
@@ -257,7 +257,7 @@ export interface Surroundings {
   installNames(
     names: { readonly cluster: string; readonly host: string } | undefined,
     options: SeedOptions,
-    say: (step: PlannedStep) => void,
+    onProgress: (step: PlannedStep) => void,
   ): Promise<boolean>;
   /**
    * Returns why the agent cannot be installed on this host, or `undefined` if it can. `foreground` has the arguments

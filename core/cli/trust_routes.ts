@@ -33,7 +33,7 @@ const named = {
   aliases: { ...aliases, n: "namespace" },
 } as const;
 
-function one(placeholder: string, brief: string) {
+function argument(placeholder: string, brief: string) {
   return { kind: "tuple", parameters: [{ parse: String, placeholder, brief }] } as const;
 }
 
@@ -45,11 +45,11 @@ function yes(brief: string) {
   return { kind: "boolean", optional: true, withNegated: false, brief } as const;
 }
 
-function ttl(standard: string, brief: string) {
+function ttl(defaultValue: string, brief: string) {
   return {
     kind: "parsed",
     parse: parseTimeout,
-    default: standard,
+    default: defaultValue,
     placeholder: "DURATION",
     brief,
   } as const;
@@ -81,7 +81,7 @@ export const joinCommand = command<JoinFlags, [string]>({
           "Install the agent as a systemd unit that starts at boot (default if systemd is available)",
       },
     },
-    positional: one("TOKEN", "Token from khutulun cluster token create"),
+    positional: argument("TOKEN", "Token from khutulun cluster token create"),
   },
 });
 
@@ -114,7 +114,7 @@ export const tokenRoutes = group({
     revoke: command<TrustFlags, [string]>({
       brief: "Revoke a join token; hosts that have joined stay",
       load: async () => (await import("./commands/tokens.ts")).revokeToken,
-      parameters: { ...plain, positional: one("ID", "ID of the token (see token list)") },
+      parameters: { ...plain, positional: argument("ID", "ID of the token (see token list)") },
     }),
   },
 });
@@ -171,13 +171,13 @@ export const contextRoutes = group({
           pem: text("DIRECTORY", "Write ca.pem, cert.pem and key.pem there, for another program"),
           readOnly: yes("Let the context see services and hosts, and change nothing"),
         },
-        positional: one("NAME", "Name of the context, also shown in the audit log"),
+        positional: argument("NAME", "Name of the context, also shown in the audit log"),
       },
     }),
     add: command<Record<never, never>, [string]>({
       brief: "Add a context from a file of context create --to",
       load: async () => (await import("./commands/contexts.ts")).addContext,
-      parameters: { positional: one("FILE", "File from context create --to") },
+      parameters: { positional: argument("FILE", "File from context create --to") },
     }),
     list: command<OutputFlags & WatchFlags, []>({
       brief: "List this user's contexts",
@@ -187,23 +187,23 @@ export const contextRoutes = group({
     use: command<Record<never, never>, [string]>({
       brief: 'Use this context for all commands; "none" selects the agent of this host',
       load: async () => (await import("./commands/contexts.ts")).useContext,
-      parameters: { positional: one("NAME", 'Name of the context, or "none"') },
+      parameters: { positional: argument("NAME", 'Name of the context, or "none"') },
     }),
     revoke: command<TrustFlags, [string]>({
       brief: "Revoke all contexts with this name, on all machines",
       details: "Contexts that you create with this name afterwards are valid.",
       load: async () => (await import("./commands/contexts.ts")).revokeContext,
-      parameters: { ...plain, positional: one("NAME", "Name of the context") },
+      parameters: { ...plain, positional: argument("NAME", "Name of the context") },
     }),
     remove: command<Record<never, never>, [string]>({
       brief: "Remove a context and its key from this machine",
       load: async () => (await import("./commands/contexts.ts")).removeContext,
-      parameters: { positional: one("NAME", "Name of the context") },
+      parameters: { positional: argument("NAME", "Name of the context") },
     }),
   },
 });
 
-const secretName = one("NAME", "Name of the secret");
+const secretName = argument("NAME", "Name of the secret");
 
 export const secretRoutes = group({
   brief: "Manage secrets: values that only workloads should see",

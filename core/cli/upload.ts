@@ -10,10 +10,10 @@ import type { Upload } from "../api/mod.ts";
 import {
   checkContents,
   type Content,
-  type FileAhead,
   largeBytesMin,
   type PackedFile,
   packFiles,
+  type PreUpload,
 } from "./pack_upload.ts";
 import { joinPath, normalPath, parentOf } from "./paths.ts";
 import { isPackage, openPackage, unpackPackage } from "./package_source.ts";
@@ -28,14 +28,14 @@ const archiveBytesMax = 64 * 1024 * 1024;
 export interface SourceUpload {
   readonly upload: Upload;
   /** Large files that must be sent before the request. */
-  readonly ahead: readonly FileAhead[];
+  readonly ahead: readonly PreUpload[];
   /** Maps a problem's positions from paths inside the package to the user's local paths. */
-  readonly atHome: (problem: Problem) => Problem;
+  readonly toLocalPaths: (problem: Problem) => Problem;
 }
 
 /** Whether a template argument is a path rather than the name of a registered template. */
-export async function isPath(it: Surroundings, word: string): Promise<boolean> {
-  return word.includes("/") || /\.ya?ml$/.test(word) || await it.files.stat(word) !== undefined;
+export async function isPath(env: Surroundings, word: string): Promise<boolean> {
+  return word.includes("/") || /\.ya?ml$/.test(word) || await env.files.stat(word) !== undefined;
 }
 
 /**
@@ -44,38 +44,38 @@ export async function isPath(it: Surroundings, word: string): Promise<boolean> {
  * References are found by scanning the YAML, without compiling it. An invalid template is therefore uploaded too, and
  * the agent's compiler reports its problems.
  */
-export async function uploadTemplate(it: Surroundings, path: string): Promise<SourceUpload> {
-  const remote = new RemoteFiles(it);
-  if (await isPackage(it, path)) {
-    const archive = await openPackage(it, remote, path);
+export async function uploadTemplate(env: Surroundings, path: string): Promise<SourceUpload> {
+  const remote = new RemoteFiles(env);
+  if (await isPackage(env, path)) {
+    const archive = await openPackage(env, remote, path);
     checkArchive([...archive.members.values()].map((each) => each.sizeBytes));
-    return await packed(await unpackPackage(archive, path), archive.entry);
+    return await packContents(await unpackPackage(archive, path), archive.entry);
   }
   const fetched = new Map<string, Content>();
   if (isUrl(path)) {
     fetched.set(path, await remote.require(path));
-    await fetchImports(it, remote, fetched, fetched);
-    await fetchArtifacts(it, remote, fetched, fetched);
-    return await packed(storedFiles(fetched), fetchedPath(path));
+    await fetchImports(env, remote, fetched, fetched);
+    await fetchArtifacts(env, remote, fetched, fetched);
+    return await packContents(byPackagePath(fetched), fetchedPath(path));
   }
-  const entry = normalPath(await findTemplate(it, path));
+  const entry = normalPath(await findTemplate(env, path));
   const found = new Map<string, Content>();
   const waiting = [entry];
   while (waiting.length > 0) {
     const file = waiting.pop()!;
     if (found.has(file)) continue;
-    const content = await contentOf(it, file);
+    const content = await contentOf(env, file);
     found.set(file, content);
     checkContents(found);
     if (!/\.ya?ml$/.test(file) || !(content instanceof Uint8Array)) continue;
     for (const name of await filesNamedIn(content, file)) {
       const target = normalPath(joinPath(parentOf(file), name));
-      if ((await it.files.stat(target))?.kind === "file") waiting.push(target);
+      if ((await env.files.stat(target))?.kind === "file") waiting.push(target);
     }
   }
-  await fetchImports(it, remote, found, fetched);
-  await fetchArtifacts(it, remote, new Map([...found, ...fetched]), fetched);
-  return await packFolder(it, found, entry, undefined, storedFiles(fetched));
+  await fetchImports(env, remote, found, fetched);
+  await fetchArtifacts(env, remote, new Map([...found, ...fetched]), fetched);
+  return await packFolder(env, found, entry, undefined, byPackagePath(fetched));
 }
 
 /**
@@ -83,7 +83,7 @@ export async function uploadTemplate(it: Surroundings, path: string): Promise<So
  * skipped; the compiler then points to the import.
  */
 async function fetchImports(
-  it: Surroundings,
+  env: Surroundings,
   remote: RemoteFiles,
   from: ReadonlyMap<string, Content>,
   fetched: Map<string, Content>,
@@ -97,7 +97,7 @@ async function fetchImports(
     if (fetched.has(url)) continue;
     const bytes = await remote.read(url);
     if (!bytes) {
-      tellUnfetched(it, remote, url);
+      reportFailedFetch(env, remote, url);
       continue;
     }
     fetched.set(url, bytes);
@@ -108,7 +108,7 @@ async function fetchImports(
 
 /** Downloads remote artifacts, and any files that a remote template refers to by relative path. */
 async function fetchArtifacts(
-  it: Surroundings,
+  env: Surroundings,
   remote: RemoteFiles,
   from: ReadonlyMap<string, Content>,
   fetched: Map<string, Content>,
@@ -121,36 +121,36 @@ async function fetchArtifacts(
     for (const url of new Set([...named, ...[...beside].map((each) => new URL(each, file).href)])) {
       const found = fetched.has(url) ? undefined : await remote.readAny(url);
       if (found) fetched.set(url, found);
-      else if (named.has(url) && !fetched.has(url)) tellUnfetched(it, remote, url);
+      else if (named.has(url) && !fetched.has(url)) reportFailedFetch(env, remote, url);
     }
   }
 }
 
-function tellUnfetched(it: Surroundings, remote: RemoteFiles, url: string): void {
-  it.stderr.write(`cannot fetch ${url}: ${remote.failure(url)}\n`);
+function reportFailedFetch(env: Surroundings, remote: RemoteFiles, url: string): void {
+  env.stderr.write(`cannot fetch ${url}: ${remote.failure(url)}\n`);
 }
 
 /** Re-keys downloaded files from their URLs to their paths in the package. */
-function storedFiles(fetched: ReadonlyMap<string, Content>): ReadonlyMap<string, Content> {
+function byPackagePath(fetched: ReadonlyMap<string, Content>): ReadonlyMap<string, Content> {
   return new Map([...fetched].map(([url, bytes]) => [fetchedPath(url), bytes]));
 }
 
 /** Builds an upload from files that have no local path, such as the contents of an archive. */
-async function packed(
+async function packContents(
   contents: ReadonlyMap<string, Content>,
   entry: string,
 ): Promise<SourceUpload> {
   const { files, ahead } = await packFiles(
     new Map([...contents].map(([path, content]) => [path, { content, executable: false }])),
   );
-  return { upload: { files, entry }, ahead, atHome: (problem) => problem };
+  return { upload: { files, entry }, ahead, toLocalPaths: (problem) => problem };
 }
 
 /** Reads a file into memory, or returns a chunked reader if the file is large. */
-export async function contentOf(it: Surroundings, path: string): Promise<Content> {
-  const sizeBytes = (await it.files.stat(path))?.sizeBytes ?? 0;
-  if (sizeBytes < largeBytesMin || /\.ya?ml$/i.test(path)) return await readFile(it, path);
-  const readPart = (offset: number, length: number) => it.files.readPart(path, offset, length);
+export async function contentOf(env: Surroundings, path: string): Promise<Content> {
+  const sizeBytes = (await env.files.stat(path))?.sizeBytes ?? 0;
+  if (sizeBytes < largeBytesMin || /\.ya?ml$/i.test(path)) return await readFile(env, path);
+  const readPart = (offset: number, length: number) => env.files.readPart(path, offset, length);
   return { sizeBytes, readPart };
 }
 
@@ -175,29 +175,32 @@ function checkFolder(path: string, sizes: readonly number[]): void {
 }
 
 /** Collects a profile's whole folder for upload, except hidden files. A single file is handled like a template. */
-export async function uploadFolder(it: Surroundings, path: string): Promise<SourceUpload> {
-  const info = await it.files.stat(path);
-  if (info?.kind === "file") return await uploadTemplate(it, path);
+export async function uploadFolder(env: Surroundings, path: string): Promise<SourceUpload> {
+  const info = await env.files.stat(path);
+  if (info?.kind === "file") return await uploadTemplate(env, path);
   if (!info) noSuchPath(path);
-  const found = await readFolder(it, normalPath(path));
+  const found = await readFolder(env, normalPath(path));
   if (found.size === 0) {
     fail("CLI_FILE", { what: `Cannot upload "${path}": it contains no files` });
   }
-  return await packFolder(it, found, undefined, normalPath(path));
+  return await packFolder(env, found, undefined, normalPath(path));
 }
 
 /** Recursively reads all files of a folder except hidden ones, keyed by local path. */
-export async function readFolder(it: Surroundings, path: string): Promise<Map<string, Uint8Array>> {
+export async function readFolder(
+  env: Surroundings,
+  path: string,
+): Promise<Map<string, Uint8Array>> {
   const found = new Map<string, Uint8Array>();
   const waiting = [path];
   while (waiting.length > 0) {
     const folder = waiting.pop()!;
-    for (const name of await it.files.list(folder)) {
+    for (const name of await env.files.list(folder)) {
       if (name.startsWith(".")) continue;
       const child = normalPath(joinPath(folder, name));
-      const kind = (await it.files.stat(child))?.kind;
+      const kind = (await env.files.stat(child))?.kind;
       if (kind === "directory") waiting.push(child);
-      if (kind === "file") found.set(child, await readFile(it, child));
+      if (kind === "file") found.set(child, await readFile(env, child));
       checkFolder(path, [...found.values()].map((each) => each.length));
     }
   }
@@ -205,17 +208,17 @@ export async function readFolder(it: Surroundings, path: string): Promise<Map<st
 }
 
 /** Resolves a path to a template: the file itself, or the only template in the folder. */
-export async function findTemplate(it: Surroundings, path: string): Promise<string> {
-  if (isUrl(path) || await isPackage(it, path)) return path;
-  const info = await it.files.stat(path);
+export async function findTemplate(env: Surroundings, path: string): Promise<string> {
+  if (isUrl(path) || await isPackage(env, path)) return path;
+  const info = await env.files.stat(path);
   if (!info) noSuchPath(path);
   if (info.kind === "file") return path;
   const templates: string[] = [];
   let compose: string | undefined;
-  for (const name of await it.files.list(path)) {
+  for (const name of await env.files.list(path)) {
     if (!/\.ya?ml$/.test(name)) continue;
     const file = joinPath(path, name);
-    const text = new TextDecoder().decode(await it.files.read(file));
+    const text = new TextDecoder().decode(await env.files.read(file));
     if (/^service_template\s*:/m.test(text)) templates.push(file);
     else if (/^services\s*:/m.test(text)) compose ??= file;
   }
@@ -278,7 +281,7 @@ function isRelative(text: string): boolean {
 
 /** Builds an upload from local files. The package's root defaults to their deepest common folder. */
 export async function packFolder(
-  it: Surroundings,
+  env: Surroundings,
   found: ReadonlyMap<string, Content>,
   entry: string | undefined,
   folder?: string,
@@ -289,7 +292,7 @@ export async function packFolder(
   const contents = new Map<string, PackedFile>();
   const privatePaths: string[] = [];
   for (const [path, content] of [...found].sort(([a], [b]) => a < b ? -1 : 1)) {
-    const { executable = false, isPrivate = false } = await it.files.stat(path) ?? {};
+    const { executable = false, isPrivate = false } = await env.files.stat(path) ?? {};
     contents.set(inside(path), { content, executable });
     if (isPrivate && path !== entry) privatePaths.push(`${inside(path)}\n`);
   }
@@ -302,7 +305,7 @@ export async function packFolder(
   return {
     upload: { files, ...(entry !== undefined && { entry: inside(entry) }) },
     ahead,
-    atHome: function atHome(problem): Problem {
+    toLocalPaths: function atHome(problem): Problem {
       const position = problem.where?.position;
       const isOurs = position !== undefined && Object.hasOwn(files, position.file);
       return {

@@ -7,27 +7,27 @@ import { routes } from "./routes.ts";
 import { usageOf, type UsageParameters } from "./usage.ts";
 
 /** A command's usage lines and options, from the program or from the manual. */
-interface Told {
+interface CommandSummary {
   /** Usage lines, such as `service show NAME`. */
   readonly usages: readonly string[];
   /** The command's options, except those that the manual documents once for all commands. */
   readonly options: readonly string[];
 }
 
-const toldOnce: readonly unknown[] = [rootFlag, namespaceFlag, outputFlag, watchFlag];
+const commonFlags: readonly unknown[] = [rootFlag, namespaceFlag, outputFlag, watchFlag];
 
-function commandsOf(map: RouteMap<CliContext>, prefix: readonly string[] = []): Told[] {
+function commandsOf(map: RouteMap<CliContext>, prefix: readonly string[] = []): CommandSummary[] {
   return map.getAllEntries().filter(({ hidden }) => !hidden).flatMap(({ name, target }) => {
     const path = [...prefix, name["convert-camel-to-kebab"]];
-    return "getAllEntries" in target ? commandsOf(target, path) : [tell(target, path)];
+    return "getAllEntries" in target ? commandsOf(target, path) : [summarize(target, path)];
   });
 }
 
-function tell(command: Command<CliContext>, prefix: readonly string[]): Told {
+function summarize(command: Command<CliContext>, prefix: readonly string[]): CommandSummary {
   const { flags = {} } = command.parameters as UsageParameters;
   return {
     usages: command.formatUsageLine({ prefix } as never).split("\n").map((line) => line.trim()),
-    options: Object.entries(flags).filter(([, flag]) => !toldOnce.includes(flag))
+    options: Object.entries(flags).filter(([, flag]) => !commonFlags.includes(flag))
       .map(([name, flag]) => {
         const { kind, withNegated = true }: Record<string, unknown> = { ...flag };
         const word = name.replace(/[A-Z]/g, (it) => `-${it.toLowerCase()}`);
@@ -37,7 +37,7 @@ function tell(command: Command<CliContext>, prefix: readonly string[]): Told {
 }
 
 /** Parses the command tables of docs/cli.md: commands in the first column, options in the last. */
-async function documented(): Promise<Told[]> {
+async function documented(): Promise<CommandSummary[]> {
   const text = await Deno.readTextFile(new URL("../../docs/cli.md", import.meta.url));
   const tables = text.split(/\n\n/).filter((block) => /^\| command /.test(block));
   return tables.flatMap((table) => table.split("\n").slice(2)).map((row) => {
@@ -50,7 +50,7 @@ async function documented(): Promise<Told[]> {
 }
 
 Deno.test("docs/cli.md lists exactly the program's commands, with their arguments and options", async () => {
-  const lines = (told: readonly Told[]) =>
+  const lines = (told: readonly CommandSummary[]) =>
     told.flatMap(({ usages, options }) => {
       const last = options.filter((option) => !usages[0].includes(option)).sort().join(" ");
       return usages.map((usage) => `${usage} ${last}`.trim());

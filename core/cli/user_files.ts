@@ -2,7 +2,7 @@ import { fail } from "../base/mod.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 /** Overrides for the error message about a file that cannot be read or written. */
-interface FileWords {
+interface FileMessage {
   /** For example, `Cannot read the plan "x"`. The default names only the path. */
   readonly what?: string;
   readonly fix?: string;
@@ -10,34 +10,38 @@ interface FileWords {
 
 /** Reads a file that the user named. A failure becomes a `CLI_FILE` problem. */
 export async function readFile(
-  it: Surroundings,
+  env: Surroundings,
   path: string,
-  words: FileWords = {},
+  words: FileMessage = {},
 ): Promise<Uint8Array> {
-  return await it.files.read(path).catch((error) =>
-    refuse(error, { what: `Cannot read "${path}"`, fix: "Check the path", ...words }, "read")
+  return await env.files.read(path).catch((error) =>
+    failFile(error, { what: `Cannot read "${path}"`, fix: "Check the path", ...words }, "read")
   );
 }
 
 /** Awaits a write to a file that the user named. A failure becomes a `CLI_FILE` problem. */
-export async function written<T>(path: string, writing: Promise<T>): Promise<T> {
+export async function awaitWrite<T>(path: string, writing: Promise<T>): Promise<T> {
   return await writing.catch((error) =>
-    refuse(error, { what: `Cannot write "${path}"`, fix: "Name another file" }, "write")
+    failFile(error, { what: `Cannot write "${path}"`, fix: "Name another file" }, "write")
   );
 }
 
 /** Throws a `CLI_FILE` problem, translating common system error codes into plain messages. */
-function refuse(error: Error, words: FileWords & { readonly what: string }, doing: string): never {
+function failFile(
+  error: Error,
+  words: FileMessage & { readonly what: string },
+  verb: string,
+): never {
   const { code = "" } = error as Error & { readonly code?: string };
-  const usual: Readonly<Record<string, string>> = {
-    ENOENT: doing === "read" ? "There is no such file" : "There is no such folder",
+  const reasons: Readonly<Record<string, string>> = {
+    ENOENT: verb === "read" ? "There is no such file" : "There is no such folder",
     ENOTDIR: "A part of the path is not a folder",
     EISDIR: "It is a folder",
-    EACCES: `This user may not ${doing} it`,
-    EPERM: `This user may not ${doing} it`,
+    EACCES: `This user may not ${verb} it`,
+    EPERM: `This user may not ${verb} it`,
     EEXIST: "The file exists already, and is not overwritten",
     ENOSPC: "Its file system is full",
     EROFS: "Its file system is read-only",
   };
-  fail("CLI_FILE", { why: usual[code] ?? error.message, ...words });
+  fail("CLI_FILE", { why: reasons[code] ?? error.message, ...words });
 }

@@ -4,7 +4,7 @@ import type { AgentFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 /** Maximum time to wait for an agent that is starting. */
-const startMsMax = 30_000;
+const startTimeoutMs = 30_000;
 const pollMs = 200;
 
 /**
@@ -12,21 +12,21 @@ const pollMs = 200;
  * starting.
  */
 export async function withAgent<T>(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags,
   action: (client: Client) => Promise<T>,
 ): Promise<T> {
-  await untilStarted(it, flags);
-  return await withAgentNow(it, flags, action);
+  await waitForStart(env, flags);
+  return await withAgentNow(env, flags, action);
 }
 
 /** Like `withAgent()`, but does not wait for an agent that is starting. */
 export async function withAgentNow<T>(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags,
   action: (client: Client) => Promise<T>,
 ): Promise<T> {
-  const client = new Client(it.connect(flags.root));
+  const client = new Client(env.connect(flags.root));
   try {
     return await action(client);
   } finally {
@@ -38,14 +38,14 @@ export async function withAgentNow<T>(
  * Awaits the agent's response to a service change. After Ctrl-C, warns that the agent may already have accepted the
  * change.
  */
-export async function untilAnswered<T>(
-  it: Surroundings,
+export async function awaitResponse<T>(
+  env: Surroundings,
   ref: ServiceRef,
   answer: Promise<T>,
 ): Promise<T> {
   const name = formatServiceRef(ref);
   const interrupted = Promise.withResolvers<never>();
-  const unsubscribe = it.onInterrupt(() =>
+  const unsubscribe = env.onInterrupt(() =>
     interrupted.reject(
       new ProblemError(problem("CLI_INTERRUPTED", {
         what: "The command was interrupted before the agent answered",
@@ -61,28 +61,28 @@ export async function untilAnswered<T>(
   }
 }
 
-async function untilStarted(it: Surroundings, { root }: AgentFlags): Promise<void> {
-  if (!await it.isAgentStarting(root)) return;
-  it.stderr.write("wait until the agent answers\n");
-  const deadline = it.monotonicMs() + startMsMax;
+async function waitForStart(env: Surroundings, { root }: AgentFlags): Promise<void> {
+  if (!await env.isAgentStarting(root)) return;
+  env.stderr.write("wait until the agent answers\n");
+  const deadline = env.monotonicMs() + startTimeoutMs;
   do {
-    if (it.monotonicMs() > deadline) {
+    if (env.monotonicMs() > deadline) {
       fail("API_AGENT_NOT_RUNNING", {
         what: "The agent was started, but does not answer",
         fix: "See why: journalctl -u khutulun (in user mode: journalctl --user -u khutulun)",
       });
     }
     await new Promise((resolve) => setTimeout(resolve, pollMs));
-  } while (await it.isAgentStarting(root));
+  } while (await env.isAgentStarting(root));
 }
 
 /** Runs an action with a signal that Ctrl-C aborts, and returns whether the action finished or was interrupted. */
 export async function untilInterrupted(
-  it: Surroundings,
+  env: Surroundings,
   action: (signal: AbortSignal) => Promise<void>,
 ): Promise<"done" | "interrupted"> {
   const interrupted = new AbortController();
-  const unsubscribe = it.onInterrupt(() => interrupted.abort());
+  const unsubscribe = env.onInterrupt(() => interrupted.abort());
   try {
     await action(interrupted.signal);
     return interrupted.signal.aborted ? "interrupted" : "done";

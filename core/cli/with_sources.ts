@@ -1,7 +1,7 @@
 import { fail, formatBytes } from "../base/mod.ts";
 import { type Client, ProblemsError, toProblems } from "../api/mod.ts";
 import type { AgentFlags } from "./flags.ts";
-import { type FileAhead, pieceBytes } from "./pack_upload.ts";
+import { chunkBytes, type PreUpload } from "./pack_upload.ts";
 import type { Surroundings } from "./surroundings.ts";
 import type { SourceUpload } from "./upload.ts";
 import { withAgent } from "./with_agent.ts";
@@ -11,36 +11,36 @@ import { withAgent } from "./with_agent.ts";
  * paths.
  */
 export async function withSources<T>(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags,
   source: SourceUpload | undefined,
   action: (client: Client) => Promise<T>,
 ): Promise<T> {
-  return await withAgent(it, flags, async (client) => {
-    if (source) await sendAhead(it, client, source);
+  return await withAgent(env, flags, async (client) => {
+    if (source) await sendPreUploads(env, client, source);
     try {
       return await action(client);
     } catch (error) {
       if (!source) throw error;
-      throw new ProblemsError(toProblems(error, "run the command").map(source.atHome));
+      throw new ProblemsError(toProblems(error, "run the command").map(source.toLocalPaths));
     }
   });
 }
 
 /** Sends an upload's large files, which the agent needs before a request can refer to them. */
-export async function sendAhead(
-  it: Surroundings,
+export async function sendPreUploads(
+  env: Surroundings,
   client: Client,
   { ahead }: SourceUpload,
 ): Promise<void> {
-  for (const file of ahead) await sendFile(it, client, file);
+  for (const file of ahead) await sendFile(env, client, file);
 }
 
 /** Sends a large file in chunks, unless the agent already has the file. */
 async function sendFile(
-  it: Surroundings,
+  env: Surroundings,
   client: Client,
-  { name, digest, executable, content: { sizeBytes, readPart } }: FileAhead,
+  { name, digest, executable, content: { sizeBytes, readPart } }: PreUpload,
 ): Promise<void> {
   const attempt = crypto.randomUUID();
   const send = async (offset: number, bytes: Uint8Array) => {
@@ -57,9 +57,9 @@ async function sendFile(
     }
     throw error;
   });
-  if (sentBytes < sizeBytes) it.stderr.write(`send ${name} (${formatBytes(sizeBytes)})\n`);
+  if (sentBytes < sizeBytes) env.stderr.write(`send ${name} (${formatBytes(sizeBytes)})\n`);
   while (sentBytes < sizeBytes) {
-    const piece = await readPart(sentBytes, pieceBytes);
+    const piece = await readPart(sentBytes, chunkBytes);
     if (piece.length === 0) {
       fail("CLI_FILE", {
         what: `Cannot send "${name}": the file became shorter meanwhile`,

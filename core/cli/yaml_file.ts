@@ -8,11 +8,11 @@ import { readFile } from "./user_files.ts";
  * error.
  */
 export async function readYamlFile(
-  it: Surroundings,
+  env: Surroundings,
   path: string,
   words: { readonly what: string },
 ): Promise<YamlNode | undefined> {
-  const bytes = await readFile(it, path, words);
+  const bytes = await readFile(env, path, words);
   let text: string;
   try {
     text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);

@@ -31,8 +31,8 @@ export async function playDemo({ program, keep, prepare }: DemoOptions): Promise
   try {
     await prepare?.();
     const url = await run(session);
-    if (keep) return leave(session, url);
-    await takeAway(session);
+    if (keep) return printNextSteps(session, url);
+    await cleanUp(session);
     const seconds = Math.round((performance.now() - startMs) / 100) / 10;
     console.log(`\nThe demo is complete, in ${seconds} s. Nothing of it is left on this machine.`);
     return 0;
@@ -90,7 +90,7 @@ async function run(session: Session): Promise<string> {
   await session.showCommand("kill", "-9", String(pid));
   await session.until("web-0 runs again", async () => {
     const now = await pidOf(session, "web-0");
-    return now !== undefined && now !== pid && await answers(url);
+    return now !== undefined && now !== pid && await responds(url);
   });
   await session.show("instance", "list", "-o", "wide");
   await session.fetchPage(url);
@@ -102,7 +102,7 @@ async function run(session: Session): Promise<string> {
 }
 
 /** Deletes the demo service, and checks that no process or file remains. */
-async function takeAway(session: Session): Promise<void> {
+async function cleanUp(session: Session): Promise<void> {
   say("Delete the service with its processes, files, claims and units");
   const instances: { attributes: { pid?: number } }[] = await session.ask("instance", "list");
   const pids = instances.flatMap((each) => each.attributes.pid ?? []);
@@ -111,7 +111,7 @@ async function takeAway(session: Session): Promise<void> {
   await session.show("instance", "list");
   const { directory } = session;
   const left: string[] = [];
-  left.push(...pids.filter(runs).map((pid) => `process ${pid}`));
+  left.push(...pids.filter(isRunning).map((pid) => `process ${pid}`));
   for (
     const [folder, part] of [["units", ""], ["run", ".pid"], ["var/data", ""], [
       "state",
@@ -127,10 +127,10 @@ async function takeAway(session: Session): Promise<void> {
   );
   await session.stopAgent();
   await session.close();
-  check(!isThere(directory), "the directory is gone");
+  check(!exists(directory), "the directory is gone");
 }
 
-function leave(session: Session, url: string): number {
+function printNextSteps(session: Session, url: string): number {
   say("The demo keeps running. The page is at");
   console.log(`\n  ${url}\n`);
   say("Commands to try next");
@@ -159,7 +159,7 @@ async function pidOf(session: Session, id: string): Promise<number | undefined> 
   return rows.find((each: { id: string }) => each.id === id)?.attributes.pid;
 }
 
-async function answers(url: string): Promise<boolean> {
+async function responds(url: string): Promise<boolean> {
   return await fetch(url).then(async (response) => {
     await response.body?.cancel();
     return response.ok;
@@ -168,7 +168,7 @@ async function answers(url: string): Promise<boolean> {
 
 /** Recursively yields the files in a folder whose path contains `part`. */
 async function* findFiles(folder: string, part: string): AsyncGenerator<string> {
-  if (!isThere(folder)) return;
+  if (!exists(folder)) return;
   for await (const entry of Deno.readDir(folder)) {
     if (entry.name.startsWith(".")) continue; // locks and temporary files
     const path = `${folder}/${entry.name}`;
@@ -178,7 +178,7 @@ async function* findFiles(folder: string, part: string): AsyncGenerator<string> 
 }
 
 /** Whether a process is running. A zombie counts as exited. */
-function runs(pid: number): boolean {
+function isRunning(pid: number): boolean {
   try {
     return !/^\d+ \(.*\) [ZX]/s.test(Deno.readTextFileSync(`/proc/${pid}/stat`));
   } catch {
@@ -186,7 +186,7 @@ function runs(pid: number): boolean {
   }
 }
 
-function isThere(path: string): boolean {
+function exists(path: string): boolean {
   try {
     Deno.lstatSync(path);
     return true;
@@ -195,6 +195,6 @@ function isThere(path: string): boolean {
   }
 }
 
-function check(isSo: boolean, what: string): void {
-  if (!isSo) throw new Error(`Check failed: ${what}`);
+function check(condition: boolean, what: string): void {
+  if (!condition) throw new Error(`Check failed: ${what}`);
 }

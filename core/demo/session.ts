@@ -2,7 +2,7 @@ import { shellWords } from "./shell_words.ts";
 
 const waitMsMax = 60_000;
 /** How many times `close()` checks for remaining services before it stops the agent anyway. */
-const looksMax = 3;
+const cleanupRoundsMax = 3;
 
 /** The command that runs `khutulun`, and the working directory, which must contain `examples/`. */
 export interface Program {
@@ -63,7 +63,7 @@ export class Session {
 
   async #start(words: readonly string[]): Promise<void> {
     const shown = words.map((word) => word.length > 60 ? `${word.slice(0, 12)}…` : word);
-    this.#say(["khutulun", ...shown], ` >${this.agentLog} 2>&1 &`);
+    this.#echo(["khutulun", ...shown], ` >${this.agentLog} 2>&1 &`);
     const command = [...this.program.argv, ...words];
     this.#agent = new Deno.Command("sh", {
       args: ["-c", `exec "$@" >"$0" 2>&1`, this.agentLog, ...command],
@@ -84,7 +84,7 @@ export class Session {
   /** Prints and runs a `khutulun` command, passing its output through. Throws if the command fails. */
   async show(...args: string[]): Promise<void> {
     await this.#whileOpen();
-    this.#say(["khutulun", ...args]);
+    this.#echo(["khutulun", ...args]);
     const [command, ...first] = this.program.argv;
     const { code } = await new Deno.Command(command, {
       args: [...first, ...args],
@@ -99,7 +99,7 @@ export class Session {
   /** Prints and runs any other command. Throws if the command fails. */
   async showCommand(...argv: string[]): Promise<string> {
     await this.#whileOpen();
-    this.#say(argv);
+    this.#echo(argv);
     const [command, ...args] = argv;
     const { code, stdout, stderr } = await new Deno.Command(command, {
       args,
@@ -123,7 +123,7 @@ export class Session {
 
   /** Fetches a URL, and prints the equivalent `curl` command and the response. */
   async fetchPage(url: string): Promise<string> {
-    this.#say(["curl", "-s", url]);
+    this.#echo(["curl", "-s", url]);
     const response = await fetch(url, { headers: { connection: "close" } });
     const page = await response.text();
     console.log(page.trimEnd());
@@ -140,9 +140,9 @@ export class Session {
   }
 
   /** Polls until a condition is true. Throws after one minute. */
-  async until(what: string, isSo: () => Promise<boolean>): Promise<void> {
+  async until(what: string, condition: () => Promise<boolean>): Promise<void> {
     const deadline = performance.now() + waitMsMax;
-    while (!await isSo()) {
+    while (!await condition()) {
       if (performance.now() > deadline) throw new Error(`Not within a minute: ${what}`);
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
@@ -166,15 +166,15 @@ export class Session {
   async close(): Promise<void> {
     this.#isClosing = true;
     // An interrupted deploy may create its service after the first check.
-    for (let look = 0; look < looksMax && this.#agent; look++) {
+    for (let round = 0; round < cleanupRoundsMax && this.#agent; round++) {
       const { stdout } = await this.#run(["service", "list", "-o", "name"]);
       const services = stdout.split("\n").filter(Boolean);
       if (services.length === 0) break;
       for (const each of services) await this.#run(["service", "delete", each, "--timeout", "30s"]);
     }
     await this.stopAgent();
-    for (const { name } of listOrNothing(`${this.directory}/run`)) {
-      if (name.endsWith(".pid")) endGroup(`${this.directory}/run/${name}`);
+    for (const { name } of listOrEmpty(`${this.directory}/run`)) {
+      if (name.endsWith(".pid")) killProcessGroup(`${this.directory}/run/${name}`);
     }
     await Deno.remove(this.directory, { recursive: true }).catch((error) => {
       if (!(error instanceof Deno.errors.NotFound)) throw error;
@@ -211,13 +211,13 @@ export class Session {
     };
   }
 
-  #say(argv: readonly string[], after = ""): void {
+  #echo(argv: readonly string[], after = ""): void {
     if (this.isShown) console.log(`\n${bold(`$ ${shellWords(argv)}${after}`)}`);
   }
 }
 
 /** Kills the process group of a process that a failed delete left behind. */
-function endGroup(pidPath: string): void {
+function killProcessGroup(pidPath: string): void {
   try {
     const pid = Number(Deno.readTextFileSync(pidPath).split(" ")[0]);
     if (pid > 1) Deno.kill(-pid, "SIGKILL");
@@ -226,7 +226,7 @@ function endGroup(pidPath: string): void {
   }
 }
 
-function listOrNothing(path: string): Deno.DirEntry[] {
+function listOrEmpty(path: string): Deno.DirEntry[] {
   try {
     return [...Deno.readDirSync(path)];
   } catch {

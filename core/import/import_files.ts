@@ -3,16 +3,16 @@ import { importCompose } from "./compose/mod.ts";
 import { importQuadlets, importUnits } from "./units/mod.ts";
 import {
   type Draft,
-  type Drafted,
-  gathered,
+  type DraftResult,
   type ImportFiles,
   type ImportOptions,
+  mergeNotes,
   type Note,
   writeTemplate,
 } from "./draft/mod.ts";
 
 /** The result of an import: the template and its notes. */
-export interface Imported {
+export interface ImportResult {
   /** The suggested service name. */
   readonly project: string;
   readonly template: string;
@@ -30,15 +30,15 @@ export async function importFiles(
   files: ImportFiles,
   paths: readonly string[],
   options: ImportOptions,
-): Promise<Imported> {
-  const made = await kindOf(paths)(files, paths, options);
-  checkSecrets(made, options);
-  const { project, draft, texts } = made;
+): Promise<ImportResult> {
+  const result = await chooseImporter(paths)(files, paths, options);
+  checkSecrets(result, options);
+  const { project, draft, texts } = result;
   return {
     project,
     ...writeTemplate(draft, texts),
     nodes: countNodes(draft),
-    notes: gathered(draft.notes),
+    notes: mergeNotes(draft.notes),
     inputs: [...draft.inputs].filter(([, input]) => input.default === undefined).map(([name]) =>
       name
     ),
@@ -53,7 +53,7 @@ const kinds: readonly (readonly [RegExp, Import])[] = [
   [/\.(service|timer)$/i, importUnits],
 ];
 
-function kindOf(paths: readonly string[]): Import {
+function chooseImporter(paths: readonly string[]): Import {
   const found = paths.map((path) => kinds.find(([ending]) => ending.test(path))?.[1]);
   if (new Set(found).size > 1) {
     fail("IMPORT_FORM", {
@@ -63,13 +63,13 @@ function kindOf(paths: readonly string[]): Import {
     });
   }
   const [others] = found;
-  if (others) return withoutValues(others);
+  if (others) return rejectEnvFile(others);
   return async (files, paths, options) =>
     await importCompose(files, await withOverride(files, paths), options);
 }
 
 /** Wraps an importer to reject `--env`, which applies only to compose files. */
-function withoutValues(importOthers: Import): Import {
+function rejectEnvFile(importOthers: Import): Import {
   return async (files, paths, options) => {
     if (options.env === undefined) return await importOthers(files, paths, options);
     fail("IMPORT_OPTION", {
@@ -86,17 +86,17 @@ async function withOverride(
   paths: readonly string[],
 ): Promise<readonly string[]> {
   const [path] = paths;
-  const usual = /^((?:docker-)?compose)\.ya?ml$/i.exec(path.slice(path.lastIndexOf("/") + 1));
-  if (!usual || paths.length > 1) return paths;
+  const defaultName = /^((?:docker-)?compose)\.ya?ml$/i.exec(path.slice(path.lastIndexOf("/") + 1));
+  if (!defaultName || paths.length > 1) return paths;
   for (const ending of ["yaml", "yml"]) {
-    const override = joinPath(parentOf(path), `${usual[1]}.override.${ending}`);
+    const override = joinPath(parentOf(path), `${defaultName[1]}.override.${ending}`);
     if (await files.kind(override) === "file") return [path, override];
   }
   return paths;
 }
 
 /** Rejects a `--secret` option that matches no variable. */
-function checkSecrets({ secrets }: Drafted, options: ImportOptions): void {
+function checkSecrets({ secrets }: DraftResult, options: ImportOptions): void {
   for (const name of options.secrets.keys()) {
     if (secrets.used.has(name)) continue;
     const fix = didYouMean(name, secrets.seen);

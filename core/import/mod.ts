@@ -7,4 +7,4 @@
  *     const { template, notes } = await importFiles(files, ["paperless/compose.yaml"], options);
  */
 export type { ImportFiles, ImportOptions, Note, NoteKind } from "./draft/mod.ts";
-export { type Imported, importFiles } from "./import_files.ts";
+export { importFiles, type ImportResult } from "./import_files.ts";

@@ -6,7 +6,7 @@ import type { DashboardOptions, DashboardServer } from "../cli/mod.ts";
 import { serveBrowsers } from "../platform/http/mod.ts";
 
 /** The length of a login token, which makes the token unguessable. */
-const wordBytes = 16;
+const tokenBytes = 16;
 
 /** Serves the agent behind `connection` to browsers that have used a login URL. */
 export function serveDashboard(
@@ -14,12 +14,12 @@ export function serveDashboard(
   { at, proxy, onEntered }: DashboardOptions,
 ): DashboardServer {
   const server = serveBrowsers(
-    at ?? { host: ownLoopbackAddress(), port: 0 },
+    at ?? { host: randomLoopbackAddress(), port: 0 },
     (request) => door.fetch(request),
   );
   const place = formatEndpoint(server.local);
   const site = proxy === undefined ? loopbackSite(`http://${place}`) : proxiedSite(proxy, place);
-  const newWord = () => crypto.getRandomValues(new Uint8Array(wordBytes)).toHex();
+  const newWord = () => crypto.getRandomValues(new Uint8Array(tokenBytes)).toHex();
   const door = new BrowserDoor({ connection, site, newWord, onEntered });
   return { local: server.local, invite: () => door.invite(), close: () => server.close() };
 }
@@ -28,7 +28,7 @@ export function serveDashboard(
  * Returns a random loopback address, because browsers share cookies between all ports of an address. It avoids
  * 127.0.x.x, where other servers listen.
  */
-function ownLoopbackAddress(): string {
+function randomLoopbackAddress(): string {
   const [a, b, c] = crypto.getRandomValues(new Uint8Array(3));
   return `127.${1 + a % 254}.${b}.${1 + c % 254}`;
 }

@@ -4,7 +4,7 @@ import { homeDirectory } from "./places.ts";
  * Writes a profile's files to the user's cache for an editor to open, and returns their folder, or `undefined` on
  * failure. The files are read-only, because edits would have no effect.
  */
-export async function placeProfile(
+export async function cacheProfile(
   name: string,
   files: ReadonlyMap<string, Uint8Array>,
 ): Promise<string | undefined> {
@@ -14,7 +14,7 @@ export async function placeProfile(
   const isInside = (path: string) => !path.split("/").includes("..");
   try {
     for (const [path, bytes] of files) {
-      if (isInside(path)) await placeFile(`${folder}/${path}`, bytes);
+      if (isInside(path)) await writeReadOnly(`${folder}/${path}`, bytes);
     }
     return folder;
   } catch {
@@ -22,7 +22,7 @@ export async function placeProfile(
   }
 }
 
-async function placeFile(path: string, bytes: Uint8Array): Promise<void> {
+async function writeReadOnly(path: string, bytes: Uint8Array): Promise<void> {
   const known = await Deno.readFile(path).catch(() => undefined);
   if (known?.length === bytes.length && known.every((each, at) => each === bytes[at])) return;
   await Deno.mkdir(path.slice(0, path.lastIndexOf("/")), { recursive: true });
@@ -32,10 +32,10 @@ async function placeFile(path: string, bytes: Uint8Array): Promise<void> {
 }
 
 /** Starts the worker thread that validates templates for the language server. */
-export function startChecker(hear: (message: unknown) => void, onEnd: () => void): Worker {
+export function startChecker(onMessage: (message: unknown) => void, onEnd: () => void): Worker {
   const script = new URL("../lsp/check_worker.ts", import.meta.url);
   const worker = new Worker(script, { type: "module" });
-  worker.onmessage = ({ data }) => hear(data);
+  worker.onmessage = ({ data }) => onMessage(data);
   worker.onerror = (event) => {
     event.preventDefault();
     worker.terminate();

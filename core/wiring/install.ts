@@ -30,7 +30,7 @@ import {
 import { chooseManager, readSystemdFacts, systemdPlaces } from "../platform/systemd/mod.ts";
 import { connectToSocket } from "../platform/http/mod.ts";
 import { isShared, mountOf, openOwnStore, parseMounts } from "../store/mod.ts";
-import { exists, pathsOf, programName, startCommand, usualMode } from "./places.ts";
+import { defaultMode, exists, programName, resolvePaths, startCommand } from "./places.ts";
 
 type Kind = "install" | "upgrade" | "uninstall";
 
@@ -43,20 +43,20 @@ export async function install(
   source: URL,
   kind: Kind,
   options: SeedOptions,
-  say: (why: string) => void,
+  onProgress: (why: string) => void,
 ): Promise<void> {
-  const steps = await planHere(source, kind, options);
-  if (kind === "install") await checkNewState(source, options, say);
-  await execute(steps, say);
+  const steps = await planSteps(source, kind, options);
+  if (kind === "install") await checkNewState(source, options, onProgress);
+  await execute(steps, onProgress);
 }
 
 /** Checks the share of a host that belongs to no cluster yet, so that no unit is installed if the share is unsafe. */
 async function checkNewState(
   source: URL,
-  { mode = usualMode(), state }: SeedOptions,
-  say: (line: string) => void,
+  { mode = defaultMode(), state }: SeedOptions,
+  onProgress: (line: string) => void,
 ): Promise<void> {
-  const { knownState, usualState } = await factsHere(source, mode);
+  const { knownState, usualState } = await readInstallFacts(source, mode);
   if (knownState !== undefined) return;
   const share = new IsolatedFiles();
   try {
@@ -67,7 +67,7 @@ async function checkNewState(
         processes: new SystemProcesses(systemClock, {}),
       },
       { state: resolve(state ?? usualState), uid: Deno.uid()! },
-      (line) => say(`warning: ${line}`),
+      (line) => onProgress(`warning: ${line}`),
     );
   } finally {
     share.close();
@@ -81,18 +81,25 @@ async function checkNewState(
 export async function installNames(
   source: URL,
   names: { readonly cluster: string; readonly host: string } | undefined,
-  { mode = usualMode() }: SeedOptions,
-  say: (step: Step) => void,
+  { mode = defaultMode() }: SeedOptions,
+  onProgress: (step: Step) => void,
 ): Promise<boolean> {
   const request = names ? { kind: "names", ...names } as const : { kind: "no-names" } as const;
-  const steps = planInstall(request, await factsHere(source, mode));
-  await execute(steps, (_, step) => say(step));
+  const steps = planInstall(request, await readInstallFacts(source, mode));
+  await execute(steps, (_, step) => onProgress(step));
   return steps.length > 0;
 }
 
-async function execute(steps: Step[], say: (why: string, step: Step) => void): Promise<void> {
+async function execute(
+  steps: Step[],
+  onProgress: (why: string, step: Step) => void,
+): Promise<void> {
   const processes = new SystemProcesses(systemClock, {});
-  await executeInstall(steps, { files: new LocalFiles(), processes, host: Deno.hostname() }, say);
+  await executeInstall(
+    steps,
+    { files: new LocalFiles(), processes, host: Deno.hostname() },
+    onProgress,
+  );
 }
 
 /** Returns why the agent cannot be installed on this host, or `undefined` if it can. */
@@ -102,7 +109,7 @@ export async function whyNotInstalled(
   foreground: string,
 ): Promise<Problem | undefined> {
   try {
-    await planHere(source, "install", options, foreground);
+    await planSteps(source, "install", options, foreground);
   } catch (error) {
     if (error instanceof ProblemError && error.problem.code === "AGENT_INSTALL") {
       return error.problem;
@@ -111,25 +118,25 @@ export async function whyNotInstalled(
   }
 }
 
-async function planHere(
+async function planSteps(
   source: URL,
   kind: Kind,
-  { mode = usualMode(), state, name, address }: SeedOptions,
+  { mode = defaultMode(), state, name, address }: SeedOptions,
   foreground?: string,
 ): Promise<Step[]> {
   const asked = state === undefined ? undefined : resolve(state);
   return planInstall(
     kind === "install" ? { kind, state: asked, name, address, foreground } : { kind },
-    await factsHere(source, mode),
+    await readInstallFacts(source, mode),
   );
 }
 
-async function factsHere(source: URL, mode: "system" | "user"): Promise<InstallFacts> {
+async function readInstallFacts(source: URL, mode: "system" | "user"): Promise<InstallFacts> {
   const env = Deno.env.toObject();
   const facts = await readSystemdFacts(systemdPlaces(env));
   const { executable } = await readBuildFacts(source, env);
   const home = homedir();
-  const paths = pathsOf(undefined, mode);
+  const paths = resolvePaths(undefined, mode);
   const known = await openOwnStore({
     clock: systemClock,
     random: systemRandom,
@@ -148,7 +155,7 @@ async function factsHere(source: URL, mode: "system" | "user"): Promise<InstallF
     places: paths,
     isClusterIn: (state) => exists(`${state}/cluster.yaml`),
     program: programName(),
-    executable: executable && await placeOf(executable),
+    executable: executable && await canonicalExecutable(executable),
     installedUnit: await textOf(installedPaths(mode, home).unit),
     isLingering: facts.isLingering,
     resolver: chooseResolver({
@@ -158,7 +165,7 @@ async function factsHere(source: URL, mode: "system" | "user"): Promise<InstallF
       hasDnsmasq: exists("/etc/dnsmasq.d"),
     }),
     isOpenToContainers: !/^ENABLED=yes/m.test(await textOf("/etc/ufw/ufw.conf") ?? ""),
-    isAskedByContainers: await anyAsksHost([paths.units, paths.quadlets ?? ""]),
+    isAskedByContainers: await anyContainerUsesHostDns([paths.units, paths.quadlets ?? ""]),
     named: (["resolved", "dnsmasq"] as const).filter((each) => exists(namesPaths[each])),
     userName: facts.userName,
     manager: chooseManager(mode, facts),
@@ -169,13 +176,13 @@ async function factsHere(source: URL, mode: "system" | "user"): Promise<InstallF
  * Returns the packaged executable's canonical path if it was started through a symbolic link such as `/bin`. Other
  * paths are unchanged.
  */
-async function placeOf(executable: string): Promise<string> {
+async function canonicalExecutable(executable: string): Promise<string> {
   const real = await Deno.realPath(executable).catch(() => executable);
   return real === packagedExecutable ? real : executable;
 }
 
 /** Whether any container unit in these folders uses this host as its DNS server. */
-async function anyAsksHost(folders: readonly string[]): Promise<boolean> {
+async function anyContainerUsesHostDns(folders: readonly string[]): Promise<boolean> {
   for (const folder of folders.filter(exists)) {
     for await (const { isFile, name } of Deno.readDir(folder)) {
       if (!isFile || !name.startsWith("khutulun.")) continue;
@@ -188,12 +195,14 @@ async function anyAsksHost(folders: readonly string[]): Promise<boolean> {
 /** Whether systemd is starting the installed agent, or is about to restart it. */
 export async function isAgentStarting(mode: "system" | "user"): Promise<boolean> {
   if (!exists(installedPaths(mode, homedir()).unit)) return false;
-  return await isUnitStarting(await unitOf(mode));
+  return await isUnitStarting(await unitWatchOptions(mode));
 }
 
 /** Returns a handle to the agent that was just installed and started. */
-export async function installedAgent({ mode = usualMode() }: SeedOptions): Promise<InstalledAgent> {
-  const { socket } = pathsOf(undefined, mode);
+export async function installedAgent(
+  { mode = defaultMode() }: SeedOptions,
+): Promise<InstalledAgent> {
+  const { socket } = resolvePaths(undefined, mode);
   const home = homedir();
   const unit = await Deno.readTextFile(installedPaths(mode, home).unit).catch(() => "");
   const program = installedPaths(mode, home, programOf(unit, mode, home)).executable;
@@ -206,11 +215,11 @@ export async function installedAgent({ mode = usualMode() }: SeedOptions): Promi
       return mount && isShared(mount) ? `${mount.type} from "${mount.source}"` : undefined;
     },
     connect: () => connectToSocket(socket, { startCommand: startCommand(undefined) }),
-    trouble: watchAgentUnit(await unitOf(mode)),
+    trouble: watchAgentUnit(await unitWatchOptions(mode)),
   };
 }
 
-async function unitOf(mode: "system" | "user"): Promise<UnitWatchOptions> {
+async function unitWatchOptions(mode: "system" | "user"): Promise<UnitWatchOptions> {
   const manager = chooseManager(mode, await readSystemdFacts(systemdPlaces(Deno.env.toObject())));
   return {
     processes: new SystemProcesses(systemClock, {}),

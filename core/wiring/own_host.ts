@@ -19,7 +19,7 @@ import type { SeedOptions as Asked } from "../cli/mod.ts";
 import type { HeldLock } from "../ports/mod.ts";
 import { defaultAddress, type HostWorld, localAddresses } from "../platform/world/mod.ts";
 import { openOwnStore, type OwnStore } from "../store/mod.ts";
-import { rootOf } from "./places.ts";
+import { resolveRoot } from "./places.ts";
 
 /**
  * Creates a single-host cluster if the host belongs to none, and returns the options with the host's state directory
@@ -28,7 +28,7 @@ import { rootOf } from "./places.ts";
  * A marker file identifies an interrupted seed, which is then completed. Without the marker, an empty state directory
  * on a known host means a missing mount.
  */
-export async function seedWhereNew(
+export async function seedIfNew(
   asked: Asked,
   { ports }: HostWorld,
   options: AgentOptions,
@@ -36,15 +36,17 @@ export async function seedWhereNew(
   signal: AbortSignal,
 ): Promise<AgentOptions> {
   const { files, logger } = ports;
-  const note = seedingNote(options);
-  const known = await ownStoreOf(ports, options).agent.read();
+  const marker = seedingNote(options);
+  const known = await localStore(ports, options).agent.read();
   const state = resolve(asked.state ?? known?.state ?? options.state);
-  const cutShort = await files.stat(note);
-  if (known && !cutShort) return await atOwnAddress(ports, { ...options, state }, signal);
-  if (!cutShort && await takeUpWhereKnown(asked, ports, { ...options, state })) {
-    return await atOwnAddress(ports, { ...options, state }, signal);
+  const wasInterrupted = await files.stat(marker);
+  if (known && !wasInterrupted) {
+    return await withCurrentAddress(ports, { ...options, state }, signal);
   }
-  const seed: SeedOptions = cutShort ? JSON.parse(await files.readText(note)) : {
+  if (!wasInterrupted && await rejoinIfKeysExist(asked, ports, { ...options, state })) {
+    return await withCurrentAddress(ports, { ...options, state }, signal);
+  }
+  const seed: SeedOptions = wasInterrupted ? JSON.parse(await files.readText(marker)) : {
     name: asked.name ?? options.hostName,
     address: asked.address ?? await defaultAddress(files),
     isAddressGiven: asked.address !== undefined,
@@ -56,7 +58,7 @@ export async function seedWhereNew(
   );
   await checkSeed(ports, { ...options, state }, seed.name);
   await files.makeDirectory(options.config, { parents: true });
-  if (!cutShort) await files.writeNew(note, JSON.stringify(seed));
+  if (!wasInterrupted) await files.writeNew(marker, JSON.stringify(seed));
   const { cluster, host } = await seedCluster(ports, { ...options, state }, seed, embedded);
   await HostTrust.seed(ports, {
     own: options.own,
@@ -64,9 +66,9 @@ export async function seedWhereNew(
     host,
     address: seed.address,
   });
-  await files.remove(note);
+  await files.remove(marker);
   logger.log("info", `Created cluster "${cluster.name}"`, { host, mode: options.mode, state });
-  if (!isShared && rootOf(asked.root) === undefined) {
+  if (!isShared && resolveRoot(asked.root) === undefined) {
     const hosts = { server: seed.address, client: "NEW_HOST", mode: options.mode };
     logger.log("info", "The state is on this host's disk. Share it before you add a host");
     for (const line of shareLines({ ...hosts, path: state })) logger.log("info", line);
@@ -78,18 +80,18 @@ export async function seedWhereNew(
  * Locks a host that already belongs to a cluster before anything is changed, because its agent may be running, even on
  * another machine that shares the files. Returns `undefined` for a new host.
  */
-export async function lockWhereKnown(
+export async function lockIfMember(
   { ports }: HostWorld,
   options: AgentOptions,
 ): Promise<HeldLock | undefined> {
-  const known = await ownStoreOf(ports, options).agent.read();
+  const known = await localStore(ports, options).agent.read();
   if (known === undefined) return undefined;
   await checkMachine(ports.files, options, known);
   return await lockHost(ports, options);
 }
 
 /** If the host still has its keys, rejoins the cluster under their identity. Returns whether the host rejoined. */
-async function takeUpWhereKnown(
+async function rejoinIfKeysExist(
   { address }: Asked,
   ports: HostWorld["ports"],
   options: AgentOptions,
@@ -113,17 +115,17 @@ async function takeUpWhereKnown(
 /**
  * The poll interval while waiting for the host's IP address to appear, and the number of polls between log messages.
  */
-const addressEveryMs = 2_000;
-const looksPerWord = 15;
+const addressPollMs = 2_000;
+const pollsPerLogMessage = 15;
 
 /** Returns the options with the host's current IP address, and persists the address if it has changed. */
-async function atOwnAddress(
+async function withCurrentAddress(
   ports: HostWorld["ports"],
   options: AgentOptions,
   signal: AbortSignal,
 ): Promise<AgentOptions> {
-  const { agent } = ownStoreOf(ports, options);
-  for (let looks = 0;; looks++) {
+  const { agent } = localStore(ports, options);
+  for (let polls = 0;; polls++) {
     const known = (await agent.read())!;
     const choice = chooseOwnAddress({
       known: known.address,
@@ -133,8 +135,8 @@ async function atOwnAddress(
     });
     if ("waits" in choice) {
       const { what, why, fix } = choice.waits;
-      if (looks % looksPerWord === 0) ports.logger.log("error", what, { why, fix });
-      await ports.clock.sleep(addressEveryMs, signal).catch(() => {});
+      if (polls % pollsPerLogMessage === 0) ports.logger.log("error", what, { why, fix });
+      await ports.clock.sleep(addressPollMs, signal).catch(() => {});
       if (signal.aborted) throw new ProblemError(choice.waits);
       continue;
     }
@@ -146,7 +148,7 @@ async function atOwnAddress(
   }
 }
 
-export function ownStoreOf(ports: HostWorld["ports"], options: AgentOptions): OwnStore {
+export function localStore(ports: HostWorld["ports"], options: AgentOptions): OwnStore {
   return openOwnStore({
     ...ports,
     configDirectory: options.config,
@@ -156,8 +158,8 @@ export function ownStoreOf(ports: HostWorld["ports"], options: AgentOptions): Ow
 }
 
 /** Returns the cluster and host identity that the host's local keys belong to. */
-export async function ownerOf({ ports }: HostWorld, options: AgentOptions): Promise<TrustOwner> {
-  const known = await ownStoreOf(ports, options).agent.read();
+export async function trustOwner({ ports }: HostWorld, options: AgentOptions): Promise<TrustOwner> {
+  const known = await localStore(ports, options).agent.read();
   const { cluster = "", host = options.hostName, address = "" } = known ?? {};
   return { own: options.own, cluster, host, address };
 }

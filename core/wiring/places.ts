@@ -2,10 +2,10 @@
 import { type AgentPaths, agentPaths } from "../api/mod.ts";
 
 /** Returns the socket of the user's own agent if it exists, or else the socket of the system agent. */
-export function socketOf(root: string | undefined): string {
-  const own = pathsOf(root, usualMode()).socket;
-  const ofSystem = pathsOf(undefined, "system").socket;
-  const isOwn = rootOf(root) !== undefined || own === ofSystem || exists(own) ||
+export function agentSocket(root: string | undefined): string {
+  const own = resolvePaths(root, defaultMode()).socket;
+  const ofSystem = resolvePaths(undefined, "system").socket;
+  const isOwn = resolveRoot(root) !== undefined || own === ofSystem || exists(own) ||
     !exists(ofSystem.slice(0, ofSystem.lastIndexOf("/")));
   return isOwn ? own : ofSystem;
 }
@@ -14,9 +14,11 @@ export function socketOf(root: string | undefined): string {
  * Returns the command that starts the agent, for the hint when it is unreachable: `systemctl start` if it is installed.
  */
 export function startCommand(root: string | undefined): string {
-  const directory = rootOf(root);
-  const mode = usualMode();
-  if (directory === undefined && exists(`${pathsOf(undefined, mode).units}/khutulun.service`)) {
+  const directory = resolveRoot(root);
+  const mode = defaultMode();
+  if (
+    directory === undefined && exists(`${resolvePaths(undefined, mode).units}/khutulun.service`)
+  ) {
     return `systemctl ${mode === "user" ? "--user " : ""}start khutulun`;
   }
   return `${programName()} seed${directory === undefined ? "" : ` --root ${directory}`}`;
@@ -43,9 +45,9 @@ export async function isListening(socket: string): Promise<boolean> {
   }
 }
 
-export function pathsOf(root: string | undefined, mode: "system" | "user"): AgentPaths {
+export function resolvePaths(root: string | undefined, mode: "system" | "user"): AgentPaths {
   return agentPaths({
-    root: rootOf(root),
+    root: resolveRoot(root),
     mode,
     uid: Deno.uid() ?? 0,
     home: homeDirectory(),
@@ -53,7 +55,7 @@ export function pathsOf(root: string | undefined, mode: "system" | "user"): Agen
   });
 }
 
-export function rootOf(root: string | undefined): string | undefined {
+export function resolveRoot(root: string | undefined): string | undefined {
   const directory = root ?? (Deno.env.get("KHUTULUN_ROOT") || undefined);
   return directory === undefined ? undefined : absolute(directory);
 }
@@ -73,7 +75,7 @@ export function absolute(path: string): string {
   return `/${names.join("/")}`;
 }
 
-export function usualMode(): "system" | "user" {
+export function defaultMode(): "system" | "user" {
   return Deno.uid() === 0 ? "system" : "user";
 }
 

@@ -4,22 +4,22 @@ import type { SeedOptions } from "../cli/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
 import { openWorld } from "../platform/world/mod.ts";
 import { agentOptions } from "./agent_options.ts";
-import { ownStoreOf } from "./own_host.ts";
-import { pathsOf, rootOf, usualMode } from "./places.ts";
+import { localStore } from "./own_host.ts";
+import { defaultMode, resolvePaths, resolveRoot } from "./places.ts";
 
 /** Restores a backup to this host's state directory, or to the directory that was named. */
-export async function restoreOwnState(
+export async function restoreHostState(
   backup: string,
   asked: SeedOptions,
   warn: (line: string) => void,
 ): Promise<RestoredState> {
-  const mode = asked.mode ?? usualMode();
-  const paths = pathsOf(asked.root, mode);
+  const mode = asked.mode ?? defaultMode();
+  const paths = resolvePaths(asked.root, mode);
   const logger = lineLogger({ form: "text" });
   const world = await openWorld({ mode, runtime: paths.runtime, logger });
   try {
-    const options = agentOptions(world, mode, paths, rootOf(asked.root) !== undefined);
-    const known = await ownStoreOf(world.ports, options).agent.read();
+    const options = agentOptions(world, mode, paths, resolveRoot(asked.root) !== undefined);
+    const known = await localStore(world.ports, options).agent.read();
     const state = resolve(asked.state ?? known?.state ?? options.state);
     await checkShare(world.ports, { state, uid: Deno.uid()! }, warn);
     return await restoreState(world.ports, {

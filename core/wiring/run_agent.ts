@@ -16,8 +16,8 @@ import { upgradeTlsRequest } from "../platform/tls/mod.ts";
 import { type HostWorld, openWorld } from "../platform/world/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { agentOptions } from "./agent_options.ts";
-import { lockWhereKnown, ownerOf, seedWhereNew } from "./own_host.ts";
-import { pathsOf, rootOf, usualMode } from "./places.ts";
+import { lockIfMember, seedIfNew, trustOwner } from "./own_host.ts";
+import { defaultMode, resolvePaths, resolveRoot } from "./places.ts";
 import { serveTlsApi, tlsPeers } from "./tls.ts";
 import { version } from "./version.ts";
 
@@ -32,23 +32,23 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     Deno.addSignalListener(signal, () => stop.abort());
   }
-  const mode = asked.mode ?? usualMode();
-  const paths = pathsOf(asked.root, mode);
+  const mode = asked.mode ?? defaultMode();
+  const paths = resolvePaths(asked.root, mode);
   const logger = lineLogger({ form: Deno.env.has("JOURNAL_STREAM") ? "journal" : "text" });
   const embedded = await readEmbedded(source);
   const world = await openWorld({ mode, runtime: paths.runtime, logger });
   try {
-    const isRelocated = rootOf(asked.root) !== undefined;
-    const usual = agentOptions(world, mode, paths, isRelocated);
-    const lock = await lockWhereKnown(world, usual); // the kernel releases the lock if start-up fails
-    const options = await seedWhereNew(asked, world, usual, embedded, stop.signal);
-    const owner = await ownerOf(world, options);
+    const isRelocated = resolveRoot(asked.root) !== undefined;
+    const baseOptions = agentOptions(world, mode, paths, isRelocated);
+    const lock = await lockIfMember(world, baseOptions); // the kernel releases the lock if start-up fails
+    const options = await seedIfNew(asked, world, baseOptions, embedded, stop.signal);
+    const owner = await trustOwner(world, options);
     const trust = await openTrust(world.ports, owner);
     const ports = { ...world.ports, peers: tlsPeers(trust, owner.cluster) };
     const builtIn = { digest: builtInDigest(embedded), read: () => readEmbedded(source) };
     const sockets = new SocketDoors();
-    const whole = { ...options, trust, builtIn, doors: meshDoors(sockets) };
-    const agent = await createAgent(ports, whole, toscaLanguage(), lock);
+    const fullOptions = { ...options, trust, builtIn, doors: meshSockets(sockets) };
+    const agent = await createAgent(ports, fullOptions, toscaLanguage(), lock);
     try {
       const readPage = (name: string) => readDashboardFile(source, name);
       const { socket } = paths;
@@ -65,7 +65,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
 }
 
 /** Serves the mesh API to this host's instances, with one Unix socket per instance. */
-function meshDoors(sockets: SocketDoors): MakeDoors {
+function meshSockets(sockets: SocketDoors): MakeDoors {
   return (mesh) => {
     const app = new MeshApp(mesh);
     return {

@@ -36,7 +36,7 @@ export interface TlsApiOptions {
 export async function serveTlsApi(
   { agent, api, trust, at, clock, logger }: TlsApiOptions,
 ): Promise<{ close(): Promise<void> }> {
-  const server = await listenAsBefore(agent, at, (at) =>
+  const server = await listenOnPreviousPort(agent, at, (at) =>
     serveByTls({
       at,
       credentials: trust.credentials,
@@ -64,7 +64,7 @@ export async function serveTlsApi(
 }
 
 /** If any free port will do, prefers the port that the agent used before it restarted. */
-async function listenAsBefore(
+async function listenOnPreviousPort(
   { apiBefore }: Agent,
   at: Endpoint,
   listen: (at: Endpoint) => Promise<TlsServer>,
@@ -115,26 +115,27 @@ export function tlsPeers(trust: HostTrust, cluster: string): Peers {
           ...peerTimeouts,
         }));
       return {
-        hostPlan: (request) => answerOf(client().call("hostPlan", { body: request })),
+        hostPlan: (request) => firstProblemOnly(client().call("hostPlan", { body: request })),
         attach: (request, terminal) => attachThrough(client(), request, terminal),
-        moveStep: async (body) => await answerOf(client().call("moveStep", { body })),
+        moveStep: async (body) => await firstProblemOnly(client().call("moveStep", { body })),
         purgeData: async (copies) =>
-          (await answerOf(client().call("purgeCopies", { body: { copies: [...copies] } }))).purged,
-        takeBackup: async (body) => await answerOf(client().call("takeBackup", { body })),
+          (await firstProblemOnly(client().call("purgeCopies", { body: { copies: [...copies] } })))
+            .purged,
+        takeBackup: async (body) => await firstProblemOnly(client().call("takeBackup", { body })),
         copyData: (id, request) => Promise.resolve(copyThrough(client(), id, request)),
-        owned: (query) => answerOf(client().call("owned", { query })),
-        memoryUsed: () => answerOf(client().call("memoryUsed", {})),
-        upkeep: (body) => answerOf(client().call("upkeep", { body })),
-        ring: async () => (await answerOf(client().call("ring", {}))).ring,
+        owned: (query) => firstProblemOnly(client().call("owned", { query })),
+        memoryUsed: () => firstProblemOnly(client().call("memoryUsed", {})),
+        upkeep: (body) => firstProblemOnly(client().call("upkeep", { body })),
+        ring: async () => (await firstProblemOnly(client().call("ring", {}))).ring,
         offerRing: async (ring) =>
-          (await answerOf(client().call("offerRing", { body: { ring } }))).ring,
+          (await firstProblemOnly(client().call("offerRing", { body: { ring } }))).ring,
       };
     },
   };
 }
 
 /** Awaits a peer request and rethrows only its first problem, because each peer request does one thing. */
-async function answerOf<T>(call: Promise<T>): Promise<T> {
+async function firstProblemOnly<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {
@@ -146,7 +147,7 @@ async function answerOf<T>(call: Promise<T>): Promise<T> {
  * The client for joining a cluster. It first fetches the CA certificate unauthenticated, then connects with the CA that
  * the token pins.
  */
-export const joinDoor: JoinDoor = {
+export const joinClient: JoinDoor = {
   authorityOf: (at, serverName) =>
     readServerAuthority(at, { serverName, timeoutMs: joinTimeoutMs }),
 

@@ -8,20 +8,20 @@ import {
   systemRandom,
 } from "../platform/mod.ts";
 import { openHeartbeats, openOwnStore } from "../store/mod.ts";
-import { pathsOf, usualMode } from "./places.ts";
+import { defaultMode, resolvePaths } from "./places.ts";
 
 /**
  * Runs `work`, which restarts this host's agent, while writing heartbeats so that other hosts do not consider this host
  * dead.
  */
 export async function whileUpgrading(
-  { mode = usualMode() }: SeedOptions,
+  { mode = defaultMode() }: SeedOptions,
   work: () => Promise<void>,
 ): Promise<void> {
   const ended = new AbortController();
   const state = new IsolatedFiles();
   // A heartbeat failure must not fail the upgrade. At worst, some instances fail over.
-  const beating = beatHere(mode, state, ended.signal).catch(() => {});
+  const beating = writeHeartbeats(mode, state, ended.signal).catch(() => {});
   try {
     await work();
   } finally {
@@ -31,12 +31,12 @@ export async function whileUpgrading(
   }
 }
 
-async function beatHere(
+async function writeHeartbeats(
   mode: "system" | "user",
   { files, locks }: IsolatedFiles,
   signal: AbortSignal,
 ): Promise<void> {
-  const { config, own } = pathsOf(undefined, mode);
+  const { config, own } = resolvePaths(undefined, mode);
   const id = (await Deno.readTextFile("/proc/sys/kernel/random/boot_id")).slice(0, bootCharacters);
   const [clock, random, boot] = [systemClock, systemRandom, `${id}.upgrade`];
   const agent = await openOwnStore({

@@ -2,7 +2,7 @@ import { deepEqual, ok } from "node:assert/strict";
 import fc from "fast-check";
 import { ProblemError } from "../../core/base/mod.ts";
 import { importFiles } from "../../core/import/mod.ts";
-import { memoryImport, problemsOf, usualOptions } from "./samples.ts";
+import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
 
 /** Compose service keys, each with a recognisable value. Keys without effect, such as `expose`, are omitted. */
 const keys: Readonly<Record<string, string>> = {
@@ -73,7 +73,7 @@ Deno.test("import: every compose key appears in the template or in a note, and t
       const { template, notes } = await importFiles(
         memoryImport({ "compose.yaml": text }),
         ["compose.yaml"],
-        usualOptions,
+        defaultOptions,
       );
       deepEqual(await problemsOf(template), [], `${text}\n${template}`);
       chosen.forEach((key, at) => {
@@ -144,7 +144,7 @@ Deno.test("import: arbitrary compose values produce a valid template or exactly 
       const made = await importFiles(
         memoryImport({ "compose.yaml": text }),
         ["compose.yaml"],
-        usualOptions,
+        defaultOptions,
       ).catch((error) => {
         if (!(error instanceof ProblemError)) throw error;
       });
@@ -206,9 +206,11 @@ Deno.test("import: arbitrary unit settings produce a valid template or exactly o
         "job.service": `[Unit]\nAfter=x.service\n[Service]\nExecStart=/x\n${textOf(service)}`,
       };
       for (const path of Object.keys(files)) {
-        const made = await importFiles(memoryImport(files), [path], usualOptions).catch((error) => {
-          if (!(error instanceof ProblemError)) throw error;
-        });
+        const made = await importFiles(memoryImport(files), [path], defaultOptions).catch(
+          (error) => {
+            if (!(error instanceof ProblemError)) throw error;
+          },
+        );
         // Skip jobs, which need a property that the profile may lack; jobs_test.ts covers them.
         if (!made || made.template.includes("schedule: ")) continue;
         deepEqual(

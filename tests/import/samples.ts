@@ -29,7 +29,7 @@ export function memoryImport(texts: Readonly<Record<string, string | Uint8Array>
   };
 }
 
-export const usualOptions: ImportOptions = {
+export const defaultOptions: ImportOptions = {
   folder: "/home",
   secrets: new Map(),
   inPlace: false,
@@ -64,7 +64,10 @@ export async function imported(
   files: Readonly<Record<string, string>>,
   options: Partial<ImportOptions> = {},
 ) {
-  return await importFiles(memoryImport(files), entriesOf(files), { ...usualOptions, ...options });
+  return await importFiles(memoryImport(files), entriesOf(files), {
+    ...defaultOptions,
+    ...options,
+  });
 }
 
 /** Returns the problems that `tosca validate` would report for a template. */

@@ -1,8 +1,8 @@
 import type { FoundService, InstanceView } from "../../api/mod.ts";
 import { fail, formatServiceRef, ProblemError, type ServiceRef } from "../../base/mod.ts";
 import type { AdoptFlags } from "../adopt_routes.ts";
-import { adoptedName, adoptedPorts, adoptedTemplate } from "../adopted_template.ts";
-import { isWanted } from "../ask.ts";
+import { deriveServiceName, generateTemplate, namedPorts } from "../adopted_template.ts";
+import { askToConfirm } from "../ask.ts";
 import { exitCodes } from "../exit_codes.ts";
 import { parseRef } from "../flags.ts";
 import type { Surroundings } from "../surroundings.ts";
@@ -11,40 +11,40 @@ import { deployService } from "./deploy.ts";
 import { writeNew } from "./import.ts";
 
 /** Turns a running systemd unit or container into a service, without restarting it. */
-export async function adopt(it: Surroundings, flags: AdoptFlags, name: string): Promise<number> {
-  const { found, instances } = await withAgent(it, flags, async (client) => ({
+export async function adopt(env: Surroundings, flags: AdoptFlags, name: string): Promise<number> {
+  const { found, instances } = await withAgent(env, flags, async (client) => ({
     found: await client.call("found", { path: { name } }),
     instances: await client.call("instances", { query: {} }),
   }));
-  const ref = parseRef(flags.name ?? adoptedName(found), flags.namespace);
-  refuseTaken(found, ref, instances);
+  const ref = parseRef(flags.name ?? deriveServiceName(found), flags.namespace);
+  checkAdoptable(found, ref, instances);
   const path = flags.to ?? `${ref.service}.yaml`;
-  const template = adoptedTemplate(found, ref.service);
-  await refuseUnfit(it, flags, ref, template);
-  it.stderr.write(planText(found, ref, path));
+  const template = generateTemplate(found, ref.service);
+  await checkTemplate(env, flags, ref, template);
+  env.stderr.write(formatAdoptionPlan(found, ref, path));
   if (flags.dryRun) {
-    it.stdout.write(template);
+    env.stdout.write(template);
     return exitCodes.ok;
   }
-  if (!flags.yes && !await isWanted(it, "Do it?")) {
-    it.stderr.write("Nothing was changed\n");
+  if (!flags.yes && !await askToConfirm(env, "Do it?")) {
+    env.stderr.write("Nothing was changed\n");
     return exitCodes.ok;
   }
-  if (!await isThere(it, path, template)) await writeNew(it, path, template);
+  if (!await isAlreadyWritten(env, path, template)) await writeNew(env, path, template);
   const { dryRun: _, ...deploying } = flags;
   const code = await deployService(
-    it,
+    env,
     { ...deploying, output: "table", wait: true },
     formatServiceRef(ref),
     path,
   );
-  if (code === exitCodes.ok) await tellHow(it, flags, found, ref);
+  if (code === exitCodes.ok) await reportAdopted(env, flags, found, ref);
   return code;
 }
 
 /** Has the agent plan the template, so that errors appear before the user is prompted or a file is written. */
-async function refuseUnfit(
-  it: Surroundings,
+async function checkTemplate(
+  env: Surroundings,
   flags: AdoptFlags,
   ref: ServiceRef,
   template: string,
@@ -53,7 +53,7 @@ async function refuseUnfit(
   const upload = { files: { [`${ref.service}.yaml`]: { base64, executable: false } } };
   const path = { namespace: ref.namespace, name: ref.service };
   const { problems } = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("plan", { path, body: { template: { upload } } }),
   );
@@ -62,12 +62,16 @@ async function refuseUnfit(
 }
 
 /** Whether an earlier attempt already wrote an identical template to the path. */
-async function isThere(it: Surroundings, path: string, template: string): Promise<boolean> {
-  if ((await it.files.stat(path))?.kind !== "file") return false;
-  return new TextDecoder().decode(await it.files.read(path)) === template;
+async function isAlreadyWritten(
+  env: Surroundings,
+  path: string,
+  template: string,
+): Promise<boolean> {
+  if ((await env.files.stat(path))?.kind !== "file") return false;
+  return new TextDecoder().decode(await env.files.read(path)) === template;
 }
 
-function refuseTaken(
+function checkAdoptable(
   { container, host, unit }: FoundService,
   ref: ServiceRef,
   instances: readonly InstanceView[],
@@ -94,10 +98,10 @@ function refuseTaken(
   });
 }
 
-function planText(found: FoundService, ref: ServiceRef, path: string): string {
+function formatAdoptionPlan(found: FoundService, ref: ServiceRef, path: string): string {
   const { container, host, pid, since, unit } = found;
   const from = found.package === undefined ? "" : ` is from package ${found.package}, and`;
-  const ports = [...adoptedPorts(found)];
+  const ports = [...namedPorts(found)];
   const files = unit === undefined
     ? "and gets a unit, with which it starts at boot"
     : "and its files stay as they are";
@@ -114,7 +118,7 @@ function planText(found: FoundService, ref: ServiceRef, path: string): string {
     "Take note that it was there before: deleting the service will not stop it",
   ];
   return [
-    `${unit ?? `Container ${container}`}${from} runs since ${dayOf(since)} as pid ${pid}. ` +
+    `${unit ?? `Container ${container}`}${from} runs since ${formatMinute(since)} as pid ${pid}. ` +
     `It will not be restarted, ${files}`,
     "",
     ...steps.map((each, at) => `  ${at + 1}. ${each}`),
@@ -122,23 +126,23 @@ function planText(found: FoundService, ref: ServiceRef, path: string): string {
   ].join("\n");
 }
 
-function dayOf(since: string): string {
+function formatMinute(since: string): string {
   return since.slice(0, 16).replace("T", " ");
 }
 
 /** Reports whether the adopted program kept its pid. */
-async function tellHow(
-  it: Surroundings,
+async function reportAdopted(
+  env: Surroundings,
   flags: AdoptFlags,
   { container, host, pid, unit }: FoundService,
   ref: ServiceRef,
 ): Promise<void> {
   const path = { name: unit ?? container! };
-  const now = await withAgent(it, flags, (client) => client.call("found", { path }));
+  const now = await withAgent(env, flags, (client) => client.call("found", { path }));
   const how = now.pid === pid
     ? `still runs as pid ${pid}`
     : `runs as pid ${now.pid}, before ${pid}`;
-  it.stdout.write(
+  env.stdout.write(
     `It ${how}. It belongs to ${host}: a drain leaves it, a failover waits. ` +
       `To give it back: khutulun eject ${formatServiceRef(ref)}\n`,
   );

@@ -2,7 +2,7 @@ import type { Receiver } from "../../api/mod.ts";
 import type { AddAlertFlags } from "../alert_routes.ts";
 import { commandLine } from "../command_line.ts";
 import type { AgentFlags, OutputFlags } from "../flags.ts";
-import { tellOlder } from "../older_agent.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { printData } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import { showRows } from "../show_rows.ts";
@@ -10,7 +10,7 @@ import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 
 export async function addReceiver(
-  it: Surroundings,
+  env: Surroundings,
   flags: AddAlertFlags,
   name: string,
 ): Promise<void> {
@@ -28,54 +28,54 @@ export async function addReceiver(
     quiet,
   };
   const added = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("addReceiver", { path: { name }, body }),
-  ).catch(tellOlder(tokenSecret ? "send a token with alerts" : "send alerts"));
-  if (output === "json" || output === "yaml") return await printData(it, output, added);
-  if (output === "name") return it.stdout.write(`${name}\n`);
-  const test = commandLine(it, flags, "alert", "test", name);
-  it.stdout.write(`"${name}" gets alerts by ${wayOf(added)}. To try it: ${test}\n`);
+  ).catch(explainOldAgent(tokenSecret ? "send a token with alerts" : "send alerts"));
+  if (output === "json" || output === "yaml") return await printData(env, output, added);
+  if (output === "name") return env.stdout.write(`${name}\n`);
+  const test = commandLine(env, flags, "alert", "test", name);
+  env.stdout.write(`"${name}" gets alerts by ${describeChannel(added)}. To try it: ${test}\n`);
 }
 
 export async function listReceivers(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags & OutputFlags,
 ): Promise<void> {
-  await showRows(it, flags, (client) => client.call("receivers", {}), {
+  await showRows(env, flags, (client) => client.call("receivers", {}), {
     plural: "receivers",
-    first: `To add one: ${it.program} alert add NAME --mail ADDRESS`,
+    emptyHint: `To add one: ${env.program} alert add NAME --mail ADDRESS`,
     name: (row) => row.name,
     columns: [
       { title: "NAME", of: (row) => row.name },
-      { title: "BY", of: wayOf },
-      { title: "QUIET", sparse: true, of: quietOf },
-      { title: "LAST", of: (row) => row.sent ? `${ago(row.sent, it.nowMs())} ago` : "never" },
+      { title: "BY", of: describeChannel },
+      { title: "QUIET", sparse: true, of: formatQuietHours },
+      { title: "LAST", of: (row) => row.sent ? `${ago(row.sent, env.nowMs())} ago` : "never" },
       { title: "WAITING", of: (row) => String(row.waiting) },
       { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
     ],
   });
 }
 
-export async function testReceiver(it: Surroundings, flags: AgentFlags, name: string) {
-  await withAgent(it, flags, (client) => client.call("testReceiver", { path: { name } }));
-  it.stdout.write(`Sent a test message to "${name}"\n`);
+export async function testReceiver(env: Surroundings, flags: AgentFlags, name: string) {
+  await withAgent(env, flags, (client) => client.call("testReceiver", { path: { name } }));
+  env.stdout.write(`Sent a test message to "${name}"\n`);
 }
 
-export async function removeReceiver(it: Surroundings, flags: AgentFlags, name: string) {
-  await withAgent(it, flags, (client) => client.call("removeReceiver", { path: { name } }));
-  it.stdout.write(`Removed receiver "${name}"\n`);
+export async function removeReceiver(env: Surroundings, flags: AgentFlags, name: string) {
+  await withAgent(env, flags, (client) => client.call("removeReceiver", { path: { name } }));
+  env.stdout.write(`Removed receiver "${name}"\n`);
 }
 
 /** Describes how a receiver gets alerts. Only a webhook's host is shown, because its path acts as a password. */
-function wayOf({ command, mail, webhook, webhookSecret }: Receiver): string {
+function describeChannel({ command, mail, webhook, webhookSecret }: Receiver): string {
   if (command !== undefined) return `command ${command}`;
   if (mail !== undefined) return `mail to ${mail.join(", ")}`;
   if (webhook !== undefined) return `webhook at ${URL.parse(webhook)?.host}`;
   return `webhook in secret ${webhookSecret}`;
 }
 
-function quietOf({ quiet }: Receiver): string {
+function formatQuietHours({ quiet }: Receiver): string {
   if (quiet === undefined) return "";
   const timeOf = (minute: number) =>
     [Math.floor(minute / 60), minute % 60].map((each) => String(each).padStart(2, "0")).join(":");

@@ -1,14 +1,14 @@
 import { type Client, exitCodeOf, toProblems } from "../../api/mod.ts";
 import { fail, formatServiceRef, hasErrors, type Json, stableJson } from "../../base/mod.ts";
 import type { ApplyFlags } from "../apply_routes.ts";
-import { isWanted } from "../ask.ts";
+import { askToConfirm } from "../ask.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { type Applied, applyPlan } from "../folder/apply_plan.ts";
+import { applyPlan, type ApplyResult } from "../folder/apply_plan.ts";
 import { withConfirmations } from "../folder/confirm_plan.ts";
-import { formatFolder, type Leaving } from "../folder/format_folder.ts";
-import { type FolderPlan, keyOf, planFolder } from "../folder/plan_folder.ts";
-import { readWanted } from "../folder/read_folder.ts";
-import { tellOlder } from "../older_agent.ts";
+import { formatFolder, type RemovalMode } from "../folder/format_folder.ts";
+import { type FolderPlan, planFolder, serviceKey } from "../folder/plan_folder.ts";
+import { readDesiredFolder } from "../folder/read_folder.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { pause } from "../past_restarts.ts";
 import { painter } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
@@ -16,30 +16,30 @@ import { printProblems } from "../render/problems.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
 
-export async function apply(it: Surroundings, flags: ApplyFlags, path: string): Promise<number> {
+export async function apply(env: Surroundings, flags: ApplyFlags, path: string): Promise<number> {
   checkFlags(flags);
   if (flags.watch) {
-    await untilInterrupted(it, (signal) => keepApplying(it, flags, path, signal));
+    await untilInterrupted(env, (signal) => watchFolder(env, flags, path, signal));
     return exitCodes.ok;
   }
-  return await withPlan(it, flags, path, async (plan, client) => {
-    await printPlan(it, flags, plan);
+  return await withPlan(env, flags, path, async (plan, client) => {
+    await printPlan(env, flags, plan);
     if (hasErrors(plan.problems)) return exitCodeOf(plan.problems);
     if (flags.dryRun || flags.check) {
       const differs = plan.services.some(({ change }) => change !== "unchanged");
       return flags.check && differs ? exitCodes.failed : exitCodes.ok;
     }
-    if (hasWork(plan, flags) && !flags.yes && !await isWanted(it, "Apply it?")) {
-      it.stderr.write("Nothing was changed\n");
+    if (hasWork(plan, flags) && !flags.yes && !await askToConfirm(env, "Apply it?")) {
+      env.stderr.write("Nothing was changed\n");
       return exitCodes.failed;
     }
     let code: number = exitCodes.ok;
-    const ended = await untilInterrupted(it, async (signal) => {
-      const applying = { ...flags, leaving: leavingOf(flags), signal };
-      code = await tell(it, await applyPlan(it, client, plan, applying));
+    const ended = await untilInterrupted(env, async (signal) => {
+      const applying = { ...flags, leaving: removalMode(flags), signal };
+      code = await reportApplied(env, await applyPlan(env, client, plan, applying));
     });
     if (ended === "done") return code;
-    it.stderr.write(
+    env.stderr.write(
       "Changes that were asked for continue in the agents. Apply again for the rest\n",
     );
     return exitCodes.interrupted;
@@ -72,57 +72,60 @@ function checkFlags({ watch, yes, dryRun, check, prune, release, confirm }: Appl
  * Watch mode: applies the folder repeatedly, and prints only changes. A change that was rolled back is not retried
  * until the folder changes, because each retry would restart instances.
  */
-async function keepApplying(
-  it: Surroundings,
+async function watchFolder(
+  env: Surroundings,
   flags: ApplyFlags,
   path: string,
   signal: AbortSignal,
 ): Promise<void> {
   const failed = new Map<string, string>();
-  let said = "";
-  const isNews = (news: unknown) => said !== (said = JSON.stringify(news));
+  let lastPrinted = "";
+  const hasChanged = (value: unknown) => lastPrinted !== (lastPrinted = JSON.stringify(value));
   for (; !signal.aborted; await pause(flags.every, signal)) {
     try {
-      await withPlan(it, flags, path, async (whole, client) => {
-        const wishes = new Map(whole.services.map(({ ref, request }) => [
-          keyOf(ref),
+      await withPlan(env, flags, path, async (fullPlan, client) => {
+        const requestBodies = new Map(fullPlan.services.map(({ ref, request }) => [
+          serviceKey(ref),
           stableJson((request?.body ?? null) as Json),
         ]));
-        const services = whole.services.map((each) =>
-          failed.get(keyOf(each.ref)) === wishes.get(keyOf(each.ref))
+        const services = fullPlan.services.map((each) =>
+          failed.get(serviceKey(each.ref)) === requestBodies.get(serviceKey(each.ref))
             ? { ...each, request: undefined }
             : each
         );
-        const plan = { ...whole, services };
-        const isHeld = services.some(({ change, request }) =>
+        const plan = { ...fullPlan, services };
+        const hasSkippedChange = services.some(({ change, request }) =>
           change !== "unchanged" && change !== "remove" && !request
         );
-        const leaving = isHeld && flags.prune ? "stay" : leavingOf(flags);
-        const isDue = !hasErrors(plan.problems) && hasWork(plan, { prune: leaving === "prune" });
-        if (isNews(summaryOf(plan)) || isDue) await printPlan(it, flags, plan);
+        const leaving = hasSkippedChange && flags.prune ? "stay" : removalMode(flags);
+        const shouldApply = !hasErrors(plan.problems) &&
+          hasWork(plan, { prune: leaving === "prune" });
+        if (hasChanged(summarizePlan(plan)) || shouldApply) await printPlan(env, flags, plan);
         if (hasErrors(plan.problems)) return;
-        const applied = await applyPlan(it, client, plan, { ...flags, leaving, signal });
-        await tell(it, applied);
+        const applied = await applyPlan(env, client, plan, { ...flags, leaving, signal });
+        await reportApplied(env, applied);
         for (const { ref, problems: [{ code }] } of applied.failed) {
-          if (code === "AGENT_ROLLED_BACK") failed.set(keyOf(ref), wishes.get(keyOf(ref))!);
+          if (code === "AGENT_ROLLED_BACK") {
+            failed.set(serviceKey(ref), requestBodies.get(serviceKey(ref))!);
+          }
         }
       });
     } catch (error) {
       const problems = toProblems(error, "apply the folder");
-      if (isNews(problems)) await printProblems(it, problems);
+      if (hasChanged(problems)) await printProblems(env, problems);
     }
   }
 }
 
 async function withPlan<T>(
-  it: Surroundings,
+  env: Surroundings,
   flags: ApplyFlags,
   path: string,
   action: (plan: FolderPlan, client: Client) => Promise<T>,
 ): Promise<T> {
-  const wanted = await readWanted(it, path);
-  return await withAgent(it, flags, async (client) => {
-    const plan = await planFolder(it, client, wanted).catch(tellOlder("apply a folder"));
+  const wanted = await readDesiredFolder(env, path);
+  return await withAgent(env, flags, async (client) => {
+    const plan = await planFolder(env, client, wanted).catch(explainOldAgent("apply a folder"));
     const { prune = false, confirm, dryRun, check } = flags;
     const isRefused = !confirm && !dryRun && !check;
     return await action(withConfirmations(plan, { prune, isRefused }), client);
@@ -133,11 +136,11 @@ function hasWork({ services }: FolderPlan, { prune }: Pick<ApplyFlags, "prune">)
   return services.some(({ change, request }) => request || change === "remove" && prune);
 }
 
-function leavingOf({ prune, release }: ApplyFlags): Leaving {
+function removalMode({ prune, release }: ApplyFlags): RemovalMode {
   return prune ? "prune" : release ? "release" : "stay";
 }
 
-function summaryOf({ name, services, problems }: FolderPlan) {
+function summarizePlan({ name, services, problems }: FolderPlan) {
   return {
     name,
     services: services.map(({ ref, change, drift, plan }) => ({
@@ -150,26 +153,30 @@ function summaryOf({ name, services, problems }: FolderPlan) {
   };
 }
 
-async function printPlan(it: Surroundings, flags: ApplyFlags, plan: FolderPlan): Promise<void> {
+async function printPlan(env: Surroundings, flags: ApplyFlags, plan: FolderPlan): Promise<void> {
   const { output } = flags;
-  await printProblems(it, plan.problems);
-  if (output === "json" || output === "yaml") return await printData(it, output, summaryOf(plan));
-  if (hasErrors(plan.problems)) return it.stderr.write("Nothing was changed\n");
+  await printProblems(env, plan.problems);
+  if (output === "json" || output === "yaml") {
+    return await printData(env, output, summarizePlan(plan));
+  }
+  if (hasErrors(plan.problems)) return env.stderr.write("Nothing was changed\n");
   if (output === "name") {
     const changing = plan.services.filter(({ change }) => change !== "unchanged");
-    return it.stdout.write(changing.map(({ ref }) => `${formatServiceRef(ref)}\n`).join(""));
+    return env.stdout.write(changing.map(({ ref }) => `${formatServiceRef(ref)}\n`).join(""));
   }
-  const options = { leaving: leavingOf(flags), isWide: output === "wide" };
-  it.stdout.write(formatFolder(plan, painter(it, it.stdout), options));
+  const options = { leaving: removalMode(flags), isWide: output === "wide" };
+  env.stdout.write(formatFolder(plan, painter(env, env.stdout), options));
 }
 
 /** Prints the failures of an apply, and returns the exit code. */
-async function tell(it: Surroundings, { done, failed }: Applied): Promise<number> {
+async function reportApplied(env: Surroundings, { done, failed }: ApplyResult): Promise<number> {
   const problems = failed.flatMap((each) => each.problems);
-  await printProblems(it, problems);
+  await printProblems(env, problems);
   if (failed.length > 0) {
     const names = failed.map(({ ref }) => formatServiceRef(ref)).join(", ");
-    it.stderr.write(`Applied ${done.length} of ${done.length + failed.length}; failed: ${names}\n`);
+    env.stderr.write(
+      `Applied ${done.length} of ${done.length + failed.length}; failed: ${names}\n`,
+    );
   }
   return exitCodeOf(problems);
 }

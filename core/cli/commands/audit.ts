@@ -5,11 +5,11 @@ import type { Surroundings } from "../surroundings.ts";
 import type { TrustFlags } from "../trust_flags.ts";
 
 export async function showAudit(
-  it: Surroundings,
+  env: Surroundings,
   { limit, ...flags }: TrustFlags & { readonly limit: number },
 ): Promise<void> {
   const query = { limit };
-  await showRows(it, flags, (client) => client.call("audit", { query }), listing);
+  await showRows(env, flags, (client) => client.call("audit", { query }), listing);
 }
 
 const listing: Listing<AuditEntry> = {

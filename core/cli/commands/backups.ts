@@ -16,18 +16,18 @@ import { commandLine } from "../command_line.ts";
 import type { BackupFlags, DataFlags, RestoreFlags } from "../data_routes.ts";
 import { exitCodes } from "../exit_codes.ts";
 import { parseRef, type WatchFlags } from "../flags.ts";
-import { tellOlder } from "../older_agent.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { ago, soon } from "../render/times.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { settle } from "./deploy.ts";
-import { scopeOf } from "./inventory.ts";
+import { awaitChange } from "./deploy.ts";
+import { listScope } from "./inventory.ts";
 
 /** The messages shown while each command runs, and after Ctrl-C. */
-const words = {
+const progressMessages = {
   makeBackup: ["Making the backup", "The backup continues in the agent"],
   tryBackup: [
     "Reading the backup; the service keeps running",
@@ -37,15 +37,15 @@ const words = {
 } as const;
 
 export async function listBackups(
-  it: Surroundings,
+  env: Surroundings,
   flags: DataFlags & WatchFlags,
   service?: string,
 ): Promise<void> {
-  const query = scopeOf(flags, service);
-  const since = (at: string | undefined) => at ? `${ago(at, it.nowMs())} ago` : "never";
-  await showRows(it, flags, (client) => client.call("backups", { query }), {
+  const query = listScope(flags, service);
+  const since = (at: string | undefined) => at ? `${ago(at, env.nowMs())} ago` : "never";
+  await showRows(env, flags, (client) => client.call("backups", { query }), {
     plural: "backups",
-    first: `To make some, add a policy to a template: ${it.program} type show Backup`,
+    emptyHint: `To make some, add a policy to a template: ${env.program} type show Backup`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.directory}`,
     key: (row) => `${formatServiceRef(row.ref)} ${row.directory} ${row.policy}`,
     columns: [
@@ -55,7 +55,7 @@ export async function listBackups(
       { title: "LAST", of: (row) => since(row.last) },
       { title: "KEPT", of: (row) => String(row.kept.length) },
       { title: "TRIED", of: (row) => since(row.tried) },
-      { title: "NEXT", of: (row) => row.next ? soon(row.next, it.nowMs()) : "by hand" },
+      { title: "NEXT", of: (row) => row.next ? soon(row.next, env.nowMs()) : "by hand" },
       { title: "TO", of: (row) => row.to },
       { title: "TOOL", wide: true, of: (row) => row.tool ?? "" },
       { title: "BACKUPS", wide: true, of: (row) => row.kept.toReversed().join(" ") },
@@ -68,8 +68,8 @@ export async function listBackups(
   });
 }
 
-export async function makeBackup(
-  it: Surroundings,
+export async function createDataBackup(
+  env: Surroundings,
   flags: BackupFlags,
   name: string,
   directory?: string,
@@ -77,17 +77,17 @@ export async function makeBackup(
   const ref = parseRef(name, flags.namespace);
   const { policy, newRepository } = flags;
   const options = { ref, directory, policy, ...(newRepository && { newRepository }) };
-  const outcome = await ask(it, flags, "makeBackup", options);
+  const outcome = await pollUntilDone(env, flags, "makeBackup", options);
   if (outcome === undefined) return exitCodes.interrupted;
-  if (outcome.results.length === 0) it.stderr.write("There are no files to back up yet\n");
+  if (outcome.results.length === 0) env.stderr.write("There are no files to back up yet\n");
   for (const { directory, to } of outcome.results.filter(({ isOnSameDisk }) => isOnSameDisk)) {
-    it.stderr.write(`Warning: "${to}" is on the disk of ${directory}, and is lost with it\n`);
+    env.stderr.write(`Warning: "${to}" is on the disk of ${directory}, and is lost with it\n`);
   }
   for (const warning of new Set(outcome.results.flatMap((each) => each.warning ?? []))) {
-    it.stderr.write(`Warning: ${warning}\n`);
+    env.stderr.write(`Warning: ${warning}\n`);
   }
-  await print(
-    it,
+  await printResults(
+    env,
     flags,
     outcome,
     ({ directory, backup, to, tookMs }) =>
@@ -98,48 +98,48 @@ export async function makeBackup(
 
 /** Restores a backup made by a `Backup` policy. With `--trial`, only tests the restore. */
 export async function restoreBackup(
-  it: Surroundings,
+  env: Surroundings,
   flags: RestoreFlags,
   ref: ServiceRef,
   directory: string | undefined,
 ): Promise<number> {
-  checkFlags(it, flags, [formatServiceRef(ref), ...directory ? [directory] : []]);
+  checkFlags(env, flags, [formatServiceRef(ref), ...directory ? [directory] : []]);
   const { backup = "latest", policy, to, trial } = flags;
-  const beganMs = it.monotonicMs();
+  const beganMs = env.monotonicMs();
   const options = { ref, directory, policy, backup, to };
-  const outcome = await ask(it, flags, trial ? "tryBackup" : "restoreBackup", options);
+  const outcome = await pollUntilDone(env, flags, trial ? "tryBackup" : "restoreBackup", options);
   if (outcome === undefined) return exitCodes.interrupted;
-  const told = ({ directory, backup, made, host, tookMs }: BackupResult) =>
-    `backup ${backup} of ${directory}, ${ago(made, it.nowMs())} old, on host "${host}" in ` +
+  const describe = ({ directory, backup, made, host, tookMs }: BackupResult) =>
+    `backup ${backup} of ${directory}, ${ago(made, env.nowMs())} old, on host "${host}" in ` +
     formatDurationMs(tookMs);
   const { change, results } = outcome;
   if (change === undefined) {
-    await print(
-      it,
+    await printResults(
+      env,
       flags,
       outcome,
       (each) =>
-        `Tried ${told(each)}: ${formatBytes(each.sizeBytes ?? 0)}. ` +
+        `Tried ${describe(each)}: ${formatBytes(each.sizeBytes ?? 0)}. ` +
         (each.checked === undefined
           ? 'The policy has no "check"'
           : `The check passed${each.checked && `: ${each.checked}`}`),
     );
     return exitCodes.ok;
   }
-  await printProblems(it, change.problems);
+  await printProblems(env, change.problems);
   if (hasErrors(change.problems)) return exitCodeOf(change.problems);
-  for (const each of results) it.stderr.write(`Read ${told(each)}\n`);
-  return await settle(it, flags, ref, change, {
+  for (const each of results) env.stderr.write(`Read ${describe(each)}\n`);
+  return await awaitChange(env, flags, ref, change, {
     beganMs,
     unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
     done: `Restored ${results.map((each) => each.directory).join(", ")} of "${
       formatServiceRef(ref)
     }"`,
-    goesOn: "The restore continues in the agents",
+    continues: "The restore continues in the agents",
   });
 }
 
-function checkFlags(it: Surroundings, flags: RestoreFlags, subject: readonly string[]): void {
+function checkFlags(env: Surroundings, flags: RestoreFlags, subject: readonly string[]): void {
   const { backup, policy, to, trial, from, copy, empty, confirm } = flags;
   if ((from ?? copy ?? empty) !== undefined || backup === undefined && !trial) {
     fail("CLI_USAGE", {
@@ -153,46 +153,48 @@ function checkFlags(it: Surroundings, flags: RestoreFlags, subject: readonly str
   fail("CLI_USAGE", {
     what: `Cannot replace the data of ${subject.at(-1)} without --confirm`,
     why: "The current data is set aside on its host, and kept for 30 days",
-    fix: commandLine(it, flags, "data", "restore", ...subject, ...given, "--confirm"),
+    fix: commandLine(env, flags, "data", "restore", ...subject, ...given, "--confirm"),
   });
 }
 
 /** Repeats a backup or restore request until the agent reports completion. Returns `undefined` after Ctrl-C. */
-async function ask(
-  it: Surroundings,
+async function pollUntilDone(
+  env: Surroundings,
   flags: DataFlags,
-  operation: keyof typeof words,
+  operation: keyof typeof progressMessages,
   { ref, ...options }: Omit<BackupOptions, "id"> & { readonly ref: ServiceRef },
 ): Promise<BackupOutcome | undefined> {
   const path = { namespace: ref.namespace, name: ref.service };
   const input = { path, body: { id: crypto.randomUUID(), ...options } };
-  const [meanwhile, interrupted] = words[operation];
+  const [meanwhile, interrupted] = progressMessages[operation];
   let outcome: BackupOutcome | undefined;
   let waits: string[] = [];
-  await untilInterrupted(it, (signal) =>
-    withAgent(it, flags, async (client) => {
+  await untilInterrupted(env, (signal) =>
+    withAgent(env, flags, async (client) => {
       do {
         const isFirst = outcome === undefined;
-        outcome = await client.call(operation, input, signal).catch(tellOlder("make backups"));
-        if (isFirst && outcome.underway) it.stderr.write(`${meanwhile}\n`);
+        outcome = await client.call(operation, input, signal).catch(
+          explainOldAgent("make backups"),
+        );
+        if (isFirst && outcome.underway) env.stderr.write(`${meanwhile}\n`);
         const printed = waits;
         waits = outcome.waits?.map((each) => `Host "${each.host}" waits for ${each.waitsFor}`) ??
           [];
-        for (const line of waits) if (!printed.includes(line)) it.stderr.write(`${line}\n`);
+        for (const line of waits) if (!printed.includes(line)) env.stderr.write(`${line}\n`);
       } while (outcome.underway);
     }));
   if (outcome && !outcome.underway) return outcome;
-  it.stderr.write(`${interrupted}\n`);
+  env.stderr.write(`${interrupted}\n`);
 }
 
-async function print(
-  it: Surroundings,
+async function printResults(
+  env: Surroundings,
   { output }: DataFlags,
   { results }: BackupOutcome,
   lineOf: (result: BackupResult) => string,
 ): Promise<void> {
-  if (output === "json" || output === "yaml") return await printData(it, output, results);
+  if (output === "json" || output === "yaml") return await printData(env, output, results);
   for (const each of results) {
-    it.stdout.write(`${output === "name" ? each.backup : lineOf(each)}\n`);
+    env.stdout.write(`${output === "name" ? each.backup : lineOf(each)}\n`);
   }
 }

@@ -6,7 +6,7 @@ import {
   parseRef,
   type WatchFlags,
 } from "../flags.ts";
-import { tellOlder } from "../older_agent.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { pause } from "../past_restarts.ts";
 import { printData } from "../render/output.ts";
 import { soon } from "../render/times.ts";
@@ -14,44 +14,44 @@ import type { ChangeFlags } from "../service_flags.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { scopeOf } from "./inventory.ts";
+import { listScope } from "./inventory.ts";
 
 const pollIntervalMs = 500;
 
 export async function listCertificates(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags & NamespaceFlags & OutputFlags & WatchFlags,
   service?: string,
 ): Promise<void> {
-  const query = scopeOf(flags, service);
-  await showRows(it, flags, (client) => client.call("certificates", { query }), {
+  const query = listScope(flags, service);
+  await showRows(env, flags, (client) => client.call("certificates", { query }), {
     plural: "certificates",
-    first: `To make one, add a node to a template: ${it.program} type show Certificate`,
+    emptyHint: `To make one, add a node to a template: ${env.program} type show Certificate`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.node}`,
-    steady: ({ next: _, ...row }) => row,
+    comparable: ({ next: _, ...row }) => row,
     columns: [
       { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
       { title: "NODE", of: (row) => row.node },
       { title: "NAMES", of: (row) => row.names.join(" ") },
       { title: "ISSUER", of: issuerOf },
       { title: "STATE", of: (row) => row.state },
-      { title: "ENDS", of: (row) => row.state === "valid" ? soon(row.until!, it.nowMs()) : "" },
+      { title: "ENDS", of: (row) => row.state === "valid" ? soon(row.until!, env.nowMs()) : "" },
       {
         title: "IN USE",
         sparse: true,
         of: ({ previous }) =>
           previous
-            ? `previous (${previous.names.join(" ")}), ends ${soon(previous.until, it.nowMs())}`
+            ? `previous (${previous.names.join(" ")}), ends ${soon(previous.until, env.nowMs())}`
             : "",
       },
-      { title: "RENEWAL", of: (row) => row.next ? soon(row.next, it.nowMs()) : "" },
+      { title: "RENEWAL", of: (row) => row.next ? soon(row.next, env.nowMs()) : "" },
       { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
     ],
   });
 }
 
 export async function renewCertificates(
-  it: Surroundings,
+  env: Surroundings,
   flags: ChangeFlags,
   service: string,
   node?: string,
@@ -60,18 +60,18 @@ export async function renewCertificates(
   const name = formatServiceRef(ref);
   const path = { namespace: ref.namespace, name: ref.service };
   let rows = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("renewCertificates", { path, body: { node } }),
-  ).catch(tellOlder("renew certificates"));
+  ).catch(explainOldAgent("renew certificates"));
   const pending = () => flags.wait ? rows.find(({ renewing }) => renewing) : undefined;
-  const deadlineMs = it.monotonicMs() + flags.timeout;
-  if (pending()) it.stderr.write(`Waiting for ${issuerOf(pending()!)} to issue the certificate\n`);
-  await untilInterrupted(it, async (signal) => {
-    while (pending() && !signal.aborted && it.monotonicMs() < deadlineMs) {
+  const deadlineMs = env.monotonicMs() + flags.timeout;
+  if (pending()) env.stderr.write(`Waiting for ${issuerOf(pending()!)} to issue the certificate\n`);
+  await untilInterrupted(env, async (signal) => {
+    while (pending() && !signal.aborted && env.monotonicMs() < deadlineMs) {
       await pause(pollIntervalMs, signal);
       const all = await withAgent(
-        it,
+        env,
         flags,
         (client) => client.call("certificates", { query: ref }),
       );
@@ -87,7 +87,7 @@ export async function renewCertificates(
     });
   }
   if (late) {
-    const isTimeout = it.monotonicMs() >= deadlineMs;
+    const isTimeout = env.monotonicMs() >= deadlineMs;
     fail(isTimeout ? "CLI_TIMEOUT" : "CLI_INTERRUPTED", {
       what: `Certificate "${late.node}" of "${name}" is not renewed ${
         isTimeout ? `after ${formatDurationMs(flags.timeout)}` : "yet"
@@ -96,13 +96,13 @@ export async function renewCertificates(
     });
   }
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, rows);
+    return await printData(env, flags.output, rows);
   }
   for (const { node, renewing, until } of rows) {
     const text = renewing
       ? `Requested the renewal of certificate "${node}" of "${name}"`
       : `Renewed certificate "${node}" of "${name}": it is valid until ${until}`;
-    it.stdout.write(`${flags.output === "name" ? `${name} ${node}` : text}\n`);
+    env.stdout.write(`${flags.output === "name" ? `${name} ${node}` : text}\n`);
   }
 }
 
@@ -110,7 +110,7 @@ function issuerOf({ acme }: { readonly acme?: string }): string {
   return URL.parse(acme ?? "")?.host ?? "this cluster";
 }
 
-export async function printAuthority(it: Surroundings, flags: AgentFlags): Promise<void> {
-  const answer = await withAgent(it, flags, (client) => client.call("certificateAuthority", {}));
-  it.stdout.write(answer.certificate);
+export async function printAuthority(env: Surroundings, flags: AgentFlags): Promise<void> {
+  const answer = await withAgent(env, flags, (client) => client.call("certificateAuthority", {}));
+  env.stdout.write(answer.certificate);
 }

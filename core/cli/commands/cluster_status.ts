@@ -2,7 +2,7 @@ import { formatServiceRef } from "../../base/mod.ts";
 import type { CauseView, ClusterStatus } from "../../api/mod.ts";
 import type { HostFlags } from "../host_routes.ts";
 import { painter, styleOf } from "../render/colour.ts";
-import { columnsOf } from "../render/columns.ts";
+import { lineWidth } from "../render/columns.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import { wrapText } from "../render/wrap.ts";
@@ -20,34 +20,34 @@ const waitingMax = 5;
 const numbers = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
 /** Shows the problems that need attention, then hosts and services, unhealthy ones first. */
-export async function showCluster(it: Surroundings, flags: HostFlags): Promise<void> {
-  const status = await withAgent(it, flags, (client) => client.call("cluster", {}));
+export async function showCluster(env: Surroundings, flags: HostFlags): Promise<void> {
+  const status = await withAgent(env, flags, (client) => client.call("cluster", {}));
   const { output } = flags;
-  if (output === "json" || output === "yaml") return await printData(it, output, status);
-  if (output === "name") return it.stdout.write(`${status.name}\n`);
+  if (output === "json" || output === "yaml") return await printData(env, output, status);
+  if (output === "name") return env.stdout.write(`${status.name}\n`);
   // Older agents do not report causes.
   const { causes = [], remarks = status.notes, hosts, services } = status;
-  it.stdout.write(headline(it, status));
-  for (const each of remarks) it.stdout.write(`  ${each}\n`);
-  if (causes.length > 0) it.stdout.write(tellCauses(it, causes, output === "wide"));
-  await printSome(it, output, {
-    rows: worstFirst(hosts, ({ liveness }) => liveness === "alive"),
+  env.stdout.write(headline(env, status));
+  for (const each of remarks) env.stdout.write(`  ${each}\n`);
+  if (causes.length > 0) env.stdout.write(formatCauses(env, causes, output === "wide"));
+  await printTruncated(env, output, {
+    rows: unhealthyFirst(hosts, ({ liveness }) => liveness === "alive"),
     listing: hostListing,
     all: "host list",
   });
   if (services.length === 0) return;
-  const listing = serviceListing(it);
+  const listing = serviceListing(env);
   // The causes above make the WHY column redundant.
   const columns = listing.columns.filter(({ title }) => causes.length === 0 || title !== "WHY");
-  await printSome(it, output, {
-    rows: worstFirst(services, ({ phase }) => phase === "ready" || phase === "stopped"),
+  await printTruncated(env, output, {
+    rows: unhealthyFirst(services, ({ phase }) => phase === "ready" || phase === "stopped"),
     listing: { ...listing, columns },
     all: "service list",
   });
 }
 
-function headline(it: Surroundings, { name, phase, hosts, services }: ClusterStatus): string {
-  const paint = painter(it, it.stdout);
+function headline(env: Surroundings, { name, phase, hosts, services }: ClusterStatus): string {
+  const paint = painter(env, env.stdout);
   const style = styleOf(phase);
   const alive = hosts.filter(({ liveness }) => liveness === "alive").length;
   const count = (wanted: string) => services.filter((each) => each.phase === wanted).length;
@@ -59,27 +59,29 @@ function headline(it: Surroundings, { name, phase, hosts, services }: ClusterSta
     `${stopped > 0 ? `, ${stopped} stopped` : ""}\n`;
 }
 
-function tellCauses(it: Surroundings, causes: readonly CauseView[], isWide: boolean): string {
-  const paint = painter(it, it.stdout);
+function formatCauses(env: Surroundings, causes: readonly CauseView[], isWide: boolean): string {
+  const paint = painter(env, env.stdout);
   const shown = isWide ? causes : causes.slice(0, causesMax);
   const { length } = causes;
   const many = `${numbers[length] ?? length} ${length === 1 ? "thing needs" : "things need"} you`;
   const more = length > shown.length
-    ? `\n… and ${length - shown.length} more: ${it.program} cluster status -o wide\n`
+    ? `\n… and ${length - shown.length} more: ${env.program} cluster status -o wide\n`
     : "";
-  return `\n${paint("bold", many)}\n${shown.map((each) => tellCause(it, each)).join("")}${more}`;
+  return `\n${paint("bold", many)}\n${shown.map((each) => formatCause(env, each)).join("")}${more}`;
 }
 
-function tellCause(it: Surroundings, cause: CauseView): string {
+function formatCause(env: Surroundings, cause: CauseView): string {
   const { title, since, reason, fix, log, waiting, command } = cause;
-  const paint = painter(it, it.stdout);
-  const age = ago(since, it.nowMs());
+  const paint = painter(env, env.stdout);
+  const age = ago(since, env.nowMs());
   const wrap = (text: string, indent: string) =>
-    it.stdout.isTerminal ? wrapText(`${indent}${text}`, columnsOf(it, it.stdout)) : indent + text;
+    env.stdout.isTerminal
+      ? wrapText(`${indent}${text}`, lineWidth(env, env.stdout))
+      : indent + text;
   const lines = [
     `${paint("red", title)}${age && paint("dim", ` ${age} ago`)}`,
     wrap(reason, "  "),
-    ...(waiting.length > 0 ? [wrap(tellWaiting(waiting), "  ")] : []),
+    ...(waiting.length > 0 ? [wrap(formatWaiting(waiting), "  ")] : []),
     ...log.map((line) => `    ${line}`),
     ...(fix === undefined ? [] : [wrap(`fix: ${fix}`, "  ")]),
     ...(command === undefined ? [] : [`  ${paint("dim", command)}`]),
@@ -87,7 +89,7 @@ function tellCause(it: Surroundings, cause: CauseView): string {
   return `\n${lines.join("\n")}\n`;
 }
 
-function tellWaiting(waiting: CauseView["waiting"]): string {
+function formatWaiting(waiting: CauseView["waiting"]): string {
   const names = waiting.map(({ ref, node }) => `${node} of ${formatServiceRef(ref)}`);
   const rest = names.length - waitingMax;
   const shown = rest > 0 ? [...names.slice(0, waitingMax), `${rest} more`] : names;
@@ -95,13 +97,16 @@ function tellWaiting(waiting: CauseView["waiting"]): string {
   return `${list} ${names.length === 1 ? "waits" : "wait"} for it`;
 }
 
-function worstFirst<Row>(rows: readonly Row[], isWell: (row: Row) => boolean): readonly Row[] {
-  return rows.toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)));
+function unhealthyFirst<Row>(
+  rows: readonly Row[],
+  isHealthy: (row: Row) => boolean,
+): readonly Row[] {
+  return rows.toSorted((a, b) => Number(isHealthy(a)) - Number(isHealthy(b)));
 }
 
 /** Prints the first rows of a table, followed by the command that lists all rows. */
-async function printSome<Row>(
-  it: Surroundings,
+async function printTruncated<Row>(
+  env: Surroundings,
   output: "table" | "wide",
   { rows, listing, all }: {
     readonly rows: readonly Row[];
@@ -110,8 +115,8 @@ async function printSome<Row>(
   },
 ): Promise<void> {
   const shown = output === "wide" ? rows : rows.slice(0, rowsMax);
-  it.stdout.write("\n");
-  await printRows(it, output, shown, listing);
+  env.stdout.write("\n");
+  await printRows(env, output, shown, listing);
   const rest = rows.length - shown.length;
-  if (rest > 0) it.stdout.write(`… and ${rest} more: ${it.program} ${all}\n`);
+  if (rest > 0) env.stdout.write(`… and ${rest} more: ${env.program} ${all}\n`);
 }

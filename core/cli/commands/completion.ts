@@ -6,8 +6,8 @@ import type { Surroundings } from "../surroundings.ts";
 
 /** Returns the action that prints the completion script for a shell. */
 export function printScript(shell: Shell) {
-  return (it: Surroundings): Promise<void> => {
-    it.stdout.write(completionScript(shell));
+  return (env: Surroundings): Promise<void> => {
+    env.stdout.write(completionScript(shell));
     return Promise.resolve();
   };
 }
@@ -16,17 +16,17 @@ export function printScript(shell: Shell) {
  * Prints completions for the last word, one per line, each followed by a tab and a description. Options are proposed
  * only after a dash. If the output is empty, the shell completes file names.
  */
-export async function proposeWords(
-  it: Surroundings,
+export async function printCompletions(
+  env: Surroundings,
   _flags: Record<never, never>,
   ...words: string[]
 ): Promise<void> {
   const partial = words.at(-1) ?? "";
   const typed = words.slice(0, -1);
-  const process = { stdout: it.stdout, stderr: it.stderr };
-  const context: CliContext = { process, surroundings: it, typed };
+  const process = { stdout: env.stdout, stderr: env.stderr };
+  const context: CliContext = { process, env, typed };
   const found = await proposeCompletions(buildKhutulun(), [...typed, partial], context)
     .catch(() => []); // the words so far do not parse
   const shown = found.filter(({ kind }) => kind !== "argument:flag" || partial.startsWith("-"));
-  it.stdout.write(shown.map((each) => `${each.completion}\t${each.brief}\n`).join(""));
+  env.stdout.write(shown.map((each) => `${each.completion}\t${each.brief}\n`).join(""));
 }

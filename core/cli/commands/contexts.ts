@@ -3,7 +3,7 @@ import type { OutputFlags, WatchFlags } from "../flags.ts";
 import { type Listing, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { readFile, written } from "../user_files.ts";
+import { awaitWrite, readFile } from "../user_files.ts";
 import type { ContextCreateFlags, TrustFlags } from "../trust_flags.ts";
 import { withAgent } from "../with_agent.ts";
 import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
@@ -19,7 +19,7 @@ interface Row {
 }
 
 export async function createContext(
-  it: Surroundings,
+  env: Surroundings,
   { pem, readOnly = false, to, ttl, ...flags }: ContextCreateFlags,
   name: string,
 ): Promise<void> {
@@ -31,27 +31,27 @@ export async function createContext(
     });
   }
   // The private key never leaves this machine: the agent receives only a certificate signing request.
-  const { request, privateKey } = await it.makeContextKey(name, { isReader: readOnly });
+  const { request, privateKey } = await env.makeContextKey(name, { isReader: readOnly });
   const body = { request, ttlMs: ttl };
-  const answer = await withAgent(it, flags, (client) => client.call("createContext", { body }));
+  const answer = await withAgent(env, flags, (client) => client.call("createContext", { body }));
   const context: Context = { format: 1, name, ...answer, privateKey };
   const secret = `Keep ${pem === undefined ? "it" : "them"} secret: ` +
     `${pem === undefined ? "it gives" : "they give"} ${readOnly ? "read-only" : "full"} ` +
     `access to cluster "${context.cluster.name}"`;
   if (pem !== undefined) {
-    await written(pem, it.contexts.writeFolder(pem, pemFiles(context)));
-    return it.stdout.write(`Wrote ca.pem, cert.pem and key.pem to "${pem}". ${secret}\n`);
+    await awaitWrite(pem, env.contexts.writeFolder(pem, pemFiles(context)));
+    return env.stdout.write(`Wrote ca.pem, cert.pem and key.pem to "${pem}". ${secret}\n`);
   }
   if (to === undefined) {
-    await it.contexts.write(name, formatContext(context));
-    it.stdout.write(
+    await env.contexts.write(name, formatContext(context));
+    env.stdout.write(
       `Created context "${name}" for cluster "${context.cluster.name}". ` +
         `To use it: khutulun --context ${name} …, or khutulun context use ${name}\n`,
     );
     return;
   }
-  await written(to, it.contexts.writeTo(to, formatContext(context)));
-  it.stdout.write(
+  await awaitWrite(to, env.contexts.writeTo(to, formatContext(context)));
+  env.stdout.write(
     `Wrote "${to}". ${secret}. On the other machine: khutulun context add FILE\n`,
   );
 }
@@ -62,35 +62,35 @@ function pemFiles({ authority, certificate, privateKey }: Context): Record<strin
 }
 
 export async function addContext(
-  it: Surroundings,
+  env: Surroundings,
   _flags: Record<never, never>,
   file: string,
 ): Promise<void> {
-  const context = parseContext(new TextDecoder().decode(await readFile(it, file)), file);
-  await it.contexts.write(context.name, formatContext(context));
-  it.stdout.write(`Added context "${context.name}" for cluster "${context.cluster.name}"\n`);
+  const context = parseContext(new TextDecoder().decode(await readFile(env, file)), file);
+  await env.contexts.write(context.name, formatContext(context));
+  env.stdout.write(`Added context "${context.name}" for cluster "${context.cluster.name}"\n`);
 }
 
 export async function listContexts(
-  it: Surroundings,
+  env: Surroundings,
   flags: OutputFlags & WatchFlags,
 ): Promise<void> {
-  if (flags.watch) return await showRows(it, flags, () => readRows(it), listing);
-  await printRows(it, flags.output, await readRows(it), listing);
+  if (flags.watch) return await showRows(env, flags, () => readRows(env), listing);
+  await printRows(env, flags.output, await readRows(env), listing);
 }
 
-async function readRows(it: Surroundings): Promise<Row[]> {
-  const current = await it.contexts.current();
+async function readRows(env: Surroundings): Promise<Row[]> {
+  const current = await env.contexts.current();
   const rows: Row[] = [];
-  for (const name of await it.contexts.list()) {
-    const context = await readContext(it, name);
-    const { notAfterMs, role } = await it.certificateOf(context.certificate);
+  for (const name of await env.contexts.list()) {
+    const context = await readContext(env, name);
+    const { notAfterMs, role } = await env.certificateOf(context.certificate);
     rows.push({
       name,
       cluster: context.cluster.name,
       endpoints: context.endpoints,
       access: role === "reader" ? "read-only" : "full",
-      expires: describe(notAfterMs, it.nowMs()),
+      expires: formatExpiry(notAfterMs, env.nowMs()),
       isCurrent: name === current,
     });
   }
@@ -98,57 +98,57 @@ async function readRows(it: Surroundings): Promise<Row[]> {
 }
 
 export async function useContext(
-  it: Surroundings,
+  env: Surroundings,
   _flags: Record<never, never>,
   name: string,
 ): Promise<void> {
   if (name === "none") {
-    await it.contexts.use(undefined);
-    return it.stdout.write("Commands now use the agent of this host\n");
+    await env.contexts.use(undefined);
+    return env.stdout.write("Commands now use the agent of this host\n");
   }
-  const context = await readContext(it, name);
-  await it.contexts.use(name);
-  it.stdout.write(
+  const context = await readContext(env, name);
+  await env.contexts.use(name);
+  env.stdout.write(
     `Commands now use cluster "${context.cluster.name}". ` +
       `To use the agent of this host again: khutulun context use none\n`,
   );
 }
 
 export async function removeContext(
-  it: Surroundings,
+  env: Surroundings,
   _flags: Record<never, never>,
   name: string,
 ): Promise<void> {
-  await readContext(it, name);
-  await it.contexts.remove(name);
-  it.stdout.write(
+  await readContext(env, name);
+  await env.contexts.remove(name);
+  env.stdout.write(
     `Removed context "${name}". Its certificate stays valid until it expires. ` +
       `To revoke it: khutulun context revoke ${name}\n`,
   );
 }
 
 export async function revokeContext(
-  it: Surroundings,
+  env: Surroundings,
   flags: TrustFlags,
   name: string,
 ): Promise<void> {
   checkName(name);
   const { hosts } = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("revokeContext", { path: { name } }),
   );
   const knowing = hosts.filter(({ generation }) => generation !== undefined).length;
   const rest = knowing < hosts.length ? "; the others learn of it when they return" : "";
-  it.stdout.write(
+  env.stdout.write(
     `Revoked all contexts "${name}": ${knowing} of ${hosts.length} hosts know${rest}\n`,
   );
 }
 
-async function readContext(it: Surroundings, name: string): Promise<Context> {
-  const text = await it.contexts.read(name);
+async function readContext(env: Surroundings, name: string): Promise<Context> {
+  const text = await env.contexts.read(name);
   if (text !== undefined) return parseContext(text, name);
-  const names = await it.contexts.list();
+  const names = await env.contexts.list();
   return fail("TRUST_CONTEXT_UNKNOWN", {
     what: `There is no context "${name}"`,
     fix: didYouMean(name, names) ?? "See them: khutulun context list",
@@ -163,7 +163,7 @@ function checkName(name: string): void {
   });
 }
 
-function describe(notAfterMs: number, nowMs: number): string {
+function formatExpiry(notAfterMs: number, nowMs: number): string {
   const dayMs = 86_400_000;
   const leftMs = notAfterMs - nowMs;
   if (leftMs <= 0) return "expired";

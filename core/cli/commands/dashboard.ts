@@ -6,29 +6,29 @@ import type { DashboardOptions, SshSession, Surroundings } from "../surroundings
 import { untilInterrupted, withAgent } from "../with_agent.ts";
 
 /** The default port behind a proxy or an SSH tunnel. */
-const usualPort = 8_321;
+const defaultPort = 8_321;
 
 /** Serves the dashboard to the user's browser until Ctrl-C. */
-export async function openDashboard(it: Surroundings, flags: DashboardFlags): Promise<void> {
-  const options = placeOf(flags);
+export async function openDashboard(env: Surroundings, flags: DashboardFlags): Promise<void> {
+  const options = listenOptions(flags);
   const { host, cluster, role } = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("status", {}),
   );
-  const connection = it.connect(flags.root);
+  const connection = env.connect(flags.root);
   try {
     await checkPages(connection, host);
-    if (flags.listen !== undefined && role !== "reader") refuseFullAccess(it, flags);
-    const tellNext = () =>
-      flags.listen !== undefined && tell(it, "For another device:", server.invite());
-    const server = await it.serveDashboard(connection, { ...options, onEntered: tellNext });
+    if (flags.listen !== undefined && role !== "reader") refuseFullAccess(env, flags);
+    const printNextUrl = () =>
+      flags.listen !== undefined && printUrl(env, "For another device:", server.invite());
+    const server = await env.serveDashboard(connection, { ...options, onEntered: printNextUrl });
     try {
       const address = server.invite();
-      tell(it, `Dashboard of cluster "${cluster.name}":`, address);
-      const session = await it.sshSession();
-      it.stderr.write(hintOf(it, flags, address, session));
-      await untilInterrupted(it, (signal) => untilLeft(signal, session));
+      printUrl(env, `Dashboard of cluster "${cluster.name}":`, address);
+      const session = await env.sshSession();
+      env.stderr.write(formatHint(env, flags, address, session));
+      await untilInterrupted(env, (signal) => waitForExit(signal, session));
     } finally {
       await server.close();
     }
@@ -38,12 +38,12 @@ export async function openDashboard(it: Surroundings, flags: DashboardFlags): Pr
 }
 
 /** Prints the label to stderr and only the URL to stdout, so that scripts can capture the URL. */
-function tell(it: Surroundings, what: string, address: string): void {
-  it.stderr.write(`${what}\n`);
-  it.stdout.write(`${address}\n`);
+function printUrl(env: Surroundings, what: string, address: string): void {
+  env.stderr.write(`${what}\n`);
+  env.stdout.write(`${address}\n`);
 }
 
-function placeOf(
+function listenOptions(
   { port, listen, behindProxy }: DashboardFlags,
 ): Pick<DashboardOptions, "at" | "proxy"> {
   if ((listen === undefined) !== (behindProxy === undefined)) {
@@ -54,21 +54,21 @@ function placeOf(
     });
   }
   if (listen !== undefined) {
-    return { at: { host: listen, port: port ?? usualPort }, proxy: behindProxy };
+    return { at: { host: listen, port: port ?? defaultPort }, proxy: behindProxy };
   }
   return port === undefined ? {} : { at: { host: "127.0.0.1", port } };
 }
 
-function refuseFullAccess(it: Surroundings, { listen, behindProxy }: DashboardFlags): never {
-  const again = commandLine(
-    { ...it, context: "wall" },
+function refuseFullAccess(env: Surroundings, { listen, behindProxy }: DashboardFlags): never {
+  const retryCommand = commandLine(
+    { ...env, context: "wall" },
     {},
     ...["dashboard", "--listen", listen!, "--behind-proxy", behindProxy!],
   );
   fail("CLI_USAGE", {
     what: "Cannot show the dashboard to other devices with full access",
     why: "Whoever holds such a device could change the cluster",
-    fix: `Use a read-only context: khutulun context create wall --read-only, then ${again}`,
+    fix: `Use a read-only context: khutulun context create wall --read-only, then ${retryCommand}`,
   });
 }
 
@@ -86,37 +86,37 @@ async function checkPages(connection: Connection, host: string): Promise<void> {
   });
 }
 
-function hintOf(
-  it: Surroundings,
+function formatHint(
+  env: Surroundings,
   { open, port, listen }: DashboardFlags,
   address: string,
   session: SshSession | undefined,
 ): string {
   if (listen !== undefined) return "Each address lets one device in. Press Ctrl-C to end\n";
-  const isOpened = open && it.openBrowser(address);
+  const isOpened = open && env.openBrowser(address);
   if (isOpened) return "It opens in your browser. Press Ctrl-C to end\n";
-  const usual = "The address lets one browser in. Press Ctrl-C to end\n";
-  if (session === undefined || port !== undefined) return usual;
-  return `${usual}To open it on the machine from which you came, run there: ${
-    tunnelCommand(it, session)
+  const hint = "The address lets one browser in. Press Ctrl-C to end\n";
+  if (session === undefined || port !== undefined) return hint;
+  return `${hint}To open it on the machine from which you came, run there: ${
+    tunnelCommand(env, session)
   }\n`;
 }
 
 /** Returns the `ssh -L` command that opens this host's dashboard from the SSH client's machine, as the same user. */
-function tunnelCommand(it: Surroundings, { address }: SshSession): string {
-  const sudo = it.env("SUDO_USER");
-  const command = commandLine(it, {}, "dashboard", "--port", String(usualPort));
+function tunnelCommand(env: Surroundings, { address }: SshSession): string {
+  const sudo = env.env("SUDO_USER");
+  const command = commandLine(env, {}, "dashboard", "--port", String(defaultPort));
   return [
     // sudo needs a terminal to ask for a password.
-    ...["ssh", ...(sudo ? ["-t"] : []), "-L", `${usualPort}:127.0.0.1:${usualPort}`],
-    ...[`${sudo ?? it.env("USER") ?? "root"}@${address}`, ...(sudo ? ["sudo"] : []), command],
+    ...["ssh", ...(sudo ? ["-t"] : []), "-L", `${defaultPort}:127.0.0.1:${defaultPort}`],
+    ...[`${sudo ?? env.env("USER") ?? "root"}@${address}`, ...(sudo ? ["sudo"] : []), command],
   ].join(" ");
 }
 
 /**
  * Waits for Ctrl-C or the end of the SSH session. Otherwise the command would outlive the session and keep its port.
  */
-async function untilLeft(signal: AbortSignal, session: SshSession | undefined): Promise<void> {
+async function waitForExit(signal: AbortSignal, session: SshSession | undefined): Promise<void> {
   const left = Promise.withResolvers<void>();
   signal.addEventListener("abort", () => left.resolve(), { once: true });
   if (signal.aborted) return;

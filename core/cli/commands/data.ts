@@ -3,39 +3,39 @@ import { type DataView, exitCodeOf, type PurgeDataFilter, toProblems } from "../
 import { commandLine } from "../command_line.ts";
 import type { DataFlags, PurgeFlags } from "../data_routes.ts";
 import { type AgentFlags, parseTimeout } from "../flags.ts";
-import { filled } from "../render/filled.ts";
+import { wrapList } from "../render/filled.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import type { Column } from "../render/table.ts";
-import { dayOf } from "../render/times.ts";
+import { formatDay } from "../render/times.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
-import { scopeOf } from "./inventory.ts";
+import { listScope } from "./inventory.ts";
 
 /** Maximum number of directories to list after a delete; `data list` shows all. */
 const namedMax = 20;
 
 export async function listData(
-  it: Surroundings,
+  env: Surroundings,
   flags: DataFlags,
   service?: string,
 ): Promise<void> {
-  const query = scopeOf(flags, service);
+  const query = listScope(flags, service);
   await showRows(
-    it,
+    env,
     flags,
     (client) => client.call("data", { query }),
     listing({
       title: "STATE",
-      of: (row) => stateOf(row, it.nowMs()),
+      of: (row) => formatState(row, env.nowMs()),
     }),
   );
 }
 
 /** Deletes data that was set aside. Without `--confirm`, only lists the data. */
 export async function purgeData(
-  it: Surroundings,
+  env: Surroundings,
   flags: PurgeFlags,
   service?: string,
   directory?: string,
@@ -48,24 +48,28 @@ export async function purgeData(
     });
   }
   const filter: PurgeDataFilter = {
-    ...scopeOf(flags, service),
+    ...listScope(flags, service),
     directory,
     copy,
     olderThanMs: olderThan === undefined ? undefined : Math.ceil(parseTimeout(olderThan)),
   };
-  if (!flags.confirm) return await showPurge(it, flags, filter);
-  const answer = await withAgent(it, flags, (client) => client.call("purgeData", { body: filter }));
+  if (!flags.confirm) return await showPurge(env, flags, filter);
+  const answer = await withAgent(
+    env,
+    flags,
+    (client) => client.call("purgeData", { body: filter }),
+  );
   const { purged, problems } = answer;
-  await printProblems(it, problems);
+  await printProblems(env, problems);
   if (flags.output === "json" || flags.output === "yaml") {
-    await printData(it, flags.output, answer);
+    await printData(env, flags.output, answer);
   } else if (flags.output === "name") {
-    it.stdout.write(purged.map((row) => `${row.directory}\n`).join(""));
-  } else if (purged.length === 0 && problems.length === 0) sayNothingToDelete(it);
+    env.stdout.write(purged.map((row) => `${row.directory}\n`).join(""));
+  } else if (purged.length === 0 && problems.length === 0) reportNothingToDelete(env);
   else {
     for (const row of purged) {
-      const what = `${row.directory} of "${formatServiceRef(row.ref)}" ${placeOf(row)}`;
-      it.stdout.write(
+      const what = `${row.directory} of "${formatServiceRef(row.ref)}" ${formatLocation(row)}`;
+      env.stdout.write(
         row.unmounted === undefined
           ? `Deleted ${what}\n`
           : `Will delete ${what} when its disk is mounted again\n`,
@@ -76,27 +80,31 @@ export async function purgeData(
 }
 
 /** After a service is deleted, prints which data was set aside, and the commands to restore or purge the data. */
-export async function tellSetAside(
-  it: Surroundings,
+export async function reportSetAsideData(
+  env: Surroundings,
   flags: AgentFlags,
   ref: ServiceRef,
 ): Promise<void> {
   let rows: DataView[];
   try {
-    rows = await fetchData(it, flags, ref);
+    rows = await fetchData(env, flags, ref);
   } catch (error) {
     const problems = toProblems(error, "list the data that was set aside");
     // Older agents set no data aside and do not have this API operation.
-    if (problems[0].code !== "API_NOT_FOUND") await printProblems(it, problems);
+    if (problems[0].code !== "API_NOT_FOUND") await printProblems(env, problems);
     return;
   }
   const name = formatServiceRef(ref);
-  const purge = commandLine(it, flags, "data", "purge", name, "--confirm");
-  const away = rows.filter(({ state, unmounted }) => state === "left" && unmounted !== undefined);
-  if (away.length > 0) {
+  const purge = commandLine(env, flags, "data", "purge", name, "--confirm");
+  const onMissingDisk = rows.filter(({ state, unmounted }) =>
+    state === "left" && unmounted !== undefined
+  );
+  if (onMissingDisk.length > 0) {
     const start = "Its data stays on a disk that is not mounted:";
-    it.stdout.write(filled(start, away.map((row) => `${row.directory} ${placeOf(row)}`)));
-    it.stdout.write(
+    env.stdout.write(
+      wrapList(start, onMissingDisk.map((row) => `${row.directory} ${formatLocation(row)}`)),
+    );
+    env.stdout.write(
       `  It is set aside when the disk is mounted again. To delete it then: ${purge}\n`,
     );
   }
@@ -107,13 +115,13 @@ export async function tellSetAside(
     const group = days.get(until)!;
     const start = at === 0 ? "Its data is set aside" : "Older data is set aside";
     const rest = group.length - namedMax;
-    it.stdout.write(filled(`${start}${until && ` until ${dayOf(until, it.nowMs())}`}:`, [
-      ...group.slice(0, namedMax).map((row) => `${row.directory} ${placeOf(row)}`),
+    env.stdout.write(wrapList(`${start}${until && ` until ${formatDay(until, env.nowMs())}`}:`, [
+      ...group.slice(0, namedMax).map((row) => `${row.directory} ${formatLocation(row)}`),
       ...(rest > 0 ? [`and ${rest} more`] : []),
     ]));
   });
-  const restore = commandLine(it, flags, "data", "restore", name);
-  it.stdout.write(
+  const restore = commandLine(env, flags, "data", "restore", name);
+  env.stdout.write(
     `  To restore it, deploy the service again, then: ${restore}\n  To delete it now: ${purge}\n`,
   );
 }
@@ -122,40 +130,43 @@ const hourMs = 60 * 60 * 1_000;
 
 /** Lists the data that a purge would delete, then fails with the command that confirms the purge. */
 async function showPurge(
-  it: Surroundings,
+  env: Surroundings,
   flags: PurgeFlags,
   filter: PurgeDataFilter,
 ): Promise<number> {
   const { directory, copy, olderThanMs = 0 } = filter;
-  const rows = (await fetchData(it, flags, filter)).filter((row) =>
+  const rows = (await fetchData(env, flags, filter)).filter((row) =>
     (row.state === "aside" || row.state === "left") && row.copy !== undefined &&
     (directory === undefined || row.directory === directory) &&
     (copy === undefined || row.copy === copy) &&
     (row.ageHours ?? 0) * hourMs >= olderThanMs
   );
   if (rows.length === 0 && (flags.output === "table" || flags.output === "wide")) {
-    sayNothingToDelete(it);
+    reportNothingToDelete(env);
     return 0;
   }
   await printRows(
-    it,
+    env,
     flags.output,
     rows,
     listing({
       title: "SET ASIDE",
-      of: ({ at }) => at === undefined ? "" : dayOf(at, it.nowMs()),
+      of: ({ at }) => at === undefined ? "" : formatDay(at, env.nowMs()),
     }),
   );
   if (rows.length === 0) return 0;
   fail("CLI_USAGE", {
     what: "Cannot delete this data without --confirm",
     why: "Deleted data cannot be restored",
-    fix: commandLine(it, flags, ...wordsOf(flags, filter), "--confirm"),
+    fix: commandLine(env, flags, ...purgeArguments(flags, filter), "--confirm"),
   });
 }
 
 /** Reconstructs the arguments of the `data purge` command. */
-function wordsOf(flags: PurgeFlags, { namespace, service, directory }: PurgeDataFilter): string[] {
+function purgeArguments(
+  flags: PurgeFlags,
+  { namespace, service, directory }: PurgeDataFilter,
+): string[] {
   return [
     "data",
     "purge",
@@ -170,17 +181,17 @@ function wordsOf(flags: PurgeFlags, { namespace, service, directory }: PurgeData
   ];
 }
 
-function sayNothingToDelete(it: Surroundings): void {
-  it.stderr.write("Nothing to delete: no matching data is set aside\n");
+function reportNothingToDelete(env: Surroundings): void {
+  env.stderr.write("Nothing to delete: no matching data is set aside\n");
 }
 
 function fetchData(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags,
   { namespace, service }: { readonly namespace?: string; readonly service?: string },
 ): Promise<DataView[]> {
   const query = { namespace, service };
-  return withAgent(it, flags, (client) => client.call("data", { query }));
+  return withAgent(env, flags, (client) => client.call("data", { query }));
 }
 
 /** The path is the last column, so that users can copy it easily. */
@@ -203,15 +214,15 @@ function listing(state: Column<DataView>): Listing<DataView> {
   };
 }
 
-function stateOf(row: DataView, nowMs: number): string {
+function formatState(row: DataView, nowMs: number): string {
   const { state, unmounted } = row;
-  if (unmounted === undefined) return useOf(row, nowMs);
+  if (unmounted === undefined) return formatUse(row, nowMs);
   return state === "left"
     ? "on a disk that is not mounted"
-    : `${useOf(row, nowMs)}; its disk is not mounted`;
+    : `${formatUse(row, nowMs)}; its disk is not mounted`;
 }
 
-function useOf({ state, usedBy, until }: DataView, nowMs: number): string {
+function formatUse({ state, usedBy, until }: DataView, nowMs: number): string {
   switch (state) {
     case "used":
       return usedBy.length > 0 ? `used by ${usedBy.join(", ")}` : "used";
@@ -220,12 +231,12 @@ function useOf({ state, usedBy, until }: DataView, nowMs: number): string {
     case "left":
       return "on a host that is down";
     case "aside":
-      return until === undefined ? "set aside" : `set aside until ${dayOf(until, nowMs)}`;
+      return until === undefined ? "set aside" : `set aside until ${formatDay(until, nowMs)}`;
     case "purging":
       return "being deleted";
   }
 }
 
-function placeOf({ host, sizeBytes }: DataView): string {
+function formatLocation({ host, sizeBytes }: DataView): string {
   return `on ${host}${sizeBytes === undefined ? "" : ` (${formatBytes(sizeBytes)})`}`;
 }

@@ -10,27 +10,27 @@ import type {
   DeleteFlags,
   DeployFlags,
   PlannedFlags,
+  RolloutFlags,
   ServiceFlags,
-  TurnFlags,
   UpdateFlags,
 } from "../service_flags.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { readFile } from "../user_files.ts";
 import { withSources } from "../with_sources.ts";
-import { untilAnswered, withAgent } from "../with_agent.ts";
-import { tellSetAside } from "./data.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
+import { reportSetAsideData } from "./data.ts";
 import { printDryRun } from "./dry_run.ts";
 import { fetchPlan, printPlan } from "./plan.ts";
 import { formatValue } from "./services.ts";
 
 export async function deployService(
-  it: Surroundings,
+  env: Surroundings,
   flags: DeployFlags,
   name: string,
   template?: string,
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
-  const plan = flags.plan === undefined ? undefined : await readPlan(it, flags.plan, ref);
+  const plan = flags.plan === undefined ? undefined : await readPlan(env, flags.plan, ref);
   if (plan && (template !== undefined || flags.input || flags.inputs)) {
     fail("CLI_USAGE", {
       what: "Cannot use a template or inputs together with --plan",
@@ -38,38 +38,38 @@ export async function deployService(
       fix: "Leave them out, or save a new plan",
     });
   }
-  const turns = turnsOf(flags);
+  const turns = rolloutOptions(flags);
   const built: SourcedRequest = plan
     ? { ref, body: { template: plan.request.template, inputs: plan.request.inputs } }
-    : await buildRequest(it, ref, template, flags);
-  const isTold = Object.keys(turns).length > 0;
-  const request = { ...built, body: { ...built.body, ...(isTold && { turns }) } };
+    : await buildRequest(env, ref, template, flags);
+  const hasRolloutOptions = Object.keys(turns).length > 0;
+  const request = { ...built, body: { ...built.body, ...(hasRolloutOptions && { turns }) } };
   if (flags.dryRun) {
-    return await printPlan(it, flags, await fetchPlan(it, flags, request), request);
+    return await printPlan(env, flags, await fetchPlan(env, flags, request), request);
   }
   const path = { namespace: ref.namespace, name: ref.service };
-  const body = { ...request.body, ...(plan && { plan }), ...confirmationOf(flags) };
-  const answer = await untilAnswered(
-    it,
+  const body = { ...request.body, ...(plan && { plan }), ...confirmField(flags) };
+  const answer = await awaitResponse(
+    env,
     ref,
-    withSources(it, flags, request.source, (client) => client.call("deploy", { path, body })),
+    withSources(env, flags, request.source, (client) => client.call("deploy", { path, body })),
   );
   await printProblems(
-    it,
-    answer.problems.map((each) => request.source ? request.source.atHome(each) : each),
+    env,
+    answer.problems.map((each) => request.source ? request.source.toLocalPaths(each) : each),
   );
-  return await settle(it, flags, ref, answer, {
+  return await awaitChange(env, flags, ref, answer, {
     unchanged: `No changes: "${
       formatServiceRef(ref)
     }" is up to date (generation ${answer.generation})`,
-    goesOn: "The deploy continues in the agent",
-    undo: undoOf(ref, answer),
+    continues: "The deploy continues in the agent",
+    undo: undoCommand(ref, answer),
   });
 }
 
 /** Runs a rolling update of an existing service to a newer template or different inputs. */
 export async function updateService(
-  it: Surroundings,
+  env: Surroundings,
   flags: UpdateFlags,
   name: string,
   template?: string,
@@ -77,33 +77,36 @@ export async function updateService(
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
   const newest = template ??
-    (await withAgent(it, flags, (client) => client.call("service", { path }))).template;
-  const request = await buildRequest(it, ref, newest, flags);
-  const body = { ...request.body, update: turnsOf(flags) };
+    (await withAgent(env, flags, (client) => client.call("service", { path }))).template;
+  const request = await buildRequest(env, ref, newest, flags);
+  const body = { ...request.body, update: rolloutOptions(flags) };
   if (flags.dryRun) {
-    return await printPlan(it, flags, await fetchPlan(it, flags, { ...request, body }), request);
+    return await printPlan(env, flags, await fetchPlan(env, flags, { ...request, body }), request);
   }
-  const confirmed = { ...body, ...confirmationOf(flags) };
-  const answer = await untilAnswered(
-    it,
+  const confirmed = { ...body, ...confirmField(flags) };
+  const answer = await awaitResponse(
+    env,
     ref,
     withSources(
-      it,
+      env,
       flags,
       request.source,
       (client) => client.call("deploy", { path, body: confirmed }),
     ),
   );
-  return await finish(it, flags, ref, answer, { ...request, undo: undoOf(ref, answer) });
+  return await reportChange(env, flags, ref, answer, {
+    ...request,
+    undo: undoCommand(ref, answer),
+  });
 }
 
 /** Returns the request's `confirm` field only if it is set, because older agents reject the field. */
-export function confirmationOf({ confirm }: { readonly confirm?: boolean }): { confirm?: true } {
+export function confirmField({ confirm }: { readonly confirm?: boolean }): { confirm?: true } {
   return confirm ? { confirm } : {};
 }
 
 /** Converts the rolling update flags to request fields, omitting flags that were not given. */
-function turnsOf({ parallel, pause, minUptime, rollback }: TurnFlags) {
+function rolloutOptions({ parallel, pause, minUptime, rollback }: RolloutFlags) {
   return {
     ...(parallel !== undefined && { parallel }),
     ...(pause !== undefined && { pauseMs: pause }),
@@ -113,7 +116,7 @@ function turnsOf({ parallel, pause, minUptime, rollback }: TurnFlags) {
 }
 
 export async function scaleService(
-  it: Surroundings,
+  env: Surroundings,
   flags: PlannedFlags,
   name: string,
   ...counts: readonly string[]
@@ -123,18 +126,18 @@ export async function scaleService(
   const scale = Object.fromEntries(counts.map(parseScale));
   if (flags.dryRun) {
     const request = { ref, body: { scale } };
-    return await printPlan(it, flags, await fetchPlan(it, flags, request), request);
+    return await printPlan(env, flags, await fetchPlan(env, flags, request), request);
   }
-  const answer = await untilAnswered(
-    it,
+  const answer = await awaitResponse(
+    env,
     ref,
-    withAgent(it, flags, (client) => client.call("deploy", { path, body: { scale } })),
+    withAgent(env, flags, (client) => client.call("deploy", { path, body: { scale } })),
   );
-  return await finish(it, flags, ref, answer);
+  return await reportChange(env, flags, ref, answer);
 }
 
 export async function restartService(
-  it: Surroundings,
+  env: Surroundings,
   flags: PlannedFlags,
   name: string,
   ...instances: readonly string[]
@@ -143,20 +146,23 @@ export async function restartService(
   const path = { namespace: ref.namespace, name: ref.service };
   const { dryRun } = flags;
   const body = { instances: [...instances], ...(dryRun && { dryRun }) };
-  const answering = withAgent(it, flags, (client) => client.call("restart", { path, body }));
-  if (dryRun) return await printDryRun(it, flags, ref, answering);
-  return await finish(it, flags, ref, await untilAnswered(it, ref, answering));
+  const response = withAgent(env, flags, (client) => client.call("restart", { path, body }));
+  if (dryRun) return await printDryRun(env, flags, ref, response);
+  return await reportChange(env, flags, ref, await awaitResponse(env, ref, response));
 }
 
 /** Returns the command that undoes a deploy: delete for a new service, rollback for a changed one, else `undefined`. */
-export function undoOf(ref: ServiceRef, { generation, changed }: DeployAnswer): string | undefined {
+export function undoCommand(
+  ref: ServiceRef,
+  { generation, changed }: DeployAnswer,
+): string | undefined {
   if (generation === 1) return `khutulun service delete ${formatServiceRef(ref)}`;
   return changed ? `khutulun service rollback ${formatServiceRef(ref)}` : undefined;
 }
 
 /** Prints the problems of a service change, then waits for the change to complete. */
-export async function finish(
-  it: Surroundings,
+export async function reportChange(
+  env: Surroundings,
   flags: ServiceFlags & OutputFlags & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
@@ -168,11 +174,11 @@ export async function finish(
   } = {},
 ): Promise<number> {
   const { problems, generation } = answer;
-  await printProblems(it, problems.map((each) => source ? source.atHome(each) : each));
-  return await settle(it, flags, ref, answer, {
+  await printProblems(env, problems.map((each) => source ? source.toLocalPaths(each) : each));
+  return await awaitChange(env, flags, ref, answer, {
     unchanged: unchanged ??
       `No changes: "${formatServiceRef(ref)}" is up to date (generation ${generation})`,
-    goesOn: "The change continues in the agents",
+    continues: "The change continues in the agents",
     ...(done !== undefined && { done }),
     ...(undo !== undefined && { undo }),
   });
@@ -189,7 +195,7 @@ function parseScale(text: string): [string, number] {
 }
 
 export async function deleteService(
-  it: Surroundings,
+  env: Surroundings,
   flags: DeleteFlags,
   name: string,
 ): Promise<number> {
@@ -197,86 +203,86 @@ export async function deleteService(
   const path = { namespace: ref.namespace, name: ref.service };
   const { confirm, dryRun, forget, purge } = flags;
   const query = { forget: forget && [...forget], purge, confirm, dryRun };
-  const answering = withAgent(it, flags, (client) => client.call("delete", { path, query }));
-  if (dryRun) return await printDryRun(it, flags, ref, answering);
-  const answer = await untilAnswered(it, ref, answering);
-  await printProblems(it, answer.problems);
-  const code = await settle(it, flags, ref, answer, {
+  const response = withAgent(env, flags, (client) => client.call("delete", { path, query }));
+  if (dryRun) return await printDryRun(env, flags, ref, response);
+  const answer = await awaitResponse(env, ref, response);
+  await printProblems(env, answer.problems);
+  const code = await awaitChange(env, flags, ref, answer, {
     unchanged: `No changes: "${formatServiceRef(ref)}" is already being deleted`,
     done: `Deleted "${formatServiceRef(ref)}"`,
-    goesOn: "The deletion continues in the agent",
+    continues: "The deletion continues in the agent",
   });
-  const isForPeople = flags.output === "table" || flags.output === "wide";
-  if (code === exitCodes.ok && flags.wait && isForPeople) await tellSetAside(it, flags, ref);
+  const isTable = flags.output === "table" || flags.output === "wide";
+  if (code === exitCodes.ok && flags.wait && isTable) await reportSetAsideData(env, flags, ref);
   return code;
 }
 
-interface Sentences {
+interface ChangeMessages {
   readonly unchanged: string;
   /** The success message. By default, it states whether the service is ready. */
   readonly done?: string;
-  readonly goesOn: string;
+  readonly continues: string;
   /** Monotonic start time, if the work began before the agent's response. */
   readonly beganMs?: number;
   readonly undo?: string;
 }
 
 /** Waits for a service change to complete (unless `--no-wait`), prints the result and returns the exit code. */
-export async function settle(
-  it: Surroundings,
+export async function awaitChange(
+  env: Surroundings,
   flags: ServiceFlags & OutputFlags & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
-  sentences: Sentences,
+  messages: ChangeMessages,
 ): Promise<number> {
-  const startMs = sentences.beganMs ?? it.monotonicMs();
+  const startMs = messages.beganMs ?? env.monotonicMs();
   const problems = [...answer.problems];
   const ended = flags.wait
-    ? await followChange(it, flags, ref, { ...answer, problems })
+    ? await followChange(env, flags, ref, { ...answer, problems })
     : "not waited";
-  const says = (text: string) => it.stderr.write(`${text}\n`);
+  const log = (text: string) => env.stderr.write(`${text}\n`);
   if (ended === "interrupted") {
     const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
-    says(`${sentences.goesOn}. To follow it: ${watch}`);
-    if (sentences.undo) says(`To undo it: ${sentences.undo}`);
+    log(`${messages.continues}. To follow it: ${watch}`);
+    if (messages.undo) log(`To undo it: ${messages.undo}`);
     return exitCodes.interrupted;
   }
   if (flags.output === "json" || flags.output === "yaml") {
     const { plan: _, request: _request, ...shown } = answer;
-    await printData(it, flags.output, { ...shown, problems });
+    await printData(env, flags.output, { ...shown, problems });
   } else if (flags.output === "name") {
-    it.stdout.write(`${formatServiceRef(ref)}\n`);
-  } else if (!answer.changed) it.stdout.write(`${sentences.unchanged}\n`);
-  else if (ended === "not waited") it.stdout.write(`${sentences.goesOn}\n`);
+    env.stdout.write(`${formatServiceRef(ref)}\n`);
+  } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n`);
+  else if (ended === "not waited") env.stdout.write(`${messages.continues}\n`);
   else {
-    const took = formatDurationMs(it.monotonicMs() - startMs);
-    const done = sentences.done ??
+    const took = formatDurationMs(env.monotonicMs() - startMs);
+    const done = messages.done ??
       `"${formatServiceRef(ref)}" is ${ended === "waiting" ? "not fully ready" : "ready"}`;
-    it.stdout.write(`${done} (generation ${answer.generation}, ${took})\n`);
-    if (sentences.undo) it.stdout.write(await fetchOutputs(it, flags, ref));
+    env.stdout.write(`${done} (generation ${answer.generation}, ${took})\n`);
+    if (messages.undo) env.stdout.write(await fetchOutputs(env, flags, ref));
   }
   return exitCodes.ok;
 }
 
 /** Fetches the service's outputs, formatted for display after a deploy. */
 async function fetchOutputs(
-  it: Surroundings,
+  env: Surroundings,
   flags: ServiceFlags,
   ref: ServiceRef,
 ): Promise<string> {
   const path = { namespace: ref.namespace, name: ref.service };
-  const outputs = await withAgent(it, flags, (client) => client.call("outputs", { path }));
+  const outputs = await withAgent(env, flags, (client) => client.call("outputs", { path }));
   return Object.entries(outputs).map(([name, value]) => `  ${name}: ${formatValue(value)}\n`).join(
     "",
   );
 }
 
-async function readPlan(it: Surroundings, path: string, ref: ServiceRef): Promise<SavedPlan> {
+async function readPlan(env: Surroundings, path: string, ref: ServiceRef): Promise<SavedPlan> {
   const words = {
     what: `Cannot read the plan "${path}"`,
     fix: "Save a new plan: khutulun service plan NAME TEMPLATE --save FILE",
   };
-  const bytes = await readFile(it, path, words);
+  const bytes = await readFile(env, path, words);
   let plan: SavedPlan;
   try {
     plan = JSON.parse(new TextDecoder().decode(bytes));

@@ -5,9 +5,9 @@ import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 
 /** Runs the agent's diagnostic checks. Exits with 1 if a check failed, for use in scripts. */
-export async function doctor(it: Surroundings, flags: AgentFlags & OutputFlags): Promise<number> {
-  const findings = await withAgent(it, flags, (client) => client.call("doctor", {}));
-  await printRows(it, flags.output, findings, {
+export async function doctor(env: Surroundings, flags: AgentFlags & OutputFlags): Promise<number> {
+  const findings = await withAgent(env, flags, (client) => client.call("doctor", {}));
+  await printRows(env, flags.output, findings, {
     plural: "checks",
     name: (row) => row.check,
     columns: [
@@ -20,7 +20,7 @@ export async function doctor(it: Surroundings, flags: AgentFlags & OutputFlags):
   if (flags.output === "table") {
     const fixable = findings.filter((each) => each.fix && each.status !== "ok");
     const lines = fixable.map((each) => `To fix "${each.check}": ${each.fix}\n`);
-    if (lines.length > 0) it.stdout.write(`\n${lines.join("")}`);
+    if (lines.length > 0) env.stdout.write(`\n${lines.join("")}`);
   }
   return findings.some((each) => each.status === "failed") ? exitCodes.failed : exitCodes.ok;
 }

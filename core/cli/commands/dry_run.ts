@@ -6,45 +6,45 @@ import { printData } from "../render/output.ts";
 import { formatPlan } from "../render/plan.ts";
 import { printProblems } from "../render/problems.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { tellOlder } from "../older_agent.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { printPlan } from "./plan.ts";
 
-const planning = "show this change before it is made";
+const dryRunAction = "show this change before it is made";
 
 /** Prints the plan from the agent's response to a dry run of a service change. */
 export async function printDryRun(
-  it: Surroundings,
+  env: Surroundings,
   flags: OutputFlags,
   ref: ServiceRef,
-  answering: Promise<DeployAnswer>,
+  response: Promise<DeployAnswer>,
 ): Promise<number> {
-  const { plan } = await answering.catch(tellOlder(planning));
-  return await printPlan(it, flags, plan!, { ref, body: {} });
+  const { plan } = await response.catch(explainOldAgent(dryRunAction));
+  return await printPlan(env, flags, plan!, { ref, body: {} });
 }
 
 /** Prints how a host change would affect services. `change` describes the host's new state, such as `is drained`. */
 export async function printHostDryRun(
-  it: Surroundings,
+  env: Surroundings,
   flags: OutputFlags,
-  answering: Promise<HostAnswer>,
+  response: Promise<HostAnswer>,
   change: string,
 ): Promise<number> {
-  const answer = await answering.catch(tellOlder(planning));
+  const answer = await response.catch(explainOldAgent(dryRunAction));
   const plans = answer.plans ?? [];
   const problems = answer.services.flatMap((each) => each.problems);
-  await printProblems(it, problems);
+  await printProblems(env, problems);
   const changing = plans.filter((each) => changesIn(each).length > 0);
   if (flags.output === "json" || flags.output === "yaml") {
     const shown = plans.map(({ saved: _, ...plan }) => plan);
-    await printData(it, flags.output, { ...answer, plans: shown });
+    await printData(env, flags.output, { ...answer, plans: shown });
   } else if (flags.output === "name") {
-    it.stdout.write(changing.flatMap(changesIn).map(({ id }) => `${id}\n`).join(""));
+    env.stdout.write(changing.flatMap(changesIn).map(({ id }) => `${id}\n`).join(""));
   } else if (changing.length === 0) {
-    it.stdout.write(`No service changes if host "${answer.host.name}" ${change}\n`);
+    env.stdout.write(`No service changes if host "${answer.host.name}" ${change}\n`);
   } else {
-    const paint = painter(it, it.stdout);
+    const paint = painter(env, env.stdout);
     const isWide = flags.output === "wide";
-    it.stdout.write(changing.map((each) => formatPlan(each, paint, { isWide })).join("\n"));
+    env.stdout.write(changing.map((each) => formatPlan(each, paint, { isWide })).join("\n"));
   }
   return exitCodeOf(problems);
 }

@@ -5,36 +5,36 @@ import { exitCodes } from "../exit_codes.ts";
 import { parseRef } from "../flags.ts";
 import { printData } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilAnswered, withAgent } from "../with_agent.ts";
-import { finish } from "./deploy.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
+import { reportChange } from "./deploy.ts";
 
 /** Stops managing a service, and lists the units, directories and ports that remain on its hosts. */
-export async function eject(it: Surroundings, flags: EjectFlags, name: string): Promise<number> {
+export async function eject(env: Surroundings, flags: EjectFlags, name: string): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
   const { confirm, dryRun } = flags;
-  const answer = await untilAnswered(
-    it,
+  const answer = await awaitResponse(
+    env,
     ref,
-    withAgent(it, flags, (client) => client.call("eject", { path, body: { confirm, dryRun } })),
+    withAgent(env, flags, (client) => client.call("eject", { path, body: { confirm, dryRun } })),
   );
-  const isForPeople = flags.output === "table" || flags.output === "wide";
+  const isTable = flags.output === "table" || flags.output === "wide";
   if (dryRun) {
     if (flags.output === "json" || flags.output === "yaml") {
-      await printData(it, flags.output, answer);
-    } else it.stdout.write(leftText(answer, "would keep"));
+      await printData(env, flags.output, answer);
+    } else env.stdout.write(formatLeftovers(answer, "would keep"));
     return exitCodes.ok;
   }
   const isAway = answer.left.some((each) => each.isAway);
-  const code = await finish(it, { ...flags, wait: flags.wait && !isAway }, ref, answer, {
+  const code = await reportChange(env, { ...flags, wait: flags.wait && !isAway }, ref, answer, {
     unchanged: `No changes: "${formatServiceRef(ref)}" is already being ejected`,
     done: `Ejected "${formatServiceRef(ref)}"`,
   });
-  if (code === exitCodes.ok && isForPeople) it.stdout.write(leftText(answer, "keeps"));
+  if (code === exitCodes.ok && isTable) env.stdout.write(formatLeftovers(answer, "keeps"));
   return code;
 }
 
-function leftText({ left }: EjectAnswer, keeps: string): string {
+function formatLeftovers({ left }: EjectAnswer, keeps: string): string {
   const lines = left.flatMap(({ host, isAway, paths, ports, units }) => [
     `Host "${host}" ${keeps}, for its administrator to look after:`,
     ...units.map((each) => `  unit       ${each}`),

@@ -4,13 +4,13 @@ import { exitCodes } from "../exit_codes.ts";
 import { isCountAsNamespace } from "../count_as_namespace.ts";
 import type { EventFlags } from "../event_routes.ts";
 import type { AgentFlags, NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
-import { pastRestarts } from "../past_restarts.ts";
+import { withReconnect } from "../past_restarts.ts";
 import { parseSince } from "../point_in_time.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { scopeOf } from "./inventory.ts";
-import { listStories } from "./stories.ts";
+import { listScope } from "./inventory.ts";
+import { listEventSummaries } from "./stories.ts";
 
 type Event = AnswerOf<"watchEvents">;
 type Flags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags & EventFlags;
@@ -18,26 +18,26 @@ type Flags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags & EventFlags
 const limitDefault = 50;
 /** The agent's maximum number of events per request, used with `--since`. */
 const limitMax = 10_000;
-const storiesMax = 1_000;
+const summariesMax = 1_000;
 /** Maximum number of missed events to fetch after reconnecting to the agent. */
 const missedMax = 1_000;
 
-export async function listEvents(it: Surroundings, flags: Flags, service?: string): Promise<void> {
-  const scope = scopeOf(flags, service);
-  const since = flags.since === undefined ? undefined : parseSince(flags.since, it.nowMs());
+export async function listEvents(env: Surroundings, flags: Flags, service?: string): Promise<void> {
+  const scope = listScope(flags, service);
+  const since = flags.since === undefined ? undefined : parseSince(flags.since, env.nowMs());
   const { limit } = flags;
   if (flags.summary) {
-    const most = since === undefined ? limitDefault : storiesMax;
+    const most = since === undefined ? limitDefault : summariesMax;
     const range = { limit: limit ?? most, ...(since !== undefined && { after: since }) };
-    return await listStories(it, flags, service, range);
+    return await listEventSummaries(env, flags, service, range);
   }
-  if (flags.watch) return await watchEvents(it, flags, scope);
+  if (flags.watch) return await watchEvents(env, flags, scope);
   const query = { ...scope, limit: limit ?? (since === undefined ? limitDefault : limitMax) };
-  const found = await withAgent(it, flags, (client) => client.call("events", { query }));
+  const found = await withAgent(env, flags, (client) => client.call("events", { query }));
   const rows = found.filter(({ at }) => since === undefined || at >= since);
-  await printRows(it, flags.output, rows, listing);
-  if (rows.length === 0 && await isCountAsNamespace(it, flags)) {
-    it.stderr.write(
+  await printRows(env, flags.output, rows, listing);
+  if (rows.length === 0 && await isCountAsNamespace(env, flags)) {
+    env.stderr.write(
       `There is no namespace "${flags.namespace}": -n is short for --namespace. ` +
         `For the newest ${flags.namespace} events: --limit ${flags.namespace}\n`,
     );
@@ -46,37 +46,39 @@ export async function listEvents(it: Surroundings, flags: Flags, service?: strin
 
 /** Streams events. After a reconnect, first prints the events that were missed. */
 async function watchEvents(
-  it: Surroundings,
+  env: Surroundings,
   flags: Flags,
-  scope: ReturnType<typeof scopeOf>,
+  scope: ReturnType<typeof listScope>,
 ): Promise<void> {
   const cursor = new EventCursor();
   const print = async (event: Event) => {
-    if (cursor.pass(event)) await printEvent(it, event, flags.output);
+    if (cursor.markSeen(event)) await printEvent(env, event, flags.output);
   };
   await untilInterrupted(
-    it,
+    env,
     (signal) =>
-      pastRestarts(it, flags, signal, async ({ client, answered }) => {
+      withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
         // Subscribe before fetching past events, so that no event falls between the two requests.
-        const news = client.stream("watchEvents", { query: scope }, signal);
-        const first = news.next();
+        const stream = client.stream("watchEvents", { query: scope }, signal);
+        const first = stream.next();
         first.catch(() => {}); // the loop below rethrows the error
         const { after } = cursor;
         const query = { ...scope, limit: missedMax, after };
-        const past = await client.call("events", { query }).catch(noneOfUnknown);
+        const past = await client.call("events", { query }).catch(ignoreUnknownService);
         answered();
         const shown = after === undefined ? flags.limit ?? 0 : past.length;
         // The newest past event may also be the first event of the stream.
-        for (const event of past) cursor.goTo(event);
+        for (const event of past) cursor.advance(event);
         for (const event of past.slice(Math.max(0, past.length - shown))) await print(event);
-        for (let next = await first; !next.done; next = await news.next()) await print(next.value);
+        for (let next = await first; !next.done; next = await stream.next()) {
+          await print(next.value);
+        }
       }),
   );
 }
 
 /** Treats an unknown service as having no events, so that users can watch a service before it is deployed. */
-function noneOfUnknown(error: unknown): Event[] {
+function ignoreUnknownService(error: unknown): Event[] {
   if (exitCodeOf(toProblems(error, "read the events")) === exitCodes.notFound) return [];
   throw error;
 }
@@ -94,18 +96,18 @@ class EventCursor {
     return ids.length > 0 ? ids.join(",") : undefined;
   }
 
-  goTo({ id }: Event): void {
+  advance({ id }: Event): void {
     const at = id.lastIndexOf("-");
     const [start, number] = [id.slice(0, at), Number(id.slice(at + 1))];
     this.#newest.set(start, Math.max(number, this.#newest.get(start) ?? 0));
   }
 
   /** Marks an event as seen. Returns false if the event is a duplicate. */
-  pass(event: Event): boolean {
+  markSeen(event: Event): boolean {
     if (this.#seen.has(event.id)) return false;
     this.#seen.add(event.id);
     if (this.#seen.size > 2 * missedMax) this.#seen.delete(this.#seen.values().next().value!);
-    this.goTo(event);
+    this.advance(event);
     return true;
   }
 }
@@ -125,10 +127,10 @@ const listing: Listing<Event> = {
 };
 
 /** Prints a streamed event as one line, or as one YAML document. */
-async function printEvent(it: Surroundings, event: Event, format: Flags["output"]): Promise<void> {
-  if (format !== "yaml") return it.stdout.write(`${formatEvent(event, format)}\n`);
-  it.stdout.write("---\n");
-  await printData(it, format, event);
+async function printEvent(env: Surroundings, event: Event, format: Flags["output"]): Promise<void> {
+  if (format !== "yaml") return env.stdout.write(`${formatEvent(event, format)}\n`);
+  env.stdout.write("---\n");
+  await printData(env, format, event);
 }
 
 /** Formats an event as a plain line, because column widths cannot be known for a stream. */

@@ -2,67 +2,67 @@ import { fail, formatBytes } from "../../base/mod.ts";
 import type { ExportFlags } from "../data_routes.ts";
 import { exitCodes } from "../exit_codes.ts";
 import { parseRef } from "../flags.ts";
-import type { BegunFile, Surroundings } from "../surroundings.ts";
-import { written } from "../user_files.ts";
+import type { PendingFile, Surroundings } from "../surroundings.ts";
+import { awaitWrite } from "../user_files.ts";
 import { withAgent } from "../with_agent.ts";
 
 /** Exports a service's directory as a tar file. An existing file is replaced only after the export succeeds. */
 export async function exportData(
-  it: Surroundings,
+  env: Surroundings,
   flags: ExportFlags,
   name: string,
   directory: string,
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service, directory };
-  if (flags.to === "-" && it.stdout.isTerminal) {
+  if (flags.to === "-" && env.stdout.isTerminal) {
     fail("CLI_USAGE", {
       what: "Cannot write a tar file to a terminal",
       fix: "Write to a file: --to backup.tar; or to a pipe: --to - | ...",
     });
   }
-  const file = flags.to === "-" ? undefined : await written(flags.to, it.files.begin(flags.to));
+  const file = flags.to === "-" ? undefined : await awaitWrite(flags.to, env.files.begin(flags.to));
   const interrupted = new AbortController();
-  const unsubscribe = it.onInterrupt(() => interrupted.abort());
+  const unsubscribe = env.onInterrupt(() => interrupted.abort());
   let sizeBytes = 0;
   const streams = {
     stdout: (bytes: Uint8Array) => {
       sizeBytes += bytes.length;
-      return file ? writing.add(bytes) : it.stdout.writeBytes(bytes);
+      return file ? writer.add(bytes) : env.stdout.writeBytes(bytes);
     },
-    stderr: (bytes: Uint8Array) => it.stderr.write(new TextDecoder().decode(bytes)),
+    stderr: (bytes: Uint8Array) => env.stderr.write(new TextDecoder().decode(bytes)),
   };
-  const writing = new Writing(file, (error) => interrupted.abort(error));
+  const writer = new OrderedWriter(file, (error) => interrupted.abort(error));
   try {
-    await withAgent(it, flags, (client) => {
+    await withAgent(env, flags, (client) => {
       const query = flags.running ? { running: true } : {};
       return client.attach("exportData", { path, query }, streams, interrupted.signal);
     });
-    await written(flags.to, writing.end());
-    await written(flags.to, file?.finish() ?? Promise.resolve());
+    await awaitWrite(flags.to, writer.end());
+    await awaitWrite(flags.to, file?.finish() ?? Promise.resolve());
   } catch (error) {
-    const failure = await writing.end().catch((error) => error);
+    const failure = await writer.end().catch((error) => error);
     await file?.discard().catch(() => {});
-    if (failure) await written(flags.to, Promise.reject(failure));
+    if (failure) await awaitWrite(flags.to, Promise.reject(failure));
     if (!interrupted.signal.aborted) throw error;
-    it.stderr.write("Nothing was exported; stopped instances start again\n");
+    env.stderr.write("Nothing was exported; stopped instances start again\n");
     return exitCodes.interrupted;
   } finally {
     unsubscribe();
   }
   if (file) {
-    it.stdout.write(`Exported ${directory} to "${flags.to}" (${formatBytes(sizeBytes)})\n`);
+    env.stdout.write(`Exported ${directory} to "${flags.to}" (${formatBytes(sizeBytes)})\n`);
   }
   return exitCodes.ok;
 }
 
 /** Writes chunks to a file in order. A write error is passed to the callback immediately, and thrown by `end()`. */
-class Writing {
-  readonly #file: BegunFile | undefined;
+class OrderedWriter {
+  readonly #file: PendingFile | undefined;
   readonly #failed: (error: unknown) => void;
   #last: Promise<void> = Promise.resolve();
 
-  constructor(file: BegunFile | undefined, failed: (error: unknown) => void) {
+  constructor(file: PendingFile | undefined, failed: (error: unknown) => void) {
     this.#file = file;
     this.#failed = failed;
   }

@@ -13,17 +13,17 @@ export interface VersionFlags extends OutputFlags {
  * details.
  */
 export async function printVersion(
-  it: Surroundings,
+  env: Surroundings,
   { output, licences }: VersionFlags,
 ): Promise<void> {
-  if (licences) return await printLicences(it, output);
-  const { version } = it;
-  if (output === "name") return it.stdout.write(`${version}\n`);
-  const { kind, architecture, runtime, plugins } = await it.build();
+  if (licences) return await printLicences(env, output);
+  const { version } = env;
+  if (output === "name") return env.stdout.write(`${version}\n`);
+  const { kind, architecture, runtime, plugins } = await env.build();
   if (output === "json" || output === "yaml") {
-    return await printData(it, output, { version, build: kind, architecture, runtime, plugins });
+    return await printData(env, output, { version, build: kind, architecture, runtime, plugins });
   }
-  it.stdout.write(
+  env.stdout.write(
     `khutulun ${version}\n` +
       `build    ${kind}, ${architecture}\n` +
       `runtime  ${runtime}\n` +
@@ -31,12 +31,12 @@ export async function printVersion(
   );
 }
 
-async function printLicences(it: Surroundings, output: OutputFlags["output"]): Promise<void> {
+async function printLicences(env: Surroundings, output: OutputFlags["output"]): Promise<void> {
   const what = "Cannot print the licences";
   if (output !== "table") {
     fail("CLI_USAGE", { what, why: "They are text", fix: "Leave out --output" });
   }
-  const text = await it.licences();
+  const text = await env.licences();
   if (text === undefined) {
     fail("CLI_USAGE", {
       what,
@@ -44,11 +44,11 @@ async function printLicences(it: Surroundings, output: OutputFlags["output"]): P
       fix: "Build it: deno task build",
     });
   }
-  it.stdout.write(text);
+  env.stdout.write(text);
 }
 
-export function helpExitCodes(it: Surroundings): Promise<void> {
-  it.stdout.write(
+export function helpExitCodes(env: Surroundings): Promise<void> {
+  env.stdout.write(
     exitCodeMeanings.map(([code, meaning]) => `${String(code).padStart(3)}  ${meaning}\n`).join(""),
   );
   return Promise.resolve();

@@ -5,8 +5,8 @@ import { ago } from "../render/times.ts";
 import type { RollbackFlags, ServiceFlags } from "../service_flags.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilAnswered, withAgent } from "../with_agent.ts";
-import { confirmationOf, finish, undoOf } from "./deploy.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
+import { confirmField, reportChange, undoCommand } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 import { runListing } from "./run.ts";
 
@@ -14,64 +14,64 @@ const digestShown = 12;
 
 /** Lists a service's deploy requests, oldest first. Table output also lists its operation and workflow runs. */
 export async function showHistory(
-  it: Surroundings,
+  env: Surroundings,
   flags: ServiceFlags & OutputFlags & WatchFlags,
   name: string,
 ): Promise<void> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  await showRows(it, flags, (client) => client.call("history", { path }), {
+  await showRows(env, flags, (client) => client.call("history", { path }), {
     plural: "requests",
     name: (row) => String(row.generation),
     columns: [
       { title: "REQUEST", of: (row) => String(row.generation) },
       { title: "CURRENT", of: (row) => row.isCurrent ? "yes" : "" },
-      { title: "ASKED", of: (row) => ago(row.at, it.nowMs()) },
+      { title: "ASKED", of: (row) => ago(row.at, env.nowMs()) },
       { title: "AT", wide: true, of: (row) => row.at },
       { title: "BY", of: (row) => row.by },
       { title: "TEMPLATE", of: (row) => row.template.name },
-      { title: "DIGEST", of: digestOf },
+      { title: "DIGEST", of: shortDigest },
       { title: "INPUTS", wide: true, of: (row) => JSON.stringify(row.inputs) },
-      { title: "CHANGES", of: changesOf },
+      { title: "CHANGES", of: formatChanges },
     ],
   });
   const isTable = flags.output === "table" || flags.output === "wide";
   if (!isTable || flags.watch) return;
   // Older agents do not support runs.
-  const runs = await withAgent(it, flags, (client) => client.call("runs", { path })).catch(
+  const runs = await withAgent(env, flags, (client) => client.call("runs", { path })).catch(
     () => [],
   );
   if (runs.length === 0) return;
-  it.stdout.write("\n");
-  await printRows(it, flags.output, runs, runListing(it));
+  env.stdout.write("\n");
+  await printRows(env, flags.output, runs, runListing(env));
 }
 
 /** Redeploys an earlier request of a service. */
 export async function rollbackService(
-  it: Surroundings,
+  env: Surroundings,
   flags: RollbackFlags,
   name: string,
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const body = { to: flags.to, dryRun: flags.dryRun, ...confirmationOf(flags) };
-  const answering = withAgent(it, flags, (client) => client.call("rollback", { path, body }));
-  if (flags.dryRun) return await printDryRun(it, flags, ref, answering);
-  const answer = await untilAnswered(it, ref, answering);
-  const isForPeople = flags.output === "table" || flags.output === "wide";
+  const body = { to: flags.to, dryRun: flags.dryRun, ...confirmField(flags) };
+  const response = withAgent(env, flags, (client) => client.call("rollback", { path, body }));
+  if (flags.dryRun) return await printDryRun(env, flags, ref, response);
+  const answer = await awaitResponse(env, ref, response);
+  const isTable = flags.output === "table" || flags.output === "wide";
   // Older agents do not report which request they roll back to.
-  if (isForPeople && answer.changed && answer.request !== undefined) {
-    it.stderr.write(`Rolling back to request ${answer.request}\n`);
+  if (isTable && answer.changed && answer.request !== undefined) {
+    env.stderr.write(`Rolling back to request ${answer.request}\n`);
   }
-  return await finish(it, flags, ref, answer, { undo: undoOf(ref, answer) });
+  return await reportChange(env, flags, ref, answer, { undo: undoCommand(ref, answer) });
 }
 
-function changesOf({ changes, why }: GenerationView): string {
+function formatChanges({ changes, why }: GenerationView): string {
   const all = changes.join("; ");
   return why === undefined ? all : all === "" ? `(${why})` : `${all} (${why})`;
 }
 
-function digestOf({ template: { digest } }: GenerationView): string {
+function shortDigest({ template: { digest } }: GenerationView): string {
   const at = digest.indexOf(":") + 1;
   return digest.slice(at, at + digestShown);
 }

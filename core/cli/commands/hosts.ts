@@ -12,23 +12,23 @@ import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 import { printHostDryRun } from "./dry_run.ts";
 import { formatFacts, instanceListing, percent } from "./inventory.ts";
-import { foretell } from "./rehearse.ts";
+import { printPreview } from "./rehearse.ts";
 
-const lookEveryMs = 500;
+const pollIntervalMs = 500;
 
-export async function showHost(it: Surroundings, flags: HostFlags, host: string): Promise<void> {
-  const detail = await fetchHost(it, flags, host);
+export async function showHost(env: Surroundings, flags: HostFlags, host: string): Promise<void> {
+  const detail = await fetchHost(env, flags, host);
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, detail);
+    return await printData(env, flags.output, detail);
   }
-  if (flags.output === "name") return it.stdout.write(`${detail.name}\n`);
-  const paint = painter(it, it.stdout);
+  if (flags.output === "name") return env.stdout.write(`${detail.name}\n`);
+  const paint = painter(env, env.stdout);
   const { liveness, load, lost, drained, cordoned, labels, facts, placed, restarting } = detail;
   const word = livenessText(liveness, restarting);
   const style = styleOf(word);
-  const wish = lost ? ", lost" : drained ? ", drained" : cordoned ? ", cordoned" : "";
+  const adminState = lost ? ", lost" : drained ? ", drained" : cordoned ? ", cordoned" : "";
   const lines = [
-    `${paint("bold", detail.name)} is ${style ? paint(style, word) : word}${wish}`,
+    `${paint("bold", detail.name)} is ${style ? paint(style, word) : word}${adminState}`,
     `  address  ${detail.address}`,
     `  agent    ${detail.version}, ${detail.mode} mode, ${
       detail.systemd === "none" ? "supervision without systemd" : `systemd (${detail.systemd})`
@@ -42,44 +42,44 @@ export async function showHost(it: Surroundings, flags: HostFlags, host: string)
     ...(Object.keys(labels).length > 0 ? [`  labels   ${formatFacts(labels)}`] : []),
     ...(Object.keys(facts).length > 0 ? [`  facts    ${formatFacts(facts)}`] : []),
   ];
-  it.stdout.write(`${lines.join("\n")}\n`);
-  if (placed.length === 0) return it.stdout.write("\nNo instances\n");
-  const columns = instanceListing(it).columns.filter((each) =>
+  env.stdout.write(`${lines.join("\n")}\n`);
+  if (placed.length === 0) return env.stdout.write("\nNo instances\n");
+  const columns = instanceListing(env).columns.filter((each) =>
     each.title !== "HOST" && (!each.wide || flags.output === "wide")
   );
-  it.stdout.write(
-    `\n${paint("bold", "Instances")}\n${table(placed, columns, paint, tableColumnsMax(it))}`,
+  env.stdout.write(
+    `\n${paint("bold", "Instances")}\n${table(placed, columns, paint, tableColumnsMax(env))}`,
   );
 }
 
 export async function labelHost(
-  it: Surroundings,
+  env: Surroundings,
   flags: HostChangeFlags,
   host: string,
   ...words: readonly string[]
 ): Promise<number> {
-  const labels = Object.fromEntries(words.map(parseLabelling));
-  return await change(it, flags, host, { labels }, "has these labels");
+  const labels = Object.fromEntries(words.map(parseLabelChange));
+  return await changeHost(env, flags, host, { labels }, "has these labels");
 }
 
 export function cordonHost(
-  it: Surroundings,
+  env: Surroundings,
   flags: HostChangeFlags,
   host: string,
 ): Promise<number> {
-  return change(it, flags, host, { cordoned: true }, "is cordoned");
+  return changeHost(env, flags, host, { cordoned: true }, "is cordoned");
 }
 
 export function uncordonHost(
-  it: Surroundings,
+  env: Surroundings,
   flags: HostChangeFlags,
   host: string,
 ): Promise<number> {
-  return change(it, flags, host, { cordoned: false }, "accepts instances");
+  return changeHost(env, flags, host, { cordoned: false }, "accepts instances");
 }
 
 export async function drainHost(
-  it: Surroundings,
+  env: Surroundings,
   flags: DrainFlags,
   host: string,
 ): Promise<number> {
@@ -90,42 +90,47 @@ export async function drainHost(
       fix: "Leave one of them out",
     });
   }
-  await foretell(it, flags, `When host "${host}" is drained`, {
+  await printPreview(env, flags, `When host "${host}" is drained`, {
     drain: [host],
     ...(withData && { withData }),
   });
   const data = withData ? "move" : leaveData ? "leave" : undefined;
   const wanted: HostChange = { drained: true, ...(data && { data }) };
-  if (flags.dryRun) return await change(it, flags, host, wanted, "is drained");
-  const answer = await send(it, flags, host, wanted);
+  if (flags.dryRun) return await changeHost(env, flags, host, wanted, "is drained");
+  const answer = await requestHostChange(env, flags, host, wanted);
   const stays = answer.services.flatMap(({ problems }) =>
     problems.filter((each) => each.severity === "error")
   );
   const left = answer.services.flatMap(({ problems }) =>
     problems.filter(({ code }) => code === "PLAN_DATA_LEFT")
   );
-  await printProblems(it, [...stays, ...left]);
+  await printProblems(env, [...stays, ...left]);
   if (stays.length > 0) return exitCodes.failed;
   const kept = answer.services.filter(({ problems }) =>
     problems.some(({ code }) => code === "PLAN_DATA_STAYS")
   ).map(({ ref }) => formatServiceRef(ref));
-  const hasWaited = flags.wait && await waitUntilEmpty(it, flags, host, kept);
+  const hasWaited = flags.wait && await waitUntilEmpty(env, flags, host, kept);
   const free = kept.length > 0
     ? `is drained, except for the data of ${kept.join(", ")}`
     : "is drained";
   const changed = answer.changed || hasWaited || kept.length > 0;
-  return await tell(it, flags, { ...answer, changed }, flags.wait ? free : "is being drained");
+  return await reportHostChange(
+    env,
+    flags,
+    { ...answer, changed },
+    flags.wait ? free : "is being drained",
+  );
 }
 
-export async function removeHost(it: Surroundings, flags: HostFlags, host: string): Promise<void> {
-  await foretell(it, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
-  sayThatItIsLookedAt(it, host);
-  await withAgent(it, flags, (client) => client.call("removeHost", { path: { host } }));
-  it.stdout.write(flags.output === "name" ? `${host}\n` : `Removed host "${host}"\n`);
+export async function removeHost(env: Surroundings, flags: HostFlags, host: string): Promise<void> {
+  await printPreview(env, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
+  reportDownCheck(env, host);
+  await withAgent(env, flags, (client) => client.call("removeHost", { path: { host } }));
+  env.stdout.write(flags.output === "name" ? `${host}\n` : `Removed host "${host}"\n`);
 }
 
 export async function loseHost(
-  it: Surroundings,
+  env: Surroundings,
   flags: LostFlags,
   host: string,
 ): Promise<number> {
@@ -137,26 +142,26 @@ export async function loseHost(
       fix: `Make sure that the host is off, then: khutulun host lost ${host} --confirm`,
     });
   }
-  await foretell(it, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
-  sayThatItIsLookedAt(it, host);
+  await printPreview(env, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
+  reportDownCheck(env, host);
   const answer = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("loseHost", { path: { host } }),
   );
   const problems = answer.services.flatMap((each) => each.problems);
-  await printProblems(it, problems);
-  const code = await tell(it, flags, answer, "is marked as lost");
+  await printProblems(env, problems);
+  const code = await reportHostChange(env, flags, answer, "is marked as lost");
   return problems.some((each) => each.severity === "error") ? exitCodes.failed : code;
 }
 
 /** Prints a progress message, because confirming that a host's heartbeat has stopped takes several seconds. */
-function sayThatItIsLookedAt(it: Surroundings, host: string): void {
-  it.stderr.write(`check that host "${host}" is down\n`);
+function reportDownCheck(env: Surroundings, host: string): void {
+  env.stderr.write(`check that host "${host}" is down\n`);
 }
 
-async function change(
-  it: Surroundings,
+async function changeHost(
+  env: Surroundings,
   flags: HostChangeFlags,
   host: string,
   wanted: HostChange,
@@ -164,43 +169,48 @@ async function change(
 ): Promise<number> {
   if (flags.dryRun) {
     return await printHostDryRun(
-      it,
+      env,
       flags,
-      send(it, flags, host, { ...wanted, dryRun: true }),
+      requestHostChange(env, flags, host, { ...wanted, dryRun: true }),
       done,
     );
   }
-  return await tell(it, flags, await send(it, flags, host, wanted), done);
+  return await reportHostChange(
+    env,
+    flags,
+    await requestHostChange(env, flags, host, wanted),
+    done,
+  );
 }
 
-function send(
-  it: Surroundings,
+function requestHostChange(
+  env: Surroundings,
   flags: AgentFlags,
   host: string,
   body: HostChange,
 ): Promise<HostAnswer> {
-  return withAgent(it, flags, (client) => client.call("changeHost", { path: { host }, body }));
+  return withAgent(env, flags, (client) => client.call("changeHost", { path: { host }, body }));
 }
 
-function fetchHost(it: Surroundings, flags: AgentFlags, host: string): Promise<HostDetail> {
-  return withAgent(it, flags, (client) => client.call("host", { path: { host } }));
+function fetchHost(env: Surroundings, flags: AgentFlags, host: string): Promise<HostDetail> {
+  return withAgent(env, flags, (client) => client.call("host", { path: { host } }));
 }
 
-async function tell(
-  it: Surroundings,
+async function reportHostChange(
+  env: Surroundings,
   flags: OutputFlags,
   answer: HostAnswer,
   done: string,
 ): Promise<number> {
   if (flags.output === "json" || flags.output === "yaml") {
-    await printData(it, flags.output, answer);
-  } else if (flags.output === "name") it.stdout.write(`${answer.host.name}\n`);
+    await printData(env, flags.output, answer);
+  } else if (flags.output === "name") env.stdout.write(`${answer.host.name}\n`);
   else {
     const unchanged = answer.changed ? "" : " already";
-    it.stdout.write(`Host "${answer.host.name}" ${done}${unchanged}\n`);
+    env.stdout.write(`Host "${answer.host.name}" ${done}${unchanged}\n`);
     for (const { ref, generation, changed } of answer.services) {
       if (!changed) continue;
-      it.stdout.write(`  ${formatServiceRef(ref)} is placed again (generation ${generation})\n`);
+      env.stdout.write(`  ${formatServiceRef(ref)} is placed again (generation ${generation})\n`);
     }
   }
   return exitCodes.ok;
@@ -211,25 +221,25 @@ async function tell(
  * was already empty.
  */
 async function waitUntilEmpty(
-  it: Surroundings,
+  env: Surroundings,
   flags: DrainFlags,
   host: string,
   kept: readonly string[],
 ): Promise<boolean> {
-  const beginMs = it.monotonicMs();
+  const beginMs = env.monotonicMs();
   let isInterrupted = false;
-  const unsubscribe = it.onInterrupt(() => isInterrupted = true);
-  let said = "";
+  const unsubscribe = env.onInterrupt(() => isInterrupted = true);
+  let lastPrinted = "";
   try {
     for (;;) {
-      const all = await fetchHost(it, flags, host);
+      const all = await fetchHost(env, flags, host);
       const placed = all.placed.filter(({ ref }) => !kept.includes(formatServiceRef(ref)));
-      if (placed.length === 0) return said !== "";
+      if (placed.length === 0) return lastPrinted !== "";
       const left = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
-      if (left !== said) it.stderr.write(`Waiting for ${left} to move\n`);
-      said = left;
-      if (isInterrupted || it.monotonicMs() - beginMs >= flags.timeout) break;
-      await new Promise((resolve) => setTimeout(resolve, lookEveryMs));
+      if (left !== lastPrinted) env.stderr.write(`Waiting for ${left} to move\n`);
+      lastPrinted = left;
+      if (isInterrupted || env.monotonicMs() - beginMs >= flags.timeout) break;
+      await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
     }
   } finally {
     unsubscribe();
@@ -238,13 +248,13 @@ async function waitUntilEmpty(
     what: `Host "${host}" is not drained ${
       isInterrupted ? "yet" : `after ${formatDurationMs(flags.timeout)}`
     }`,
-    why: `It still has ${said}`,
+    why: `It still has ${lastPrinted}`,
     fix: "See: khutulun why NAME. The drain continues in the agents",
   });
 }
 
 /** Parses `zone=a` (set a label) or `zone-` (remove a label). */
-function parseLabelling(text: string): [string, string | null] {
+function parseLabelChange(text: string): [string, string | null] {
   const at = text.indexOf("=");
   if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
   if (at < 0 && /.-$/.test(text)) return [text.slice(0, -1), null];

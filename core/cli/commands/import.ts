@@ -1,38 +1,38 @@
 import { fail, normalPath, parentOf, shellQuote } from "../../base/mod.ts";
-import type { Imported, ImportFiles, Note } from "../../import/mod.ts";
+import type { ImportFiles, ImportResult, Note } from "../../import/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
 import type { ImportFlags } from "../import_routes.ts";
 import { type Paint, painter } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { written } from "../user_files.ts";
+import { awaitWrite } from "../user_files.ts";
 
 /** The path that means standard output. */
 const standardOutput = "-";
 
 export async function importTemplate(
-  it: Surroundings,
+  env: Surroundings,
   flags: ImportFlags,
   ...paths: string[]
 ): Promise<number> {
   const { importFiles } = await import("../../import/mod.ts");
-  const files = filesOf(it);
-  const made = await importFiles(files, paths.map((path) => normalPath(path) || "."), {
+  const files = importFileAccess(env);
+  const result = await importFiles(files, paths.map((path) => normalPath(path) || "."), {
     folder: files.absolute(parentOf(flags.to ?? "") || (flags.to?.startsWith("/") ? "/" : ".")),
     secrets: new Map(flags.secret ?? []),
     inPlace: flags.inPlace ?? false,
     ...(flags.project !== undefined && { project: flags.project }),
     ...(flags.env !== undefined && { env: flags.env }),
   });
-  const { project, template, nodes, notes, inputs, settings } = made;
+  const { project, template, nodes, notes, inputs, settings } = result;
   const path = flags.to ?? `${project}.yaml`;
   const isRefused = flags.strict === true && notes.some(({ kind }) => kind === "lost");
   // With JSON or YAML on stdout, the template becomes a field of that document.
-  const isAmong = path === standardOutput && flags.output !== "text";
-  if (!isRefused && !isAmong) {
-    if (flags.replace && path !== standardOutput) await replace(it, path, template);
+  const isEmbedded = path === standardOutput && flags.output !== "text";
+  if (!isRefused && !isEmbedded) {
+    if (flags.replace && path !== standardOutput) await replace(env, path, template);
     else {await writeNew(
-        it,
+        env,
         path,
         template,
         "Replace it with --replace, or name another one with --to",
@@ -40,42 +40,42 @@ export async function importTemplate(
   }
   if (flags.output !== "text") {
     const file = isRefused || path === standardOutput ? null : path;
-    await printData(it, flags.output, {
+    await printData(env, flags.output, {
       file,
       service: project,
       nodes,
       inputs,
       settings,
       notes,
-      ...(isAmong && !isRefused && { template }),
+      ...(isEmbedded && !isRefused && { template }),
     });
-  } else report(it, made, path, isRefused);
+  } else report(env, result, path, isRefused);
   return isRefused ? exitCodes.input : exitCodes.ok;
 }
 
 /** Writes the template to a new file, and fails if the file exists. */
 export async function writeNew(
-  it: Surroundings,
+  env: Surroundings,
   path: string,
   template: string,
   fix = "Remove it, or name another one with --to",
 ): Promise<void> {
-  if (path === standardOutput) return it.stdout.write(template);
-  if (await it.files.stat(path)) {
+  if (path === standardOutput) return env.stdout.write(template);
+  if (await env.files.stat(path)) {
     fail("CLI_FILE", {
       what: `Cannot write "${path}"`,
       why: "The file exists already, and is not overwritten",
       fix,
     });
   }
-  await written(path, it.files.write(path, template));
+  await awaitWrite(path, env.files.write(path, template));
 }
 
 /** Overwrites an existing template, but refuses to overwrite any other file, such as the imported compose file. */
-async function replace(it: Surroundings, path: string, template: string): Promise<void> {
-  const info = await it.files.stat(path);
+async function replace(env: Surroundings, path: string, template: string): Promise<void> {
+  const info = await env.files.stat(path);
   if (info?.kind === "file") {
-    const before = new TextDecoder().decode(await it.files.read(path));
+    const before = new TextDecoder().decode(await env.files.read(path));
     if (!/^tosca_definitions_version\s*:/m.test(before)) {
       fail("CLI_FILE", {
         what: `Cannot replace "${path}"`,
@@ -84,46 +84,48 @@ async function replace(it: Surroundings, path: string, template: string): Promis
       });
     }
   }
-  await written(path, it.files.write(path, template));
+  await awaitWrite(path, env.files.write(path, template));
 }
 
-function filesOf(it: Surroundings): ImportFiles {
+function importFileAccess(env: Surroundings): ImportFiles {
   return {
     read: async (path) =>
-      (await it.files.stat(path))?.kind === "file" ? await it.files.read(path) : undefined,
-    kind: async (path) => (await it.files.stat(path))?.kind,
-    isPrivate: async (path) => (await it.files.stat(path))?.isPrivate ?? false,
+      (await env.files.stat(path))?.kind === "file" ? await env.files.read(path) : undefined,
+    kind: async (path) => (await env.files.stat(path))?.kind,
+    isPrivate: async (path) => (await env.files.stat(path))?.isPrivate ?? false,
     list: async (path) =>
-      (await it.files.stat(path))?.kind === "directory" ? await it.files.list(path) : [],
+      (await env.files.stat(path))?.kind === "directory" ? await env.files.list(path) : [],
     absolute: (path) =>
-      normalPath(path.startsWith("/") ? path : `${it.directory()}/${path}`) || "/",
+      normalPath(path.startsWith("/") ? path : `${env.directory()}/${path}`) || "/",
   };
 }
 
 /** Prints a summary of the import and its notes. Uses stderr if the template goes to stdout. */
-function report(it: Surroundings, made: Imported, path: string, isRefused: boolean): void {
-  const out = path === standardOutput ? it.stderr : it.stdout;
-  const paint = painter(it, out);
-  const { project, notes, inputs } = made;
-  const nodes = Object.entries(made.nodes).map(([type, count]) =>
+function report(env: Surroundings, result: ImportResult, path: string, isRefused: boolean): void {
+  const out = path === standardOutput ? env.stderr : env.stdout;
+  const paint = painter(env, out);
+  const { project, notes, inputs } = result;
+  const nodes = Object.entries(result.nodes).map(([type, count]) =>
     counted(count, type.toLowerCase())
   );
   const head = isRefused ? "Nothing was written" : path === standardOutput ? project : path;
-  out.write(`${head}: ${nodes.join(", ")}. ${summaryOf(notes)}\n`);
+  out.write(`${head}: ${nodes.join(", ")}. ${summarizeNotes(notes)}\n`);
   const lines = notes.map((note) =>
-    noteText({ ...note, file: note.file.split("/").at(-1)! }, paint)
+    formatNote({ ...note, file: note.file.split("/").at(-1)! }, paint)
   );
   if (lines.length > 0) out.write(`\n${lines.join("")}`);
-  if (made.settings > 0) {
-    const [are, stay] = made.settings === 1 ? ["is", "stays"] : ["are", "stay"];
-    out.write(`\n${counted(made.settings, "setting")} that ${are} commented out ${stay} behind\n`);
+  if (result.settings > 0) {
+    const [are, stay] = result.settings === 1 ? ["is", "stays"] : ["are", "stay"];
+    out.write(
+      `\n${counted(result.settings, "setting")} that ${are} commented out ${stay} behind\n`,
+    );
   }
   if (isRefused || path === standardOutput) return;
   const given = inputs.map((name) => ` --input ${name}=…`).join("");
-  out.write(`\nNext: ${it.program} service plan ${project} ${shellQuote(path)}${given}\n`);
+  out.write(`\nNext: ${env.program} service plan ${project} ${shellQuote(path)}${given}\n`);
 }
 
-function summaryOf(notes: readonly Note[]): string {
+function summarizeNotes(notes: readonly Note[]): string {
   const count = (kind: Note["kind"]) => notes.filter((note) => note.kind === kind).length;
   const [decide, differs, lost] = [count("decide"), count("differs"), count("lost")];
   const things = (number: number) => number === 1 ? "1 thing is" : `${number} things are`;
@@ -136,7 +138,7 @@ function summaryOf(notes: readonly Note[]): string {
 
 const colours = { decide: "yellow", differs: "cyan", lost: "red" } as const;
 
-function noteText(note: Note, paint: Paint): string {
+function formatNote(note: Note, paint: Paint): string {
   const { kind, file, line, services, what, fix } = note;
   const about = services.length > 0 ? `${services.join(", ")}: ` : "";
   const head = `  ${paint(colours[kind], kind)}${" ".repeat(9 - kind.length)}`;

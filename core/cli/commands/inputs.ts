@@ -2,7 +2,7 @@ import type { ServiceOptions } from "../../api/mod.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import type { OutputFlags } from "../flags.ts";
 import { parseRef } from "../flags.ts";
-import { tellOlder } from "../older_agent.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import type { ServiceFlags } from "../service_flags.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
@@ -10,21 +10,21 @@ import { formatValue } from "./services.ts";
 
 /** Shows the settings that can change without a new template: the service's inputs and instance counts. */
 export async function showInputs(
-  it: Surroundings,
+  env: Surroundings,
   flags: ServiceFlags & OutputFlags,
   name: string,
 ): Promise<void> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const options = await withAgent(it, flags, (client) => client.call("options", { path }))
-    .catch(tellOlder("list inputs with their types"));
+  const options = await withAgent(env, flags, (client) => client.call("options", { path }))
+    .catch(explainOldAgent("list inputs with their types"));
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, options);
+    return await printData(env, flags.output, options);
   }
-  await printRows(it, flags.output, options.inputs, inputListing);
+  await printRows(env, flags.output, options.inputs, inputListing);
   if (flags.output === "name" || options.scalable.length === 0) return;
-  it.stdout.write("\n");
-  await printRows(it, flags.output, options.scalable, nodeListing);
+  env.stdout.write("\n");
+  await printRows(env, flags.output, options.scalable, nodeListing);
 }
 
 const inputListing: Listing<ServiceOptions["inputs"][number]> = {

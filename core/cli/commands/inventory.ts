@@ -15,34 +15,34 @@ import type { Surroundings } from "../surroundings.ts";
 type Flags = AgentFlags & OutputFlags & WatchFlags;
 
 export async function listInstances(
-  it: Surroundings,
+  env: Surroundings,
   flags: Flags & NamespaceFlags,
   service?: string,
 ): Promise<void> {
-  const query = scopeOf(flags, service);
-  await showRows(it, flags, (client) => client.call("instances", { query }), instanceListing(it));
+  const query = listScope(flags, service);
+  await showRows(env, flags, (client) => client.call("instances", { query }), instanceListing(env));
 }
 
 export async function listConnections(
-  it: Surroundings,
+  env: Surroundings,
   flags: Flags & NamespaceFlags,
   service?: string,
 ): Promise<void> {
-  const query = scopeOf(flags, service);
-  const listing = connectionListing(it);
-  await showRows(it, flags, (client) => client.call("connections", { query }), listing);
+  const query = listScope(flags, service);
+  const listing = connectionListing(env);
+  await showRows(env, flags, (client) => client.call("connections", { query }), listing);
 }
 
-export async function listHosts(it: Surroundings, flags: Flags): Promise<void> {
-  await showRows(it, flags, (client) => client.call("hosts", {}), hostListing);
+export async function listHosts(env: Surroundings, flags: Flags): Promise<void> {
+  await showRows(env, flags, (client) => client.call("hosts", {}), hostListing);
 }
 
-export async function listNamespaces(it: Surroundings, flags: Flags): Promise<void> {
-  await showRows(it, flags, (client) => client.call("namespaces", {}), namespaceListing);
+export async function listNamespaces(env: Surroundings, flags: Flags): Promise<void> {
+  await showRows(env, flags, (client) => client.call("namespaces", {}), namespaceListing);
 }
 
 /** The instance table of `instance list` and `service show`. */
-export function instanceListing(it: Surroundings): Listing<InstanceView> {
+export function instanceListing(env: Surroundings): Listing<InstanceView> {
   return {
     plural: "instances",
     name: (row) => row.id,
@@ -53,7 +53,7 @@ export function instanceListing(it: Surroundings): Listing<InstanceView> {
       { title: "TYPE", of: (row) => shortType(row.type) },
       { title: "HOST", of: (row) => row.host },
       { title: "PHASE", of: (row) => row.phase },
-      { title: "FOR", of: (row) => ago(row.since, it.nowMs()) },
+      { title: "FOR", of: (row) => ago(row.since, env.nowMs()) },
       { title: "CLAIMS", of: (row) => row.claims.join(", ") },
       { title: "WANT", wide: true, of: (row) => row.want },
       { title: "PLUGIN", wide: true, of: (row) => row.plugin },
@@ -64,7 +64,7 @@ export function instanceListing(it: Surroundings): Listing<InstanceView> {
 }
 
 /** The connection table of `connection list` and `service show`. */
-export function connectionListing(it: Surroundings): Listing<ConnectionView> {
+export function connectionListing(env: Surroundings): Listing<ConnectionView> {
   return {
     plural: "connections",
     name: (row) => row.id,
@@ -76,7 +76,7 @@ export function connectionListing(it: Surroundings): Listing<ConnectionView> {
       { title: "TYPE", of: (row) => shortType(row.type) },
       { title: "PHASE", of: (row) => row.phase },
       { title: "ATTRIBUTES", of: (row) => formatFacts(row.attributes) },
-      { title: "FOR", wide: true, of: (row) => ago(row.since, it.nowMs()) },
+      { title: "FOR", wide: true, of: (row) => ago(row.since, env.nowMs()) },
       { title: "CONNECTION", wide: true, of: (row) => row.id },
       { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
     ],
@@ -87,12 +87,12 @@ export function connectionListing(it: Surroundings): Listing<ConnectionView> {
 export const hostListing: Listing<HostView> = {
   plural: "hosts",
   name: (row) => row.name,
-  steady: ({ load: _, ...row }) => row,
+  comparable: ({ load: _, ...row }) => row,
   columns: [
     { title: "HOST", of: (row) => row.name },
     { title: "ADDRESS", of: (row) => row.address },
     { title: "LIVENESS", of: (row) => livenessText(row.liveness, row.restarting) },
-    { title: "WANTED", sparse: true, of: wishOf },
+    { title: "WANTED", sparse: true, of: adminState },
     { title: "LABELS", sparse: true, of: (row) => formatFacts(row.labels) },
     { title: "MODE", of: (row) => row.mode },
     { title: "SUPERVISION", of: (row) => row.systemd === "none" ? "agent" : "systemd" },
@@ -113,7 +113,7 @@ export function percent(part: number | undefined): string {
 }
 
 /** Returns the state that an administrator set for a host, or an empty string if the host accepts instances. */
-function wishOf({ cordoned, drained, lost }: HostView): string {
+function adminState({ cordoned, drained, lost }: HostView): string {
   return lost ? "lost" : drained ? "drained" : cordoned ? "cordoned" : "";
 }
 
@@ -142,7 +142,7 @@ export function shortType(type: string): string {
 }
 
 /** Returns the namespace and service filter for a list request. */
-export function scopeOf(
+export function listScope(
   flags: NamespaceFlags,
   service: string | undefined,
 ): { namespace?: string; service?: string } {

@@ -7,49 +7,49 @@ import { withAgent } from "../with_agent.ts";
 
 /** Joins a cluster, then installs the agent as a systemd unit. Without systemd, runs the agent in the foreground. */
 export async function join(
-  it: Surroundings,
+  env: Surroundings,
   { install, ...options }: JoinFlags,
   word: string,
 ): Promise<number | void> {
   const { root, state, mode, address } = options;
-  const { installAgent, refuseRoot, untilSeen } = await import("./install.ts");
-  if (install) refuseRoot(it, options);
-  const isRelocated = root !== undefined || Boolean(it.env("KHUTULUN_ROOT"));
-  const isAsked = install ?? !isRelocated;
-  const obstacle = isAsked
-    ? await it.whyNotInstalled({ state, mode, address }, "join TOKEN --no-install")
+  const { installAgent, refuseRoot, waitForOtherHosts } = await import("./install.ts");
+  if (install) refuseRoot(env, options);
+  const isRelocated = root !== undefined || Boolean(env.env("KHUTULUN_ROOT"));
+  const shouldInstall = install ?? !isRelocated;
+  const obstacle = shouldInstall
+    ? await env.whyNotInstalled({ state, mode, address }, "join TOKEN --no-install")
     : undefined;
   if (install && obstacle) throw new ProblemError(obstacle);
-  const isUnit = isAsked && !obstacle;
+  const isUnit = shouldInstall && !obstacle;
   const token = word.startsWith("@")
     ? new TextDecoder().decode(
-      await readFile(it, word.slice(1), { what: `Cannot read the token from "${word.slice(1)}"` }),
+      await readFile(env, word.slice(1), { what: `Cannot read the token from "${word.slice(1)}"` }),
     )
     : word;
-  const asked = { ...options, token, ...(isUnit && { mayBeMember: true }) };
-  const { host, cluster, by } = await it.join(asked, (doing) => it.stderr.write(`${doing}\n`));
-  it.stderr.write(
+  const request = { ...options, token, ...(isUnit && { mayBeMember: true }) };
+  const { host, cluster, by } = await env.join(request, (doing) => env.stderr.write(`${doing}\n`));
+  env.stderr.write(
     by === undefined
       ? `Host "${host}" is already in cluster "${cluster}"\n`
       : `Host "${host}" joined cluster "${cluster}" through host "${by}"\n`,
   );
   if (isUnit) {
-    await installAgent(it, { root, state, mode, address });
-    return await untilSeen(it, { mode });
+    await installAgent(env, { root, state, mode, address });
+    return await waitForOtherHosts(env, { mode });
   }
-  sayThatItStays(it, obstacle);
-  return await it.seed({ root, mode });
+  reportForeground(env, obstacle);
+  return await env.seed({ root, mode });
 }
 
 /** Warns that the agent runs in the foreground, so that the user does not wait for the command to return. */
-function sayThatItStays(it: Surroundings, obstacle: Problem | undefined): void {
+function reportForeground(env: Surroundings, obstacle: Problem | undefined): void {
   const why = obstacle?.why ? `. It cannot be installed: ${obstacle.why}` : "";
-  it.stderr.write(`The agent runs in this terminal until Ctrl-C${why}\n`);
+  env.stderr.write(`The agent runs in this terminal until Ctrl-C${why}\n`);
 }
 
-export async function leave(it: Surroundings, flags: AgentFlags): Promise<void> {
-  await withAgent(it, flags, (client) => client.call("leave", {}));
-  it.stdout.write(
+export async function leave(env: Surroundings, flags: AgentFlags): Promise<void> {
+  await withAgent(env, flags, (client) => client.call("leave", {}));
+  env.stdout.write(
     "The host has left its cluster, and its agent stops. To uninstall the agent: " +
       "khutulun uninstall\n",
   );

@@ -2,31 +2,31 @@ import type { KeysView } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
 import { commandLine } from "../command_line.ts";
 import type { WatchFlags } from "../flags.ts";
-import { tellOlder } from "../older_agent.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import type { TrustFlags } from "../trust_flags.ts";
 import { withAgent } from "../with_agent.ts";
 
-export async function listKeys(it: Surroundings, flags: TrustFlags & WatchFlags): Promise<void> {
+export async function listKeys(env: Surroundings, flags: TrustFlags & WatchFlags): Promise<void> {
   if (flags.watch) {
     return await showRows(
-      it,
+      env,
       flags,
       async (client) => (await client.call("keys", {})).hosts,
       listing,
     );
   }
-  await print(it, flags, await withAgent(it, flags, (client) => client.call("keys", {})));
+  await print(env, flags, await withAgent(env, flags, (client) => client.call("keys", {})));
 }
 
-export async function rotateKeys(it: Surroundings, flags: TrustFlags): Promise<void> {
-  await print(it, flags, await withAgent(it, flags, (client) => client.call("rotateKeys", {})));
+export async function rotateKeys(env: Surroundings, flags: TrustFlags): Promise<void> {
+  await print(env, flags, await withAgent(env, flags, (client) => client.call("rotateKeys", {})));
 }
 
 export async function rotateAuthority(
-  it: Surroundings,
+  env: Surroundings,
   flags: TrustFlags & { readonly confirm?: boolean },
 ): Promise<void> {
   if (!flags.confirm) {
@@ -34,34 +34,34 @@ export async function rotateAuthority(
       what: "Cannot replace the authority without --confirm",
       why:
         "All contexts and join tokens stop working. New ones are created on a host of the cluster",
-      fix: commandLine(it, flags, "cluster", "authority", "rotate", "--confirm"),
+      fix: commandLine(env, flags, "cluster", "authority", "rotate", "--confirm"),
     });
   }
-  const view = await withAgent(it, flags, (client) => client.call("rotateAuthority", {}))
-    .catch(tellOlder("rotate the authority"));
+  const view = await withAgent(env, flags, (client) => client.call("rotateAuthority", {}))
+    .catch(explainOldAgent("rotate the authority"));
   const { output } = flags;
-  if (output === "json" || output === "yaml") return await printData(it, output, view);
-  if (output === "name") return it.stdout.write(`${view.fingerprint}\n`);
-  it.stdout.write(
+  if (output === "json" || output === "yaml") return await printData(env, output, view);
+  if (output === "name") return env.stdout.write(`${view.fingerprint}\n`);
+  env.stdout.write(
     `All hosts have the new authority, valid until ${view.until}, and a new gossip key\n` +
       "Create contexts again, and back up the directory trust of a host again\n",
   );
 }
 
-async function print(it: Surroundings, flags: TrustFlags, view: KeysView): Promise<void> {
+async function print(env: Surroundings, flags: TrustFlags, view: KeysView): Promise<void> {
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, view);
+    return await printData(env, flags.output, view);
   }
   if (flags.output === "name") {
-    return it.stdout.write(view.keys.map(({ id }) => `${id}\n`).join(""));
+    return env.stdout.write(view.keys.map(({ id }) => `${id}\n`).join(""));
   }
   const keys = view.keys.map(({ id, isPrimary }) => isPrimary ? `${id} (in use)` : id);
-  it.stdout.write(`Keys: ${keys.join(", ")}${stages[view.rotation]}\n\n`);
-  await printRows(it, flags.output, view.hosts, listing);
-  if (view.revoked.length > 0) it.stdout.write("\nRevoked:\n");
+  env.stdout.write(`Keys: ${keys.join(", ")}${stages[view.rotation]}\n\n`);
+  await printRows(env, flags.output, view.hosts, listing);
+  if (view.revoked.length > 0) env.stdout.write("\nRevoked:\n");
   for (const { role, name, before } of view.revoked) {
     const what = role === "host" ? "host" : "context";
-    it.stdout.write(`  ${what} "${name}": certificates issued before ${before}\n`);
+    env.stdout.write(`  ${what} "${name}": certificates issued before ${before}\n`);
   }
 }
 

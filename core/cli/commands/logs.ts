@@ -3,7 +3,7 @@ import { fail } from "../../base/mod.ts";
 import { commandLine } from "../command_line.ts";
 import { isCountAsNamespace } from "../count_as_namespace.ts";
 import { parseRef } from "../flags.ts";
-import { pastRestarts } from "../past_restarts.ts";
+import { withReconnect } from "../past_restarts.ts";
 import { parseSince } from "../point_in_time.ts";
 import { painter } from "../render/colour.ts";
 import type { LogFlags } from "../service_flags.ts";
@@ -12,14 +12,14 @@ import { untilInterrupted, withAgent } from "../with_agent.ts";
 
 /** Prints a service's logs. Lines are prefixed with time and instance, unless a single instance's log is piped. */
 export async function showLogs(
-  it: Surroundings,
+  env: Surroundings,
   flags: LogFlags,
   name: string,
   instance?: string,
 ): Promise<void> {
-  await refuseCount(it, flags, name, instance);
+  await rejectCountAsNamespace(env, flags, name, instance);
   const ref = parseRef(name, flags.namespace);
-  const since = flags.since === undefined ? undefined : parseSince(flags.since, it.nowMs());
+  const since = flags.since === undefined ? undefined : parseSince(flags.since, env.nowMs());
   const path = { namespace: ref.namespace, name: ref.service };
   const { run } = flags;
   if (run !== undefined && (instance === undefined || since !== undefined)) {
@@ -31,20 +31,20 @@ export async function showLogs(
     });
   }
   const query = { instance, lines: flags.lines, since, follow: flags.follow, ...(run && { run }) };
-  const print = linePrinter(it, {
+  const print = linePrinter(env, {
     isNamed: instance === undefined,
-    isTimed: flags.times ?? (instance === undefined || it.stdout.isTerminal),
+    isTimed: flags.times ?? (instance === undefined || env.stdout.isTerminal),
     isSince: since !== undefined,
   });
-  await untilInterrupted(it, async (signal) => {
+  await untilInterrupted(env, async (signal) => {
     if (!flags.follow) {
-      return await withAgent(it, flags, async (client) => {
+      return await withAgent(env, flags, async (client) => {
         for await (const line of client.stream("logs", { path, query }, signal)) print(line);
       });
     }
     let after: string | undefined;
     const memory = new LogMemory(flags.lines);
-    await pastRestarts(it, flags, signal, async ({ client, answered }) => {
+    await withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
       const since = memory.since === undefined ? {} : { lines: undefined, since: memory.since };
       const resumed = after === undefined ? since : { after };
       memory.restart();
@@ -59,36 +59,36 @@ export async function showLogs(
 }
 
 function linePrinter(
-  it: Surroundings,
+  env: Surroundings,
   { isNamed, isTimed, isSince }: {
     readonly isNamed: boolean;
     readonly isTimed: boolean;
     readonly isSince: boolean;
   },
 ): (line: LogLine) => void {
-  const paint = painter(it, it.stdout);
+  const paint = painter(env, env.stdout);
   const timeless = new Set<string>();
   return ({ instance, stream, at, text }) => {
     if (isSince && at === undefined && stream === "stdout" && !timeless.has(instance)) {
       timeless.add(instance);
-      it.stderr.write(`The log of ${instance} has no times: showing its last lines\n`);
+      env.stderr.write(`The log of ${instance} has no times: showing its last lines\n`);
     }
     const time = isTimed && at !== undefined ? `${paint("dim", at)} ` : "";
-    it.stdout.write(`${time}${isNamed ? `${instance} | ` : ""}${text}\n`);
+    env.stdout.write(`${time}${isNamed ? `${instance} | ` : ""}${text}\n`);
   };
 }
 
-async function refuseCount(
-  it: Surroundings,
+async function rejectCountAsNamespace(
+  env: Surroundings,
   flags: LogFlags,
   name: string,
   instance: string | undefined,
 ): Promise<void> {
   const { namespace: count = "" } = flags;
-  if (!await isCountAsNamespace(it, flags)) return;
+  if (!await isCountAsNamespace(env, flags)) return;
   const words = [name, ...(instance === undefined ? [] : [instance])];
   const follow = flags.follow ? ["--follow"] : [];
-  const line = commandLine(it, flags, "service", "logs", ...words, "--lines", count, ...follow);
+  const line = commandLine(env, flags, "service", "logs", ...words, "--lines", count, ...follow);
   fail("AGENT_SERVICE_UNKNOWN", {
     what: `There is no namespace "${count}"`,
     why: "-n is short for --namespace",

@@ -4,26 +4,26 @@ import { isUrl, RemoteFiles } from "../remote_files.ts";
 import type { Surroundings } from "../surroundings.ts";
 
 /** Runs the language server until the editor exits or disconnects, or until Ctrl-C. */
-export async function runLanguageServer(it: Surroundings): Promise<number> {
+export async function runLanguageServer(env: Surroundings): Promise<number> {
   const { BrokenStream, serveEditor } = await import("../../lsp/mod.ts");
-  if (it.terminal) {
-    it.stderr.write(
+  if (env.terminal) {
+    env.stderr.write(
       "Waiting for an editor; press Ctrl-C to end. How to set one up is in the manual\n",
     );
   }
-  const remote = new RemoteFiles(it);
+  const remote = new RemoteFiles(env);
   const servers = new Set<string>();
   const interrupted = Promise.withResolvers<number>();
-  const unsubscribe = it.onInterrupt(() => interrupted.resolve(exitCodes.interrupted));
-  const isFile = async (path: string) => (await it.files.stat(path))?.kind === "file";
+  const unsubscribe = env.onInterrupt(() => interrupted.resolve(exitCodes.interrupted));
+  const isFile = async (path: string) => (await env.files.stat(path))?.kind === "file";
   const read = async (path: string) => {
     if (isUrl(path)) return servers.has(serverOf(path)) ? await remote.read(path) : undefined;
-    return path.startsWith("/") && await isFile(path) ? await it.files.read(path) : undefined;
+    return path.startsWith("/") && await isFile(path) ? await env.files.read(path) : undefined;
   };
   const serving = serveEditor({
-    version: it.version,
-    input: it.stdin(),
-    send: (bytes) => it.stdout.writeBytes(bytes),
+    version: env.version,
+    input: env.stdin(),
+    send: (bytes) => env.stdout.writeBytes(bytes),
     read: (path) => read(path).catch(() => undefined),
     isFile: (path) => isFile(path).catch(() => false),
     failure: (path) =>
@@ -35,16 +35,16 @@ export async function runLanguageServer(it: Surroundings): Promise<number> {
         servers.add(serverOf(url));
       }
     },
-    profiles: () => it.profiles(),
-    registeredProfiles: () => registeredFiles(it),
-    placeProfile: (name, files) => it.placeProfile(name, files),
-    startThread: it.startChecker,
+    profiles: () => env.profiles(),
+    registeredProfiles: () => registeredFiles(env),
+    placeProfile: (name, files) => env.placeProfile(name, files),
+    startThread: env.startChecker,
   });
   try {
     return await Promise.race([serving, interrupted.promise]);
   } catch (error) {
     if (!(error instanceof BrokenStream)) throw error;
-    it.stderr.write(`Cannot understand the editor: ${error.message}\n`);
+    env.stderr.write(`Cannot understand the editor: ${error.message}\n`);
     return exitCodes.failed;
   } finally {
     unsubscribe();

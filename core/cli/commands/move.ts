@@ -5,12 +5,12 @@ import { parseRef } from "../flags.ts";
 import { printProblems } from "../render/problems.ts";
 import type { MoveFlags } from "../service_flags.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilAnswered, withAgent } from "../with_agent.ts";
-import { finish } from "./deploy.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
+import { reportChange } from "./deploy.ts";
 
 /** Moves an instance to another host, and reports the progress of its data transfer. */
 export async function moveInstance(
-  it: Surroundings,
+  env: Surroundings,
   flags: MoveFlags,
   name: string,
   instance: string,
@@ -23,47 +23,47 @@ export async function moveInstance(
     ...(flags.limit !== undefined && { bytesPerSecond: flags.limit }),
     ...(flags.verify && { isThorough: true as const }),
   };
-  const answer = await untilAnswered(
-    it,
+  const answer = await awaitResponse(
+    env,
     ref,
-    withAgent(it, flags, (client) => client.call("move", { path, body })),
+    withAgent(env, flags, (client) => client.call("move", { path, body })),
   );
-  const move = moveIn(answer, instance);
-  if (move === undefined) return await finish(it, flags, ref, answer);
-  await printProblems(it, answer.problems);
+  const move = startedMoveId(answer, instance);
+  if (move === undefined) return await reportChange(env, flags, ref, answer);
+  await printProblems(env, answer.problems);
   const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
   if (!flags.wait) {
-    it.stdout.write(`The move continues in the agents. To follow it: ${watch}\n`);
+    env.stdout.write(`The move continues in the agents. To follow it: ${watch}\n`);
     return exitCodes.ok;
   }
-  const ending = new AbortController();
-  const unsubscribe = it.onInterrupt(() => ending.abort("interrupted"));
-  const timer = setTimeout(() => ending.abort("timeout"), flags.timeout);
+  const controller = new AbortController();
+  const unsubscribe = env.onInterrupt(() => controller.abort("interrupted"));
+  const timer = setTimeout(() => controller.abort("timeout"), flags.timeout);
   try {
-    const generation = await withAgent(it, flags, async (client) => {
+    const generation = await withAgent(env, flags, async (client) => {
       const query = { namespace: ref.namespace, service: ref.service, limit: 100 };
-      for await (const event of client.stream("watchEvents", { query }, ending.signal)) {
+      for await (const event of client.stream("watchEvents", { query }, controller.signal)) {
         if (event.data?.move !== move) continue;
         const type = event.type as EventType;
         if (type === "move-failed") {
           fail("AGENT_MOVE", { what: event.message, where: { subject: instance } });
         }
-        if (type === "moving") it.stderr.write(`${event.message}\n`);
+        if (type === "moving") env.stderr.write(`${event.message}\n`);
         if (type === "handed-over") return Number(event.data.generation);
       }
     }).catch((error) => {
-      if (!ending.signal.aborted) throw error;
+      if (!controller.signal.aborted) throw error;
       return undefined;
     });
     if (generation !== undefined) {
-      return await finish(it, flags, ref, { ...answer, problems: [], generation });
+      return await reportChange(env, flags, ref, { ...answer, problems: [], generation });
     }
   } finally {
     clearTimeout(timer);
     unsubscribe();
   }
-  if (ending.signal.reason === "interrupted") {
-    it.stderr.write(`The move continues in the agents. To follow it: ${watch}\n`);
+  if (controller.signal.reason === "interrupted") {
+    env.stderr.write(`The move continues in the agents. To follow it: ${watch}\n`);
     return exitCodes.interrupted;
   }
   fail("CLI_TIMEOUT", {
@@ -73,7 +73,7 @@ export async function moveInstance(
 }
 
 /** Returns the id of the data move that the request started, or `undefined` if no data has to be copied. */
-function moveIn({ changed, plan }: DeployAnswer, instance: string): unknown {
+function startedMoveId({ changed, plan }: DeployAnswer, instance: string): unknown {
   const found = plan?.service.instances.find(({ id, want }) =>
     id === instance && want !== "absent"
   );

@@ -25,30 +25,30 @@ function namespaceOf(kind: PackageKind, flags: NamespaceFlags): string {
 const uploads = { template: uploadTemplate, profile: uploadFolder, plugin: uploadPlugin } as const;
 
 export function registerPackage(kind: PackageKind) {
-  return async (it: Surroundings, flags: RegisterFlags, path: string): Promise<void> => {
-    const source = await uploads[kind](it, path);
+  return async (env: Surroundings, flags: RegisterFlags, path: string): Promise<void> => {
+    const source = await uploads[kind](env, path);
     const input = {
       path: { kind, namespace: namespaceOf(kind, flags) },
       body: { upload: source.upload, name: flags.name ?? nameOf(kind, source.upload.entry) },
     };
     const answer = await withSources(
-      it,
+      env,
       flags,
       source,
       (client) => client.call("register", input),
     );
-    await printProblems(it, answer.problems.map(source.atHome));
+    await printProblems(env, answer.problems.map(source.toLocalPaths));
     const { name, digest } = answer.package;
     if (flags.output === "json" || flags.output === "yaml") {
-      return await printData(it, flags.output, answer);
+      return await printData(env, flags.output, answer);
     }
-    if (flags.output === "name") return it.stdout.write(`${name}\n`);
-    it.stdout.write(
+    if (flags.output === "name") return env.stdout.write(`${name}\n`);
+    env.stdout.write(
       answer.changed
         ? `Registered ${kind} "${name}" (${shortDigest(digest)})\n`
         : `No changes: ${kind} "${name}" is up to date\n`,
     );
-    for (const line of answer.reach ?? []) it.stdout.write(`  ${line}\n`);
+    for (const line of answer.reach ?? []) env.stdout.write(`  ${line}\n`);
   };
 }
 
@@ -58,23 +58,23 @@ function nameOf(kind: PackageKind, entry: string | undefined): string | undefine
 }
 
 export function listPackages(kind: PackageKind) {
-  return async (it: Surroundings, flags: PackageFlags): Promise<void> => {
+  return async (env: Surroundings, flags: PackageFlags): Promise<void> => {
     const input = { path: { kind }, query: { namespace: flags.namespace } };
-    await showRows(it, flags, (client) => client.call("packages", input), listing(it, kind));
+    await showRows(env, flags, (client) => client.call("packages", input), listing(env, kind));
   };
 }
 
 export function showPackage(kind: PackageKind) {
-  return async (it: Surroundings, flags: PackageFlags, name: string): Promise<void> => {
+  return async (env: Surroundings, flags: PackageFlags, name: string): Promise<void> => {
     const path = { kind, namespace: namespaceOf(kind, flags), name };
-    const detail = await withAgent(it, flags, (client) => client.call("package", { path }));
+    const detail = await withAgent(env, flags, (client) => client.call("package", { path }));
     if (flags.output === "json" || flags.output === "yaml") {
-      return await printData(it, flags.output, detail);
+      return await printData(env, flags.output, detail);
     }
-    if (flags.output === "name") return it.stdout.write(`${detail.name}\n`);
-    const paint = painter(it, it.stdout);
+    if (flags.output === "name") return env.stdout.write(`${detail.name}\n`);
+    const paint = painter(env, env.stdout);
     const users = detail.usedBy.length > 0 ? detail.usedBy.join(", ") : "no service";
-    it.stdout.write([
+    env.stdout.write([
       `${paint("bold", detail.name)} in namespace ${detail.namespace}\n`,
       detail.description ? `${detail.description}\n` : "",
       `digest      ${detail.digest}\n`,
@@ -87,7 +87,7 @@ export function showPackage(kind: PackageKind) {
           { title: "BYTES", of: (file) => String(file.sizeBytes) },
         ],
         paint,
-        tableColumnsMax(it),
+        tableColumnsMax(env),
       ),
     ].join(""));
   };
@@ -95,17 +95,17 @@ export function showPackage(kind: PackageKind) {
 
 export function removePackage(kind: PackageKind) {
   return async (
-    it: Surroundings,
+    env: Surroundings,
     flags: AgentFlags & NamespaceFlags,
     name: string,
   ): Promise<void> => {
     const path = { kind, namespace: namespaceOf(kind, flags), name };
-    await withAgent(it, flags, (client) => client.call("removePackage", { path }));
-    it.stdout.write(`Removed ${kind} "${name}"\n`);
+    await withAgent(env, flags, (client) => client.call("removePackage", { path }));
+    env.stdout.write(`Removed ${kind} "${name}"\n`);
   };
 }
 
-function listing(it: Surroundings, kind: PackageKind): Listing<PackageView> {
+function listing(env: Surroundings, kind: PackageKind): Listing<PackageView> {
   return {
     plural: `${kind}s`,
     name: (row) => row.name,
@@ -113,7 +113,7 @@ function listing(it: Surroundings, kind: PackageKind): Listing<PackageView> {
       { title: kind.toUpperCase(), of: (row) => row.name },
       { title: "NAMESPACE", of: (row) => row.namespace },
       { title: "DIGEST", of: (row) => shortDigest(row.digest) },
-      { title: "REGISTERED", of: (row) => ago(row.registered, it.nowMs()) },
+      { title: "REGISTERED", of: (row) => ago(row.registered, env.nowMs()) },
       { title: "USED BY", of: (row) => row.usedBy.join(", ") },
       { title: "DESCRIPTION", wide: true, of: (row) => row.description ?? "" },
     ],

@@ -9,21 +9,21 @@ import { buildRequest, type SourcedRequest } from "../request.ts";
 import type { PlanFlags, ServiceFlags } from "../service_flags.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withSources } from "../with_sources.ts";
-import { written } from "../user_files.ts";
+import { awaitWrite } from "../user_files.ts";
 
 export async function planService(
-  it: Surroundings,
+  env: Surroundings,
   flags: PlanFlags,
   name: string,
   template?: string,
 ): Promise<number> {
-  const request = await buildRequest(it, parseRef(name, flags.namespace), template, flags);
-  const plan = await fetchPlan(it, flags, request);
-  const code = await printPlan(it, flags, plan, request);
+  const request = await buildRequest(env, parseRef(name, flags.namespace), template, flags);
+  const plan = await fetchPlan(env, flags, request);
+  const code = await printPlan(env, flags, plan, request);
   if (flags.save !== undefined && code === 0) {
     const text = `${JSON.stringify(plan.saved, null, 2)}\n`;
-    await written(flags.save, it.files.write(flags.save, text));
-    it.stderr.write(
+    await awaitWrite(flags.save, env.files.write(flags.save, text));
+    env.stderr.write(
       `Saved the plan. To deploy it: khutulun service deploy ${name} --plan ${flags.save}\n`,
     );
   }
@@ -31,36 +31,36 @@ export async function planService(
 }
 
 export async function scriptService(
-  it: Surroundings,
+  env: Surroundings,
   flags: ServiceFlags & InputFlags,
   name: string,
   template?: string,
 ): Promise<void> {
   const { ref, body, source } = await buildRequest(
-    it,
+    env,
     parseRef(name, flags.namespace),
     template,
     flags,
   );
   const path = { namespace: ref.namespace, name: ref.service };
   const { script } = await withSources(
-    it,
+    env,
     flags,
     source,
     (client) => client.call("script", { path, body }),
   );
-  it.stdout.write(script);
+  env.stdout.write(script);
 }
 
 /** Requests a plan from the agent. Positions in problems are mapped to the user's local paths. */
 export async function fetchPlan(
-  it: Surroundings,
+  env: Surroundings,
   flags: ServiceFlags,
   { ref, body, source }: SourcedRequest,
 ): Promise<PlanView> {
   const path = { namespace: ref.namespace, name: ref.service };
   return await withSources(
-    it,
+    env,
     flags,
     source,
     (client) => client.call("plan", { path, body }),
@@ -69,21 +69,23 @@ export async function fetchPlan(
 
 /** Prints a plan in the `-o` format, along with its problems. Returns the exit code. */
 export async function printPlan(
-  it: Surroundings,
+  env: Surroundings,
   flags: OutputFlags,
   plan: PlanView,
   { source }: SourcedRequest,
 ): Promise<number> {
-  const problems = allProblems(plan).map((each) => source ? source.atHome(each) : each);
-  await printProblems(it, problems);
+  const problems = allProblems(plan).map((each) => source ? source.toLocalPaths(each) : each);
+  await printProblems(env, problems);
   if (flags.output === "json" || flags.output === "yaml") {
     const { saved: _, ...shown } = plan; // omit the uploaded files
-    await printData(it, flags.output, shown);
+    await printData(env, flags.output, shown);
   } else if (flags.output === "name") {
     const changed = plan.service.changes.filter((each) => each.change !== "unchanged");
-    it.stdout.write(changed.map((each) => `${each.id}\n`).join(""));
+    env.stdout.write(changed.map((each) => `${each.id}\n`).join(""));
   } else if (!hasErrors(problems)) {
-    it.stdout.write(formatPlan(plan, painter(it, it.stdout), { isWide: flags.output === "wide" }));
+    env.stdout.write(
+      formatPlan(plan, painter(env, env.stdout), { isWide: flags.output === "wide" }),
+    );
   }
   return exitCodeOf(problems);
 }

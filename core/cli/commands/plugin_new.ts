@@ -3,30 +3,30 @@ import { fail } from "../../base/mod.ts";
 import { joinPath, normalPath, parentOf } from "../paths.ts";
 import type { NewFlags } from "../plugin_routes.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { written } from "../user_files.ts";
+import { awaitWrite } from "../user_files.ts";
 
 /** `plugin new`: scaffolds a working example plugin. With `--update`, only updates the kit of an existing plugin. */
-export async function newPlugin(it: Surroundings, flags: NewFlags, path: string): Promise<void> {
+export async function newPlugin(env: Surroundings, flags: NewFlags, path: string): Promise<void> {
   const folder = normalPath(path) || ".";
   const { language, update } = flags;
-  if (update) return await updateKit(it, folder);
+  if (update) return await updateKit(env, folder);
   if (language === undefined) {
     fail("CLI_USAGE", {
       what: "Cannot begin a plugin without its language",
       fix: "Add one, such as --language go",
     });
   }
-  const files = newProject(await kitOf(it, language), folder.slice(folder.lastIndexOf("/") + 1));
-  if (await it.files.stat(folder) !== undefined) {
+  const files = newProject(await kitOf(env, language), folder.slice(folder.lastIndexOf("/") + 1));
+  if (await env.files.stat(folder) !== undefined) {
     fail("CLI_FILE", {
       what: `Cannot begin a plugin in "${folder}"`,
       why: "It exists already, and is not overwritten",
       fix: "Choose another name, or bring its kit up to date: add --update",
     });
   }
-  await writeFiles(it, folder, files);
+  await writeFiles(env, folder, files);
   const name = folder.slice(folder.lastIndexOf("/") + 1);
-  it.stdout.write([
+  env.stdout.write([
     `Made the plugin "${name}", which keeps a directory. Change it to what you need\n`,
     `\nNext:\n  cd ${folder}\n`,
     ...[
@@ -35,22 +35,22 @@ export async function newPlugin(it: Surroundings, flags: NewFlags, path: string)
       "plugin register dist",
       "profile register profile.yaml",
       `service deploy ${name} service.yaml`,
-    ].map((words) => `  ${it.program} ${words}\n`),
+    ].map((words) => `  ${env.program} ${words}\n`),
   ].join(""));
 }
 
-async function updateKit(it: Surroundings, folder: string): Promise<void> {
-  const info = await it.files.stat(folder);
-  const names = info?.kind === "directory" ? await it.files.list(folder) : [];
+async function updateKit(env: Surroundings, folder: string): Promise<void> {
+  const info = await env.files.stat(folder);
+  const names = info?.kind === "directory" ? await env.files.list(folder) : [];
   const language = languageOf(names, folder);
-  const kit = kitFiles(await kitOf(it, language), language);
-  await writeFiles(it, folder, kit);
+  const kit = kitFiles(await kitOf(env, language), language);
+  await writeFiles(env, folder, kit);
   const [first] = kit.keys();
-  it.stdout.write(`Updated the kit in "${joinPath(folder, parentOf(first))}"\n`);
+  env.stdout.write(`Updated the kit in "${joinPath(folder, parentOf(first))}"\n`);
 }
 
-async function kitOf(it: Surroundings, language: string): Promise<FileTree> {
-  const kits = await (await it.workbench()).kits();
+async function kitOf(env: Surroundings, language: string): Promise<FileTree> {
+  const kits = await (await env.workbench()).kits();
   return kits.get(language) ?? fail("CLI_FILE", {
     what: `Cannot find the kit for ${language}`,
     why: "This program was not built with it",
@@ -58,9 +58,9 @@ async function kitOf(it: Surroundings, language: string): Promise<FileTree> {
   });
 }
 
-async function writeFiles(it: Surroundings, folder: string, files: FileTree): Promise<void> {
-  const { files: disk } = await it.workbench();
-  const top = joinPath(it.directory(), folder);
+async function writeFiles(env: Surroundings, folder: string, files: FileTree): Promise<void> {
+  const { files: disk } = await env.workbench();
+  const top = joinPath(env.directory(), folder);
   for (const [path, bytes] of files) {
     const place = `${top}/${path}`;
     const writing = disk.makeDirectory(parentOf(place), { parents: true })
@@ -68,6 +68,6 @@ async function writeFiles(it: Surroundings, folder: string, files: FileTree): Pr
         if (await disk.stat(place) !== undefined) await disk.remove(place);
         await disk.writeNew(place, bytes);
       });
-    await written(joinPath(folder, path), writing);
+    await awaitWrite(joinPath(folder, path), writing);
   }
 }

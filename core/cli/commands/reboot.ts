@@ -1,17 +1,17 @@
 import type { RebootView } from "../../api/mod.ts";
 import { fail, formatServiceRef } from "../../base/mod.ts";
-import { isWanted } from "../ask.ts";
+import { askToConfirm } from "../ask.ts";
 import { commandLine } from "../command_line.ts";
 import { exitCodes } from "../exit_codes.ts";
 import type { RebootFlags } from "../host_routes.ts";
-import { tellOlder } from "../older_agent.ts";
-import { pastRestarts, pause } from "../past_restarts.ts";
+import { explainOldAgent } from "../older_agent.ts";
+import { pause, withReconnect } from "../past_restarts.ts";
 import { printData } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { foretell } from "./rehearse.ts";
+import { printPreview } from "./rehearse.ts";
 
-const lookEveryMs = 1_000;
+const pollIntervalMs = 1_000;
 
 const stageTexts = {
   waiting: "waits for its turn",
@@ -23,7 +23,7 @@ const stageTexts = {
 } as const;
 
 export async function reboot(
-  it: Surroundings,
+  env: Surroundings,
   flags: RebootFlags,
   ...hosts: readonly string[]
 ): Promise<number> {
@@ -37,10 +37,10 @@ export async function reboot(
       fix: `Use: khutulun host reboot ${status ? "--status" : "--cancel"}`,
     });
   }
-  if (status) return await follow(it, flags);
+  if (status) return await followReboots(env, flags);
   if (cancel) {
-    const round = await withAgent(it, flags, (client) => client.call("cancelReboot", {}));
-    return await print(it, flags, round, "Canceled the round of reboots");
+    const round = await withAgent(env, flags, (client) => client.call("cancelReboot", {}));
+    return await print(env, flags, round, "Canceled the round of reboots");
   }
   const body = {
     ...(hosts.length > 0 && { hosts }),
@@ -50,24 +50,26 @@ export async function reboot(
     waitMs: timeout,
   };
   const begin = (dryRun: boolean) =>
-    withAgent(it, flags, (client) => client.call("beginReboot", { body: { ...body, dryRun } }))
-      .catch(tellOlder(withData ? "move data before a reboot" : "reboot hosts"));
+    withAgent(env, flags, (client) => client.call("beginReboot", { body: { ...body, dryRun } }))
+      .catch(explainOldAgent(withData ? "move data before a reboot" : "reboot hosts"));
   const planned = await begin(true);
-  if (planned.state === "done") return await print(it, flags, planned, "No host needs a reboot");
-  const plan = await rehearse(it, flags, planned);
-  if (dryRun) return await print(it, flags, planned, plan);
-  it.stderr.write(`${plan}\n`);
-  if (!flags.yes && !await isWanted(it, "Do it?")) {
-    it.stderr.write("Nothing was changed\n");
+  if (planned.state === "done") return await print(env, flags, planned, "No host needs a reboot");
+  const plan = await previewReboots(env, flags, planned);
+  if (dryRun) return await print(env, flags, planned, plan);
+  env.stderr.write(`${plan}\n`);
+  if (!flags.yes && !await askToConfirm(env, "Do it?")) {
+    env.stderr.write("Nothing was changed\n");
     return exitCodes.failed;
   }
   const round = await begin(false);
-  return flags.wait ? await follow(it, flags) : await print(it, flags, round, goesOn(it, flags));
+  return flags.wait
+    ? await followReboots(env, flags)
+    : await print(env, flags, round, continuesMessage(env, flags));
 }
 
 /** Prints a preview of each host's drain, and returns a description of the rolling reboot. */
-async function rehearse(
-  it: Surroundings,
+async function previewReboots(
+  env: Surroundings,
   flags: RebootFlags,
   { hosts, run, ifNeeded, unwell, withData }: RebootView,
 ): Promise<string> {
@@ -76,14 +78,14 @@ async function rehearse(
   let isHeldByData = false;
   for (const host of due) {
     const request = { drain: [host], reboot: true, withData };
-    const instances = await foretell(it, flags, `While host "${host}" reboots`, request);
+    const instances = await printPreview(env, flags, `While host "${host}" reboots`, request);
     const down = instances?.filter(({ awayMs }) => awayMs === undefined) ?? [];
     const names = down.map(({ ref, instance }) => `${formatServiceRef(ref)}/${instance}`);
     if (instances === undefined) downtimes.push(`The downtime while ${host} reboots is not known`);
     if (names.length > 0) downtimes.push(`Down until ${host} is back: ${names.join(", ")}`);
     isHeldByData ||= down.some((each) => each.isHeldByData);
   }
-  const spared = hosts.filter(({ stage }) => stage === "done").map(({ host }) => host);
+  const skipped = hosts.filter(({ stage }) => stage === "done").map(({ host }) => host);
   const steps = [
     withData ? "drain with data" : "drain",
     ...run ? [`run ${run}`] : [],
@@ -99,37 +101,37 @@ async function rehearse(
     ...withData && due.length > 1
       ? ["Data that moves to a later host of the round moves again, with the same downtime"]
       : [],
-    ...spared.length > 0 ? [`No reboot is needed on ${spared.join(", ")}`] : [],
+    ...skipped.length > 0 ? [`No reboot is needed on ${skipped.join(", ")}`] : [],
     ...unwell.length > 0 ? [`Not well now, and not waited for: ${unwell.join(", ")}`] : [],
   ].join("\n");
 }
 
 /** Prints the progress of a rolling reboot until it finishes, reconnecting if the agent restarts. */
-async function follow(it: Surroundings, flags: RebootFlags): Promise<number> {
-  const said = new Map<string, string>();
+async function followReboots(env: Surroundings, flags: RebootFlags): Promise<number> {
+  const lastPrinted = new Map<string, string>();
   let round: RebootView | undefined;
-  const tell = ({ hosts }: RebootView) => {
+  const printProgress = ({ hosts }: RebootView) => {
     for (const { host, stage, note } of hosts) {
       const line = `${host} ${stageTexts[stage]}${note ? `: ${note}` : ""}\n`;
-      if ((stage !== "waiting" || note) && said.get(host) !== line) it.stderr.write(line);
-      said.set(host, line);
+      if ((stage !== "waiting" || note) && lastPrinted.get(host) !== line) env.stderr.write(line);
+      lastPrinted.set(host, line);
     }
   };
   await untilInterrupted(
-    it,
+    env,
     (signal) =>
-      pastRestarts(it, flags, signal, async ({ client, answered }) => {
-        for (; !signal.aborted; await pause(lookEveryMs, signal)) {
+      withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
+        for (; !signal.aborted; await pause(pollIntervalMs, signal)) {
           round = await client.call("reboot", {}, signal);
           answered();
-          tell(round);
+          printProgress(round);
           if (round.state !== "running" || !flags.wait) return;
         }
       }),
   );
   if (round === undefined || round.state === "running") {
-    if (round && !flags.wait) return await print(it, flags, round, goesOn(it, flags));
-    it.stderr.write(`${goesOn(it, flags)}\n`);
+    if (round && !flags.wait) return await print(env, flags, round, continuesMessage(env, flags));
+    env.stderr.write(`${continuesMessage(env, flags)}\n`);
     return exitCodes.interrupted;
   }
   const { state, why, fix, hosts } = round;
@@ -138,24 +140,24 @@ async function follow(it: Surroundings, flags: RebootFlags): Promise<number> {
   }
   const count = hosts.filter(({ note }) => note === "rebooted").length;
   const end = state === "done" ? "all is well" : "the round was canceled";
-  await print(it, flags, round, `Rebooted ${count} of ${hosts.length} hosts; ${end}`);
+  await print(env, flags, round, `Rebooted ${count} of ${hosts.length} hosts; ${end}`);
   return state === "done" ? exitCodes.ok : exitCodes.failed;
 }
 
-function goesOn(it: Surroundings, flags: RebootFlags): string {
-  const line = (flag: string) => commandLine(it, flags, "host", "reboot", flag);
+function continuesMessage(env: Surroundings, flags: RebootFlags): string {
+  const line = (flag: string) => commandLine(env, flags, "host", "reboot", flag);
   return `The round continues in the agents. To follow it: ${line("--status")}. To end it: ` +
     line("--cancel");
 }
 
 async function print(
-  it: Surroundings,
+  env: Surroundings,
   { output }: RebootFlags,
   round: RebootView,
   text: string,
 ): Promise<number> {
-  if (output === "json" || output === "yaml") await printData(it, output, round);
-  else if (output === "name") it.stdout.write(round.hosts.map(({ host }) => `${host}\n`).join(""));
-  else it.stdout.write(`${text}\n`);
+  if (output === "json" || output === "yaml") await printData(env, output, round);
+  else if (output === "name") env.stdout.write(round.hosts.map(({ host }) => `${host}\n`).join(""));
+  else env.stdout.write(`${text}\n`);
   return exitCodes.ok;
 }

@@ -10,20 +10,25 @@ import { exitCodes } from "../exit_codes.ts";
 import type { AgentFlags } from "../flags.ts";
 import { everyHost, type RehearseFlags } from "../rehearse_routes.ts";
 import { painter } from "../render/colour.ts";
-import { columnsOf, tableColumnsMax } from "../render/columns.ts";
+import { lineWidth, tableColumnsMax } from "../render/columns.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
-import { formatAway, formatRehearsal, isWaiting, titleOf } from "../render/rehearsal.ts";
-import { tellOlder } from "../older_agent.ts";
+import {
+  formatDowntime,
+  formatRehearsal,
+  isUnplaced,
+  rehearsalTitle,
+} from "../render/rehearsal.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { buildRequest, type SourcedRequest } from "../request.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 import { withSources } from "../with_sources.ts";
 
-export async function rehearse(it: Surroundings, flags: RehearseFlags): Promise<number> {
+export async function rehearse(env: Surroundings, flags: RehearseFlags): Promise<number> {
   const { lose = [], drain = [], add = [], template, memory, ask } = flags;
-  refuseNothing(flags);
-  const sourced = template === undefined ? undefined : await serviceOf(it, flags, template);
+  checkFlags(flags);
+  const sourced = template === undefined ? undefined : await templateRequest(env, flags, template);
   const request: RehearsalRequest = {
     lose: lose.filter((each) => each !== everyHost),
     drain,
@@ -32,48 +37,53 @@ export async function rehearse(it: Surroundings, flags: RehearseFlags): Promise<
     ...(memory && { memory }),
     ...(ask && { ask }),
   };
-  if (lose.includes(everyHost)) return await rehearseEach(it, flags, request, sourced);
-  const view = await fetchRehearsal(it, flags, request, sourced);
+  if (lose.includes(everyHost)) return await rehearseEach(env, flags, request, sourced);
+  const view = await fetchRehearsal(env, flags, request, sourced);
   if (hasErrors(view.problems) && view.hosts.length === 0) return exitCodeOf(view.problems);
-  if (flags.output === "json" || flags.output === "yaml") await printData(it, flags.output, view);
+  if (flags.output === "json" || flags.output === "yaml") await printData(env, flags.output, view);
   else if (flags.output === "name") {
-    const waiting = view.instances.filter(isWaiting);
-    it.stdout.write(waiting.map((each) => `${nameOf(each)}\n`).join(""));
+    const waiting = view.instances.filter(isUnplaced);
+    env.stdout.write(waiting.map((each) => `${nameOf(each)}\n`).join(""));
   } else {
-    it.stdout.write(
-      formatRehearsal(titleOf(request), view, painter(it, it.stdout), tableColumnsMax(it)),
+    env.stdout.write(
+      formatRehearsal(
+        rehearsalTitle(request),
+        view,
+        painter(env, env.stdout),
+        tableColumnsMax(env),
+      ),
     );
   }
   return exitCodeFor([view]);
 }
 
 /** Time limit for a preview. After it, the host change proceeds without one. */
-const foretellMsMax = 10_000;
+const previewTimeoutMs = 10_000;
 
 /**
  * Before a command changes a host, prints the effect on instances to stderr. A failed preview, as with an older agent,
  * does not block the command. Returns the affected instances, or `undefined` if there is no preview.
  */
-export async function foretell(
-  it: Surroundings,
+export async function printPreview(
+  env: Surroundings,
   flags: AgentFlags,
   title: string,
   request: RehearsalRequest,
 ): Promise<RehearsalView["instances"] | undefined> {
   let view: RehearsalView;
   try {
-    const body = { ...request, withinMs: foretellMsMax };
-    view = await withAgent(it, flags, (client) => client.call("rehearse", { body }));
+    const body = { ...request, withinMs: previewTimeoutMs };
+    view = await withAgent(env, flags, (client) => client.call("rehearse", { body }));
   } catch (error) {
     if (error instanceof ProblemsError) return undefined;
     throw error;
   }
   const timeouts = view.problems.filter(({ code }) => code === "AGENT_REHEARSAL_LONG");
-  await printProblems(it, timeouts);
+  await printProblems(env, timeouts);
   if (view.instances.length === 0) return timeouts.length > 0 ? undefined : [];
-  const columnsMax = it.stderr.isTerminal ? columnsOf(it, it.stderr) : Infinity;
-  const text = formatRehearsal(title, view, painter(it, it.stderr), columnsMax);
-  it.stderr.write(`${text}\n`);
+  const columnsMax = env.stderr.isTerminal ? lineWidth(env, env.stderr) : Infinity;
+  const text = formatRehearsal(title, view, painter(env, env.stderr), columnsMax);
+  env.stderr.write(`${text}\n`);
   return view.instances;
 }
 
@@ -81,7 +91,7 @@ function nameOf({ ref, instance }: RehearsalView["instances"][number]): string {
   return `${formatServiceRef(ref)}/${instance}`;
 }
 
-function refuseNothing({ lose, drain, add, template, input, inputs }: RehearseFlags): void {
+function checkFlags({ lose, drain, add, template, input, inputs }: RehearseFlags): void {
   if (!lose && !drain && !add && template === undefined) {
     fail("CLI_USAGE", {
       what: "There is nothing to rehearse",
@@ -96,8 +106,8 @@ function refuseNothing({ lose, drain, add, template, input, inputs }: RehearseFl
 }
 
 /** Builds the simulated deploy request for `--template`. The service is named after the template's file or folder. */
-async function serviceOf(
-  it: Surroundings,
+async function templateRequest(
+  env: Surroundings,
   flags: RehearseFlags,
   template: string,
 ): Promise<SourcedRequest> {
@@ -108,11 +118,11 @@ async function serviceOf(
     namespace: flags.namespace ?? defaultNamespace,
     service: isDnsLabel(name) ? name : "template",
   };
-  return await buildRequest(it, ref, template, flags);
+  return await buildRequest(env, ref, template, flags);
 }
 
 async function fetchRehearsal(
-  it: Surroundings,
+  env: Surroundings,
   flags: RehearseFlags,
   body: RehearsalRequest,
   sourced: SourcedRequest | undefined,
@@ -120,15 +130,15 @@ async function fetchRehearsal(
   const source = sourced?.source;
   const call = (client: Parameters<Parameters<typeof withAgent>[2]>[0]) =>
     client.call("rehearse", { body });
-  const view = await withSources(it, flags, source, call).catch(tellOlder("rehearse"));
-  await printProblems(it, view.problems.map((each) => source ? source.atHome(each) : each));
+  const view = await withSources(env, flags, source, call).catch(explainOldAgent("rehearse"));
+  await printProblems(env, view.problems.map((each) => source ? source.toLocalPaths(each) : each));
   return view;
 }
 
 /** Returns 1 if an instance cannot be placed, or if a host lacks something that an instance requires. */
 function exitCodeFor(views: readonly RehearsalView[]): number {
   const isFailed = ({ instances, problems }: RehearsalView) =>
-    instances.some(isWaiting) || hasErrors(problems);
+    instances.some(isUnplaced) || hasErrors(problems);
   return views.some(isFailed) ? exitCodes.failed : exitCodes.ok;
 }
 
@@ -139,14 +149,14 @@ interface HostLoss {
 }
 
 async function rehearseEach(
-  it: Surroundings,
+  env: Surroundings,
   flags: RehearseFlags,
   request: RehearsalRequest,
   sourced: SourcedRequest | undefined,
 ): Promise<number> {
   const { lose = [] } = request;
   const hosts: readonly HostView[] = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("hosts", {}),
   );
@@ -154,11 +164,11 @@ async function rehearseEach(
   for (const { name, liveness } of hosts) {
     if (liveness !== "alive" || lose.includes(name)) continue;
     const body = { ...request, lose: [...lose, name] };
-    const view = await fetchRehearsal(it, flags, body, sourced);
+    const view = await fetchRehearsal(env, flags, body, sourced);
     if (hasErrors(view.problems) && view.hosts.length === 0) return exitCodeOf(view.problems);
     losses.push({ host: name, view });
   }
-  await printRows(it, flags.output, losses, lossListing);
+  await printRows(env, flags.output, losses, lossListing);
   return exitCodeFor(losses.map(({ view }) => view));
 }
 
@@ -169,17 +179,17 @@ const lossListing: Listing<HostLoss> = {
     { title: "WITHOUT", of: ({ host }) => host },
     {
       title: "MOVE",
-      of: ({ view }) => String(view.instances.filter((each) => !isWaiting(each)).length),
+      of: ({ view }) => String(view.instances.filter((each) => !isUnplaced(each)).length),
     },
-    { title: "AWAY AT MOST", of: ({ view }) => longestAway(view) },
+    { title: "AWAY AT MOST", of: ({ view }) => longestDowntime(view) },
     {
       title: "FIND NO PLACE",
-      of: ({ view }) => view.instances.filter(isWaiting).map(nameOf).join(", "),
+      of: ({ view }) => view.instances.filter(isUnplaced).map(nameOf).join(", "),
     },
   ],
 };
 
-function longestAway({ instances }: RehearsalView): string {
+function longestDowntime({ instances }: RehearsalView): string {
   const [longest] = [...instances].sort((a, b) => (b.awayMs ?? Infinity) - (a.awayMs ?? Infinity));
-  return longest ? formatAway(longest) : "";
+  return longest ? formatDowntime(longest) : "";
 }

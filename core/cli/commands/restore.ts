@@ -6,20 +6,20 @@ import { exitCodes } from "../exit_codes.ts";
 import { parseRef } from "../flags.ts";
 import { printProblems } from "../render/problems.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilAnswered, withAgent } from "../with_agent.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
 import { restoreBackup } from "./backups.ts";
-import { settle } from "./deploy.ts";
+import { awaitChange } from "./deploy.ts";
 
 /** Restores data from a set-aside copy or a backup, or starts a service with an empty directory. */
 export async function restoreData(
-  it: Surroundings,
+  env: Surroundings,
   flags: RestoreFlags,
   name: string,
   directory?: string,
 ): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   if (flags.backup !== undefined || flags.policy !== undefined || flags.trial) {
-    return await restoreBackup(it, flags, ref, directory);
+    return await restoreBackup(env, flags, ref, directory);
   }
   const path = { namespace: ref.namespace, name: ref.service };
   const { copy, empty, to } = flags;
@@ -30,30 +30,33 @@ export async function restoreData(
     });
   }
   if ((empty || flags.from !== undefined) && !flags.confirm) {
-    refuseUnconfirmed(it, flags, ref, directory);
+    refuseUnconfirmed(env, flags, ref, directory);
   }
-  const from = flags.from === undefined ? undefined : backupOf(it, flags.from);
+  const from = flags.from === undefined ? undefined : backupSource(env, flags.from);
   const body = { directory, copy, to, ...(empty && { empty }), ...(from && { from }) };
-  const asked = restored(it, flags, { path, body });
+  const response = requestRestore(env, flags, { path, body });
   // Ctrl-C while a backup is being read cancels the restore before any data changes.
-  const answer = await (from ? asked : untilAnswered(it, ref, asked));
+  const answer = await (from ? response : awaitResponse(env, ref, response));
   if (answer === undefined) return exitCodes.interrupted;
-  await printProblems(it, answer.problems);
-  return await settle(it, flags, ref, answer, {
+  await printProblems(env, answer.problems);
+  return await awaitChange(env, flags, ref, answer, {
     unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
     done: empty
       ? `Started "${formatServiceRef(ref)}" with an empty ${directory}`
       : from
       ? `Restored ${directory} of "${formatServiceRef(ref)}" from "${from.path}"`
       : `Restored the data of "${formatServiceRef(ref)}"`,
-    goesOn: "The restore continues in the agents",
+    continues: "The restore continues in the agents",
   });
 }
 
 /** Returns the backup source with an absolute path, because the agent does not know the command's working directory. */
-function backupOf(it: Surroundings, path: string): { readonly path: string; readonly id: string } {
+function backupSource(
+  env: Surroundings,
+  path: string,
+): { readonly path: string; readonly id: string } {
   const parts: string[] = [];
-  for (const part of `${path.startsWith("/") ? "" : it.directory()}/${path}`.split("/")) {
+  for (const part of `${path.startsWith("/") ? "" : env.directory()}/${path}`.split("/")) {
     if (part === "..") parts.pop();
     else if (part !== "" && part !== ".") parts.push(part);
   }
@@ -63,28 +66,28 @@ function backupOf(it: Surroundings, path: string): { readonly path: string; read
 /**
  * Requests a restore, and repeats the request until the agent has read the backup. Returns `undefined` after Ctrl-C.
  */
-async function restored(
-  it: Surroundings,
+async function requestRestore(
+  env: Surroundings,
   flags: RestoreFlags,
   input: InputOf<"restoreData">,
 ): Promise<DeployAnswer | undefined> {
   const interrupted = new AbortController();
-  const unsubscribe = input.body.from ? it.onInterrupt(() => interrupted.abort()) : () => {};
-  let isTold = false;
+  const unsubscribe = input.body.from ? env.onInterrupt(() => interrupted.abort()) : () => {};
+  let hasReported = false;
   try {
     for (;;) {
       const answer = await withAgent(
-        it,
+        env,
         flags,
         (client) => client.call("restoreData", input, interrupted.signal),
       );
       if (!answer.underway) return answer;
-      if (!isTold) it.stderr.write("Reading the backup; the service keeps running\n");
-      isTold = true;
+      if (!hasReported) env.stderr.write("Reading the backup; the service keeps running\n");
+      hasReported = true;
     }
   } catch (error) {
     if (!interrupted.signal.aborted) throw error;
-    it.stderr.write("Nothing was restored: the data is unchanged\n");
+    env.stderr.write("Nothing was restored: the data is unchanged\n");
     return undefined;
   } finally {
     unsubscribe();
@@ -92,7 +95,7 @@ async function restored(
 }
 
 function refuseUnconfirmed(
-  it: Surroundings,
+  env: Surroundings,
   flags: RestoreFlags,
   ref: ServiceRef,
   directory = "DIRECTORY",
@@ -107,6 +110,6 @@ function refuseUnconfirmed(
     why:
       "The current data is set aside on its host, and kept for 30 days; a host that is down does " +
       "this when it returns",
-    fix: commandLine(it, flags, ...words, "--confirm"),
+    fix: commandLine(env, flags, ...words, "--confirm"),
   });
 }

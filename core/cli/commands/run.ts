@@ -10,12 +10,12 @@ import type { RunFlags, RunsFlags } from "../run_routes.ts";
 import { showProgress } from "../show_progress.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilAnswered, withAgent } from "../with_agent.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
 import { formatValue } from "./services.ts";
 
 /** Runs an operation or a workflow once, and waits for it to finish. */
 export async function runOperation(
-  it: Surroundings,
+  env: Surroundings,
   flags: RunFlags,
   service: string,
   name: string,
@@ -23,7 +23,7 @@ export async function runOperation(
 ): Promise<number> {
   const ref = parseRef(service, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const inputs = await readInputs(it, flags);
+  const inputs = await readInputs(env, flags);
   const { forget, parallel, dryRun } = flags;
   const body = {
     name,
@@ -33,25 +33,25 @@ export async function runOperation(
     ...(forget && { forget: [...forget] }),
     ...(dryRun && { dryRun }),
   };
-  const asking = withAgent(it, flags, (client) => client.call("run", { path, body }));
+  const response = withAgent(env, flags, (client) => client.call("run", { path, body }));
   if (dryRun) {
-    await showRun(it, flags, await asking);
+    await showRun(env, flags, await response);
     return exitCodes.ok;
   }
-  const run = await untilAnswered(it, ref, asking);
-  if (!flags.wait) return await tell(it, flags, run);
-  const ended = await follow(it, flags, run);
+  const run = await awaitResponse(env, ref, response);
+  if (!flags.wait) return await reportRun(env, flags, run);
+  const ended = await followRun(env, flags, run);
   if (ended === "interrupted") {
-    it.stderr.write(`The run continues in the agents. ${followText(ref, run.id)}\n`);
-    it.stderr.write(`To cancel it: ${commandOf(ref, run.id)} --cancel\n`);
+    env.stderr.write(`The run continues in the agents. ${followHint(ref, run.id)}\n`);
+    env.stderr.write(`To cancel it: ${showRunCommand(ref, run.id)} --cancel\n`);
     return exitCodes.interrupted;
   }
-  return await tell(it, flags, ended);
+  return await reportRun(env, flags, ended);
 }
 
 /** Lists a service's runs or shows one run. `--cancel` and `--forget` modify the run. */
 export async function showRuns(
-  it: Surroundings,
+  env: Surroundings,
   flags: RunsFlags,
   service: string,
   id?: string,
@@ -66,33 +66,33 @@ export async function showRuns(
         fix: `Add the run: khutulun service runs ${formatServiceRef(ref)} RUN`,
       });
     }
-    return await showRows(it, flags, (client) => client.call("runs", { path }), runListing(it));
+    return await showRows(env, flags, (client) => client.call("runs", { path }), runListing(env));
   }
   const at = { ...path, id };
   if (cancel || forget) {
     const body = { ...(cancel && { cancel }), ...(forget && { forget: [...forget] }) };
     await showRun(
-      it,
+      env,
       flags,
-      await untilAnswered(
-        it,
+      await awaitResponse(
+        env,
         ref,
-        withAgent(it, flags, (client) => client.call("changeRun", { path: at, body })),
+        withAgent(env, flags, (client) => client.call("changeRun", { path: at, body })),
       ),
     );
     return;
   }
   if (!flags.watch && flags.output !== "table" && flags.output !== "wide") {
-    const run = await withAgent(it, flags, (client) => client.call("runOf", { path: at }));
-    return await showRun(it, flags, run);
+    const run = await withAgent(env, flags, (client) => client.call("runOf", { path: at }));
+    return await showRun(env, flags, run);
   }
   const fetch = (client: Parameters<Parameters<typeof withAgent>[2]>[0]) =>
     client.call("runOf", { path: at }).then(({ tasks }) => tasks);
-  await showRows(it, flags, fetch, tasks(it));
+  await showRows(env, flags, fetch, taskListing(env));
 }
 
 /** The run table of `service runs` and `service history`. */
-export function runListing(it: Surroundings): Listing<RunView> {
+export function runListing(env: Surroundings): Listing<RunView> {
   return {
     plural: "runs",
     name: (run) => run.id,
@@ -100,8 +100,8 @@ export function runListing(it: Surroundings): Listing<RunView> {
       { title: "RUN", of: (run) => run.id },
       { title: "WHAT", of: (run) => run.name },
       { title: "STATE", of: (run) => run.state },
-      { title: "DONE", of: doneOf },
-      { title: "ASKED", of: (run) => ago(run.at, it.nowMs()) },
+      { title: "DONE", of: formatDoneCount },
+      { title: "ASKED", of: (run) => ago(run.at, env.nowMs()) },
       { title: "AT", wide: true, of: (run) => run.at },
       { title: "BY", of: (run) => run.by },
       { title: "INPUTS", wide: true, of: (run) => JSON.stringify(run.inputs) },
@@ -112,16 +112,16 @@ export function runListing(it: Surroundings): Listing<RunView> {
 
 /** Prints a run: a table of its tasks, or the whole run as JSON or YAML. */
 async function showRun(
-  it: Surroundings,
+  env: Surroundings,
   { output }: Pick<RunFlags, "output">,
   run: RunView,
 ): Promise<void> {
-  if (output === "json" || output === "yaml") return await printData(it, output, run);
-  if (output === "name") return it.stdout.write(run.id === "" ? "" : `${run.id}\n`);
-  await printRows(it, output, run.tasks, tasks(it));
+  if (output === "json" || output === "yaml") return await printData(env, output, run);
+  if (output === "name") return env.stdout.write(run.id === "" ? "" : `${run.id}\n`);
+  await printRows(env, output, run.tasks, taskListing(env));
 }
 
-function tasks(it: Surroundings): Listing<RunView["tasks"][number]> {
+function taskListing(env: Surroundings): Listing<RunView["tasks"][number]> {
   return {
     plural: "tasks",
     name: (task) => task.id,
@@ -131,56 +131,60 @@ function tasks(it: Surroundings): Listing<RunView["tasks"][number]> {
       { title: "HOST", of: (task) => task.host },
       { title: "WHAT", of: (task) => task.what },
       { title: "STATE", of: (task) => task.state },
-      { title: "SINCE", of: (task) => ago(task.at, it.nowMs()) },
+      { title: "SINCE", of: (task) => ago(task.at, env.nowMs()) },
       { title: "WHY", of: (task) => firstLine(task.why) },
     ],
   };
 }
 
 /** Prints a run's result and outputs. Returns the exit code. */
-async function tell(it: Surroundings, flags: RunFlags, run: RunView): Promise<number> {
+async function reportRun(env: Surroundings, flags: RunFlags, run: RunView): Promise<number> {
   const { id, name, state, ref, problem } = run;
-  if (flags.output !== "table" && flags.output !== "wide") await showRun(it, flags, run);
+  if (flags.output !== "table" && flags.output !== "wide") await showRun(env, flags, run);
   else if (state === "running") {
-    it.stdout.write(`The run continues in the agents. ${followText(ref, id)}\n`);
+    env.stdout.write(`The run continues in the agents. ${followHint(ref, id)}\n`);
   } else if (state === "done") {
-    it.stdout.write(`"${name}" of "${formatServiceRef(ref)}" is done (run ${id})\n`);
+    env.stdout.write(`"${name}" of "${formatServiceRef(ref)}" is done (run ${id})\n`);
     for (const { instance, outputs = {} } of run.tasks) {
       for (const [output, value] of Object.entries(outputs)) {
-        it.stdout.write(`  ${instance} ${output}: ${formatValue(value)}\n`);
+        env.stdout.write(`  ${instance} ${output}: ${formatValue(value)}\n`);
       }
     }
   }
-  if (state === "cancelled") it.stderr.write(`Run ${id} was cancelled\n`);
-  if (problem) await printProblems(it, [problem]);
+  if (state === "cancelled") env.stderr.write(`Run ${id} was cancelled\n`);
+  if (problem) await printProblems(env, [problem]);
   return state === "done" || state === "running" ? exitCodes.ok : exitCodes.failed;
 }
 
 /** Shows a run's progress until it finishes, and returns the finished run. */
-async function follow(
-  it: Surroundings,
+async function followRun(
+  env: Surroundings,
   flags: RunFlags,
   { id, ref }: RunView,
 ): Promise<RunView | "interrupted"> {
   const path = { namespace: ref.namespace, name: ref.service, id };
-  const end = await showProgress(it, flags, async ({ client, signal, answered }, view) => {
-    for await (const progress of client.stream("followRun", { path }, signal, answered)) {
-      if (progress.kind === "step") view.show(progress);
-    }
-  });
+  const end = await showProgress(
+    env,
+    flags,
+    async ({ client, signal, markConnected: answered }, view) => {
+      for await (const progress of client.stream("followRun", { path }, signal, answered)) {
+        if (progress.kind === "step") view.show(progress);
+      }
+    },
+  );
   if (end === "interrupted") return "interrupted";
   if (end === "timeout") {
     fail("CLI_TIMEOUT", {
       what: `Run ${id} of service "${formatServiceRef(ref)}" is not over after ${
         formatDurationMs(flags.timeout)
       }`,
-      fix: `The run continues in the agents. ${followText(ref, id)}`,
+      fix: `The run continues in the agents. ${followHint(ref, id)}`,
     });
   }
-  return await withAgent(it, flags, (client) => client.call("runOf", { path }));
+  return await withAgent(env, flags, (client) => client.call("runOf", { path }));
 }
 
-function doneOf({ tasks }: RunView): string {
+function formatDoneCount({ tasks }: RunView): string {
   const open = tasks.filter(({ state }) => state === "waiting" || state === "running").length;
   return `${tasks.length - open}/${tasks.length}`;
 }
@@ -189,10 +193,10 @@ function firstLine(text = ""): string {
   return text.split("\n")[0];
 }
 
-function followText(ref: ServiceRef, id: string): string {
-  return `To follow it: ${commandOf(ref, id)} --watch`;
+function followHint(ref: ServiceRef, id: string): string {
+  return `To follow it: ${showRunCommand(ref, id)} --watch`;
 }
 
-function commandOf(ref: ServiceRef, id: string): string {
+function showRunCommand(ref: ServiceRef, id: string): string {
   return `khutulun service runs ${formatServiceRef(ref)} ${id}`;
 }

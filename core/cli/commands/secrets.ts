@@ -14,13 +14,13 @@ const valueBytesMax = 64 * 1_024;
 
 /** Stores a secret. The value comes from stdin or a file, because other users can read command-line arguments. */
 export async function setSecret(
-  it: Surroundings,
+  env: Surroundings,
   { file, host, ...flags }: SecretSetFlags,
   name: string,
 ): Promise<void> {
   const value = file === undefined
-    ? withoutLineBreak(await typedOrPiped(it, name))
-    : await readValue(it, file);
+    ? withoutLineBreak(await typedOrPiped(env, name))
+    : await readValue(env, file);
   if (value.length === 0) {
     fail("CLI_USAGE", {
       what: `Cannot store the secret "${name}": its value is empty`,
@@ -30,82 +30,82 @@ export async function setSecret(
   }
   const body = { base64: value.toBase64(), ...(host && host.length > 0 && { only: [...host] }) };
   const view = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("setSecret", { path: pathOf(flags, name), body }),
   );
-  await printSecret(it, flags, view);
+  await printSecret(env, flags, view);
 }
 
 /** Prints a secret, and the commands that restart the instances that have an earlier value. */
-async function printSecret(it: Surroundings, flags: SecretFlags, view: SecretView): Promise<void> {
-  await printRows(it, flags.output, [view], listing);
+async function printSecret(env: Surroundings, flags: SecretFlags, view: SecretView): Promise<void> {
+  await printRows(env, flags.output, [view], listing);
   const { namespace, outdated } = view;
   if (outdated === undefined || (flags.output !== "table" && flags.output !== "wide")) return;
   const commands = outdated.map(({ service, instances }) => {
     const name = formatServiceRef({ namespace, service });
-    return `  ${commandLine(it, flags, "service", "restart", name, ...instances)}\n`;
+    return `  ${commandLine(env, flags, "service", "restart", name, ...instances)}\n`;
   });
-  it.stderr.write(
+  env.stderr.write(
     `These instances started with an earlier value. To restart them:\n${commands.join("")}`,
   );
 }
 
-export async function listSecrets(it: Surroundings, flags: SecretFlags): Promise<void> {
+export async function listSecrets(env: Surroundings, flags: SecretFlags): Promise<void> {
   const query = { namespace: flags.namespace };
-  await showRows(it, flags, (client) => client.call("secrets", { query }), listing);
+  await showRows(env, flags, (client) => client.call("secrets", { query }), listing);
 }
 
 export async function showSecret(
-  it: Surroundings,
+  env: Surroundings,
   { reveal, ...flags }: SecretShowFlags,
   name: string,
 ): Promise<void> {
   const path = pathOf(flags, name);
   if (reveal) {
     const { base64 } = await withAgent(
-      it,
+      env,
       flags,
       (client) => client.call("revealSecret", { path }),
     );
-    return it.stdout.writeBytes(Uint8Array.fromBase64(base64));
+    return env.stdout.writeBytes(Uint8Array.fromBase64(base64));
   }
   const query = { namespace: path.namespace };
-  const all = await withAgent(it, flags, (client) => client.call("secrets", { query }));
+  const all = await withAgent(env, flags, (client) => client.call("secrets", { query }));
   const view = all.find((each) => each.name === name) ?? fail("TRUST_SECRET_UNKNOWN", {
     what: `There is no secret "${path.namespace}/${name}"`,
     fix: "See them: khutulun secret list",
   });
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, view);
+    return await printData(env, flags.output, view);
   }
-  await printSecret(it, flags, view);
+  await printSecret(env, flags, view);
 }
 
 export async function removeSecret(
-  it: Surroundings,
+  env: Surroundings,
   flags: SecretFlags,
   name: string,
 ): Promise<void> {
   const path = pathOf(flags, name);
-  await withAgent(it, flags, (client) => client.call("removeSecret", { path }));
-  it.stdout.write(`Removed secret "${path.namespace}/${name}"\n`);
+  await withAgent(env, flags, (client) => client.call("removeSecret", { path }));
+  env.stdout.write(`Removed secret "${path.namespace}/${name}"\n`);
 }
 
 function pathOf({ namespace = defaultNamespace }: SecretFlags, name: string) {
   return { namespace, name };
 }
 
-function typedOrPiped(it: Surroundings, name: string): Promise<Uint8Array> {
-  return it.terminal === undefined
-    ? readInput(it, name)
-    : askHidden(it, `Value of the secret "${name}" (it is not shown): `);
+function typedOrPiped(env: Surroundings, name: string): Promise<Uint8Array> {
+  return env.terminal === undefined
+    ? readInput(env, name)
+    : askHidden(env, `Value of the secret "${name}" (it is not shown): `);
 }
 
-async function readInput(it: Surroundings, name: string): Promise<Uint8Array> {
+async function readInput(env: Surroundings, name: string): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let length = 0;
-  for await (const chunk of it.stdin()) {
+  for await (const chunk of env.stdin()) {
     length += chunk.length;
     if (length > valueBytesMax) tooLarge(name);
     chunks.push(chunk);
@@ -113,10 +113,10 @@ async function readInput(it: Surroundings, name: string): Promise<Uint8Array> {
   return new Uint8Array(await new Blob(chunks as Uint8Array<ArrayBuffer>[]).arrayBuffer());
 }
 
-async function readValue(it: Surroundings, path: string): Promise<Uint8Array> {
-  const info = await it.files.stat(path);
+async function readValue(env: Surroundings, path: string): Promise<Uint8Array> {
+  const info = await env.files.stat(path);
   if (info?.kind === "file" && info.sizeBytes > valueBytesMax) tooLarge(path);
-  const value = await readFile(it, path);
+  const value = await readFile(env, path);
   return value.length > valueBytesMax ? tooLarge(path) : value;
 }
 

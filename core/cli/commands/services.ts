@@ -14,39 +14,39 @@ import { connectionListing, instanceListing } from "./inventory.ts";
 
 type Flags = AgentFlags & NamespaceFlags & OutputFlags;
 
-export async function listServices(it: Surroundings, flags: Flags): Promise<void> {
+export async function listServices(env: Surroundings, flags: Flags): Promise<void> {
   const query = { namespace: flags.namespace };
-  await showRows(it, flags, (client) => client.call("services", { query }), serviceListing(it));
+  await showRows(env, flags, (client) => client.call("services", { query }), serviceListing(env));
 }
 
-export async function showService(it: Surroundings, flags: Flags, name: string): Promise<void> {
+export async function showService(env: Surroundings, flags: Flags, name: string): Promise<void> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const detail = await withAgent(it, flags, (client) => client.call("service", { path }));
+  const detail = await withAgent(env, flags, (client) => client.call("service", { path }));
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, detail);
+    return await printData(env, flags.output, detail);
   }
-  if (flags.output === "name") return it.stdout.write(`${formatServiceRef(ref)}\n`);
-  it.stdout.write(formatDetail(it, detail, flags.output === "wide"));
-  await printProblems(it, detail.problems);
+  if (flags.output === "name") return env.stdout.write(`${formatServiceRef(ref)}\n`);
+  env.stdout.write(formatDetail(env, detail, flags.output === "wide"));
+  await printProblems(env, detail.problems);
 }
 
 export async function showOutputs(
-  it: Surroundings,
+  env: Surroundings,
   flags: Flags,
   name: string,
   output?: string,
 ): Promise<void> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
-  const { outputs, waitsFor } = await withAgent(it, flags, async (client) => {
+  const { outputs, waitsFor } = await withAgent(env, flags, async (client) => {
     const outputs = await client.call("outputs", { path });
     if (output === undefined || Object.hasOwn(outputs, output)) return { outputs };
     const { waitingOutputs = {} } = await client.call("service", { path });
     const isWaiting = Object.hasOwn(waitingOutputs, output);
     return { outputs, waitsFor: isWaiting ? waitingOutputs[output] : undefined };
   });
-  if (output === undefined) return await printOutputs(it, flags, outputs);
+  if (output === undefined) return await printOutputs(env, flags, outputs);
   if (waitsFor !== undefined) {
     fail("CLI_NOT_READY", {
       what: `Output "${output}" of service "${formatServiceRef(ref)}" has no value yet`,
@@ -61,20 +61,20 @@ export async function showOutputs(
     });
   }
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, outputs[output]);
+    return await printData(env, flags.output, outputs[output]);
   }
-  it.stdout.write(`${formatValue(outputs[output])}\n`);
+  env.stdout.write(`${formatValue(outputs[output])}\n`);
 }
 
 async function printOutputs(
-  it: Surroundings,
+  env: Surroundings,
   flags: Flags,
   outputs: Readonly<Record<string, Json>>,
 ): Promise<void> {
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, outputs);
+    return await printData(env, flags.output, outputs);
   }
-  await printRows(it, flags.output, Object.entries(outputs), {
+  await printRows(env, flags.output, Object.entries(outputs), {
     plural: "outputs",
     name: ([name]) => name,
     columns: [
@@ -85,34 +85,34 @@ async function printOutputs(
 }
 
 /** The service table of `service list` and `cluster status`. */
-export function serviceListing(it: Surroundings): Listing<ServiceView> {
+export function serviceListing(env: Surroundings): Listing<ServiceView> {
   return {
     plural: "services",
-    first: `To deploy one: ${it.program} service deploy NAME TEMPLATE`,
+    emptyHint: `To deploy one: ${env.program} service deploy NAME TEMPLATE`,
     name: (row) => formatServiceRef(row.ref),
     columns: [
       { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
       { title: "PHASE", of: (row) => row.phase },
       { title: "READY", of: (row) => `${row.ready}/${row.wanted}` },
       { title: "GENERATION", of: (row) => String(row.generation) },
-      { title: "CHANGED", of: (row) => ago(row.changed, it.nowMs()) },
+      { title: "CHANGED", of: (row) => ago(row.changed, env.nowMs()) },
       { title: "TEMPLATE", of: (row) => row.template },
       { title: "PARENT", sparse: true, of: (row) => row.parent?.service ?? "" },
-      { title: "STOPPED", sparse: true, of: stoppedOf },
+      { title: "STOPPED", sparse: true, of: formatStopped },
       { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
     ],
   };
 }
 
 /** Lists the manually stopped instances, grouped by the user who stopped them. */
-function stoppedOf({ stopped = [] }: ServiceView): string {
+function formatStopped({ stopped = [] }: ServiceView): string {
   return [...Map.groupBy(stopped, ({ by }) => by)].map(([by, all]) =>
     `${all.map(({ instance }) => instance).join(", ")} by ${by}`
   ).join("; ");
 }
 
-function formatDetail(it: Surroundings, detail: ServiceDetail, isWide: boolean): string {
-  const paint = painter(it, it.stdout);
+function formatDetail(env: Surroundings, detail: ServiceDetail, isWide: boolean): string {
+  const paint = painter(env, env.stdout);
   const style = styleOf(detail.phase);
   const shown = <Row>(title: string, rows: readonly Row[], listing: Listing<Row>) => {
     const columns = listing.columns.filter((each) =>
@@ -120,7 +120,7 @@ function formatDetail(it: Surroundings, detail: ServiceDetail, isWide: boolean):
     );
     return rows.length === 0
       ? ""
-      : `\n${paint("bold", title)}\n${table(rows, columns, paint, tableColumnsMax(it))}`;
+      : `\n${paint("bold", title)}\n${table(rows, columns, paint, tableColumnsMax(env))}`;
   };
   const pairs = (title: string, values: Readonly<Record<string, Json>>) => {
     const width = Math.max(0, ...Object.keys(values).map((name) => name.length));
@@ -142,8 +142,8 @@ function formatDetail(it: Surroundings, detail: ServiceDetail, isWide: boolean):
     ),
     pairs("Outputs", detail.outputs),
     pairs("Inputs", detail.inputs),
-    shown("Instances", detail.instances, instanceListing(it)),
-    shown("Connections", detail.connections, connectionListing(it)),
+    shown("Instances", detail.instances, instanceListing(env)),
+    shown("Connections", detail.connections, connectionListing(env)),
     shown("History", detail.history, {
       plural: "requests",
       name: (row) => String(row.generation),

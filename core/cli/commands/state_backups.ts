@@ -2,7 +2,7 @@ import type { StateBackupOutcome } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
 import type { AgentFlags, OutputFlags } from "../flags.ts";
-import { tellOlder } from "../older_agent.ts";
+import { explainOldAgent } from "../older_agent.ts";
 import { printData } from "../render/output.ts";
 import { ago, soon } from "../render/times.ts";
 import { showRows } from "../show_rows.ts";
@@ -10,7 +10,7 @@ import type { RestoreStateFlags, ScheduleFlags } from "../state_backup_routes.ts
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
 
-const refuseOlder = tellOlder("back up the state");
+const refuseOlder = explainOldAgent("back up the state");
 
 export async function createBackup(
   env: Surroundings,
@@ -48,7 +48,7 @@ export async function listSchedules(
 ): Promise<void> {
   await showRows(env, flags, (client) => client.call("stateBackups", {}).catch(refuseOlder), {
     plural: "schedules",
-    first: `To add one: ${env.program} cluster backup schedule DIR`,
+    emptyHint: `To add one: ${env.program} cluster backup schedule DIR`,
     name: (row) => row.host,
     columns: [
       { title: "HOST", of: (row) => row.host },

@@ -2,31 +2,31 @@ import { formatServiceRef } from "../../base/mod.ts";
 import { parseRef } from "../flags.ts";
 import type { PlannedFlags } from "../service_flags.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilAnswered, withAgent } from "../with_agent.ts";
-import { finish } from "./deploy.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
+import { reportChange } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 
 /** Stops instances of a service. They stay stopped until `service start`. */
 export function stopService(
-  it: Surroundings,
+  env: Surroundings,
   flags: PlannedFlags,
   name: string,
   ...instances: readonly string[]
 ): Promise<number> {
-  return change(it, flags, "stop", name, instances);
+  return stopOrStart(env, flags, "stop", name, instances);
 }
 
 export function startService(
-  it: Surroundings,
+  env: Surroundings,
   flags: PlannedFlags,
   name: string,
   ...instances: readonly string[]
 ): Promise<number> {
-  return change(it, flags, "start", name, instances);
+  return stopOrStart(env, flags, "start", name, instances);
 }
 
-async function change(
-  it: Surroundings,
+async function stopOrStart(
+  env: Surroundings,
   flags: PlannedFlags,
   verb: "stop" | "start",
   name: string,
@@ -36,12 +36,12 @@ async function change(
   const path = { namespace: ref.namespace, name: ref.service };
   const { dryRun } = flags;
   const body = { instances: [...instances], ...(dryRun && { dryRun }) };
-  const answering = withAgent(it, flags, (client) => client.call(verb, { path, body }));
-  if (dryRun) return await printDryRun(it, flags, ref, answering);
-  const answer = await untilAnswered(it, ref, answering);
+  const response = withAgent(env, flags, (client) => client.call(verb, { path, body }));
+  if (dryRun) return await printDryRun(env, flags, ref, response);
+  const answer = await awaitResponse(env, ref, response);
   const service = `"${formatServiceRef(ref)}"`;
   const what = instances.length > 0 ? `${instances.join(", ")} of ${service}` : service;
-  return await finish(it, flags, ref, answer, {
+  return await reportChange(env, flags, ref, answer, {
     done: verb === "stop" ? `Stopped ${what}` : `Started ${what}`,
     unchanged: verb === "stop"
       ? `No changes: ${what} is already stopped`

@@ -4,27 +4,27 @@ import type { AgentFlags, NamespaceFlags, OutputFlags, WatchFlags } from "../fla
 import type { Listing } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { scopeOf } from "./inventory.ts";
+import { listScope } from "./inventory.ts";
 
-type Flags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
+type SummaryFlags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
 
 /** Implements `event list --summary`: one row per group of related events, oldest first. */
-export async function listStories(
-  it: Surroundings,
-  flags: Flags,
+export async function listEventSummaries(
+  env: Surroundings,
+  flags: SummaryFlags,
   service: string | undefined,
   range: { readonly limit: number; readonly after?: string },
 ): Promise<void> {
-  const query = { ...scopeOf(flags, service), ...range };
+  const query = { ...listScope(flags, service), ...range };
   await showRows(
-    it,
+    env,
     flags,
     async (client) => (await client.call("stories", { query })).toReversed(),
-    listing,
+    summaryListing,
   );
 }
 
-const listing: Listing<StoryView> = {
+const summaryListing: Listing<StoryView> = {
   plural: "events",
   name: (row) => row.id,
   isLog: true,

@@ -7,38 +7,38 @@ import { withAgent } from "../with_agent.ts";
 
 /** Creates a join token. Only the token goes to stdout, so that scripts can capture it. */
 export async function createToken(
-  it: Surroundings,
+  env: Surroundings,
   { ttl, singleUse, ...flags }: TokenFlags,
 ): Promise<void> {
   const body = { ttlMs: ttl, isSingleUse: singleUse ?? false };
   const { token, view } = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("createToken", { body }),
   );
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, { token, ...view });
+    return await printData(env, flags.output, { token, ...view });
   }
-  it.stdout.write(`${token}\n`);
+  env.stdout.write(`${token}\n`);
   const uses = view.isSingleUse ? "for one host" : "for any number of hosts";
   // Keep the token out of the log of a script that captures stdout.
-  const word = it.stdout.isTerminal ? token : "TOKEN";
-  it.stderr.write(
+  const word = env.stdout.isTerminal ? token : "TOKEN";
+  env.stderr.write(
     `Expires at ${view.expires}, valid ${uses}. On the other host, run:\nkhutulun join ${word}\n`,
   );
 }
 
-export async function listTokens(it: Surroundings, flags: TrustFlags): Promise<void> {
-  await showRows(it, flags, (client) => client.call("tokens", {}), listing);
+export async function listTokens(env: Surroundings, flags: TrustFlags): Promise<void> {
+  await showRows(env, flags, (client) => client.call("tokens", {}), listing);
 }
 
-export async function revokeToken(it: Surroundings, flags: TrustFlags, id: string): Promise<void> {
+export async function revokeToken(env: Surroundings, flags: TrustFlags, id: string): Promise<void> {
   const view = await withAgent(
-    it,
+    env,
     flags,
     (client) => client.call("revokeToken", { path: { id } }),
   );
-  await printRows(it, flags.output, [view], listing);
+  await printRows(env, flags.output, [view], listing);
 }
 
 const listing: Listing<TokenView> = {

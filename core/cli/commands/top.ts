@@ -1,37 +1,37 @@
 import type { BoardView, Client } from "../../api/mod.ts";
 import type { AgentFlags } from "../flags.ts";
-import { pastRestarts } from "../past_restarts.ts";
+import { withReconnect } from "../past_restarts.ts";
 import { painter } from "../render/colour.ts";
 import { tableColumnsMax } from "../render/columns.ts";
 import type { Surroundings, UserTerminal } from "../surroundings.ts";
-import { detailOf } from "../top/detail.ts";
+import { fetchDetail } from "../top/detail.ts";
 import { drawAll } from "../top/frame.ts";
 import { keysIn } from "../top/keys.ts";
-import { Look } from "../top/look.ts";
+import { RefreshScheduler } from "../top/look.ts";
 import { TopScreen } from "../top/screen.ts";
-import { firstView } from "../top/view.ts";
+import { initialView } from "../top/view.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
 
 /**
  * Debounces refreshes after events. With a slow agent the delay grows, so that requests take at most 10% of the time.
  */
-const restMs = 500;
-const restsPerLook = 9;
+const debounceMs = 500;
+const idleFactor = 9;
 
 /** Shows the interactive cluster overview until the user quits. Without a terminal, prints the overview once. */
-export async function top(it: Surroundings, flags: AgentFlags): Promise<void> {
-  const board = await withAgent(it, flags, (client) => client.call("board", {}));
-  const { terminal } = it;
-  if (!it.stdout.isTerminal || terminal === undefined || terminal.type === "dumb") {
-    const scene = { board, view: firstView, nowMs: it.nowMs() };
-    const lines = drawAll(scene, tableColumnsMax(it), painter(it, it.stdout));
-    return it.stdout.write(lines.map((line) => `${line.trimEnd()}\n`).join(""));
+export async function top(env: Surroundings, flags: AgentFlags): Promise<void> {
+  const board = await withAgent(env, flags, (client) => client.call("board", {}));
+  const { terminal } = env;
+  if (!env.stdout.isTerminal || terminal === undefined || terminal.type === "dumb") {
+    const scene = { board, view: initialView, nowMs: env.nowMs() };
+    const lines = drawAll(scene, tableColumnsMax(env), painter(env, env.stdout));
+    return env.stdout.write(lines.map((line) => `${line.trimEnd()}\n`).join(""));
   }
-  await untilInterrupted(it, (signal) => onScreen(it, flags, { board, signal, terminal }));
+  await untilInterrupted(env, (signal) => runInteractive(env, flags, { board, signal, terminal }));
 }
 
-async function onScreen(
-  it: Surroundings,
+async function runInteractive(
+  env: Surroundings,
   flags: AgentFlags,
   { board, signal, terminal }: {
     readonly board: BoardView;
@@ -41,66 +41,67 @@ async function onScreen(
 ): Promise<void> {
   const ended = new AbortController();
   const both = AbortSignal.any([signal, ended.signal]);
-  const giveBack = terminal.lend({ keys: true, screen: true });
-  const screen = new TopScreen(it, board);
-  const look = new Look();
+  const restoreTerminal = terminal.lend({ keys: true, screen: true });
+  const screen = new TopScreen(env, board);
+  const scheduler = new RefreshScheduler();
   const stopResizing = terminal.onResize(() => {
     screen.redraw();
-    look.now();
+    scheduler.refreshNow();
   });
-  const take = (text: string) => {
+  const onInput = (text: string) => {
     const before = screen.opened;
-    const isOver = keysIn(text).some((key) => !screen.take(key));
-    if (screen.opened !== before) look.now();
+    const isOver = keysIn(text).some((key) => !screen.handleKey(key));
+    if (screen.opened !== before) scheduler.refreshNow();
     return !isOver;
   };
   try {
     screen.draw();
     await Promise.race([
-      follow(it, flags, { look, screen, signal: both }),
-      readKeys(it, both, take),
+      refreshLoop(env, flags, { look: scheduler, screen, signal: both }),
+      readKeys(env, both, onInput),
     ]);
   } finally {
     ended.abort();
     stopResizing();
-    giveBack();
+    restoreTerminal();
   }
 }
 
 /** Refreshes the screen after each cluster event, and every few seconds. */
-async function follow(
-  it: Surroundings,
+async function refreshLoop(
+  env: Surroundings,
   flags: AgentFlags,
-  { look, screen, signal }: {
-    readonly look: Look;
+  { look: scheduler, screen, signal }: {
+    readonly look: RefreshScheduler;
     readonly screen: TopScreen;
     readonly signal: AbortSignal;
   },
 ): Promise<void> {
-  const say = (why: string | undefined) => screen.say(why && `${why}. Showing its last answer`);
-  await pastRestarts(it, flags, signal, async ({ client, answered }) => {
+  const onConnectionChange = (why: string | undefined) =>
+    screen.setWarning(why && `${why}. Showing its last answer`);
+  await withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
     const listening = new AbortController();
-    listen(client, AbortSignal.any([signal, listening.signal]), () => look.heard());
+    listen(client, AbortSignal.any([signal, listening.signal]), () => scheduler.onEvent());
     try {
       while (!signal.aborted) {
         const beganMs = performance.now();
         const { opened } = screen;
         if (opened === undefined) screen.showBoard(await client.call("board", {}, signal));
-        else screen.showDetail(opened, await detailOf(client, opened, screen.size.columns));
+        else screen.showDetail(opened, await fetchDetail(client, opened, screen.size.columns));
         answered();
         const tookMs = performance.now() - beganMs;
-        await look.next(Math.max(restMs, restsPerLook * tookMs), signal);
+        await scheduler.next(Math.max(debounceMs, idleFactor * tookMs), signal);
       }
     } finally {
       listening.abort();
     }
-  }, say);
+  }, onConnectionChange);
 }
 
 /** Calls back for each cluster event. Stream errors are ignored, because the next refresh reports them. */
-async function listen(client: Client, signal: AbortSignal, heard: () => void): Promise<void> {
+async function listen(client: Client, signal: AbortSignal, onEvent: () => void): Promise<void> {
   try {
-    for await (const _ of client.stream("watchEvents", { query: {} }, signal)) heard();
+    for await (const _ of client.stream("watchEvents", { query: {} }, signal)) onEvent();
   } catch {
     // The agent is unreachable, or the command is exiting.
   }
@@ -108,18 +109,18 @@ async function listen(client: Client, signal: AbortSignal, heard: () => void): P
 
 /** Passes keyboard input to `take` until it returns false or the signal aborts. */
 async function readKeys(
-  it: Surroundings,
+  env: Surroundings,
   signal: AbortSignal,
-  take: (text: string) => boolean,
+  onInput: (text: string) => boolean,
 ): Promise<void> {
-  const reader = it.stdin().getReader();
+  const reader = env.stdin().getReader();
   const decoder = new TextDecoder();
   const stop = () => void reader.cancel().catch(() => {});
   signal.addEventListener("abort", stop, { once: true });
   try {
     for (;;) {
       const { done, value } = await reader.read();
-      if (done || !take(decoder.decode(value, { stream: true }))) return;
+      if (done || !onInput(decoder.decode(value, { stream: true }))) return;
     }
   } finally {
     signal.removeEventListener("abort", stop);

@@ -3,7 +3,7 @@ import { joinPath, normalPath, parentOf } from "../paths.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { withProfiles } from "../registered_profiles.ts";
-import { readWrittenInputs } from "../request.ts";
+import { readLocatedInputs } from "../request.ts";
 import type { Surroundings } from "../surroundings.ts";
 import type { InputFlags } from "../flags.ts";
 import type { ArtifactFile, SourceFiles } from "../../tosca/mod.ts";
@@ -14,24 +14,24 @@ import { isPackage, openPackage } from "../package_source.ts";
 import { findTemplate } from "../upload.ts";
 
 export async function validateTemplate(
-  it: Surroundings,
+  env: Surroundings,
   flags: ValidateFlags,
   path: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(it, path);
+  const entry = path === standardInput ? path : await findTemplate(env, path);
   const { validate } = await import("../../tosca/mod.ts");
-  const sources = await sourcesOf(it, entry);
+  const sources = await compilerSources(env, entry);
   const { value, problems } = await withProfiles(
-    it,
+    env,
     sources,
     (each) => validate({ ...each, findArtifact: (path) => findArtifact(each.files, path) }),
   );
   const code = exitCodeOf(problems);
   if (flags.output !== "text") {
-    await printData(it, flags.output, { valid: code === 0, summary: value ?? null, problems });
+    await printData(env, flags.output, { valid: code === 0, summary: value ?? null, problems });
     return code;
   }
-  await printProblems(it, problems);
+  await printProblems(env, problems);
   if (code === 0 && value) {
     const parts = [
       counted(value.files, "file"),
@@ -39,22 +39,22 @@ export async function validateTemplate(
       counted(value.relationships, "relationship"),
     ];
     const name = entry === standardInput ? "standard input" : entry;
-    it.stdout.write(`${name} is valid: ${parts.join(", ")}\n`);
+    env.stdout.write(`${name} is valid: ${parts.join(", ")}\n`);
   }
   return code;
 }
 
 export async function compileTemplate(
-  it: Surroundings,
+  env: Surroundings,
   flags: CompileFlags,
   path: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(it, path);
-  const inputs = await readWrittenInputs(it, flags);
+  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const inputs = await readLocatedInputs(env, flags);
   const { compile, toPucciniClout } = await import("../../tosca/mod.ts");
-  const sources = { ...await sourcesOf(it, entry), ...inputs };
-  const { value, problems } = await withProfiles(it, sources, compile);
-  await printProblems(it, problems);
+  const sources = { ...await compilerSources(env, entry), ...inputs };
+  const { value, problems } = await withProfiles(env, sources, compile);
+  await printProblems(env, problems);
   if (value && flags.format === "puccini") {
     const { flatten } = await import("../../clout/mod.ts");
     const { writeYaml } = await import("../../yaml/mod.ts");
@@ -62,46 +62,46 @@ export async function compileTemplate(
     const text = flags.output === "yaml"
       ? writeYaml(tree)
       : `${JSON.stringify(tree, (_, each) => typeof each === "bigint" ? Number(each) : each, 2)}\n`;
-    it.stdout.write(text);
+    env.stdout.write(text);
   } else if (value) {
     const { cloutToJson } = await import("../../clout/mod.ts");
-    await printData(it, flags.output, cloutToJson(value));
+    await printData(env, flags.output, cloutToJson(value));
   }
   return exitCodeOf(problems);
 }
 
 export async function drawTemplate(
-  it: Surroundings,
+  env: Surroundings,
   flags: GraphFlags,
   path: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(it, path);
-  const inputs = await readWrittenInputs(it, flags);
+  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const inputs = await readLocatedInputs(env, flags);
   const { compile, toDot, toMermaid, toSvg } = await import("../../tosca/mod.ts");
-  const sources = { ...await sourcesOf(it, entry), ...inputs };
-  const { value, problems } = await withProfiles(it, sources, compile);
-  await printProblems(it, problems);
+  const sources = { ...await compilerSources(env, entry), ...inputs };
+  const { value, problems } = await withProfiles(env, sources, compile);
+  await printProblems(env, problems);
   const draw = { dot: toDot, mermaid: toMermaid, svg: toSvg }[flags.format];
-  if (value) it.stdout.write(draw(value));
+  if (value) env.stdout.write(draw(value));
   return exitCodeOf(problems);
 }
 
 export async function explainTemplate(
-  it: Surroundings,
+  env: Surroundings,
   flags: InputFlags,
   path: string,
   node: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(it, path);
-  const inputs = await readWrittenInputs(it, flags);
+  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const inputs = await readLocatedInputs(env, flags);
   const { explain } = await import("../../tosca/mod.ts");
-  const sources = { ...await sourcesOf(it, entry), ...inputs };
+  const sources = { ...await compilerSources(env, entry), ...inputs };
   const { value: { nodes, templates }, problems } = await withProfiles(
-    it,
+    env,
     sources,
     (each) => explain(each, node),
   );
-  await printProblems(it, problems);
+  await printProblems(env, problems);
   if (!nodes) {
     if (exitCodeOf(problems) !== 0) return exitCodeOf(problems);
     fail("CLI_FILE", {
@@ -110,30 +110,30 @@ export async function explainTemplate(
       fix: didYouMean(node, templates) ?? "Name one of them",
     });
   }
-  const { showValue } = await import("../render/values.ts");
+  const { formatToscaValue } = await import("../render/values.ts");
   for (const { id, types, values } of nodes) {
-    it.stdout.write(`${id}: ${types[0]}\n`);
+    env.stdout.write(`${id}: ${types[0]}\n`);
     for (const each of values) {
-      const shown = each.value === undefined ? "not known" : showValue(each.value);
+      const shown = each.value === undefined ? "not known" : formatToscaValue(each.value);
       const place = each.position ? `, ${formatPosition(each.position)}` : "";
-      it.stdout.write(`  ${each.path} = ${shown}\n    ${each.origin}${place}\n`);
-      if (each.expression) it.stdout.write(`    as ${each.expression}\n`);
+      env.stdout.write(`  ${each.path} = ${shown}\n    ${each.origin}${place}\n`);
+      if (each.expression) env.stdout.write(`    as ${each.expression}\n`);
     }
   }
   return exitCodeOf(problems);
 }
 
 /** Returns the compiler's sources: access to the template and its neighbouring files, and the built-in profiles. */
-async function sourcesOf(it: Surroundings, entry: string) {
+async function compilerSources(env: Surroundings, entry: string) {
   const { findProfiles } = await import("../../tosca/mod.ts");
-  const profiles = [...await it.profiles()].flatMap(([name, files]) =>
+  const profiles = [...await env.profiles()].flatMap(([name, files]) =>
     findProfiles(files, { prefix: `${name}/` })
   );
-  if (entry === standardInput) return { files: await pipedFiles(it), entry, profiles };
-  const remote = new RemoteFiles(it);
+  if (entry === standardInput) return { files: await pipedFiles(env), entry, profiles };
+  const remote = new RemoteFiles(env);
   const failure = (path: string) => remote.failure(path);
-  if (await isPackage(it, entry)) {
-    const { files: inside, entry: root, others } = await openPackage(it, remote, entry);
+  if (await isPackage(env, entry)) {
+    const { files: inside, entry: root, others } = await openPackage(env, remote, entry);
     const files: typeof inside = {
       ...inside,
       read: async (path) =>
@@ -149,12 +149,12 @@ async function sourcesOf(it: Surroundings, entry: string) {
   }
   const folder = parentOf(entry);
   const at = (path: string) => normalPath(joinPath(folder, path));
-  const isFile = async (path: string) => (await it.files.stat(at(path)))?.kind === "file";
+  const isFile = async (path: string) => (await env.files.stat(at(path)))?.kind === "file";
   return {
     files: {
       read: async (path: string) => {
         if (isUrl(path)) return await remote.read(path);
-        return await isFile(path) ? await it.files.read(at(path)) : undefined;
+        return await isFile(path) ? await env.files.read(at(path)) : undefined;
       },
       label: (path: string) => isUrl(path) ? path : at(path),
       failure,
@@ -176,10 +176,10 @@ const standardInput = "-";
 const pipedBytesMax = 64 * 1024 * 1024;
 
 /** Reads a template from stdin. Its imports are resolved against the working directory. */
-async function pipedFiles(it: Surroundings) {
+async function pipedFiles(env: Surroundings) {
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   let length = 0;
-  for await (const chunk of it.stdin()) {
+  for await (const chunk of env.stdin()) {
     chunks.push(Uint8Array.from(chunk));
     length += chunk.length;
     if (length > pipedBytesMax) {
@@ -191,10 +191,10 @@ async function pipedFiles(it: Surroundings) {
     }
   }
   const piped = new Uint8Array(await new Blob(chunks).arrayBuffer());
-  const isFile = async (path: string) => (await it.files.stat(path))?.kind === "file";
+  const isFile = async (path: string) => (await env.files.stat(path))?.kind === "file";
   return {
     read: async (path: string) =>
-      path === standardInput ? piped : await isFile(path) ? await it.files.read(path) : undefined,
+      path === standardInput ? piped : await isFile(path) ? await env.files.read(path) : undefined,
     label: (path: string) => path === standardInput ? "standard input" : path,
   };
 }

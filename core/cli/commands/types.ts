@@ -1,6 +1,6 @@
 import type { TypeSummary } from "../../api/mod.ts";
 import { painter } from "../render/colour.ts";
-import { columnsOf } from "../render/columns.ts";
+import { lineWidth } from "../render/columns.ts";
 import { type Listing, printData } from "../render/output.ts";
 import { formatType } from "../render/type.ts";
 import { wrapText } from "../render/wrap.ts";
@@ -9,22 +9,22 @@ import type { Surroundings } from "../surroundings.ts";
 import type { TypeFlags } from "../type_routes.ts";
 import { withAgent } from "../with_agent.ts";
 
-export async function listTypes(it: Surroundings, flags: TypeFlags): Promise<void> {
+export async function listTypes(env: Surroundings, flags: TypeFlags): Promise<void> {
   const { namespace, kind = "node" } = flags;
   const query = { namespace, kind };
-  await showRows(it, flags, (client) => client.call("types", { query }), listingOf(kind));
+  await showRows(env, flags, (client) => client.call("types", { query }), listingOf(kind));
 }
 
-export async function showType(it: Surroundings, flags: TypeFlags, name: string): Promise<void> {
+export async function showType(env: Surroundings, flags: TypeFlags, name: string): Promise<void> {
   const { namespace, kind } = flags;
   const input = { path: { name }, query: { namespace, kind } };
-  const type = await withAgent(it, flags, (client) => client.call("type", input));
+  const type = await withAgent(env, flags, (client) => client.call("type", input));
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, type);
+    return await printData(env, flags.output, type);
   }
-  if (flags.output === "name") return it.stdout.write(`${nameOf(type)}\n`);
-  const text = formatType(type, painter(it, it.stdout), flags.output === "wide");
-  it.stdout.write(it.stdout.isTerminal ? wrapText(text, columnsOf(it, it.stdout)) : text);
+  if (flags.output === "name") return env.stdout.write(`${nameOf(type)}\n`);
+  const text = formatType(type, painter(env, env.stdout), flags.output === "wide");
+  env.stdout.write(env.stdout.isTerminal ? wrapText(text, lineWidth(env, env.stdout)) : text);
 }
 
 function listingOf(kind: string): Listing<TypeSummary> {

@@ -7,19 +7,25 @@ import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
 
 export async function why(
-  it: Surroundings,
+  env: Surroundings,
   flags: AgentFlags & NamespaceFlags & OutputFlags,
   name: string,
 ): Promise<void> {
-  const answer = await withAgent(it, flags, (client) => askWhy(client, flags.namespace, name));
+  const answer = await withAgent(
+    env,
+    flags,
+    (client) => fetchExplanation(client, flags.namespace, name),
+  );
   if (flags.output === "json" || flags.output === "yaml") {
-    return await printData(it, flags.output, answer);
+    return await printData(env, flags.output, answer);
   }
-  it.stdout.write(explain(answer, painter(it, it.stdout)).map((line) => `${line}\n`).join(""));
+  env.stdout.write(
+    formatExplanation(answer, painter(env, env.stdout)).map((line) => `${line}\n`).join(""),
+  );
 }
 
 /** Formats the agent's explanation for `why` as lines of text. */
-export function explain(answer: Explanation, paint: Paint): string[] {
+export function formatExplanation(answer: Explanation, paint: Paint): string[] {
   const style = styleOf(answer.phase);
   const lines = [
     `${paint("bold", answer.subject)} is ${style ? paint(style, answer.phase) : answer.phase}`,
@@ -42,7 +48,7 @@ function formatEvent({ at, type, message, times, firstAt }: Explanation["events"
  * Requests an explanation. Without `--namespace`, `a/b` is ambiguous: it is tried as NAMESPACE/SERVICE first, then as
  * SERVICE/INSTANCE.
  */
-export async function askWhy(
+export async function fetchExplanation(
   client: Client,
   namespace: string | undefined,
   name: string,

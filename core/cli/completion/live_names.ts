@@ -5,21 +5,21 @@ import { parseRef } from "../flags.ts";
 import { withAgentNow } from "../with_agent.ts";
 
 /** Completion must feel instant, so a slower agent is treated as unreachable. */
-const answerMsMax = 1_000;
+const timeoutMs = 1_000;
 
 /** Options that take a value, so that completion does not mistake the value for a positional argument. */
-const valued = new Set([
+const optionsWithValue = new Set([
   ...["-n", "--namespace", "--root", "-o", "--output", "--lines", "--since", "--timeout", "--to"],
   ...["--copy", "--from", "--older-than", "--kind", "-k"],
 ]);
 
 /** Completion candidates. The argument parser filters them by the typed prefix. */
-type Proposed = Promise<readonly string[]>;
+type Candidates = Promise<readonly string[]>;
 
 /** Completes service names, as `NAME` or `NAMESPACE/NAME`. */
-export function serviceNames(this: CliContext): Proposed {
-  return asked(this, async (client, signal) => {
-    const query = { namespace: optionOf(this, "namespace", "n") };
+export function serviceNames(this: CliContext): Candidates {
+  return fetchCandidates(this, async (client, signal) => {
+    const query = { namespace: typedOption(this, "namespace", "n") };
     return (await client.call("services", { query }, signal)).map((each) =>
       formatServiceRef(each.ref)
     );
@@ -27,73 +27,75 @@ export function serviceNames(this: CliContext): Proposed {
 }
 
 /** Completes the instances of the service named earlier on the command line. */
-export function instanceNames(this: CliContext): Proposed {
-  const [service] = argumentsOf(this);
-  return asked(this, async (client, signal) => {
-    const query = parseRef(service, optionOf(this, "namespace", "n"));
+export function instanceNames(this: CliContext): Candidates {
+  const [service] = typedArguments(this);
+  return fetchCandidates(this, async (client, signal) => {
+    const query = parseRef(service, typedOption(this, "namespace", "n"));
     return (await client.call("instances", { query }, signal)).map((each) => each.id);
   });
 }
 
 /** Completes the jobs of the service named earlier on the command line. */
-export function jobNames(this: CliContext): Proposed {
-  const [service] = argumentsOf(this);
-  return asked(this, async (client, signal) => {
-    const query = parseRef(service, optionOf(this, "namespace", "n"));
+export function jobNames(this: CliContext): Candidates {
+  const [service] = typedArguments(this);
+  return fetchCandidates(this, async (client, signal) => {
+    const query = parseRef(service, typedOption(this, "namespace", "n"));
     return (await client.call("jobs", { query }, signal)).map((each) => each.job);
   });
 }
 
 /** Completes a service as the first argument, and its instances after that. */
-export function serviceAndInstanceNames(this: CliContext): Proposed {
-  const names = argumentsOf(this).length === 0 ? serviceNames : instanceNames;
+export function serviceAndInstanceNames(this: CliContext): Candidates {
+  const names = typedArguments(this).length === 0 ? serviceNames : instanceNames;
   return names.call(this);
 }
 
 /** Completes a service, then one instance. The remaining arguments are a command and are not completed. */
-export function serviceAndOneInstanceName(this: CliContext): Proposed {
-  return argumentsOf(this).length > 1 ? Promise.resolve([]) : serviceAndInstanceNames.call(this);
+export function serviceAndOneInstanceName(this: CliContext): Candidates {
+  return typedArguments(this).length > 1 ? Promise.resolve([]) : serviceAndInstanceNames.call(this);
 }
 
 /** Completes the argument of `why`: any service or instance. */
-export async function subjectNames(this: CliContext): Proposed {
-  const instances = await asked(this, async (client, signal) => {
-    const query = { namespace: optionOf(this, "namespace", "n") };
+export async function subjectNames(this: CliContext): Candidates {
+  const instances = await fetchCandidates(this, async (client, signal) => {
+    const query = { namespace: typedOption(this, "namespace", "n") };
     return (await client.call("instances", { query }, signal)).map((each) => each.id);
   });
   return [...await serviceNames.call(this), ...instances];
 }
 
 /** Completes the outputs of the service named earlier on the command line. */
-export function outputNames(this: CliContext): Proposed {
-  const [service] = argumentsOf(this);
-  return asked(this, async (client, signal) => {
-    const ref = parseRef(service, optionOf(this, "namespace", "n"));
+export function outputNames(this: CliContext): Candidates {
+  const [service] = typedArguments(this);
+  return fetchCandidates(this, async (client, signal) => {
+    const ref = parseRef(service, typedOption(this, "namespace", "n"));
     const path = { namespace: ref.namespace, name: ref.service };
     return Object.keys(await client.call("outputs", { path }, signal));
   });
 }
 
 /** Completes the run ids of the service named earlier on the command line. */
-export function runNames(this: CliContext): Proposed {
-  const [service] = argumentsOf(this);
-  return asked(this, async (client, signal) => {
-    const ref = parseRef(service, optionOf(this, "namespace", "n"));
+export function runNames(this: CliContext): Candidates {
+  const [service] = typedArguments(this);
+  return fetchCandidates(this, async (client, signal) => {
+    const ref = parseRef(service, typedOption(this, "namespace", "n"));
     const path = { namespace: ref.namespace, name: ref.service };
     return (await client.call("runs", { path }, signal)).map(({ id }) => id);
   });
 }
 
 /** Completes the arguments of `service run`: a service, an operation (no candidates), then instances. */
-export function runnableNames(this: CliContext): Proposed {
-  return argumentsOf(this).length === 1 ? Promise.resolve([]) : serviceAndInstanceNames.call(this);
+export function runnableNames(this: CliContext): Candidates {
+  return typedArguments(this).length === 1
+    ? Promise.resolve([])
+    : serviceAndInstanceNames.call(this);
 }
 
 /** Completes the generations of the service named earlier on the command line. */
-export function generationNames(this: CliContext): Proposed {
-  const [service] = argumentsOf(this);
-  return asked(this, async (client, signal) => {
-    const ref = parseRef(service, optionOf(this, "namespace", "n"));
+export function generationNames(this: CliContext): Candidates {
+  const [service] = typedArguments(this);
+  return fetchCandidates(this, async (client, signal) => {
+    const ref = parseRef(service, typedOption(this, "namespace", "n"));
     const path = { namespace: ref.namespace, name: ref.service };
     return (await client.call("service", { path }, signal)).history.map((each) =>
       String(each.generation)
@@ -102,65 +104,65 @@ export function generationNames(this: CliContext): Proposed {
 }
 
 /** Completes type names from the registered profiles, filtered by `--kind` if it is given. */
-export function typeNames(this: CliContext): Proposed {
-  return asked(this, async (client, signal) => {
-    const wanted = optionOf(this, "kind", "k");
+export function typeNames(this: CliContext): Candidates {
+  return fetchCandidates(this, async (client, signal) => {
+    const wanted = typedOption(this, "kind", "k");
     const kind = typeKinds.find((each) => each === wanted);
-    const query = { namespace: optionOf(this, "namespace", "n"), kind };
+    const query = { namespace: typedOption(this, "namespace", "n"), kind };
     return (await client.call("types", { query }, signal)).map((each) => each.name);
   });
 }
 
 /** Completes services that have data, including deleted services. */
-export function dataServiceNames(this: CliContext): Proposed {
-  return asked(this, async (client, signal) => {
-    const query = { namespace: optionOf(this, "namespace", "n") };
+export function dataServiceNames(this: CliContext): Candidates {
+  return fetchCandidates(this, async (client, signal) => {
+    const query = { namespace: typedOption(this, "namespace", "n") };
     const rows = await client.call("data", { query }, signal);
     return [...new Set(rows.map((each) => formatServiceRef(each.ref)))];
   });
 }
 
 /** Completes the set-aside directories of the service named earlier on the command line. */
-export async function copiedDirectoryNames(this: CliContext): Proposed {
-  return [...new Set((await copiesOf(this)).map((each) => each.directory))];
+export async function copiedDirectoryNames(this: CliContext): Candidates {
+  return [...new Set((await fetchCopies(this)).map((each) => each.directory))];
 }
 
 /** Completes the directories in use by the service named earlier on the command line. */
-export function usedDirectoryNames(this: CliContext): Proposed {
-  const [service] = argumentsOf(this);
-  return asked(this, async (client, signal) => {
-    const query = parseRef(service, optionOf(this, "namespace", "n"));
+export function usedDirectoryNames(this: CliContext): Candidates {
+  const [service] = typedArguments(this);
+  return fetchCandidates(this, async (client, signal) => {
+    const query = parseRef(service, typedOption(this, "namespace", "n"));
     const rows = await client.call("data", { query }, signal);
     return rows.filter(({ state }) => state === "used").map((each) => each.directory);
   });
 }
 
 /** Completes the ids of set-aside copies for the service and directory named earlier on the command line. */
-export async function copyNames(this: CliContext): Proposed {
-  const [, directory] = argumentsOf(this);
-  return (await copiesOf(this)).filter((each) => [undefined, each.directory].includes(directory))
+export async function copyNames(this: CliContext): Candidates {
+  const [, directory] = typedArguments(this);
+  return (await fetchCopies(this)).filter((each) => [undefined, each.directory].includes(directory))
     .map((each) => each.copy!);
 }
 
-function copiesOf(context: CliContext): Promise<readonly DataView[]> {
-  const [service] = argumentsOf(context);
-  return asked(context, async (client, signal) => {
-    const namespace = optionOf(context, "namespace", "n");
+function fetchCopies(context: CliContext): Promise<readonly DataView[]> {
+  const [service] = typedArguments(context);
+  return fetchCandidates(context, async (client, signal) => {
+    const namespace = typedOption(context, "namespace", "n");
     const query = service === undefined ? { namespace } : parseRef(service, namespace);
     const rows = await client.call("data", { query }, signal);
     return rows.filter((each) => each.copy !== undefined);
   });
 }
 
-export function hostNames(this: CliContext): Proposed {
-  return asked(
+export function hostNames(this: CliContext): Candidates {
+  return fetchCandidates(
     this,
     async (client, signal) => (await client.call("hosts", {}, signal)).map((each) => each.name),
   );
 }
 
-export function namespaceNames(this: CliContext): Proposed {
-  return asked(
+export function namespaceNames(this: CliContext): Candidates {
+  return fetchCandidates(
     this,
     async (client, signal) =>
       (await client.call("namespaces", {}, signal)).map((each) => each.name),
@@ -169,9 +171,9 @@ export function namespaceNames(this: CliContext): Proposed {
 
 /** Returns a completer for the registered packages of one kind. */
 export function packageNames(kind: "template" | "profile" | "plugin") {
-  return function (this: CliContext): Proposed {
-    return asked(this, async (client, signal) => {
-      const query = { namespace: optionOf(this, "namespace", "n") };
+  return function (this: CliContext): Candidates {
+    return fetchCandidates(this, async (client, signal) => {
+      const query = { namespace: typedOption(this, "namespace", "n") };
       return (await client.call("packages", { path: { kind }, query }, signal)).map((each) =>
         each.name
       );
@@ -180,15 +182,15 @@ export function packageNames(kind: "template" | "profile" | "plugin") {
 }
 
 /** Fetches completion candidates from the agent. Any failure, including a timeout, yields no candidates. */
-async function asked<T = string>(
+async function fetchCandidates<T = string>(
   context: CliContext,
   ask: (client: Client, signal: AbortSignal) => Promise<readonly T[]>,
 ): Promise<readonly T[]> {
-  const ending = new AbortController();
-  const timer = setTimeout(() => ending.abort(), answerMsMax);
+  const controller = new AbortController();
+  const timer = setTimeout(() => controller.abort(), timeoutMs);
   try {
-    const flags = { root: optionOf(context, "root") };
-    return await withAgentNow(context.surroundings, flags, (client) => ask(client, ending.signal));
+    const flags = { root: typedOption(context, "root") };
+    return await withAgentNow(context.env, flags, (client) => ask(client, controller.signal));
   } catch {
     return [];
   } finally {
@@ -197,7 +199,7 @@ async function asked<T = string>(
 }
 
 /** Returns the value of an option in the words typed so far. */
-function optionOf({ typed = [] }: CliContext, name: string, alias?: string): string | undefined {
+function typedOption({ typed = [] }: CliContext, name: string, alias?: string): string | undefined {
   for (const [at, word] of typed.entries()) {
     if (word.startsWith(`--${name}=`)) return word.slice(name.length + 3);
     if (word === `--${name}` || word === `-${alias}`) return typed[at + 1];
@@ -206,10 +208,10 @@ function optionOf({ typed = [] }: CliContext, name: string, alias?: string): str
 }
 
 /** Returns the positional arguments typed so far, without the command's name and without options. */
-function argumentsOf({ typed = [] }: CliContext): string[] {
+function typedArguments({ typed = [] }: CliContext): string[] {
   const words: string[] = [];
   for (let at = 0; at < typed.length; at++) {
-    if (valued.has(typed[at])) at++;
+    if (optionsWithValue.has(typed[at])) at++;
     else if (!typed[at].startsWith("-")) words.push(typed[at]);
   }
   return words.slice(2);

@@ -3,11 +3,11 @@ import { formatServiceRef, hasErrors, type Problem, type ServiceRef } from "../.
 import type { AgentFlags } from "../flags.ts";
 import { followChange } from "../follow_change.ts";
 import type { Surroundings } from "../surroundings.ts";
-import type { Leaving } from "./format_folder.ts";
-import { type FolderPlan, keyOf, type PlannedService } from "./plan_folder.ts";
+import type { RemovalMode } from "./format_folder.ts";
+import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 
-export interface Applying extends AgentFlags {
-  readonly leaving: Leaving;
+export interface ApplyOptions extends AgentFlags {
+  readonly leaving: RemovalMode;
   readonly confirm?: boolean;
   /** Timeout for each service, in milliseconds. */
   readonly timeout: number;
@@ -16,7 +16,7 @@ export interface Applying extends AgentFlags {
 }
 
 /** The services that were applied, and those that failed. */
-export interface Applied {
+export interface ApplyResult {
   readonly done: readonly ServiceRef[];
   readonly failed: readonly { readonly ref: ServiceRef; readonly problems: readonly Problem[] }[];
 }
@@ -26,31 +26,33 @@ export interface Applied {
  * one. A failure does not stop other deploys, but prevents pruning.
  */
 export async function applyPlan(
-  it: Surroundings,
+  env: Surroundings,
   client: Client,
   plan: FolderPlan,
-  applying: Applying,
-): Promise<Applied> {
-  const applier = new Applier(it, client, applying);
+  options: ApplyOptions,
+): Promise<ApplyResult> {
+  const applier = new Applier(env, client, options);
   const wanted = plan.services.filter(({ change }) => change !== "remove");
   // Record new services first, so that an interrupted apply leaves no service untracked.
-  const fresh = wanted.filter(({ ref }) => !(keyOf(ref) in plan.recorded));
-  await record(client, plan, Object.fromEntries(fresh.map(({ ref }) => [keyOf(ref), ""])));
+  const untracked = wanted.filter(({ ref }) => !(serviceKey(ref) in plan.recorded));
+  await record(client, plan, Object.fromEntries(untracked.map(({ ref }) => [serviceKey(ref), ""])));
   await applier.change(wanted.filter(({ request }) => request !== undefined));
   const left = plan.services.filter(({ change }) => change === "remove");
-  if (applying.leaving === "prune" && applier.failed.length === 0) await applier.change(left);
+  if (options.leaving === "prune" && applier.failed.length === 0) await applier.change(left);
 
   const views = await client.call("services", { query: {} });
-  const changedAt = new Map(views.map(({ ref, changed }) => [keyOf(ref), changed]));
+  const changedAt = new Map(views.map(({ ref, changed }) => [serviceKey(ref), changed]));
   const upToDate = wanted.filter(({ ref, change }) =>
     change === "unchanged" || applier.done.includes(ref)
   );
-  const known = new Set(wanted.map(({ ref }) => keyOf(ref)));
+  const known = new Set(wanted.map(({ ref }) => serviceKey(ref)));
   const gone = Object.keys(plan.recorded).filter((key) =>
-    !known.has(key) && (applying.leaving === "release" || !changedAt.has(key))
+    !known.has(key) && (options.leaving === "release" || !changedAt.has(key))
   );
   await record(client, plan, {
-    ...Object.fromEntries(upToDate.map(({ ref }) => [keyOf(ref), changedAt.get(keyOf(ref)) ?? ""])),
+    ...Object.fromEntries(
+      upToDate.map(({ ref }) => [serviceKey(ref), changedAt.get(serviceKey(ref)) ?? ""]),
+    ),
     ...Object.fromEntries(gone.map((key) => [key, null])),
   });
   return applier;
@@ -61,46 +63,48 @@ async function record(
   { name, recorded, files, recordedFiles }: FolderPlan,
   services: Readonly<Record<string, string | null>>,
 ): Promise<void> {
-  const news = Object.entries(services).filter(([key, value]) =>
+  const changes = Object.entries(services).filter(([key, value]) =>
     recorded[key] !== value || recordedFiles[key] !== files[key]
   );
-  if (news.length === 0) return;
+  if (changes.length === 0) return;
   const path = { name };
   const body = Object.fromEntries(
-    news.map(([key, changed]) => [key, changed === null ? null : { changed, file: files[key] }]),
+    changes.map(([key, changed]) => [key, changed === null ? null : { changed, file: files[key] }]),
   );
   await client.call("changeFolder", { path, body }).catch((error) => {
     if (toProblems(error, "record the folder")[0].code !== "API_BAD_REQUEST") throw error;
     // Older agents do not record which file describes a service.
-    return client.call("changeFolder", { path, body: Object.fromEntries(news) });
+    return client.call("changeFolder", { path, body: Object.fromEntries(changes) });
   });
 }
 
-class Applier implements Applied {
+class Applier implements ApplyResult {
   readonly done: ServiceRef[] = [];
-  readonly failed: Applied["failed"][number][] = [];
-  readonly #it: Surroundings;
+  readonly failed: ApplyResult["failed"][number][] = [];
+  readonly #env: Surroundings;
   readonly #client: Client;
-  readonly #applying: Applying;
+  readonly #options: ApplyOptions;
 
-  constructor(it: Surroundings, client: Client, applying: Applying) {
-    this.#it = it;
+  constructor(env: Surroundings, client: Client, options: ApplyOptions) {
+    this.#env = env;
     this.#client = client;
-    this.#applying = applying;
+    this.#options = options;
   }
 
   async change(services: readonly PlannedService[]): Promise<void> {
-    const asked = new Map<PlannedService, DeployAnswer>();
+    const responses = new Map<PlannedService, DeployAnswer>();
     for (const each of services) {
-      await this.#attempt(each, async () => void asked.set(each, await this.#ask(each)));
+      await this.#attempt(each, async () => void responses.set(each, await this.#send(each)));
     }
-    for (const [each, answer] of asked) await this.#attempt(each, () => this.#await(each, answer));
+    for (const [each, answer] of responses) {
+      await this.#attempt(each, () => this.#await(each, answer));
+    }
   }
 
-  async #ask({ ref, request, plan }: PlannedService): Promise<DeployAnswer> {
+  async #send({ ref, request, plan }: PlannedService): Promise<DeployAnswer> {
     const path = { namespace: ref.namespace, name: ref.service };
     // `--confirm` applies only to data loss that the plan has shown.
-    const isConfirmed = this.#applying.confirm &&
+    const isConfirmed = this.#options.confirm &&
       plan?.problems.some(({ code }) => code === "PLAN_DATA_EMPTY");
     const answer = request
       ? await this.#client.call("deploy", {
@@ -113,22 +117,25 @@ class Applier implements Applied {
   }
 
   async #await({ ref, request }: PlannedService, { generation }: DeployAnswer): Promise<void> {
-    const flags = { ...this.#applying, wait: true };
-    const ended = await followChange(this.#it, flags, ref, { generation, problems: [] });
+    const flags = { ...this.#options, wait: true };
+    const ended = await followChange(this.#env, flags, ref, { generation, problems: [] });
     if (ended === "interrupted") return;
     this.done.push(ref);
     const name = `"${formatServiceRef(ref)}"`;
     const state = ended === "waiting" ? "not fully ready" : "ready";
-    this.#it.stderr.write(request ? `${name} is ${state}\n` : `Deleted ${name}\n`);
+    this.#env.stderr.write(request ? `${name} is ${state}\n` : `Deleted ${name}\n`);
   }
 
   async #attempt({ ref, request }: PlannedService, work: () => Promise<void>): Promise<void> {
-    if (this.#applying.signal.aborted) return;
+    if (this.#options.signal.aborted) return;
     try {
       await work();
     } catch (error) {
       const found = toProblems(error, `change service "${formatServiceRef(ref)}"`);
-      this.failed.push({ ref, problems: found.map((one) => request?.source?.atHome(one) ?? one) });
+      this.failed.push({
+        ref,
+        problems: found.map((one) => request?.source?.toLocalPaths(one) ?? one),
+      });
     }
   }
 }

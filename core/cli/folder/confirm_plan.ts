@@ -1,6 +1,6 @@
 /** Guards `apply` against an incomplete checkout, which looks like the removal of many services. */
 import { formatServiceRef, type Problem, problem } from "../../base/mod.ts";
-import { type FolderPlan, keyOf, type PlannedService } from "./plan_folder.ts";
+import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 
 /** Deleting more than half of a folder's services needs confirmation if at least this many are deleted. */
 const manyMin = 3;
@@ -36,7 +36,7 @@ function pruneProblems({ name, services, recordedFiles, files }: FolderPlan): Pr
   const presentFiles = new Set(Object.values(files));
   const namespaces = new Set(Object.keys(files).map((key) => key.split("/")[0]));
   const whyEmpty = ({ ref }: PlannedService): string => {
-    const file = recordedFiles[keyOf(ref)];
+    const file = recordedFiles[serviceKey(ref)];
     // Older versions did not record files. Use the namespace instead, because each file has one namespace.
     if (file === undefined) {
       return namespaces.has(ref.namespace)

@@ -4,7 +4,7 @@ import { formatChanges, formatPlan } from "../render/plan.ts";
 import type { FolderPlan, PlannedService } from "./plan_folder.ts";
 
 /** How to handle services that were removed from the folder: delete them, stop tracking them, or only report them. */
-export type Leaving = "prune" | "release" | "stay";
+export type RemovalMode = "prune" | "release" | "stay";
 
 const heads = {
   create: { mark: "+", style: "green" },
@@ -13,7 +13,7 @@ const heads = {
   unchanged: { mark: "=", style: "dim" },
 } as const;
 
-const leavingTexts: Readonly<Record<Leaving, string>> = {
+const removalTexts: Readonly<Record<RemovalMode, string>> = {
   prune: "has left the folder: delete it, and set its data aside",
   release: "has left the folder: it keeps running, and is no longer named here",
   stay: "has left the folder, and keeps running. --prune deletes it, --release forgets it",
@@ -23,16 +23,16 @@ const leavingTexts: Readonly<Record<Leaving, string>> = {
 export function formatFolder(
   { name, services }: FolderPlan,
   paint: Paint,
-  { leaving, isWide }: { readonly leaving: Leaving; readonly isWide: boolean },
+  { leaving, isWide }: { readonly leaving: RemovalMode; readonly isWide: boolean },
 ): string {
   const shown = services.filter(({ change, drift }) => change !== "unchanged" || drift.length > 0);
   const lines = shown.flatMap((each) => {
     const { mark, style } = heads[each.change];
-    const words = each.change === "remove" ? leavingTexts[leaving] : each.change;
+    const words = each.change === "remove" ? removalTexts[leaving] : each.change;
     return [
       paint(style, `${mark} ${formatServiceRef(each.ref)}  ${words}`),
       ...each.drift.map((line) => `    drift: ${line}`),
-      ...detailOf(each, paint, isWide).map((line) => `  ${line}`),
+      ...formatDetails(each, paint, isWide).map((line) => `  ${line}`),
     ];
   });
   const count = (change: PlannedService["change"]) =>
@@ -47,7 +47,7 @@ export function formatFolder(
     .map((line) => `${line.trimEnd()}\n`).join("");
 }
 
-function detailOf({ plan }: PlannedService, paint: Paint, isWide: boolean): string[] {
+function formatDetails({ plan }: PlannedService, paint: Paint, isWide: boolean): string[] {
   if (plan === undefined) return [];
   if (isWide) return formatPlan(plan, paint, { isWide }).split("\n").slice(2);
   const changes = plan.service.changes.filter(({ change }) => change !== "unchanged");

@@ -3,8 +3,8 @@ import { fail, mapAtOnce, type Problem, type ServiceRef } from "../../base/mod.t
 import type { SourcedRequest } from "../request.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { type SourceUpload, uploadTemplate } from "../upload.ts";
-import { sendAhead } from "../with_sources.ts";
-import type { WantedFolder, WantedService } from "./read_folder.ts";
+import { sendPreUploads } from "../with_sources.ts";
+import type { DesiredFolder, DesiredService } from "./read_folder.ts";
 
 /** The planned change for one service of a folder. */
 export interface PlannedService {
@@ -37,63 +37,63 @@ const plansMax = 4;
 const driftMax = 5;
 
 /** Returns the key under which a folder's record stores a service. */
-export function keyOf({ namespace, service }: ServiceRef): string {
+export function serviceKey({ namespace, service }: ServiceRef): string {
   return `${namespace}/${service}`;
 }
 
 /** Plans every service of a folder against the cluster's current state, without changing anything. */
 export async function planFolder(
-  it: Surroundings,
+  env: Surroundings,
   client: Client,
-  { name, services: wanted }: WantedFolder,
+  { name, services: wanted }: DesiredFolder,
 ): Promise<FolderPlan> {
   const folders = await client.call("folders", {});
-  refuseOthers(wanted, folders.filter((each) => each.name !== name));
+  checkOwnership(wanted, folders.filter((each) => each.name !== name));
   const { services: recorded = {}, files: recordedFiles = {} } =
     folders.find((each) => each.name === name) ?? {};
   const views = await client.call("services", { query: {} });
-  const there = new Map(
-    views.filter(({ phase }) => phase !== "deleting").map((each) => [keyOf(each.ref), each]),
+  const deployed = new Map(
+    views.filter(({ phase }) => phase !== "deleting").map((each) => [serviceKey(each.ref), each]),
   );
-  const sources = await readSources(it, client, wanted);
+  const sources = await readSources(env, client, wanted);
   const problems: Problem[] = [];
   const planned = await mapAtOnce(wanted, plansMax, async (each): Promise<PlannedService> => {
     const { ref } = each;
-    const request = requestOf(each, sources.get(each.template));
+    const request = deployRequest(each, sources.get(each.template));
     const plan = await planOne(client, request, { wanted: each, problems });
-    const now = there.get(keyOf(ref));
+    const now = deployed.get(serviceKey(ref));
     if (now === undefined) {
-      const drift = recorded[keyOf(ref)] ? ["It was deleted by another command"] : [];
+      const drift = recorded[serviceKey(ref)] ? ["It was deleted by another command"] : [];
       return { ref, change: "create", drift, request, plan };
     }
     const stopped = (now.stopped ?? []).map(({ instance, by }) =>
       `${instance} was stopped by ${by}, and stays stopped`
     );
     if (plan?.isUpToDate) return { ref, change: "unchanged", drift: stopped };
-    const changed = await changesSince(client, ref, { left: recorded[keyOf(ref)], now });
+    const changed = await describeDrift(client, ref, { left: recorded[serviceKey(ref)], now });
     return { ref, change: "update", drift: [...changed, ...stopped], request, plan };
   });
-  const keys = new Set(wanted.map(({ ref }) => keyOf(ref)));
-  const left = [...there].filter(([key]) => key in recorded && !keys.has(key))
+  const keys = new Set(wanted.map(({ ref }) => serviceKey(ref)));
+  const left = [...deployed].filter(([key]) => key in recorded && !keys.has(key))
     .map(([, { ref }]): PlannedService => ({ ref, change: "remove", drift: [] }));
-  const once = new Map(problems.map((each) => [JSON.stringify(each), each]));
-  const files = Object.fromEntries(wanted.map(({ ref, file }) => [keyOf(ref), file]));
+  const unique = new Map(problems.map((each) => [JSON.stringify(each), each]));
+  const files = Object.fromEntries(wanted.map(({ ref, file }) => [serviceKey(ref), file]));
   return {
     name,
     services: [...planned, ...left],
     recorded,
     files,
     recordedFiles,
-    problems: [...once.values()],
+    problems: [...unique.values()],
   };
 }
 
-function refuseOthers(wanted: readonly WantedService[], others: readonly FolderView[]): void {
+function checkOwnership(wanted: readonly DesiredService[], others: readonly FolderView[]): void {
   for (const { ref, position } of wanted) {
-    const other = others.find(({ services }) => keyOf(ref) in services);
+    const other = others.find(({ services }) => serviceKey(ref) in services);
     if (other === undefined) continue;
     fail("CLI_FOLDER_CONFLICT", {
-      what: `Service "${keyOf(ref)}" belongs to the folder "${other.name}"`,
+      what: `Service "${serviceKey(ref)}" belongs to the folder "${other.name}"`,
       where: { position },
       why: "Two folders would undo each other's changes",
       fix:
@@ -105,22 +105,22 @@ function refuseOthers(wanted: readonly WantedService[], others: readonly FolderV
 
 /** Reads each template once, even if several services use it. */
 async function readSources(
-  it: Surroundings,
+  env: Surroundings,
   client: Client,
-  wanted: readonly WantedService[],
+  wanted: readonly DesiredService[],
 ): Promise<ReadonlyMap<string, SourceUpload>> {
   const sources = new Map<string, SourceUpload>();
   for (const { template, isRegistered } of wanted) {
     if (isRegistered || sources.has(template)) continue;
-    const source = await uploadTemplate(it, template);
-    await sendAhead(it, client, source);
+    const source = await uploadTemplate(env, template);
+    await sendPreUploads(env, client, source);
     sources.set(template, source);
   }
   return sources;
 }
 
-function requestOf(
-  { ref, template, inputs, scale, isRegistered }: WantedService,
+function deployRequest(
+  { ref, template, inputs, scale, isRegistered }: DesiredService,
   source: SourceUpload | undefined,
 ): SourcedRequest {
   if (isRegistered || !source) {
@@ -136,12 +136,12 @@ function requestOf(
 async function planOne(
   client: Client,
   { ref, body, source }: SourcedRequest,
-  { wanted, problems }: { readonly wanted: WantedService; readonly problems: Problem[] },
+  { wanted, problems }: { readonly wanted: DesiredService; readonly problems: Problem[] },
 ): Promise<PlanView | undefined> {
   const path = { namespace: ref.namespace, name: ref.service };
   const add = (found: readonly Problem[]) => {
-    for (const each of found.map((one) => source?.atHome(one) ?? one)) {
-      const what = `${keyOf(ref)}: ${each.what}`;
+    for (const each of found.map((one) => source?.toLocalPaths(one) ?? one)) {
+      const what = `${serviceKey(ref)}: ${each.what}`;
       const position = each.where?.position ?? wanted.position;
       problems.push({ ...each, what, where: { ...each.where, position } });
     }
@@ -152,14 +152,14 @@ async function planOne(
     if (!plan.isUpToDate) add(plan.problems);
     return plan;
   } catch (error) {
-    const found = toProblems(error, `plan service "${keyOf(ref)}"`);
+    const found = toProblems(error, `plan service "${serviceKey(ref)}"`);
     if (/^(API|STATE)_|^AGENT_ISOLATED$/.test(found[0].code)) throw error;
     add(found);
   }
 }
 
 /** Describes the drift of a service: the deploy requests made since the folder was last applied. */
-async function changesSince(
+async function describeDrift(
   client: Client,
   ref: ServiceRef,
   { left, now }: { readonly left: string | undefined; readonly now: { readonly changed: string } },

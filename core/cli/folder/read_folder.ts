@@ -19,7 +19,7 @@ import type { Surroundings } from "../surroundings.ts";
 import { readYamlFile } from "../yaml_file.ts";
 
 /** The desired state of one service, as described in a `services.yaml`. */
-export interface WantedService {
+export interface DesiredService {
   readonly ref: ServiceRef;
   /** A path, a URL, or the name of a registered template. */
   readonly template: string;
@@ -31,11 +31,11 @@ export interface WantedService {
   readonly file: string;
 }
 
-export interface WantedFolder {
+export interface DesiredFolder {
   /** Identifies the folder in the cluster, which records the services that each folder owns. */
   readonly name: string;
   /** In the order of the files, and of the entries within each file. */
-  readonly services: readonly WantedService[];
+  readonly services: readonly DesiredService[];
 }
 
 const fileName = "services.yaml";
@@ -44,28 +44,28 @@ const fileName = "services.yaml";
 const foldersMax = 10_000;
 
 /** Reads every `services.yaml` in a folder and its subfolders. Throws all problems together. */
-export async function readWanted(it: Surroundings, path: string): Promise<WantedFolder> {
+export async function readDesiredFolder(env: Surroundings, path: string): Promise<DesiredFolder> {
   const top = normalPath(joinPath(path, fileName));
-  if ((await it.files.stat(top))?.kind !== "file") {
+  if ((await env.files.stat(top))?.kind !== "file") {
     fail("CLI_FILE", {
       what: `Cannot apply "${path}": it is not a folder with a file ${fileName}`,
       fix: `Write ${top}, such as: { name: home, services: { shop: { template: shop.yaml } } }`,
     });
   }
-  const reader = new FolderReader(it, parentOf(top));
-  for (const file of await filesBelow(it, parentOf(top))) await reader.read(file, file === top);
+  const reader = new FolderReader(env, parentOf(top));
+  for (const file of await filesBelow(env, parentOf(top))) await reader.read(file, file === top);
   if (reader.problems.length > 0) throw new ProblemsError(reader.problems);
   return { name: reader.name, services: [...reader.services.values()] };
 }
 
-async function filesBelow(it: Surroundings, path: string): Promise<string[]> {
+async function filesBelow(env: Surroundings, path: string): Promise<string[]> {
   const found: string[] = [];
   const folders = [path];
   for (const folder of folders) {
-    for (const name of (await it.files.list(folder || ".")).toSorted()) {
+    for (const name of (await env.files.list(folder || ".")).toSorted()) {
       if (name.startsWith(".")) continue;
       const child = normalPath(joinPath(folder, name));
-      const kind = (await it.files.stat(child))?.kind;
+      const kind = (await env.files.stat(child))?.kind;
       if (kind === "directory") folders.push(child);
       else if (kind === "file" && name === fileName) found.push(child);
     }
@@ -81,22 +81,22 @@ async function filesBelow(it: Surroundings, path: string): Promise<string[]> {
 
 class FolderReader {
   name = "";
-  readonly services = new Map<string, WantedService>();
+  readonly services = new Map<string, DesiredService>();
   readonly problems: Problem[] = [];
-  readonly #it: Surroundings;
+  readonly #env: Surroundings;
   readonly #folder: string;
 
-  constructor(it: Surroundings, folder: string) {
+  constructor(env: Surroundings, folder: string) {
     this.#folder = folder;
-    this.#it = it;
+    this.#env = env;
   }
 
   async read(file: string, isTop: boolean): Promise<void> {
-    const root = await readYamlFile(this.#it, file, { what: `Cannot read "${file}"` });
+    const root = await readYamlFile(this.#env, file, { what: `Cannot read "${file}"` });
     // Reject an empty file: it may be half-written, and must not cause all services to be deleted.
     if (root?.kind !== "map") {
       const position = root ? positionOf(root) : { file, line: 1, column: 1 };
-      return this.#refuse(position, `"${file}" is not a map`, "Begin it with: services:");
+      return this.#addProblem(position, `"${file}" is not a map`, "Begin it with: services:");
     }
     if (!isTop && root.get("tosca_definitions_version")) return; // a TOSCA template that happens to be named services.yaml
     this.#checkKeys(root, [...isTop ? ["name"] : [], "namespace", "services"]);
@@ -121,27 +121,27 @@ class FolderReader {
     const other = this.services.get(name);
     if (other) {
       const fix = `Remove it here, or at ${formatPosition(other.position)}`;
-      return this.#refuse(position, `Service "${name}" is described twice`, fix);
+      return this.#addProblem(position, `Service "${name}" is described twice`, fix);
     }
     this.#checkKeys(described, ["template", "inputs", "scale"]);
     const written = described.get("template");
     const word = written && stringOf(written);
     if (!word) {
       const fix = "Add template: with a file, a folder, or the name of a registered template";
-      return this.#refuse(position, `Service "${name}" has no template`, fix);
+      return this.#addProblem(position, `Service "${name}" has no template`, fix);
     }
-    const isWhole = isUrl(word) || word.startsWith("/");
-    const path = isWhole ? word : normalPath(joinPath(parentOf(file), word)) || ".";
-    const isThere = isUrl(word) || await this.#it.files.stat(path) !== undefined;
-    if (!isThere && /\/|\.ya?ml$/.test(word)) {
+    const isAbsolute = isUrl(word) || word.startsWith("/");
+    const path = isAbsolute ? word : normalPath(joinPath(parentOf(file), word)) || ".";
+    const exists = isUrl(word) || await this.#env.files.stat(path) !== undefined;
+    if (!exists && /\/|\.ya?ml$/.test(word)) {
       const fix = `Write the path as seen from ${file}`;
-      return this.#refuse(positionOf(written), `There is no file or folder "${path}"`, fix);
+      return this.#addProblem(positionOf(written), `There is no file or folder "${path}"`, fix);
     }
     const inputs = described.get("inputs");
     this.services.set(name, {
       ref,
-      template: isThere ? path : word,
-      isRegistered: !isThere,
+      template: exists ? path : word,
+      isRegistered: !exists,
       inputs: inputs && this.#map(inputs, "inputs") ? toJson(inputs) as JsonObject : {},
       scale: this.#scale(described.get("scale")),
       position,
@@ -154,7 +154,7 @@ class FolderReader {
     if (written) return this.#label(written, "name");
     const fix =
       "Add a line such as name: home. By it the cluster knows the services of this folder";
-    this.#refuse(positionOf(root), "The folder has no name", fix);
+    this.#addProblem(positionOf(root), "The folder has no name", fix);
     return "";
   }
 
@@ -163,7 +163,7 @@ class FolderReader {
     for (const { key, value } of (written && this.#map(written, "scale"))?.entries ?? []) {
       const count = value.kind === "scalar" ? value.value : undefined;
       if (typeof count === "bigint" && count >= 0) scale[String(toJson(key))] = Number(count);
-      else {this.#refuse(
+      else {this.#addProblem(
           positionOf(value),
           "Invalid number of instances",
           "Use NODE: COUNT, as web: 3",
@@ -176,13 +176,13 @@ class FolderReader {
   #map(node: YamlNode, name: string): YamlMap | undefined {
     if (node.kind === "map") return node;
     const fix = "Write NAME: VALUE on each line below it, or {} for none";
-    this.#refuse(positionOf(node.site ?? node), `"${name}" is not a map`, fix);
+    this.#addProblem(positionOf(node.site ?? node), `"${name}" is not a map`, fix);
   }
 
   #label(node: YamlNode, what: string): string {
     const text = stringOf(node) ?? "";
     if (!isDnsLabel(text)) {
-      this.#refuse(
+      this.#addProblem(
         positionOf(node),
         `Invalid ${what}`,
         "Use lower-case letters, digits and dashes",
@@ -196,11 +196,11 @@ class FolderReader {
       const name = stringOf(key) ?? "";
       if (known.includes(name)) continue;
       const fix = didYouMean(name, known) ?? `Use one of: ${known.join(", ")}`;
-      this.#refuse(positionOf(key), `Unknown key "${name}"`, fix);
+      this.#addProblem(positionOf(key), `Unknown key "${name}"`, fix);
     }
   }
 
-  #refuse(position: SourcePosition, what: string, fix: string): void {
+  #addProblem(position: SourcePosition, what: string, fix: string): void {
     this.problems.push(problem("CLI_FILE", { what, where: { position }, fix }));
   }
 }

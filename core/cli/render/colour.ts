@@ -15,8 +15,8 @@ const codes: Readonly<Record<Style, number>> = {
 export type Paint = (style: Style, text: string) => string;
 
 /** Returns the `Paint` for an output. Colour is used only on a terminal, and never with NO_COLOR (no-color.org). */
-export function painter(it: Surroundings, output: TextOutput): Paint {
-  const isColoured = output.isTerminal && !it.env("NO_COLOR") && it.env("TERM") !== "dumb";
+export function painter(env: Surroundings, output: TextOutput): Paint {
+  const isColoured = output.isTerminal && !env.env("NO_COLOR") && env.env("TERM") !== "dumb";
   return isColoured
     ? (style, text) => `\x1b[${codes[style]}m${text}\x1b[0m`
     : (_style, text) => text;

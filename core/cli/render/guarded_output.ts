@@ -3,7 +3,7 @@ import type { TextOutput } from "../surroundings.ts";
 
 /** ANSI colour and style sequences. They are safe to pass through, because they do not move the cursor. */
 // deno-lint-ignore no-control-regex -- it begins with one
-const dress = /(\x1b\[[\d;]{0,32}m)/;
+const styleSequence = /(\x1b\[[\d;]{0,32}m)/;
 
 /**
  * Wraps a terminal output so that control sequences, except colours, are shown escaped. Names, logs and messages come
@@ -18,11 +18,11 @@ export function guardedOutput(output: TextOutput): TextOutput {
     columns: () => output.columns(),
     rows: () => output.rows(),
     writeBytes: (bytes) => output.writeBytes(bytes),
-    write: (text) => output.write(shownText(text)),
+    write: (text) => output.write(escapeControls(text)),
   };
 }
 
-function shownText(text: string): string {
-  return text.replaceAll("\r\n", "\n").split(dress)
+function escapeControls(text: string): string {
+  return text.replaceAll("\r\n", "\n").split(styleSequence)
     .map((part, at) => at % 2 === 1 ? part : visibleText(part)).join("");
 }

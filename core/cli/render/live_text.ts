@@ -1,5 +1,5 @@
 import type { Surroundings } from "../surroundings.ts";
-import { columnsOf } from "./columns.ts";
+import { lineWidth } from "./columns.ts";
 import { widthOf } from "./fit_widths.ts";
 
 // deno-lint-ignore no-control-regex -- colours begin with one
@@ -7,23 +7,23 @@ const colour = /\x1b\[[\d;]*m/g;
 
 /** A block of terminal text that is redrawn in place when it changes. Earlier output stays above the block. */
 export class LiveText {
-  readonly #it: Surroundings;
+  readonly #env: Surroundings;
   #drawn: readonly string[] = [];
 
-  constructor(it: Surroundings) {
-    this.#it = it;
+  constructor(env: Surroundings) {
+    this.#env = env;
   }
 
   /** Whether the whole text fits on the screen. */
   fits(text: string): boolean {
-    const { stdout } = this.#it;
-    return heightOf(linesOf(text), columnsOf(this.#it, stdout)) <= stdout.rows() - 1;
+    const { stdout } = this.#env;
+    return heightOf(linesOf(text), lineWidth(this.#env, stdout)) <= stdout.rows() - 1;
   }
 
   show(text: string): void {
-    const { stdout } = this.#it;
-    const columns = columnsOf(this.#it, stdout);
-    const lines = fitted(linesOf(text), columns, stdout.rows() - 1);
+    const { stdout } = this.#env;
+    const columns = lineWidth(this.#env, stdout);
+    const lines = truncate(linesOf(text), columns, stdout.rows() - 1);
     if (lines.join("\n") === this.#drawn.join("\n")) return;
     // Recompute the height, because a terminal that was narrowed has rewrapped its lines.
     const up = heightOf(this.#drawn, columns);
@@ -39,7 +39,7 @@ function linesOf(text: string): readonly string[] {
 }
 
 /** Truncates lines to the terminal's height, and ends with the number of omitted lines. */
-function fitted(lines: readonly string[], columns: number, rows: number): readonly string[] {
+function truncate(lines: readonly string[], columns: number, rows: number): readonly string[] {
   if (heightOf(lines, columns) <= rows) return lines;
   let shown = lines.length - 1;
   while (shown > 1 && heightOf(lines.slice(0, shown), columns) >= rows) shown--;

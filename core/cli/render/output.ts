@@ -14,56 +14,56 @@ export interface Listing<Row> {
   /** The plural noun for the message "There are no …", such as `services`. */
   readonly plural: string;
   /** A hint on how to create the first row, shown if the list is empty. */
-  readonly first?: string;
+  readonly emptyHint?: string;
   readonly columns: readonly Column<Row>[];
   /** The row's name, which `-o name` prints and other commands accept. */
   readonly name: (row: Row) => string;
   /** A unique key for the row, if the name is not unique. */
   readonly key?: (row: Row) => string;
   /** The fields that piped `--watch` output compares to detect a change. Defaults to the whole row. */
-  readonly steady?: (row: Row) => unknown;
+  readonly comparable?: (row: Row) => unknown;
   /** Treat the rows as a log: show the newest rows, and do not report dropped rows as deleted. */
   readonly isLog?: boolean;
 }
 
 /** Prints rows in the `-o` format. The message for an empty table goes to stderr, so that scripts get empty output. */
 export async function printRows<Row>(
-  it: Surroundings,
+  env: Surroundings,
   format: OutputFormat,
   rows: readonly Row[],
   listing: Listing<Row>,
 ): Promise<void> {
-  if (format === "json" || format === "yaml") return await printData(it, format, rows);
+  if (format === "json" || format === "yaml") return await printData(env, format, rows);
   if (format === "name") {
-    it.stdout.write(rows.map((row) => `${listing.name(row)}\n`).join(""));
+    env.stdout.write(rows.map((row) => `${listing.name(row)}\n`).join(""));
     return;
   }
   if (rows.length === 0) {
-    const first = listing.first === undefined ? "" : `. ${listing.first}`;
-    it.stderr.write(`There are no ${listing.plural}${first}\n`);
+    const first = listing.emptyHint === undefined ? "" : `. ${listing.emptyHint}`;
+    env.stderr.write(`There are no ${listing.plural}${first}\n`);
     return;
   }
-  it.stdout.write(tableOf(it, format, rows, listing));
+  env.stdout.write(formatListing(env, format, rows, listing));
 }
 
 /** Formats rows as a table that fits stdout. */
-export function tableOf<Row>(
-  it: Surroundings,
+export function formatListing<Row>(
+  env: Surroundings,
   format: "table" | "wide",
   rows: readonly Row[],
   listing: Listing<Row>,
 ): string {
   const columns = listing.columns.filter((column) => format === "wide" || !column.wide);
-  return table(rows, columns, painter(it, it.stdout), tableColumnsMax(it));
+  return table(rows, columns, painter(env, env.stdout), tableColumnsMax(env));
 }
 
 /** Prints a value as JSON or YAML. */
 export async function printData(
-  it: Surroundings,
+  env: Surroundings,
   format: "json" | "yaml",
   value: unknown,
 ): Promise<void> {
-  if (format === "json") return it.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
+  if (format === "json") return env.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
   const { writeYaml } = await import("../../yaml/mod.ts");
-  it.stdout.write(writeYaml(JSON.parse(JSON.stringify(value)) as Json));
+  env.stdout.write(writeYaml(JSON.parse(JSON.stringify(value)) as Json));
 }

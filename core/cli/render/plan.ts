@@ -32,7 +32,7 @@ export function formatPlan(
       : `Plan for "${name}", from generation ${plan.service.baseGeneration}`,
     "",
     ...formatChanges(plan.service.changes, paint),
-    ...formatAway(plan.service.changes, paint),
+    ...formatDowntime(plan.service.changes, paint),
   ];
   for (const host of plan.hosts) lines.push("", ...formatHost(host, paint, isWide));
   return lines.map((line) => `${line.trimEnd()}\n`).join("");
@@ -51,7 +51,7 @@ export function formatChanges(changes: readonly Change[], paint: Paint): string[
 }
 
 /** Warns about downtime: nodes whose only instance, or all of whose instances, restart or move. */
-function formatAway(changes: readonly Change[], paint: Paint): string[] {
+function formatDowntime(changes: readonly Change[], paint: Paint): string[] {
   const lines = changes.filter(({ away }) => away === "only").map(({ id, change }) =>
     `${id} is the only instance: it is down while it ${change === "move" ? "moves" : "restarts"}`
   );
@@ -76,7 +76,9 @@ function formatHost(host: HostPlan, paint: Paint, isWide: boolean): string[] {
     const pad = " ".repeat(numberWidth + 4);
     lines.push(
       "",
-      `  ${number} ${paint("bold", capital(step.why))}${paint("dim", waitsOf(step, host))}`,
+      `  ${number} ${paint("bold", capitalize(step.why))}${
+        paint("dim", formatCondition(step, host))
+      }`,
       ...(isWide && formatChangedFile(step, paint) || formatEffect(step)).map((line) => pad + line),
     );
   });
@@ -85,7 +87,7 @@ function formatHost(host: HostPlan, paint: Paint, isWide: boolean): string[] {
   return lines;
 }
 
-function waitsOf(step: Step, host: HostPlan): string {
+function formatCondition(step: Step, host: HostPlan): string {
   if (step.sole !== undefined) return ", if nothing else uses it";
   if (!step.gate) return "";
   const waits = host.waits.filter((wait) => wait.item === step.item && wait.gate === step.gate);
@@ -126,6 +128,6 @@ export function formatEffect({ do: effect }: Pick<Step, "do">): string[] {
   return [...texts, ...(text ?? "").replace(/\n$/, "").split("\n").map((line) => `  | ${line}`)];
 }
 
-function capital(text: string): string {
+function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -8,18 +8,18 @@ const shownBytesMax = 8 * 1024 * 1024;
 
 /** Prints problems to stderr, each with its source excerpt, reason and fix. */
 export async function printProblems(
-  it: Surroundings,
+  env: Surroundings,
   problems: readonly Problem[],
 ): Promise<void> {
-  const paint = painter(it, it.stderr);
+  const paint = painter(env, env.stderr);
   const sources = new Map<string, string[] | undefined>();
   for (const problem of problems.slice(0, problemsMax)) {
     const file = problem.where?.position?.file;
-    if (file && !sources.has(file)) sources.set(file, await readLines(it, file));
-    it.stderr.write(formatProblem(problem, paint, sources.get(file ?? "")));
+    if (file && !sources.has(file)) sources.set(file, await readLines(env, file));
+    env.stderr.write(formatProblem(problem, paint, sources.get(file ?? "")));
   }
   const rest = problems.length - problemsMax;
-  if (rest > 0) it.stderr.write(`… and ${rest} more\n`);
+  if (rest > 0) env.stderr.write(`… and ${rest} more\n`);
 }
 
 /**
@@ -32,18 +32,20 @@ export async function printProblems(
  *       why:  Node type "Process" requires it
  *       fix:  Assign "port" in properties
  */
-export function formatProblem(it: Problem, paint: Paint, source?: readonly string[]): string {
-  const style = it.severity === "warning" ? "yellow" : "red";
-  const head = it.where ? `${formatWhere(it.where)}: ` : "";
-  const lines = [paint("bold", head) + paint(style, it.code)];
-  if (it.severity === "warning") lines[0] += " (warning)";
-  if (source && it.where?.position) lines.push(...excerpt(it.where.position, source, paint, style));
-  lines.push(`  ${paint("dim", "what:")} ${indented(it.what)}`);
-  if (it.why) lines.push(`  ${paint("dim", "why:")}  ${indented(it.why)}`);
-  if (it.fix) lines.push(`  ${paint("dim", "fix:")}  ${indented(it.fix)}`);
+export function formatProblem(problem: Problem, paint: Paint, source?: readonly string[]): string {
+  const style = problem.severity === "warning" ? "yellow" : "red";
+  const head = problem.where ? `${formatWhere(problem.where)}: ` : "";
+  const lines = [paint("bold", head) + paint(style, problem.code)];
+  if (problem.severity === "warning") lines[0] += " (warning)";
+  if (source && problem.where?.position) {
+    lines.push(...excerpt(problem.where.position, source, paint, style));
+  }
+  lines.push(`  ${paint("dim", "what:")} ${indented(problem.what)}`);
+  if (problem.why) lines.push(`  ${paint("dim", "why:")}  ${indented(problem.why)}`);
+  if (problem.fix) lines.push(`  ${paint("dim", "fix:")}  ${indented(problem.fix)}`);
   const text = lines.map((line) => `${line}\n`).join("");
-  if (!it.cause) return text;
-  const cause = formatProblem(it.cause, paint).trimEnd().split("\n");
+  if (!problem.cause) return text;
+  const cause = formatProblem(problem.cause, paint).trimEnd().split("\n");
   return text + cause.map((line) => `    ${line}\n`).join("");
 }
 
@@ -74,10 +76,10 @@ function indented(text: string): string {
   return text.replaceAll("\n", "\n        ");
 }
 
-async function readLines(it: Surroundings, file: string): Promise<string[] | undefined> {
+async function readLines(env: Surroundings, file: string): Promise<string[] | undefined> {
   try {
-    if (((await it.files.stat(file))?.sizeBytes ?? 0) > shownBytesMax) return undefined;
-    return new TextDecoder().decode(await it.files.read(file)).split(/\r\n|\r|\n/);
+    if (((await env.files.stat(file))?.sizeBytes ?? 0) > shownBytesMax) return undefined;
+    return new TextDecoder().decode(await env.files.read(file)).split(/\r\n|\r|\n/);
   } catch {
     return undefined; // the problem is printed without an excerpt
   }

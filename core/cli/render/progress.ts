@@ -6,35 +6,35 @@ import { painter } from "./colour.ts";
 /**
  * The escape sequence that clears the current line. It is written as bytes, because `write` escapes control sequences.
  */
-const cleared = new TextEncoder().encode("\r\x1b[K");
+const clearLine = new TextEncoder().encode("\r\x1b[K");
 
 /** Shows progress on stderr: one line that is redrawn on a terminal, or one line per update in a pipe. */
 export class ProgressView {
-  readonly #it: Surroundings;
+  readonly #env: Surroundings;
   #isDrawn = false;
 
-  constructor(it: Surroundings) {
-    this.#it = it;
+  constructor(env: Surroundings) {
+    this.#env = env;
   }
 
   show(progress: Progress): void {
-    const { stderr } = this.#it;
+    const { stderr } = this.#env;
     const { kind, done, total, message } = progress;
     const text = visibleLine(kind === "step" ? `[${done}/${total}] ${message}` : message);
     if (!stderr.isTerminal) {
       stderr.write(`${text}\n`);
       return;
     }
-    const paint = painter(this.#it, stderr);
+    const paint = painter(this.#env, stderr);
     const line = [...text].slice(0, Math.max(20, stderr.columns() - 1)).join("");
-    stderr.writeBytes(cleared);
+    stderr.writeBytes(clearLine);
     stderr.write(paint("dim", line));
     this.#isDrawn = true;
   }
 
   /** Erases the progress line, so that further output starts on an empty line. */
   clear(): void {
-    if (this.#isDrawn) this.#it.stderr.writeBytes(cleared);
+    if (this.#isDrawn) this.#env.stderr.writeBytes(clearLine);
     this.#isDrawn = false;
   }
 }

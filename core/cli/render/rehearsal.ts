@@ -19,23 +19,25 @@ export function formatRehearsal(
   const tableOf = <Of>(rows: readonly Of[], columns: readonly Column<Of>[]) =>
     table(rows, columns, paint, columnsMax - indent.length).replaceAll(/^(?=.)/gm, indent);
   const { instances, hosts } = view;
-  const rows = instances.length === 0 ? "" : `\n${tableOf(instances, columnsOf(instances))}`;
-  return `${title}\n${rows}${sumOf(view)}\n${dependentsOf(instances, paint)}` +
+  const rows = instances.length === 0 ? "" : `\n${tableOf(instances, instanceColumns(instances))}`;
+  return `${title}\n${rows}${formatSummary(view)}\n${formatDependents(instances, paint)}` +
     `\n${tableOf(hosts, hostColumns)}`;
 }
 
 /** Whether an instance cannot be placed, or might not be. */
-export function isWaiting({ fate }: Pick<Row, "fate">): boolean {
+export function isUnplaced({ fate }: Pick<Row, "fate">): boolean {
   return fate === "waits";
 }
 
-export function formatAway({ awayMs, from }: Pick<Row, "awayMs" | "from">): string {
+export function formatDowntime({ awayMs, from }: Pick<Row, "awayMs" | "from">): string {
   if (from === undefined) return "";
   if (awayMs === undefined) return `until ${from} is back`;
   return awayMs === 0 ? "0s" : formatDurationMs(awayMs);
 }
 
-export function titleOf({ lose = [], drain = [], add = [], service }: RehearsalRequest): string {
+export function rehearsalTitle(
+  { lose = [], drain = [], add = [], service }: RehearsalRequest,
+): string {
   const were = (hosts: readonly string[], done: string) => {
     if (hosts.length === 0) return [];
     const names = hosts.map((each) => `"${each}"`).join(" and ");
@@ -51,14 +53,14 @@ export function titleOf({ lose = [], drain = [], add = [], service }: RehearsalR
   return `If ${parts.length > 0 ? `${parts.join(", ")} and ` : ""}${last}. Nothing is changed`;
 }
 
-function columnsOf(rows: readonly Row[]): readonly Column<Row>[] {
+function instanceColumns(rows: readonly Row[]): readonly Column<Row>[] {
   const isOne = new Set(rows.flatMap(({ from }) => from ?? [])).size <= 1;
   return [
     { title: "SERVICE", of: ({ ref }) => formatServiceRef(ref) },
     { title: "INSTANCE", of: ({ instance }) => instance },
     { title: "FROM", sparse: true, of: ({ from }) => isOne ? "" : from ?? "" },
     { title: "TO", of: (row) => [...row.to, ...isUnsure(row) ? ["none"] : []].join(" or ") },
-    { title: "AWAY", of: formatAway },
+    { title: "AWAY", of: formatDowntime },
     { title: "WHY", of: ({ why }) => why },
   ];
 }
@@ -67,7 +69,7 @@ function isUnsure({ to, fate }: Row): boolean {
   return to.length > 0 && fate !== "moves";
 }
 
-function sumOf({ instances, shortages }: RehearsalView): string {
+function formatSummary({ instances, shortages }: RehearsalView): string {
   if (instances.length === 0) return "No instance would move";
   const count = (fate: Row["fate"]) => instances.filter((each) => each.fate === fate).length;
   const starting = instances.filter(({ fate, from }) => fate === "moves" && !from).length;
@@ -82,13 +84,13 @@ function sumOf({ instances, shortages }: RehearsalView): string {
     `${number}${at > 0 ? "" : number === 1 ? " instance" : " instances"} ${fate}`
   );
   const would = shortages.map((each) =>
-    `. ${roomText(each)} more on ${each.host} would do for "${formatServiceRef(each.ref)}"`
+    `. ${formatShortage(each)} more on ${each.host} would do for "${formatServiceRef(each.ref)}"`
   );
   return `${parts.join("; ")}${would.join("")}`;
 }
 
 /** Returns a line for each node with downtime that other nodes depend on. */
-function dependentsOf(instances: readonly Row[], paint: Paint): string {
+function formatDependents(instances: readonly Row[], paint: Paint): string {
   const lines = instances.flatMap(({ ref, instance, dependents = [] }) => {
     if (dependents.length === 0) return [];
     const names = dependents.map(({ ref, node }) => `${formatServiceRef(ref)}/${node}`);
@@ -101,7 +103,7 @@ function dependentsOf(instances: readonly Row[], paint: Paint): string {
   return lines.map((line) => `${paint("yellow", line)}\n`).join("");
 }
 
-function roomText({ cpus, memoryBytes }: RehearsalView["shortages"][number]): string {
+function formatShortage({ cpus, memoryBytes }: RehearsalView["shortages"][number]): string {
   const amount = round(cpus);
   return [
     ...cpus > 0 ? [`${amount} ${amount === 1 ? "processor" : "processors"}`] : [],

@@ -49,14 +49,14 @@ export function formatCells(
   widths: readonly number[],
   paint: Paint,
 ): string {
-  return cells.map((row) => formatRow(row, widths, (text, whole) => dressed(text, whole, paint)))
+  return cells.map((row) => formatRow(row, widths, (text, whole) => styled(text, whole, paint)))
     .join("");
 }
 
 function formatRow(
   row: readonly string[],
   widths: readonly number[],
-  dress: (text: string, whole: string) => string,
+  applyStyle: (text: string, whole: string) => string,
 ): string {
   const wrapped = row.map((text, at) => wrapCell(text, widths[at]));
   const height = Math.max(...wrapped.map((lines) => lines.length));
@@ -64,7 +64,7 @@ function formatRow(
     const shown = wrapped.map((lines, at) => {
       const text = lines[line] ?? "";
       const rest = widths[at] - widthOf(text);
-      return (text && dress(text, row[at])) + " ".repeat(Math.max(0, rest));
+      return (text && applyStyle(text, row[at])) + " ".repeat(Math.max(0, rest));
     });
     return `${shown.join(gap).trimEnd()}\n`;
   }).join("");
@@ -83,13 +83,13 @@ function blocks(
       if (text === "-") return "";
       const pad = " ".repeat(width - widthOf(titles[at]));
       const lines = wrapCell(text, Math.max(1, columnsMax - indent.length))
-        .map((line) => `${dressed(line, text, paint)}\n`);
+        .map((line) => `${styled(line, text, paint)}\n`);
       return `${paint("bold", titles[at])}${pad}${gap}${lines.join(indent)}`;
     }).join("")
   ).join("\n");
 }
 
-function dressed(text: string, whole: string, paint: Paint): string {
+function styled(text: string, whole: string, paint: Paint): string {
   const style = styleOf(whole);
   return style ? paint(style, text) : text;
 }

@@ -15,7 +15,7 @@ export function soon(at: string, nowMs: number): string {
 }
 
 /** Formats an RFC 3339 date or timestamp as `17 January`. The year is added if it is not the current year. */
-export function dayOf(at: string, nowMs: number): string {
+export function formatDay(at: string, nowMs: number): string {
   const date = new Date(at);
   if (Number.isNaN(date.getTime())) return at;
   const isThisYear = date.getUTCFullYear() === new Date(nowMs).getUTCFullYear();

@@ -31,7 +31,9 @@ export function formatType(type: TypeDetail, paint: Paint, isWide: boolean): str
     ),
     section(
       "Requirements",
-      type.requirements.map((each) => [each.name, sentences(wantOf(each), each.description)]),
+      type.requirements.map((
+        each,
+      ) => [each.name, sentences(describeRequirement(each), each.description)]),
     ),
     section("Operations", operations),
     example ? `\n${paint("bold", "Example")}\n${indented(example)}` : "",
@@ -43,12 +45,14 @@ export function formatType(type: TypeDetail, paint: Paint, isWide: boolean): str
 }
 
 function valueRow(value: ValueDefinition, isWide: boolean): Row {
-  const { name, type, required, default: standard, fixed, constraints, description } = value;
+  const { name, type, required, default: defaultValue, fixed, constraints, description } = value;
   const facts = [
     type,
     ...(required ? ["required"] : []),
     ...(fixed !== undefined ? [`always ${shown(fixed)}`] : []),
-    ...(standard !== undefined && fixed === undefined ? [`default ${shown(standard)}`] : []),
+    ...(defaultValue !== undefined && fixed === undefined
+      ? [`default ${shown(defaultValue)}`]
+      : []),
     ...constraints,
   ];
   const text = isWide ? description : description?.split(/(?<=[.]) /, 1)[0];
@@ -56,7 +60,7 @@ function valueRow(value: ValueDefinition, isWide: boolean): Row {
 }
 
 /** Describes a requirement's target, relationship and count, such as `Port, by Reserves, at least 1`. */
-function wantOf(
+function describeRequirement(
   { node, capability, relationship, min, max }: TypeDetail["requirements"][number],
 ): string {
   const target = node ?? (capability ? `any node with ${capability}` : "any node");

@@ -1,9 +1,9 @@
 import { equal } from "node:assert/strict";
 import { Float } from "../../base/mod.ts";
 import { Call, Scalar, type Value } from "../../clout/mod.ts";
-import { showValue } from "./values.ts";
+import { formatToscaValue } from "./values.ts";
 
-Deno.test("showValue() formats values in template syntax", () => {
+Deno.test("formatToscaValue() formats values in template syntax", () => {
   const cases: readonly (readonly [Value, string])[] = [
     ['a "b"', '"a \\"b\\""'],
     [5n, "5"],
@@ -13,6 +13,6 @@ Deno.test("showValue() formats values in template syntax", () => {
     [[1n, "x", []], '[1, "x", []]'],
     [new Map<string, Value>([["a", true], ["b", new Map()]]), '{ "a": true, "b": {} }'],
   ];
-  for (const [value, text] of cases) equal(showValue(value), text);
-  equal(showValue(new Call("f", [1n])).includes("f"), true);
+  for (const [value, text] of cases) equal(formatToscaValue(value), text);
+  equal(formatToscaValue(new Call("f", [1n])).includes("f"), true);
 });

@@ -18,20 +18,20 @@ function wrapLine(line: string, columns: number): string[] {
     const text = line.slice(indent);
     // Do not break inside square brackets.
     return /^(khutulun|\$) /.test(text)
-      ? hanging(text.match(/\[[^\]]*\]\S*|\S+/g)!, indent, indent + 4, columns)
-      : hanging(text.split(" "), indent, indent, columns);
+      ? fillLines(text.match(/\[[^\]]*\]\S*|\S+/g)!, indent, indent + 4, columns)
+      : fillLines(text.split(" "), indent, indent, columns);
   }
   const rest = line.slice(row.length).split(" ");
   if (columns - row.length >= besideMin) {
-    const [head, ...tail] = hanging(rest, row.length, row.length, columns);
+    const [head, ...tail] = fillLines(rest, row.length, row.length, columns);
     return [row + head.slice(row.length), ...tail];
   }
   const below = indent + indentBelow;
-  return [first.trimEnd(), ...hanging(rest, below, below, columns)];
+  return [first.trimEnd(), ...fillLines(rest, below, below, columns)];
 }
 
 /** Wraps words into lines, indenting the first line by `first` and the others by `next`. Words are never broken. */
-function hanging(
+function fillLines(
   words: readonly string[],
   first: number,
   next: number,

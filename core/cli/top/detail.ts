@@ -1,11 +1,11 @@
 import { type ServiceRef, visibleLine } from "../../base/mod.ts";
 import { type CauseView, type Client, toProblems } from "../../api/mod.ts";
-import { askWhy, explain } from "../commands/why.ts";
+import { fetchExplanation, formatExplanation } from "../commands/why.ts";
 import { wrapText } from "../render/wrap.ts";
 import type { TopRow } from "./rows.ts";
 
 /** Returns the detail view of a row: the output of `why`, or the problem's own text if it concerns no instance. */
-export async function detailOf(
+export async function fetchDetail(
   client: Client,
   row: TopRow,
   columns: number,
@@ -16,10 +16,13 @@ export async function detailOf(
 
 async function linesOf(client: Client, row: TopRow): Promise<readonly string[]> {
   const subject = subjectOf(row);
-  if (subject === undefined) return "cause" in row ? tellCause(row.cause) : [];
+  if (subject === undefined) return "cause" in row ? formatCause(row.cause) : [];
   try {
     const { name, ref: { namespace } } = subject;
-    return explain(await askWhy(client, namespace, name), (_style, text) => text);
+    return formatExplanation(
+      await fetchExplanation(client, namespace, name),
+      (_style, text) => text,
+    );
   } catch (error) {
     const [{ code, fix, what, why }] = toProblems(error, "explain it");
     if (code.startsWith("API_")) throw error;
@@ -35,7 +38,7 @@ function subjectOf(
   return first && { ref: first.ref, name: `${first.ref.service}/${first.id}` };
 }
 
-function tellCause({ command, fix, reason, title }: CauseView): string[] {
+function formatCause({ command, fix, reason, title }: CauseView): string[] {
   return [
     title,
     `  ${reason}`,

@@ -4,8 +4,8 @@ import type { Paint, Style } from "../render/colour.ts";
 import { styleOf } from "../render/colour.ts";
 import { ago } from "../render/times.ts";
 import { drawLine, inColumns, type Line } from "./line.ts";
-import { choices, rowsOf, type ServiceRow, type TopRows } from "./rows.ts";
-import { chosenAt, type TopView } from "./view.ts";
+import { rowsOf, selectableRows, type ServiceRow, type TopRows } from "./rows.ts";
+import { selectedIndex, type TopView } from "./view.ts";
 
 export interface Scene {
   readonly board: BoardView;
@@ -92,7 +92,7 @@ function drawBoard(
   canChoose = true,
 ): string[] {
   const rows = rowsOf(board, view.filter);
-  const at = canChoose ? chosenAt(view, choices(rows)) : -1;
+  const at = canChoose ? selectedIndex(view, selectableRows(rows)) : -1;
   const share = (of: number, neededBelow: number) =>
     Number.isFinite(of) ? Math.max(2, Math.floor(of / 3), of - neededBelow) : of;
   const forServices = rows.services.length + 1;
@@ -107,12 +107,12 @@ function drawBoard(
   return [...hosts, ...causes, ...services].slice(0, room);
 }
 
-interface Look {
+interface DrawOptions {
   readonly columns: number;
   readonly paint: Paint;
 }
 
-function drawHosts({ hosts }: TopRows, room: number, { columns, paint }: Look): string[] {
+function drawHosts({ hosts }: TopRows, room: number, { columns, paint }: DrawOptions): string[] {
   if (hosts.length === 0) return [];
   const shown = fitting(hosts, room - 2);
   const titles = ["HOST", "CPU", "MEMORY", "DISK", "STATE"].map((each) => [each, "bold"] as const);
@@ -127,9 +127,9 @@ function hostLine({ cordoned, drained, liveness, load, lost, name, restarting }:
       ? "-"
       : [`${Math.round(value * 100)}%`, value >= nearlyFull ? "yellow" : undefined];
   const word = livenessText(liveness ?? "alive", restarting);
-  const wish = lost ? ", lost" : drained ? ", drained" : cordoned ? ", cordoned" : "";
+  const adminState = lost ? ", lost" : drained ? ", drained" : cordoned ? ", cordoned" : "";
   return [name, part(load?.cpu), part(load?.memory), part(load?.disk), [
-    `${word}${wish}`,
+    `${word}${adminState}`,
     styleOf(word),
   ]];
 }
@@ -138,16 +138,16 @@ function drawCauses(
   { causes }: TopRows,
   chosen: number,
   room: number,
-  { columns, nowMs, paint }: Look & { readonly nowMs: number },
+  { columns, nowMs, paint }: DrawOptions & { readonly nowMs: number },
 ): string[] {
   if (causes.length === 0) return [];
   // Give each problem's reason its own line if all problems still fit.
   const isLong = causeRows(causes) <= room;
-  const shown = around(causes, chosen, isLong ? causes.length : room - 2);
+  const shown = visibleWindow(causes, chosen, isLong ? causes.length : room - 2);
   const lines = shown.flatMap(({ each, at }): Line[] => {
     const since = ago(each.since, nowMs);
     const reason: Line[] = isLong ? [["    ", [each.reason, "dim"]]] : [];
-    return [chosenLine(at === chosen, causeLine(each, since, isLong)), ...reason];
+    return [selectableLine(at === chosen, causeLine(each, since, isLong)), ...reason];
   });
   return [
     [["  PROBLEM", "bold"]] as Line,
@@ -170,15 +170,15 @@ function drawServices(
   { services }: TopRows,
   chosen: number,
   room: number,
-  { columns, paint }: Look,
+  { columns, paint }: DrawOptions,
 ): string[] {
   if (services.length === 0) return [drawLine(["  No services"], columns, paint)];
-  const shown = around(services, chosen, room - 1);
+  const shown = visibleWindow(services, chosen, room - 1);
   const titles = ["SERVICE", "PHASE", "READY", "HOSTS"].map((each) => [each, "bold"] as const);
   const [first, ...lines] = inColumns([titles, ...shown.map(({ each }) => serviceLine(each))]);
   return [
     ["  ", ...first],
-    ...lines.map((line, index) => chosenLine(shown[index].at === chosen, line)),
+    ...lines.map((line, index) => selectableLine(shown[index].at === chosen, line)),
     ...moreLine(services.length - shown.length, "services"),
   ].map((line) => drawLine(line, columns, paint));
 }
@@ -188,7 +188,7 @@ function serviceLine({ hosts, name, phase, ready, wanted }: ServiceRow): Line {
 }
 
 /** Marks the selected line with `>`, so that the selection is visible without colour. */
-function chosenLine(isChosen: boolean, line: Line): Line {
+function selectableLine(isChosen: boolean, line: Line): Line {
   const plain: Style | undefined = isChosen ? "bold" : undefined;
   return [
     [isChosen ? "> " : "  ", plain],
@@ -206,7 +206,7 @@ function fitting<T>(rows: readonly T[], room: number): readonly T[] {
 }
 
 /** Returns a window of rows, with their indexes, that fits the space and contains the selected row. */
-function around<T>(
+function visibleWindow<T>(
   rows: readonly T[],
   chosen: number,
   room: number,

@@ -1,24 +1,24 @@
 import { pause } from "../past_restarts.ts";
 
 /** The refresh interval if no event arrives. Hosts report their load every ten seconds. */
-const lookEveryMs = 5_000;
+const refreshIntervalMs = 5_000;
 
 /**
  * Schedules refreshes of `top`: soon after a cluster event, immediately after a user action, and otherwise
  * periodically.
  */
-export class Look {
-  #hasHeard = false;
+export class RefreshScheduler {
+  #hasEvent = false;
   #isUrgent = false;
   #wake: () => void = () => {};
 
   /** Records that a cluster event arrived. */
-  heard(): void {
-    this.#hasHeard = true;
+  onEvent(): void {
+    this.#hasEvent = true;
     this.#wake();
   }
 
-  now(): void {
+  refreshNow(): void {
     this.#isUrgent = true;
     this.#wake();
   }
@@ -27,7 +27,7 @@ export class Look {
   async next(restMs: number, signal: AbortSignal): Promise<void> {
     const beganMs = performance.now();
     while (!this.#isUrgent && !signal.aborted) {
-      const waitMs = this.#hasHeard ? restMs : Math.max(restMs, lookEveryMs);
+      const waitMs = this.#hasEvent ? restMs : Math.max(restMs, refreshIntervalMs);
       const leftMs = beganMs + waitMs - performance.now();
       if (leftMs <= 0) break;
       const woken = new AbortController();
@@ -35,7 +35,7 @@ export class Look {
       await pause(leftMs, AbortSignal.any([signal, woken.signal]));
     }
     this.#wake = () => {};
-    this.#hasHeard = false;
+    this.#hasEvent = false;
     this.#isUrgent = false;
   }
 }

@@ -36,27 +36,27 @@ const liveness = ["dead", "suspect", "left"];
  * name, phase or hosts. The hosts of matching services are shown too.
  */
 export function rowsOf(board: BoardView, filter = ""): TopRows {
-  const isMeant = (...words: readonly string[]) =>
+  const matches = (...words: readonly string[]) =>
     words.some((each) => each.toLowerCase().includes(filter.toLowerCase()));
   const services = board.services.map((each) => serviceRow(each, board.hosts))
-    .filter(({ hosts, name, phase }) => isMeant(name, phase, ...hosts))
+    .filter(({ hosts, name, phase }) => matches(name, phase, ...hosts))
     .toSorted((a, b) =>
       orderIn(phases, a.phase) - orderIn(phases, b.phase) || compareStrings(a.name, b.name)
     );
   const used = new Set(services.flatMap(({ hosts }) => hosts));
   return {
-    hosts: board.hosts.filter(({ address, name }) => isMeant(name, address) || used.has(name))
+    hosts: board.hosts.filter(({ address, name }) => matches(name, address) || used.has(name))
       .toSorted((a, b) =>
         orderIn(liveness, a.liveness) - orderIn(liveness, b.liveness) ||
         compareStrings(a.name, b.name)
       ),
-    causes: board.causes.filter(({ host = "", reason, title }) => isMeant(title, reason, host)),
+    causes: board.causes.filter(({ host = "", reason, title }) => matches(title, reason, host)),
     services,
   };
 }
 
 /** Returns the selectable rows, from top to bottom. */
-export function choices({ causes, services }: TopRows): TopRow[] {
+export function selectableRows({ causes, services }: TopRows): TopRow[] {
   return [
     ...causes.map((cause) => ({ key: `cause ${cause.id}`, cause })),
     ...services.map((service) => ({ key: `service ${service.name}`, service })),

@@ -1,26 +1,26 @@
 import type { BoardView } from "../../api/mod.ts";
-import { columnsOf } from "../render/columns.ts";
+import { lineWidth } from "../render/columns.ts";
 import { type Paint, painter } from "../render/colour.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { aboveMax, drawFrame, type Size } from "./frame.ts";
 import type { Key } from "./keys.ts";
 import { rowsOf, type TopRow } from "./rows.ts";
-import { firstView, press, type TopView } from "./view.ts";
+import { initialView, press, type TopView } from "./view.ts";
 
 /** The screen of `khutulun top`. It holds the latest cluster data, the user's view state and the last drawn frame. */
 export class TopScreen {
   readonly paint: Paint;
-  readonly #it: Surroundings;
-  #view: TopView = firstView;
+  readonly #env: Surroundings;
+  #view: TopView = initialView;
   #board: BoardView;
   #detail: readonly string[] | undefined;
   #note: string | undefined;
   #drawn = "";
 
-  constructor(it: Surroundings, board: BoardView) {
-    this.#it = it;
+  constructor(env: Surroundings, board: BoardView) {
+    this.#env = env;
     this.#board = board;
-    this.paint = painter(it, it.stdout);
+    this.paint = painter(env, env.stdout);
   }
 
   /** The row whose detail view is open. */
@@ -29,7 +29,7 @@ export class TopScreen {
   }
 
   get size(): Size {
-    return { rows: this.#it.stdout.rows(), columns: columnsOf(this.#it, this.#it.stdout) };
+    return { rows: this.#env.stdout.rows(), columns: lineWidth(this.#env, this.#env.stdout) };
   }
 
   showBoard(board: BoardView): void {
@@ -45,13 +45,13 @@ export class TopScreen {
   }
 
   /** Sets the warning about stale data, or clears it with `undefined`. */
-  say(note: string | undefined): void {
+  setWarning(note: string | undefined): void {
     this.#note = note;
     this.draw();
   }
 
   /** Handles a key press. Returns false if the key quits. */
-  take(key: Key): boolean {
+  handleKey(key: Key): boolean {
     const before = this.opened?.key;
     const rows = rowsOf(this.#board, this.#view.filter);
     const view = press(this.#view, key, rows, aboveMax(this.#detail ?? [], this.size));
@@ -69,13 +69,13 @@ export class TopScreen {
       view: this.#view,
       detail: this.#detail,
       note: this.#note,
-      nowMs: this.#it.nowMs(),
+      nowMs: this.#env.nowMs(),
     };
     const lines = drawFrame(scene, this.size, this.paint);
     const text = `\x1b[H${lines.map((line) => `${line}\x1b[K`).join("\r\n")}\x1b[J`;
     if (text === this.#drawn) return;
     this.#drawn = text;
-    this.#it.stdout.writeBytes(new TextEncoder().encode(text));
+    this.#env.stdout.writeBytes(new TextEncoder().encode(text));
   }
 
   /** Forces a full redraw, after the terminal was resized. */

@@ -4,8 +4,8 @@ import { SeededRandom } from "../../sim/mod.ts";
 import type { Paint } from "../render/colour.ts";
 import { aboveMax, drawAll, drawFrame } from "./frame.ts";
 import { type Key, keysIn } from "./keys.ts";
-import { choices, rowsOf } from "./rows.ts";
-import { firstView, press, type TopView } from "./view.ts";
+import { rowsOf, selectableRows } from "./rows.ts";
+import { initialView, press, type TopView } from "./view.ts";
 
 const plain: Paint = (_style, text) => text;
 const nowMs = Date.parse("2026-07-01T12:00:00Z");
@@ -39,7 +39,7 @@ const board: BoardView = {
 };
 
 /** Applies key presses in order, and returns the resulting view state, or `undefined` if a key quit. */
-function after(text: string, view: TopView | undefined = firstView): TopView | undefined {
+function after(text: string, view: TopView | undefined = initialView): TopView | undefined {
   for (const key of keysIn(text)) {
     if (view === undefined) break;
     view = press(view, key, rowsOf(board, view.filter), 5);
@@ -48,7 +48,7 @@ function after(text: string, view: TopView | undefined = firstView): TopView | u
 }
 
 Deno.test("drawAll() lists unhealthy rows first, and escapes control sequences", () => {
-  assert.deepEqual(drawAll({ board, view: firstView, nowMs }, Infinity, plain), [
+  assert.deepEqual(drawAll({ board, view: initialView, nowMs }, Infinity, plain), [
     "home: 1 of 2 hosts alive, 3 of 4 instances ready",
     "",
     "  HOST   CPU  MEMORY  DISK  STATE",
@@ -72,14 +72,14 @@ Deno.test("keysIn() parses both arrow key encodings, a lone Escape, and surrogat
 });
 
 Deno.test("press() moves the selection, opens and closes a row, and quits on q or Ctrl-C", () => {
-  const keys = choices(rowsOf(board)).map(({ key }) => key);
+  const keys = selectableRows(rowsOf(board)).map(({ key }) => key);
   assert.deepEqual(keys, ["cause 1", "service shop", "service team/clock"]);
-  assert.equal(after("j")?.chosen, keys[1]);
-  assert.equal(after("jjjjk")?.chosen, keys[1]);
-  assert.equal(after("\x1b[F")?.chosen, keys[2]);
+  assert.equal(after("j")?.selected, keys[1]);
+  assert.equal(after("jjjjk")?.selected, keys[1]);
+  assert.equal(after("\x1b[F")?.selected, keys[2]);
   const opened = after("j\rjjjjjjjjk");
   assert.deepEqual([opened?.opened?.row.key, opened?.opened?.above], [keys[1], 4]);
-  assert.deepEqual(after("q", opened), { ...firstView, chosen: keys[1] });
+  assert.deepEqual(after("q", opened), { ...initialView, chosen: keys[1] });
   assert.equal(after("qq", opened), undefined);
   assert.equal(after("\x03", opened), undefined);
 });
@@ -91,7 +91,7 @@ Deno.test("press() appends letters to the filter while the filter is being typed
   assert.deepEqual([causes.length, hosts.length, services.length], [0, 1, 1]);
   assert.deepEqual(after("\r", typed), { filter: "team", isTyping: false });
   assert.equal(after("\r\x1b", typed)?.filter, "");
-  assert.deepEqual(after("/x\x1b"), firstView);
+  assert.deepEqual(after("/x\x1b"), initialView);
 });
 
 Deno.test("drawFrame() fits any screen size, and shows the selected row on screens of ten or more lines", () => {
@@ -109,9 +109,13 @@ Deno.test("drawFrame() fits any screen size, and shows the selected row on scree
       })),
     };
     const size = { rows: 1 + upTo(60), columns: 1 + upTo(200) };
-    const all = choices(rowsOf(many));
+    const all = selectableRows(rowsOf(many));
     const chosen = all[upTo(all.length)]?.key;
-    const lines = drawFrame({ board: many, view: { ...firstView, chosen }, nowMs }, size, plain);
+    const lines = drawFrame(
+      { board: many, view: { ...initialView, selected: chosen }, nowMs },
+      size,
+      plain,
+    );
     const about = JSON.stringify({ ...size, chosen });
     assert.ok(lines.length <= size.rows, about);
     assert.ok(lines.every((line) => [...line].length <= size.columns), about);
@@ -124,7 +128,7 @@ Deno.test("drawFrame() fits any screen size, and shows the selected row on scree
 
 Deno.test("drawFrame() omits no problem or host while the screen has unused lines", () => {
   const causes = Array.from({ length: 6 }, (_, at) => ({ ...board.causes[0], id: String(at) }));
-  const view = firstView;
+  const view = initialView;
   const draw = (of: BoardView) =>
     drawFrame({ board: of, view, nowMs }, { rows: 26, columns: 80 }, plain);
   const troubled = draw({ ...board, causes });
@@ -149,9 +153,9 @@ Deno.test("drawFrame() shows the detail view at its scroll offset", () => {
 Deno.test("press() does not throw for random key sequences", () => {
   const random = new SeededRandom(3);
   const keys: Key[] = keysIn("jkgG/q\r\x1b \x7f\x15\x1b[A\x1b[Bx");
-  let view: TopView | undefined = firstView;
+  let view: TopView | undefined = initialView;
   for (let turn = 0; turn < 2_000; turn++) {
     const key = keys[Math.floor(random.next() * keys.length)];
-    view = press(view ?? firstView, key, rowsOf(board, view?.filter), 3);
+    view = press(view ?? initialView, key, rowsOf(board, view?.filter), 3);
   }
 });

@@ -1,10 +1,10 @@
 import type { Key } from "./keys.ts";
-import { choices, type TopRow, type TopRows } from "./rows.ts";
+import { selectableRows, type TopRow, type TopRows } from "./rows.ts";
 
 /** The user's view state: selection, filter and open row. */
 export interface TopView {
   /** The key of the selected row. If that row no longer exists, the first row is selected. */
-  readonly chosen?: string;
+  readonly selected?: string;
   readonly filter: string;
   /** Whether the user is typing the filter. */
   readonly isTyping: boolean;
@@ -12,7 +12,7 @@ export interface TopView {
   readonly opened?: { readonly row: TopRow; readonly above: number };
 }
 
-export const firstView: TopView = { filter: "", isTyping: false };
+export const initialView: TopView = { filter: "", isTyping: false };
 
 /** The number of rows that Page Up and Page Down move. */
 const pageRows = 10;
@@ -53,18 +53,18 @@ export function press(
   if (text === "q") return undefined;
   if (text === "/") return { ...view, isTyping: true };
   if (key.is === "escape") return { ...view, filter: "" };
-  const all = choices(rows);
+  const all = selectableRows(rows);
   if (all.length === 0) return view;
-  const at = chosenAt(view, all);
+  const at = selectedIndex(view, all);
   if (key.is === "enter") {
-    return { ...view, chosen: all[at].key, opened: { row: all[at], above: 0 } };
+    return { ...view, selected: all[at].key, opened: { row: all[at], above: 0 } };
   }
   if (step === undefined) return view;
-  return { ...view, chosen: all[Math.min(Math.max(at + step, 0), all.length - 1)].key };
+  return { ...view, selected: all[Math.min(Math.max(at + step, 0), all.length - 1)].key };
 }
 
 /** Returns the index of the selected row. */
-export function chosenAt({ chosen }: TopView, all: readonly TopRow[]): number {
+export function selectedIndex({ selected: chosen }: TopView, all: readonly TopRow[]): number {
   return Math.max(0, all.findIndex(({ key }) => key === chosen));
 }
 

@@ -1,6 +1,6 @@
 import { joinPath, normalPath } from "../../base/mod.ts";
 import { type ImportFiles, readText } from "../draft/mod.ts";
-import { wordsOf } from "./pieces.ts";
+import { splitWords } from "./pieces.ts";
 
 const filesMax = 20;
 
@@ -25,8 +25,8 @@ export async function copiedFiles(
   for (const [, rest] of text.matchAll(/^\s*(?:COPY|ADD)\s+(.+)$/gim)) {
     if (/--from=/.test(rest)) continue;
     const words = rest.includes("[")
-      ? listed(rest)
-      : wordsOf(rest).filter((word) => !/^--/.test(word));
+      ? parseJsonWords(rest)
+      : splitWords(rest).filter((word) => !/^--/.test(word));
     for (const source of words.slice(0, -1)) {
       if (/^https?:/.test(source)) continue;
       const name = source.replace(/^\.?\/+/, "");
@@ -39,6 +39,6 @@ export async function copiedFiles(
 }
 
 /** Parses the JSON form of a Containerfile instruction: `["a", "b"]`. */
-function listed(text: string): readonly string[] {
+function parseJsonWords(text: string): readonly string[] {
   return [...text.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map(([, word]) => word);
 }

@@ -1,6 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { NodeDraft } from "../draft/mod.ts";
-import type { Whole } from "./service.ts";
+import type { ProjectContext } from "./service.ts";
 import { entriesOf } from "./tree.ts";
 
 /** A part of a compose file that services can inherit from: an anchor such as `x-common: &common`, or a service. */
@@ -14,7 +14,7 @@ interface Region {
 const sharedMin = 2;
 
 /** Converts compose inheritance (`<<` and `extends`) to TOSCA's `copy`, so that shared properties are written once. */
-export function shareCopies({ draft, root, services }: Whole): void {
+export function shareCopies({ draft, root, services }: ProjectContext): void {
   const regions = [
     ...entriesOf(root).filter(({ name }) => name.startsWith("x-")).map(
       ({ name, value }): Region => ({ name: name.slice(2), isService: false, value }),
@@ -31,18 +31,18 @@ export function shareCopies({ draft, root, services }: Whole): void {
   }
   for (const [region, nodes] of users) {
     if (!region.isService && nodes.length < 2) continue;
-    const source = region.isService ? draft.nodes.get(region.name)! : sharedBy(nodes);
+    const source = region.isService ? draft.nodes.get(region.name)! : commonNode(nodes);
     if (source.copy !== undefined || source.properties.size < sharedMin) continue;
     const copies = nodes.filter((node) => copyFrom(node, source));
     if (region.isService || copies.length === 0) continue;
-    const made = draft.node(
+    const shared = draft.node(
       draft.freeName(region.name, `${region.name}-shared`),
       source.type,
       copies[0],
     );
-    for (const [name, value] of source.properties) made.properties.set(name, value);
-    made.count = 0;
-    for (const copy of copies) copy.copy = made.name;
+    for (const [name, value] of source.properties) shared.properties.set(name, value);
+    shared.count = 0;
+    for (const copy of copies) copy.copy = shared.name;
   }
 }
 
@@ -51,7 +51,7 @@ function contains({ source, start, end }: YamlNode, at: YamlNode): boolean {
 }
 
 /** Returns a node with the properties that are equal in all the given nodes. The node is not added to the template. */
-function sharedBy(nodes: readonly NodeDraft[]): NodeDraft {
+function commonNode(nodes: readonly NodeDraft[]): NodeDraft {
   const shared = new NodeDraft("", nodes[0].type);
   shared.count = 0;
   for (const [name, value] of nodes[0].properties) {
@@ -71,10 +71,10 @@ function copyFrom(node: NodeDraft, source: NodeDraft): boolean {
     isSame(node.properties.get(name), value)
   );
   // A `copy` cannot remove anything that it inherits.
-  const isWhole = [...source.properties.keys()].every((name) => node.properties.has(name)) &&
+  const canInherit = [...source.properties.keys()].every((name) => node.properties.has(name)) &&
     [...source.artifacts.keys()].every((name) => node.artifacts.has(name)) &&
     (source.requirements.length === 0 || node.requirements.length > 0);
-  if (!isWhole || same.length < sharedMin) return false;
+  if (!canInherit || same.length < sharedMin) return false;
   for (const [name] of same) node.properties.delete(name);
   for (const [name, value] of source.artifacts) {
     if (isSame(node.artifacts.get(name), value)) node.artifacts.delete(name);

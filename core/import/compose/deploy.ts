@@ -1,99 +1,122 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import type { Place } from "../draft/mod.ts";
-import { amount, part, spanOf } from "./running.ts";
-import type { KeyImport, KeyImports, Service } from "./service.ts";
+import type { TemplatePath } from "../draft/mod.ts";
+import { cpuProperty, sizeProperty, toDuration } from "./running.ts";
+import type { KeyImport, KeyImports, ServiceImport } from "./service.ts";
 import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
 
 /** Converters for the keys about replicas, placement, updates and GPUs, most of which come from Docker Swarm. */
 export const deployKeys: KeyImports = {
   scale: replicas,
 
-  async deploy(it, value) {
+  async deploy(service, value) {
     for (const { name, value: given, at } of entriesOf(value)) {
-      const place = await parts[name]?.(it, given);
-      if (place) it.whole.draft.became(at, place);
-      if (!parts[name]) it.say("lost", at, `deploy.${name}`);
+      const place = await deploySubkeys[name]?.(service, given);
+      if (place) service.context.draft.recordOrigin(at, place);
+      if (!deploySubkeys[name]) service.addNote("lost", at, `deploy.${name}`);
     }
-    return it.node.at();
+    return service.node.at();
   },
 
-  gpus(it, value) {
-    return graphics(it, value);
+  gpus(service, value) {
+    return addGpus(service, value);
   },
 
-  runtime(it, value) {
-    if (textOf(value) === "nvidia") return graphics(it, value);
-    it.say("lost", value, `runtime "${textOf(value)}": podman has one for all containers`);
+  runtime(service, value) {
+    if (textOf(value) === "nvidia") return addGpus(service, value);
+    service.addNote("lost", value, `runtime "${textOf(value)}": podman has one for all containers`);
   },
 };
 
-const parts: KeyImports = {
+const deploySubkeys: KeyImports = {
   replicas,
 
-  mode(it, value) {
+  mode(service, value) {
     const mode = textOf(value);
     if (mode === "replicated") return;
-    if (mode !== "global") return it.say("lost", value, `deploy.mode "${mode}"`);
-    leaveNetworks(it, value);
-    return it.whole.draft.policy(`${it.node.name}-everywhere`, "Placement", it.node.name, {
-      each_host: true,
-    });
+    if (mode !== "global") return service.addNote("lost", value, `deploy.mode "${mode}"`);
+    leaveNetworks(service, value);
+    return service.context.draft.policy(
+      `${service.node.name}-everywhere`,
+      "Placement",
+      service.node.name,
+      {
+        each_host: true,
+      },
+    );
   },
 
-  async resources(it, value) {
+  async resources(service, value) {
     const kinds: readonly (readonly [string, string, KeyImport])[] = [
-      ["limits", "memory", amount("memory_limit")],
-      ["limits", "cpus", part("cpu_limit")],
-      ["reservations", "memory", amount("memory")],
-      ["reservations", "cpus", part("cpus")],
-      ["limits", "pids", (it, value) => it.node.addArguments("--pids-limit", it.text(value))],
-      ["reservations", "devices", graphics],
+      ["limits", "memory", sizeProperty("memory_limit")],
+      ["limits", "cpus", cpuProperty("cpu_limit")],
+      ["reservations", "memory", sizeProperty("memory")],
+      ["reservations", "cpus", cpuProperty("cpus")],
+      [
+        "limits",
+        "pids",
+        (service, value) => service.node.addArguments("--pids-limit", service.text(value)),
+      ],
+      ["reservations", "devices", addGpus],
     ];
     for (const { name, value: group } of entriesOf(value)) {
       for (const { name: key, value: given, at } of entriesOf(group)) {
         const found = kinds.find(([inGroup, each]) => inGroup === name && each === key);
-        const place = await found?.[2](it, given);
-        if (place) it.whole.draft.became(at, place);
-        if (!found) it.say("lost", at, `deploy.resources.${name}.${key}`);
+        const place = await found?.[2](service, given);
+        if (place) service.context.draft.recordOrigin(at, place);
+        if (!found) service.addNote("lost", at, `deploy.resources.${name}.${key}`);
       }
     }
   },
 
-  restart_policy(it, value) {
+  restart_policy(service, value) {
     const condition = textOf(get(value, "condition")) ?? "any";
-    const most = Number(textOf(get(value, "max_attempts")) ?? 0);
-    const delay = spanOf(textOf(get(value, "delay")) ?? "");
-    if (it.whole.jobs.has(it.name)) {
-      if (most > 0) it.set("retries", most);
-      return delay ? it.set("retry_delay", delay) : undefined;
+    const max = Number(textOf(get(value, "max_attempts")) ?? 0);
+    const delay = toDuration(textOf(get(value, "delay")) ?? "");
+    if (service.context.jobs.has(service.name)) {
+      if (max > 0) service.set("retries", max);
+      return delay ? service.set("retry_delay", delay) : undefined;
     }
-    const place = it.set("restart", ({ any: "always", none: "no" })[condition] ?? "on-failure");
-    if (delay) it.set("restart_delay", delay);
-    const within = spanOf(textOf(get(value, "window")) ?? "");
-    if (most > 0) {
-      const limit = { limit: most + 1, ...(within && { within }) };
-      it.whole.draft.policy(`${it.node.name}-restarts`, "Restart", it.node.name, limit);
+    const place = service.set(
+      "restart",
+      ({ any: "always", none: "no" })[condition] ?? "on-failure",
+    );
+    if (delay) service.set("restart_delay", delay);
+    const within = toDuration(textOf(get(value, "window")) ?? "");
+    if (max > 0) {
+      const limit = { limit: max + 1, ...(within && { within }) };
+      service.context.draft.policy(
+        `${service.node.name}-restarts`,
+        "Restart",
+        service.node.name,
+        limit,
+      );
     }
     return place;
   },
 
-  update_config(it, value) {
+  update_config(service, value) {
     const parallel = Number(textOf(get(value, "parallelism")) ?? 1);
-    const pause = spanOf(textOf(get(value, "delay")) ?? "");
-    const watched = spanOf(textOf(get(value, "monitor")) ?? "");
+    const pause = toDuration(textOf(get(value, "delay")) ?? "");
+    const watched = toDuration(textOf(get(value, "monitor")) ?? "");
     const action = textOf(get(value, "failure_action")) ?? "pause";
-    return it.whole.draft.policy(`${it.node.name}-updates`, "Update", it.node.name, {
-      ...(parallel > 1 && { parallel }),
-      ...(pause && { pause }),
-      ...(watched && { min_uptime: watched }),
-      rollback: action === "rollback",
-    });
+    return service.context.draft.policy(
+      `${service.node.name}-updates`,
+      "Update",
+      service.node.name,
+      {
+        ...(parallel > 1 && { parallel }),
+        ...(pause && { pause }),
+        ...(watched && { min_uptime: watched }),
+        rollback: action === "rollback",
+      },
+    );
   },
 
   // Khutulun uses the same settings for a rollback as for an update.
-  rollback_config: (it, value) => it.say("differs", value, "a rollback goes the way of an update"),
+  rollback_config: (service, value) =>
+    service.addNote("differs", value, "a rollback goes the way of an update"),
 
-  placement(it, value) {
+  placement(service, value) {
     const hosts: string[] = [];
     const labels = new Map<string, Writable>();
     for (const item of itemsOf(get(value, "constraints"))) {
@@ -103,31 +126,37 @@ const parts: KeyImports = {
         ) ?? [];
       if (equal === "==" && key?.includes(".labels.")) labels.set(label, [wanted]);
       else if (equal === "==" && label === "hostname") hosts.push(wanted);
-      else {it.say(
+      else {service.addNote(
           "lost",
           item,
           `the constraint "${textOf(item)}": hosts are chosen by name and by label`,
         );}
     }
-    const most = textOf(get(value, "max_replicas_per_node"));
-    if (most === "1") {
-      it.whole.draft.policy(`${it.node.name}-apart`, "Scattering", it.node.name, {
+    const max = textOf(get(value, "max_replicas_per_node"));
+    if (max === "1") {
+      service.context.draft.policy(`${service.node.name}-apart`, "Scattering", service.node.name, {
         mode: "strict",
       });
-    } else if (most) it.say("lost", value, `max_replicas_per_node ${most}`);
+    } else if (max) service.addNote("lost", value, `max_replicas_per_node ${max}`);
     const preferences = get(value, "preferences");
-    if (preferences) it.say("lost", preferences, "deploy.placement.preferences");
+    if (preferences) service.addNote("lost", preferences, "deploy.placement.preferences");
     if (hosts.length === 0 && labels.size === 0) return;
-    return it.whole.draft.policy(`${it.node.name}-place`, "Placement", it.node.name, {
-      ...(hosts.length > 0 && { hosts }),
-      ...(labels.size > 0 && { labels }),
-    });
+    return service.context.draft.policy(
+      `${service.node.name}-place`,
+      "Placement",
+      service.node.name,
+      {
+        ...(hosts.length > 0 && { hosts }),
+        ...(labels.size > 0 && { labels }),
+      },
+    );
   },
 
-  endpoint_mode: (it, value) => it.say("lost", value, `deploy.endpoint_mode "${textOf(value)}"`),
+  endpoint_mode: (service, value) =>
+    service.addNote("lost", value, `deploy.endpoint_mode "${textOf(value)}"`),
 
-  labels(it, value) {
-    it.say(
+  labels(service, value) {
+    service.addNote(
       "lost",
       value,
       "deploy.labels: they are of the Swarm service, and no container has them",
@@ -136,9 +165,9 @@ const parts: KeyImports = {
 };
 
 /** Removes a service from single-host networks, which would pin all of its instances to one host. */
-function leaveNetworks(it: Service, value: YamlNode): void {
-  const { requirements } = it.outside;
-  const single = [...it.whole.networks.values()].filter(({ properties }) =>
+function leaveNetworks(service: ServiceImport, value: YamlNode): void {
+  const { requirements } = service.networkOwner;
+  const single = [...service.context.networks.values()].filter(({ properties }) =>
     !properties.has("across_hosts")
   )
     .map(({ name }) => name);
@@ -147,34 +176,39 @@ function leaveNetworks(it: Service, value: YamlNode): void {
   );
   if (kept.length === requirements.length) return;
   requirements.splice(0, requirements.length, ...kept);
-  it.say(
+  service.addNote(
     "differs",
     value,
     "it runs on each host, and so on no network of one host: others are reached by their ports",
   );
 }
 
-function replicas(it: Service, value: YamlNode): Place | void {
-  const count = it.whole.variables.integer(textOf(value) ?? "", value);
+function replicas(service: ServiceImport, value: YamlNode): TemplatePath | void {
+  const count = service.context.variables.integer(textOf(value) ?? "", value);
   if (count === undefined) {
-    return it.say("lost", value, `${textOf(value)} replicas: that is no number`);
+    return service.addNote("lost", value, `${textOf(value)} replicas: that is no number`);
   }
   if (count === 1) return;
   if (count === 0) {
-    it.node.count = 0;
-    return it.node.at("count");
+    service.node.count = 0;
+    return service.node.at("count");
   }
-  return it.whole.draft.policy(`${it.node.name}-copies`, "Redundancy", it.node.name, {
-    ...(typeof count === "number" && { min: 1 }),
-    max: count,
-  });
+  return service.context.draft.policy(
+    `${service.node.name}-copies`,
+    "Redundancy",
+    service.node.name,
+    {
+      ...(typeof count === "number" && { min: 1 }),
+      max: count,
+    },
+  );
 }
 
-function graphics(it: Service, value: YamlNode): Place {
-  const before = it.node.properties.get("devices") as Writable[] | undefined ?? [];
+function addGpus(service: ServiceImport, value: YamlNode): TemplatePath {
+  const before = service.node.properties.get("devices") as Writable[] | undefined ?? [];
   const device = "nvidia.com/gpu=all";
-  const place = it.set("devices", before.includes(device) ? before : [...before, device]);
-  it.say(
+  const place = service.set("devices", before.includes(device) ? before : [...before, device]);
+  service.addNote(
     "decide",
     value,
     "it gets all graphics processors, by the name that NVIDIA's toolkit gives them",

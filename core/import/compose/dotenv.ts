@@ -4,7 +4,7 @@ export interface Assignment {
   /** The unquoted value. Absent if the line has only a name. */
   readonly value?: string;
   /** Whether variables in the value are interpolated, which single quotes prevent. */
-  readonly isOpen: boolean;
+  readonly isInterpolated: boolean;
   /** Whether the value has no quotes, comments or variables, so that every env-file parser reads it the same way. */
   readonly isPlain: boolean;
   readonly line: number;
@@ -24,7 +24,7 @@ export function readDotenv(text: string): readonly Assignment[] {
     found.push({
       name,
       line,
-      isOpen: single === undefined,
+      isInterpolated: single === undefined,
       isPlain: value !== undefined && whole === `${name}=${value}` && !value.includes("$"),
       ...(value !== undefined && { value }),
     });

@@ -1,9 +1,9 @@
 import { shellQuote } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import { literal, type Place, secretLabel } from "../draft/mod.ts";
+import { literal, secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { copiedFiles } from "./copied_files.ts";
-import { piecesOf } from "./pieces.ts";
-import type { KeyImports, Service } from "./service.ts";
+import { parseSegments } from "./pieces.ts";
+import type { KeyImports, ServiceImport } from "./service.ts";
 import { get, pairsOf, textOf } from "./tree.ts";
 
 const pulls: Readonly<Record<string, string>> = {
@@ -14,66 +14,70 @@ const pulls: Readonly<Record<string, string>> = {
 };
 
 export const imageKeys: KeyImports = {
-  image(it, value) {
-    if (get(it.written, "build")) return;
-    const place = it.set("image", imageOf(it, value));
-    imageVersion(it, value, place);
+  image(service, value) {
+    if (get(service.definition, "build")) return;
+    const place = service.set("image", qualifiedImage(service, value));
+    noteUnpinnedImage(service, value, place);
     return place;
   },
 
-  async build(it, value) {
-    const { folder, file, target, args } = buildOf(it, value);
+  async build(service, value) {
+    const { folder, file, target, args } = buildOf(service, value);
     const remote = /^\w+:\/\/|^git@/.test(folder);
     const containerfile = `${folder === "." ? "" : `${folder}/`}${file}`;
     const copied = remote || get(value, "dockerfile_inline")
       ? undefined
-      : await copiedFiles(it.whole.files, folder, containerfile);
-    if (!copied) return builtByHand(it, value);
+      : await copiedFiles(service.context.files, folder, containerfile);
+    if (!copied) return manualBuild(service, value);
     const properties = {
       ...(target !== undefined && { target }),
       ...(args.size > 0 && { arguments: args }),
     };
     const hasOptions = Object.keys(properties).length > 0;
-    it.bring(
+    service.addArtifact(
       containerfile,
       hasOptions ? "Containerfile" : "File",
       hasOptions ? properties : undefined,
       "containerfile",
     );
-    for (const path of copied) it.bring(path);
-    return it.node.at("artifacts", "containerfile");
+    for (const path of copied) service.addArtifact(path);
+    return service.node.at("artifacts", "containerfile");
   },
 
-  pull_policy(it, value) {
-    const policy = it.whole.variables.settled(value, it.name) ?? "";
+  pull_policy(service, value) {
+    const policy = service.context.variables.resolve(value, service.name) ?? "";
     if (policy === "build") return;
     const pull = pulls[policy] ?? (/^(daily|weekly|every_)/.test(policy) ? "always" : undefined);
     if (pull === undefined) {
-      return it.say("lost", value, `there is no pull_policy "${policy}" here`);
+      return service.addNote("lost", value, `there is no pull_policy "${policy}" here`);
     }
-    if (pull !== "missing") return it.set("pull", pull);
+    if (pull !== "missing") return service.set("pull", pull);
   },
 };
 
 /** Adds a note if an image has no pinned version, because hosts could then pull different images. */
-export function imageVersion(it: Service, value: YamlNode, place: Place): void {
+export function noteUnpinnedImage(
+  service: ServiceImport,
+  value: YamlNode,
+  place: TemplatePath,
+): void {
   const text = textOf(value) ?? "";
-  const now = it.whole.variables.now(text) ?? text.replaceAll(/\$\{[^}]*\}/g, "x");
+  const now = service.context.variables.evaluate(text) ?? text.replaceAll(/\$\{[^}]*\}/g, "x");
   const last = now.split("/").at(-1)!;
   if (/[:@]/.test(last) && !last.endsWith(":latest")) return;
   const what = "the image has no version: each host takes what is newest on its first day";
-  it.say("decide", value, what, { place });
+  service.addNote("decide", value, what, { place });
 }
 
 /**
  * Returns a fully qualified image name. Compose defaults to Docker Hub, whereas podman searches any configured
  * registry.
  */
-function imageOf(it: Service, value: YamlNode): Writable {
+function qualifiedImage(service: ServiceImport, value: YamlNode): Writable {
   const text = textOf(value) ?? "";
-  const { variables, draft } = it.whole;
-  const prefix = missingPrefix(variables.now(text) ?? text);
-  const [first] = piecesOf(text);
+  const { variables, draft } = service.context;
+  const prefix = missingPrefix(variables.evaluate(text) ?? text);
+  const [first] = parseSegments(text);
   if (prefix === "" || typeof first !== "object") return variables.text(prefix + text, value);
   const image = variables.text(text, value);
   const input = draft.inputs.get(first.name);
@@ -87,18 +91,18 @@ function missingPrefix(image: string): string {
   return /[.:$]|^localhost$/.test(parts[0]) ? "" : "docker.io/";
 }
 
-function buildOf(it: Service, value: YamlNode) {
-  const { variables } = it.whole;
-  const settled = (node: YamlNode | undefined) => variables.settled(node, it.name);
+function buildOf(service: ServiceImport, value: YamlNode) {
+  const { variables } = service.context;
+  const settled = (node: YamlNode | undefined) => variables.resolve(node, service.name);
   const context = settled(value.kind === "scalar" ? value : get(value, "context")) ?? ".";
   const args = new Map(
     pairsOf(get(value, "args")).map(({ name, value, at }): [string, Writable] => [
-      it.key(name, at),
-      value ? it.text(value) : variables.text(`\${${name}}`, at),
+      service.key(name, at),
+      value ? service.text(value) : variables.text(`\${${name}}`, at),
     ]),
   );
   return {
-    folder: /^\w+:\/\/|^git@/.test(context) ? context : it.path(context, value),
+    folder: /^\w+:\/\/|^git@/.test(context) ? context : service.path(context, value),
     file: settled(get(value, "dockerfile")) ?? "Dockerfile",
     target: settled(get(value, "target")),
     args,
@@ -106,11 +110,11 @@ function buildOf(it: Service, value: YamlNode) {
 }
 
 /** Converts a `build` whose context cannot be uploaded, with a note on how to build the image manually. */
-function builtByHand(it: Service, value: YamlNode): Place {
-  const { folder, file, target, args } = buildOf(it, value);
-  const given = get(it.written, "image");
-  const name = `localhost/${secretLabel(`${it.whole.options.project}-${it.name}`)}`;
-  const tag = given ? it.whole.variables.now(textOf(given) ?? "") ?? name : name;
+function manualBuild(service: ServiceImport, value: YamlNode): TemplatePath {
+  const { folder, file, target, args } = buildOf(service, value);
+  const given = get(service.definition, "image");
+  const name = `localhost/${secretLabel(`${service.context.options.project}-${service.name}`)}`;
+  const tag = given ? service.context.variables.evaluate(textOf(given) ?? "") ?? name : name;
   const words = [
     "podman build --tag",
     tag,
@@ -121,10 +125,10 @@ function builtByHand(it: Service, value: YamlNode): Place {
     ),
     shellQuote(folder),
   ];
-  it.set("image", given ? imageOf(it, given) : `${name}:latest`);
-  if (!given) it.set("pull", "never");
-  const place = it.node.at("properties", "image");
-  it.say(
+  service.set("image", given ? qualifiedImage(service, given) : `${name}:latest`);
+  if (!given) service.set("pull", "never");
+  const place = service.node.at("properties", "image");
+  service.addNote(
     "decide",
     value,
     `the image is built from "${folder}", and a template brings no folders`,

@@ -1,7 +1,7 @@
 import { joinPath, parentOf } from "../../base/mod.ts";
 import {
   Draft,
-  type Drafted,
+  type DraftResult,
   type ImportFiles,
   type ImportOptions,
   readText,
@@ -15,7 +15,7 @@ export async function importCompose(
   files: ImportFiles,
   paths: readonly string[],
   options: ImportOptions,
-): Promise<Drafted> {
+): Promise<DraftResult> {
   const draft = new Draft();
   const written = await readProject(files, draft, paths);
   const known = await knownValues(files, parentOf(paths[0]), options);

@@ -1,7 +1,7 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import {
   type Draft,
-  type Drafted,
+  type DraftResult,
   type ImportFiles,
   type ImportOptions,
   projectName,
@@ -16,15 +16,15 @@ import { optionKeys } from "./options.ts";
 import { jobsOf, makePods, orderKeys, podKey } from "./order.ts";
 import { portKeys } from "./ports.ts";
 import type { Project } from "./read_project.ts";
-import { runningKeys } from "./running.ts";
-import { type KeyImports, Service, type Whole } from "./service.ts";
+import { runtimeKeys } from "./running.ts";
+import { type KeyImports, type ProjectContext, ServiceImport } from "./service.ts";
 import { entriesOf, get, textOf } from "./tree.ts";
 import { Variables } from "./variables.ts";
 import { volumeKeys } from "./volumes.ts";
 
 const keys: KeyImports = {
   ...imageKeys,
-  ...runningKeys,
+  ...runtimeKeys,
   ...environmentKeys,
   ...portKeys,
   ...networkKeys,
@@ -40,7 +40,7 @@ const keys: KeyImports = {
 };
 
 /** Keys that are converted first, because the conversion of other keys depends on them. */
-const first = ["network_mode", "networks", "image", "build"];
+const earlyKeys = ["network_mode", "networks", "image", "build"];
 
 /**
  * Converts a compose project to a template draft. `more` adds converters for keys that compose does not have, which the
@@ -52,15 +52,15 @@ export async function importProject(
   { root, folder, texts, given, known }: Project,
   options: ImportOptions,
   more: KeyImports = {},
-): Promise<Drafted> {
+): Promise<DraftResult> {
   const services = new Map(
     entriesOf(get(root, "services")).map(({ name, value }): [string, YamlNode] => [name, value]),
   );
   draft.reserve(services.keys());
   const variables = new Variables(draft, known, get(root, "services"));
-  const named = options.project ?? variables.now(textOf(get(root, "name")) ?? "");
+  const named = options.project ?? variables.evaluate(textOf(get(root, "name")) ?? "");
   const project = projectName(named || files.absolute(folder || ".").split("/").at(-1)!);
-  const whole: Whole = {
+  const context: ProjectContext = {
     draft,
     files,
     options: { ...options, project },
@@ -77,60 +77,66 @@ export async function importProject(
     directories: new Map(),
   };
   for (const { name, value, at } of entriesOf(get(root, "services"))) {
-    const service = new Service(whole, name, value, draft.node(name, "Container"));
-    draft.became(at, service.node.at());
+    const service = new ServiceImport(context, name, value, draft.node(name, "Container"));
+    draft.recordOrigin(at, service.node.at());
     await importService(service, { ...keys, ...more });
   }
-  nameSections(whole);
-  shareCopies(whole);
-  return { project, draft, texts, secrets: whole.secrets };
+  recordSectionOrigins(context);
+  shareCopies(context);
+  return { project, draft, texts, secrets: context.secrets };
 }
 
-async function importService(it: Service, keys: KeyImports): Promise<void> {
-  const { whole: { draft, jobs, links, pods, networks }, node, written, name } = it;
-  if (written.kind !== "map") {
-    it.say("lost", written, "it is no map of settings");
+async function importService(service: ServiceImport, keys: KeyImports): Promise<void> {
+  const { context: { draft, jobs, links, pods, networks }, node, definition, name } = service;
+  if (definition.kind !== "map") {
+    service.addNote("lost", definition, "it is no map of settings");
     return;
   }
   const pod = pods.get(name);
   if (pod) node.require("pod", pod.name);
-  if (!get(written, "networks")) {
-    for (const each of networksOf(written)) {
+  if (!get(definition, "networks")) {
+    for (const each of networksOf(definition)) {
       const network = networks.get(each);
-      if (network) it.outside.require("network", network.name);
+      if (network) service.networkOwner.require("network", network.name);
     }
   }
-  if (jobs.has(name)) it.set("schedule", "once");
-  const entries = entriesOf(written);
-  const order = [...first.flatMap((key) => entries.filter((each) => each.name === key))]
-    .concat(entries.filter((each) => !first.includes(each.name)));
+  if (jobs.has(name)) service.set("schedule", "once");
+  const entries = entriesOf(definition);
+  const order = [...earlyKeys.flatMap((key) => entries.filter((each) => each.name === key))]
+    .concat(entries.filter((each) => !earlyKeys.includes(each.name)));
   for (const { name: key, value, at } of order) {
     const isEmpty = value.kind === "scalar" && value.value === null;
     if (isEmpty || key.startsWith("x-")) continue;
-    const place = await keys[key]?.(it, value);
-    draft.became(at, place ?? node.at());
-    if (!keys[key]) it.say("lost", at, `"${key}" has no place in a template`);
+    const place = await keys[key]?.(service, value);
+    draft.recordOrigin(at, place ?? node.at());
+    if (!keys[key]) service.addNote("lost", at, `"${key}" has no place in a template`);
   }
   if (!node.properties.has("image") && !node.artifacts.has("containerfile")) {
-    it.say("decide", written, "it has no image", { place: node.at(), fix: "Give it one" });
+    service.addNote("decide", definition, "it has no image", {
+      place: node.at(),
+      fix: "Give it one",
+    });
   }
   // Other containers use the service's name rather than its pod's name, so add an alias.
-  addAliases(it, [
-    ...pod && !get(written, "network_mode") && !get(written, podKey) ? [name] : [],
+  addAliases(service, [
+    ...pod && !get(definition, "network_mode") && !get(definition, podKey) ? [name] : [],
     ...links.get(name) ?? [],
   ]);
 }
 
 /** Maps the lines of the top-level sections to their nodes, so that comments on networks and volumes are preserved. */
-function nameSections({ draft, root, networks, directories }: Whole): void {
+function recordSectionOrigins({ draft, root, networks, directories }: ProjectContext): void {
   for (const { name, at } of entriesOf(get(root, "networks"))) {
     const node = networks.get(name);
-    if (node) draft.became(at, node.at());
+    if (node) draft.recordOrigin(at, node.at());
   }
   for (const { name, at } of entriesOf(get(root, "volumes"))) {
     const node = directories.get(`volume ${name}`);
-    if (node) draft.became(at, node.at());
-    else draft.say("differs", { at, what: `volume "${name}" is used by no service, and left out` });
+    if (node) draft.recordOrigin(at, node.at());
+    else {draft.addNote("differs", {
+        at,
+        what: `volume "${name}" is used by no service, and left out`,
+      });}
   }
-  for (const { at } of entriesOf(root)) draft.became(at, ["node_templates"]);
+  for (const { at } of entriesOf(root)) draft.recordOrigin(at, ["node_templates"]);
 }

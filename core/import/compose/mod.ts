@@ -4,7 +4,7 @@
  */
 export { importCompose } from "./import_compose.ts";
 export { importProject } from "./import_project.ts";
-export { imageVersion } from "./image.ts";
+export { noteUnpinnedImage } from "./image.ts";
 export type { Project } from "./read_project.ts";
-export type { KeyImport, KeyImports, Service } from "./service.ts";
+export type { KeyImport, KeyImports, ServiceImport } from "./service.ts";
 export { itemsOf, mapOf, type Pair, scalar, textOf } from "./tree.ts";

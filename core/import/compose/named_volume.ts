@@ -1,28 +1,33 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type NodeDraft } from "../draft/mod.ts";
-import type { Service } from "./service.ts";
+import type { ServiceImport } from "./service.ts";
 import { get, isTrue, pairsOf, textOf } from "./tree.ts";
 
 /** Returns the `Directory` node for a named volume, creating the node on first use. */
-export function volumeNode(it: Service, item: YamlNode, name: string): NodeDraft {
-  const { directories, draft, root } = it.whole;
+export function volumeNode(service: ServiceImport, item: YamlNode, name: string): NodeDraft {
+  const { directories, draft, root } = service.context;
   const known = directories.get(`volume ${name}`);
   if (known) return known;
   const node = draft.node(draft.freeName(name, `${name}-data`), "Directory");
   directories.set(`volume ${name}`, node);
   const volume = get(root, "volumes", name);
-  if (volume) draft.became(volume, node.at());
-  describe(it, volume ?? item, name, node);
+  if (volume) draft.recordOrigin(volume, node.at());
+  applyDefinition(service, volume ?? item, name, node);
   node.properties.set("keep", true);
   return node;
 }
 
 /** Applies a volume's top-level definition to its `Directory` node. */
-function describe(it: Service, volume: YamlNode, name: string, node: NodeDraft): void {
+function applyDefinition(
+  service: ServiceImport,
+  volume: YamlNode,
+  name: string,
+  node: NodeDraft,
+): void {
   const driver = textOf(get(volume, "driver")) ?? "local";
   const place = node.at();
   if (isTrue(get(volume, "external")) || get(volume, "external")?.kind === "map") {
-    it.say(
+    service.addNote(
       "decide",
       volume,
       `volume "${name}" is shared with other projects, and is a directory of this service now`,
@@ -33,7 +38,7 @@ function describe(it: Service, volume: YamlNode, name: string, node: NodeDraft):
     );
   }
   if (driver !== "local") {
-    it.say(
+    service.addNote(
       "lost",
       volume,
       `volume "${name}" is of driver "${driver}": it is a directory on the host now`,
@@ -43,15 +48,15 @@ function describe(it: Service, volume: YamlNode, name: string, node: NodeDraft):
   const options = new Map(
     pairsOf(get(volume, "driver_opts")).map(({ name, value }) => [
       name,
-      it.whole.variables.settled(value, it.name) ?? "",
+      service.context.variables.resolve(value, service.name) ?? "",
     ]),
   );
-  if (options.size > 0) mountOptions(it, volume, node, options);
+  if (options.size > 0) mountOptions(service, volume, node, options);
 }
 
 /** Converts the `driver_opts` of the local volume driver, which are mount(8) options. */
 function mountOptions(
-  it: Service,
+  service: ServiceImport,
   volume: YamlNode,
   node: NodeDraft,
   options: ReadonlyMap<string, string>,
@@ -60,19 +65,19 @@ function mountOptions(
   const words = o.split(",").filter((word) => word !== "");
   if (words.includes("bind") || type === "none") {
     const isWhole = device.startsWith("/");
-    const path = isWhole ? device : it.whole.files.absolute(it.path(device, volume));
+    const path = isWhole ? device : service.context.files.absolute(service.path(device, volume));
     node.properties.set("path", literal(path));
     return;
   }
   if (type === "tmpfs") {
-    it.say("lost", volume, "a volume in memory is a directory on the disk now", {
+    service.addNote("lost", volume, "a volume in memory is a directory on the disk now", {
       place: node.at(),
     });
     return;
   }
   const server = words.find((word) => word.startsWith("addr="))?.slice(5);
   const rest = words.filter((word) => !word.startsWith("addr="));
-  node.properties.set("path", `/mnt/${it.whole.options.project}/${node.name}`);
+  node.properties.set("path", `/mnt/${service.context.options.project}/${node.name}`);
   node.properties.set(
     "source",
     literal(device.startsWith(":") && server ? server + device : device),

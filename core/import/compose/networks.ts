@@ -1,72 +1,79 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { Draft, NodeDraft, NoteKind, Place } from "../draft/mod.ts";
-import type { KeyImports, Service } from "./service.ts";
+import type { Draft, NodeDraft, NoteKind, TemplatePath } from "../draft/mod.ts";
+import type { KeyImports, ServiceImport } from "./service.ts";
 import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
 
 /** Per-network options and their podman flags. They are converted only if the service is on exactly one network. */
-const ofNetwork: Readonly<Record<string, string>> = {
+const networkFlags: Readonly<Record<string, string>> = {
   ipv4_address: "--ip",
   ipv6_address: "--ip6",
   mac_address: "--mac-address",
 };
 
 export const networkKeys: KeyImports = {
-  networks(it, value) {
+  networks(service, value) {
     const all = namedOf(value);
     const places = all.map(({ name, value: more, at }) => {
-      const network = it.whole.networks.get(name);
-      if (!network) return it.node.at();
-      const place = it.outside.require("network", network.name);
-      it.whole.draft.became(at, place);
-      addAliases(it, itemsOf(get(more, "aliases")).map((each) => textOf(each) ?? ""));
+      const network = service.context.networks.get(name);
+      if (!network) return service.node.at();
+      const place = service.networkOwner.require("network", network.name);
+      service.context.draft.recordOrigin(at, place);
+      addAliases(service, itemsOf(get(more, "aliases")).map((each) => textOf(each) ?? ""));
       for (const { name: key, value: given, at } of entriesOf(more)) {
-        const flag = ofNetwork[key];
-        const text = it.whole.variables.settled(given, it.name);
-        if (flag && text && all.length === 1) it.outside.addArguments(flag, text);
-        else if (key !== "aliases") it.say("lost", at, `${key} on network "${name}"`, { place });
+        const flag = networkFlags[key];
+        const text = service.context.variables.resolve(given, service.name);
+        if (flag && text && all.length === 1) service.networkOwner.addArguments(flag, text);
+        else if (key !== "aliases") {
+          service.addNote("lost", at, `${key} on network "${name}"`, { place });
+        }
       }
       return place;
     });
     return places[0];
   },
 
-  network_mode(it, value) {
-    const mode = it.whole.variables.settled(value, it.name) ?? "";
-    if (it.whole.pods.has(it.name) || mode === "bridge" || mode === "default") return;
+  network_mode(service, value) {
+    const mode = service.context.variables.resolve(value, service.name) ?? "";
+    if (service.context.pods.has(service.name) || mode === "bridge" || mode === "default") return;
     if (mode === "host") {
-      const place = it.set("host_network", true);
-      it.say("differs", value, "it has the network of its host: no port is reserved for it", {
-        place,
-      });
+      const place = service.set("host_network", true);
+      service.addNote(
+        "differs",
+        value,
+        "it has the network of its host: no port is reserved for it",
+        {
+          place,
+        },
+      );
       return place;
     }
-    if (mode === "none") return it.node.addArguments("--network", "none");
-    it.say("lost", value, `network_mode "${mode}": the container is not in this file`);
+    if (mode === "none") return service.node.addArguments("--network", "none");
+    service.addNote("lost", value, `network_mode "${mode}": the container is not in this file`);
   },
 
-  container_name(it, value) {
-    addAliases(it, [it.whole.variables.settled(value, it.name) ?? ""]);
-    return it.outside.at("properties", "aliases");
+  container_name(service, value) {
+    addAliases(service, [service.context.variables.resolve(value, service.name) ?? ""]);
+    return service.networkOwner.at("properties", "aliases");
   },
 
   // Link aliases are added to the target service instead; see `linkedNames()`.
-  links: (it) => it.node.at("requirements"),
+  links: (service) => service.node.at("requirements"),
 
-  external_links(it, value) {
-    it.say("lost", value, "links to containers of other projects");
+  external_links(service, value) {
+    service.addNote("lost", value, "links to containers of other projects");
   },
 };
 
 /** Adds DNS aliases to a service, if the service is on a network that supports them. */
-export function addAliases(it: Service, names: readonly string[]): void {
-  const outside = it.outside;
+export function addAliases(service: ServiceImport, names: readonly string[]): void {
+  const outside = service.networkOwner;
   if (!outside.requirements.some(([name]) => name === "network")) return;
   const before = outside.properties.get("aliases") as string[] | undefined ?? [];
   const more = names.filter((name) =>
     name !== "" && name !== outside.name && !before.includes(name)
   );
   if (more.length === 0) return;
-  const networks = [...it.whole.networks.values()].filter(({ name }) =>
+  const networks = [...service.context.networks.values()].filter(({ name }) =>
     outside.requirements.some(([, target]) => target === name)
   );
   if (!networks.every(isSpanning)) {
@@ -74,7 +81,7 @@ export function addAliases(it: Service, names: readonly string[]): void {
     return;
   }
   const what = `the name ${more.join(", ")}: across hosts it is called ${outside.name} alone`;
-  it.say("lost", it.written, what, { place: outside.at() });
+  service.addNote("lost", service.definition, what, { place: outside.at() });
 }
 
 /** Returns the aliases that `links` define, keyed by the target service. */
@@ -95,14 +102,14 @@ function isSpanning(network: NodeDraft): boolean {
   return network.properties.get("across_hosts") === true;
 }
 
-const usualNetwork = "default";
+const defaultNetwork = "default";
 
 /** Returns the compose names of a service's networks. */
 export function networksOf(service: YamlNode): readonly string[] {
   if (get(service, "network_mode")) return [];
   const given = get(service, "networks");
   const names = namedOf(given).map(({ name }) => name);
-  return names.length > 0 ? names : [usualNetwork];
+  return names.length > 0 ? names : [defaultNetwork];
 }
 
 /**
@@ -118,54 +125,59 @@ export function makeNetworks(
   for (const service of services.values()) {
     for (const name of networksOf(service)) users.set(name, (users.get(name) ?? 0) + 1);
   }
-  const made = new Map<string, NodeDraft>();
+  const networks = new Map<string, NodeDraft>();
   for (const [name, count] of users) {
     const written = get(root, "networks", name);
-    if (name === usualNetwork && count < 2 && !written) continue;
-    const wish = name === usualNetwork ? "net" : name;
-    const node = draft.node(draft.freeName(wish, `${wish}-net`), "Network");
-    made.set(name, node);
-    if (written) describe(draft, written, name, node);
+    if (name === defaultNetwork && count < 2 && !written) continue;
+    const preferred = name === defaultNetwork ? "net" : name;
+    const node = draft.node(draft.freeName(preferred, `${preferred}-net`), "Network");
+    networks.set(name, node);
+    if (written) applyDefinition(draft, written, name, node);
     if (isSpanning(node)) {
       if (!node.properties.has("subnet")) {
-        node.properties.set("subnet", `10.${78 + made.size}.0.0/16`);
+        node.properties.set("subnet", `10.${78 + networks.size}.0.0/16`);
       }
       continue;
     }
-    if (made.size === 1 && node.properties.size === 0) {
+    if (networks.size === 1 && node.properties.size === 0) {
       draft.remarks.push([node.at(), "all on it are on one host, and call each other by name"]);
     }
   }
-  return made;
+  return networks;
 }
 
-function describe(draft: Draft, written: YamlNode, name: string, node: NodeDraft): void {
-  const place: Place = node.at();
-  const say = (kind: NoteKind, at: YamlNode, what: string, fix?: string) =>
-    draft.say(kind, { at, place, what, ...(fix && { fix }) });
+function applyDefinition(draft: Draft, written: YamlNode, name: string, node: NodeDraft): void {
+  const place: TemplatePath = node.at();
+  const addNote = (kind: NoteKind, at: YamlNode, what: string, fix?: string) =>
+    draft.addNote(kind, { at, place, what, ...(fix && { fix }) });
   for (const { name: key, value, at } of entriesOf(written)) {
-    draft.became(at, place);
+    draft.recordOrigin(at, place);
     const text = textOf(value);
     if (key === "internal" && isTrue(value)) node.properties.set("internal", true);
     else if (key === "ipam") {
       const subnets = itemsOf(get(value, "config")).map((each) => textOf(get(each, "subnet")));
       const [subnet] = subnets.filter((each) => each !== undefined && !each.includes(":"));
       if (subnet && !subnet.includes("$")) node.properties.set("subnet", subnet);
-      else say("lost", at, `addresses of network "${name}": podman chooses them`);
+      else addNote("lost", at, `addresses of network "${name}": podman chooses them`);
     } else if (key === "external" && (isTrue(value) || value.kind === "map")) {
       const what =
         `network "${name}" is shared with other projects, and belongs to this service alone now`;
-      say("decide", at, what, "Containers of other services are reached by ports of their hosts");
+      addNote(
+        "decide",
+        at,
+        what,
+        "Containers of other services are reached by ports of their hosts",
+      );
     } else if (key === "driver" && text === "overlay") {
       node.properties.set("across_hosts", true);
       const what =
         `network "${name}" spans hosts: its subnet has to be free, and nothing on it is encrypted`;
-      say("decide", at, what, "Containers find those by name that they depend on");
+      addNote("decide", at, what, "Containers find those by name that they depend on");
     } else if (
       !["name", "external", "internal", "attachable", "labels"].includes(key) &&
       !/^(bridge|default)$/.test(text ?? "")
     ) {
-      say("lost", at, `${key} of network "${name}"`);
+      addNote("lost", at, `${key} of network "${name}"`);
     }
   }
 }

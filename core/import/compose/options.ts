@@ -1,9 +1,9 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import type { KeyImport, KeyImports, Service } from "./service.ts";
+import type { KeyImport, KeyImports, ServiceImport } from "./service.ts";
 import { entriesOf, isTrue, itemsOf, pairsOf, textOf } from "./tree.ts";
 
 /** Podman options for resources that a pod's containers share. They are set on the pod if the container is in one. */
-const ofPod = new Set(
+const podOptions = new Set(
   ["--hostname", "--dns", "--dns-option", "--dns-search", "--add-host", "--mac-address"]
     .concat(["--shm-size", "--sysctl", "--userns"]),
 );
@@ -49,41 +49,43 @@ export const optionKeys: KeyImports = {
   storage_opt: pairs("--storage-opt", "="),
   extra_hosts: pairs("--add-host", ":"),
 
-  ulimits(it, value) {
+  ulimits(service, value) {
     const limits = entriesOf(value).flatMap(({ name, value: limit }) => {
       const soft = textOf(limit) ?? textOf(limit.kind === "map" ? limit.get("soft") : undefined);
       const hard = limit.kind === "map" ? textOf(limit.get("hard")) : undefined;
       return ["--ulimit", `${name}=${soft ?? hard}${hard ? `:${hard}` : ""}`];
     });
-    return add(it, value, limits);
+    return add(service, value, limits);
   },
 };
 
 function one(name: string): KeyImport {
-  return (it, value) => add(it, value, [name, textOf(value) ?? ""]);
+  return (service, value) => add(service, value, [name, textOf(value) ?? ""]);
 }
 
 function flag(name: string): KeyImport {
-  return (it, value) => isTrue(value) ? add(it, value, [name]) : undefined;
+  return (service, value) => isTrue(value) ? add(service, value, [name]) : undefined;
 }
 
 function each(name: string): KeyImport {
-  return (it, value) =>
-    add(it, value, itemsOf(value).flatMap((item) => [name, textOf(item) ?? ""]));
+  return (service, value) =>
+    add(service, value, itemsOf(value).flatMap((item) => [name, textOf(item) ?? ""]));
 }
 
 function pairs(name: string, between: string): KeyImport {
-  return (it, value) => {
+  return (service, value) => {
     const words = pairsOf(value, value.kind === "list" ? between : "=").flatMap((pair) => [
       name,
       pair.value ? `${pair.name}${between}${textOf(pair.value) ?? ""}` : pair.name,
     ]);
-    return add(it, value, words);
+    return add(service, value, words);
   };
 }
 
-function add(it: Service, at: YamlNode, words: readonly string[]) {
+function add(service: ServiceImport, at: YamlNode, words: readonly string[]) {
   if (words.length === 0) return;
-  const owner = ofPod.has(words[0]) ? it.outside : it.node;
-  return owner.addArguments(...words.map((word): Writable => it.whole.variables.text(word, at)));
+  const owner = podOptions.has(words[0]) ? service.networkOwner : service.node;
+  return owner.addArguments(
+    ...words.map((word): Writable => service.context.variables.text(word, at)),
+  );
 }

@@ -1,25 +1,25 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { Draft, NodeDraft, Place } from "../draft/mod.ts";
+import type { Draft, NodeDraft, TemplatePath } from "../draft/mod.ts";
 import type { KeyImports } from "./service.ts";
 import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
 
 /** Converters for start order (`depends_on`) and optional services (`profiles`). */
 export const orderKeys: KeyImports = {
-  depends_on(it, value) {
-    let place: Place | undefined;
+  depends_on(service, value) {
+    let place: TemplatePath | undefined;
     for (const { name, value: more, at } of namedOf(value)) {
-      if (!it.whole.services.has(name)) {
+      if (!service.context.services.has(name)) {
         const isNeeded = !/^false$/i.test(textOf(get(more, "required")) ?? "");
-        if (isNeeded) it.say("lost", at, `it waits for "${name}", which was not imported`);
+        if (isNeeded) service.addNote("lost", at, `it waits for "${name}", which was not imported`);
         continue;
       }
-      place = it.node.require("dependency", name);
-      it.whole.draft.became(at, place);
+      place = service.node.require("dependency", name);
+      service.context.draft.recordOrigin(at, place);
       if (
         textOf(get(more, "condition")) === "service_healthy" &&
-        !get(it.whole.services.get(name), "healthcheck", "test")
+        !get(service.context.services.get(name), "healthcheck", "test")
       ) {
-        it.say(
+        service.addNote(
           "differs",
           at,
           `it waits until "${name}" runs, as the check of its image is not known here`,
@@ -30,17 +30,17 @@ export const orderKeys: KeyImports = {
         );
       }
       if (isTrue(get(more, "restart"))) {
-        it.say("differs", at, `it does not restart with "${name}"`, { place });
+        service.addNote("differs", at, `it does not restart with "${name}"`, { place });
       }
     }
     return place;
   },
 
-  profiles(it, value) {
+  profiles(service, value) {
     const names = itemsOf(value).map((item) => textOf(item) ?? "").filter((name) => name !== "");
     const [first, ...more] = names;
     if (first === undefined) return;
-    const { inputs } = it.whole.draft;
+    const { inputs } = service.context.draft;
     if (!inputs.has(first)) {
       inputs.set(first, {
         type: "integer",
@@ -48,10 +48,10 @@ export const orderKeys: KeyImports = {
         description: `1 runs what is in profile "${first}"`,
       });
     }
-    it.node.count = { $get_input: first };
-    const place = it.node.at("count");
+    service.node.count = { $get_input: first };
+    const place = service.node.at("count");
     if (more.length > 0) {
-      it.say(
+      service.addNote(
         "differs",
         value,
         `it runs with profile "${first}" alone, and not with ${more.join(", ")}`,
@@ -94,10 +94,12 @@ export function makePods(
   const pods = new Map<string, NodeDraft>();
   const named = new Map<string, NodeDraft>();
   for (const [name, service] of services) {
-    const wish = textOf(get(service, podKey));
-    if (wish !== undefined) {
-      if (!named.has(wish)) named.set(wish, draft.node(draft.freeName(wish, `${wish}-pod`), "Pod"));
-      pods.set(name, named.get(wish)!);
+    const podName = textOf(get(service, podKey));
+    if (podName !== undefined) {
+      if (!named.has(podName)) {
+        named.set(podName, draft.node(draft.freeName(podName, `${podName}-pod`), "Pod"));
+      }
+      pods.set(name, named.get(podName)!);
       continue;
     }
     let root = name;

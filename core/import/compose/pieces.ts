@@ -1,5 +1,5 @@
 /** A variable reference in a string, such as `${NAME:-default}`. */
-export interface Use {
+export interface VariableReference {
   readonly name: string;
   readonly operator?: ":-" | "-" | ":?" | "?" | ":+" | "+";
   /** The text after the operator. */
@@ -7,12 +7,12 @@ export interface Use {
 }
 
 /** A segment of a string: literal text or a variable reference. */
-export type Piece = string | Use;
+export type Segment = string | VariableReference;
 
 /** Splits a string into literal text and variable references, as compose does. `$$` is a literal dollar sign. */
-export function piecesOf(text: string): readonly Piece[] {
-  const pieces: Piece[] = [];
-  const add = (piece: Piece) => {
+export function parseSegments(text: string): readonly Segment[] {
+  const pieces: Segment[] = [];
+  const add = (piece: Segment) => {
     const last = pieces.at(-1);
     if (typeof piece === "string" && typeof last === "string") {
       pieces[pieces.length - 1] = last + piece;
@@ -25,7 +25,7 @@ export function piecesOf(text: string): readonly Piece[] {
       break;
     }
     add(text.slice(at, dollar));
-    const [piece, length] = pieceAt(text, dollar);
+    const [piece, length] = segmentAt(text, dollar);
     add(piece);
     at = dollar + length;
   }
@@ -33,22 +33,22 @@ export function piecesOf(text: string): readonly Piece[] {
 }
 
 /** Parses the token at a dollar sign, and returns the token and its length. */
-function pieceAt(text: string, at: number): readonly [Piece, number] {
+function segmentAt(text: string, at: number): readonly [Segment, number] {
   if (text[at + 1] === "$") return ["$", 2];
   const bare = /^[A-Za-z_]\w*/.exec(text.slice(at + 1));
   if (bare) return [{ name: bare[0], rest: "" }, bare[0].length + 1];
-  const end = text[at + 1] === "{" ? closing(text, at + 1) : undefined;
+  const end = text[at + 1] === "{" ? closingBrace(text, at + 1) : undefined;
   const inside = end && /^([A-Za-z_]\w*)(?:(:?[-?+])([^]*))?$/.exec(text.slice(at + 2, end));
   if (!inside) return ["$", 1];
   const [, name, operator, rest = ""] = inside;
   return [
-    { name, rest, ...(operator && { operator: operator as Use["operator"] }) },
+    { name, rest, ...(operator && { operator: operator as VariableReference["operator"] }) },
     end! - at + 1,
   ];
 }
 
 /** Returns the index of the matching closing brace, or `undefined` if there is none. */
-function closing(text: string, at: number): number | undefined {
+function closingBrace(text: string, at: number): number | undefined {
   let depth = 0;
   for (let next = at; next < text.length; next++) {
     if (text[next] === "{") depth++;
@@ -71,13 +71,13 @@ export function splitOutside(text: string, character: string): readonly string[]
 }
 
 /** Splits a command line into words as a shell does. Variable references are kept intact. */
-export function wordsOf(text: string): readonly string[] {
+export function splitWords(text: string): readonly string[] {
   const words: string[] = [];
   let word: string | undefined;
   let quote = "";
   for (let at = 0; at < text.length; at++) {
     const letter = text[at];
-    const end = text.startsWith("${", at) ? closing(text, at + 1) : undefined;
+    const end = text.startsWith("${", at) ? closingBrace(text, at + 1) : undefined;
     if (end !== undefined) {
       word = (word ?? "") + text.slice(at, end + 1);
       at = end;

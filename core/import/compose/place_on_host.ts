@@ -1,13 +1,13 @@
 import { joinPath, relativePath, shellQuote } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { Service, Whole } from "./service.ts";
+import type { ProjectContext, ServiceImport } from "./service.ts";
 
 /** File extensions, for guessing whether a path that does not exist is a file or a folder. */
 export const looksLikeFile =
   /[^/]\.(conf|cfg|ini|ya?ml|toml|json|sh|sql|env|xml|txt|pem|crt|key|htpasswd|js|py|php|cnf|properties|db|sqlite3?|html?|rules|list|lua|vcl|template)$/i;
 
 /** Returns the host path for a bind mount that was relative to the compose file or to the user's home directory. */
-export function placeOnHost({ files, options, folder }: Whole, path: string): string {
+export function hostPath({ files, options, folder }: ProjectContext, path: string): string {
   const home = `/srv/${options.project}`;
   if (path.startsWith("~")) return joinPath(home, path.replace(/^~\/*/, ""));
   const whole = files.absolute(path);
@@ -19,14 +19,14 @@ export function placeOnHost({ files, options, folder }: Whole, path: string): st
 }
 
 /** Adds a note that a directory has a new location, with the command that copies its contents. */
-export async function sayMoved(
-  it: Service,
+export async function noteMovedDirectory(
+  service: ServiceImport,
   item: YamlNode,
   source: string,
   path: string,
   there: string,
 ): Promise<void> {
-  const { files, options, folder, directories } = it.whole;
+  const { files, options, folder, directories } = service.context;
   const home = `/srv/${options.project}`;
   const isFull = (await files.list(path)).length > 0;
   const isInside = !/^~|(^|\/)\.\.\//.test(source);
@@ -37,7 +37,7 @@ export async function sayMoved(
   const before = source.startsWith("~")
     ? "in your home directory"
     : "beside the compose file; --in-place keeps the old place";
-  it.say("differs", item, `is below ${home} now, no longer ${before}`, {
+  service.addNote("differs", item, `is below ${home} now, no longer ${before}`, {
     item: source,
     place: directories.get(`path ${there}`)?.at(),
     ...(isFull && { fix: `Copy what is in it: ${copy}` }),

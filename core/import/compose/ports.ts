@@ -1,7 +1,7 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import type { Place } from "../draft/mod.ts";
+import type { TemplatePath } from "../draft/mod.ts";
 import { splitOutside } from "./pieces.ts";
-import type { KeyImports, Service } from "./service.ts";
+import type { KeyImports, ServiceImport } from "./service.ts";
 import { itemsOf, textOf } from "./tree.ts";
 
 /** A published port of a compose service. The strings may contain variables. */
@@ -14,7 +14,7 @@ interface Published {
 }
 
 /** Conventional node names for well-known ports. */
-const usualNames: Readonly<Record<string, string>> = {
+const wellKnownPorts: Readonly<Record<string, string>> = {
   21: "ftp",
   22: "ssh",
   25: "smtp",
@@ -38,10 +38,10 @@ const usualNames: Readonly<Record<string, string>> = {
 };
 
 export const portKeys: KeyImports = {
-  ports(it, value) {
+  ports(service, value) {
     const places = itemsOf(value).map((item) => {
-      const place = publish(it, item, publishedOf(item));
-      it.whole.draft.became(item, place);
+      const place = publish(service, item, publishedOf(item));
+      service.context.draft.recordOrigin(item, place);
       return place;
     });
     return places[0];
@@ -72,26 +72,27 @@ function publishedOf(item: YamlNode): Published {
   };
 }
 
-function publish(it: Service, item: YamlNode, published: Published): Place {
-  const { variables, draft } = it.whole;
-  if (it.node.properties.get("host_network") === true) return it.node.at();
+function publish(service: ServiceImport, item: YamlNode, published: Published): TemplatePath {
+  const { variables, draft } = service.context;
+  if (service.node.properties.get("host_network") === true) return service.node.at();
   const { address, port, protocol } = published;
   const inside = variables.integer(published.inside, item);
   const isEverywhere = address === undefined ||
-    /^(0\.0\.0\.0|::|\*|)$/.test(variables.now(address) ?? address);
+    /^(0\.0\.0\.0|::|\*|)$/.test(variables.evaluate(address) ?? address);
   const number = port === undefined ? undefined : variables.integer(port, item);
   const isSingle = inside !== undefined && (port === undefined || number !== undefined);
   if (!isSingle || !isEverywhere || !/^(tcp|udp)$/.test(protocol)) {
-    return byPodman(it, item, published);
+    return publishUnreserved(service, item, published);
   }
-  if (address !== undefined) variables.settledText(address, item, it.name);
-  const base = published.name ?? usualNames[String(inside)] ?? `${it.name}-${portText(inside)}`;
-  const wish = protocol === "udp" && !published.name ? `${base}-udp` : base;
-  const node = draft.node(draft.freeName(wish, `${it.name}-${wish}`), "Port");
+  if (address !== undefined) variables.resolveText(address, item, service.name);
+  const base = published.name ?? wellKnownPorts[String(inside)] ??
+    `${service.name}-${portText(inside)}`;
+  const preferred = protocol === "udp" && !published.name ? `${base}-udp` : base;
+  const node = draft.node(draft.freeName(preferred, `${service.name}-${preferred}`), "Port");
   if (number !== undefined) node.properties.set("port", number);
   if (protocol === "udp") node.properties.set("protocol", "udp");
   const isSame = JSON.stringify(number) === JSON.stringify(inside);
-  it.outside.require("port", node.name, isSame ? {} : { inside });
+  service.networkOwner.require("port", node.name, isSame ? {} : { inside });
   return node.at();
 }
 
@@ -100,13 +101,20 @@ function portText(port: Writable): string {
 }
 
 /** Passes a mapping that a `Port` node cannot express to `podman --publish`. The port is then not reserved. */
-function byPodman(it: Service, item: YamlNode, published: Published): Place {
+function publishUnreserved(
+  service: ServiceImport,
+  item: YamlNode,
+  published: Published,
+): TemplatePath {
   const { address = "", port = "", inside, protocol } = published;
   const ip = address.includes(":") && !address.includes("$") ? `[${address}]` : address;
   const start = ip !== "" ? `${ip}:${port}:` : port !== "" ? `${port}:` : "";
   const text = `${start}${inside}${protocol === "tcp" ? "" : `/${protocol}`}`;
-  const place = it.outside.addArguments("--publish", it.whole.variables.text(text, item));
-  it.say(
+  const place = service.networkOwner.addArguments(
+    "--publish",
+    service.context.variables.text(text, item),
+  );
+  service.addNote(
     "differs",
     item,
     "is published by podman alone: no port is reserved, and a deploy does not see that it is taken",

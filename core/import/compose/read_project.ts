@@ -1,6 +1,12 @@
 import { fail, joinPath, normalPath, parentOf, ProblemError } from "../../base/mod.ts";
 import { parseYaml, positionOf, type YamlNode } from "../../yaml/mod.ts";
-import { type Commented, type Draft, type ImportFiles, limits, readText } from "../draft/mod.ts";
+import {
+  type CommentedFile,
+  type Draft,
+  type ImportFiles,
+  limits,
+  readText,
+} from "../draft/mod.ts";
 import { overlay } from "./merge.ts";
 import { entriesOf, get, itemsOf, mapOf, type Pair, textOf } from "./tree.ts";
 
@@ -12,7 +18,7 @@ export interface Project {
   readonly folder: string;
   /** The files named on the command line. Paths in included files are resolved against those files' own folders. */
   readonly given: ReadonlySet<string>;
-  readonly texts: readonly Commented[];
+  readonly texts: readonly CommentedFile[];
   /** Variable values from the env file. */
   readonly known: ReadonlyMap<string, string>;
 }
@@ -76,17 +82,19 @@ class ProjectReader {
     );
     for (const { name, at } of entriesOf(own)) {
       if (sections.includes(name) || /^(include|name|version|x-.*)$/.test(name)) continue;
-      this.draft.say("lost", { at, what: `"${name}" has no place in a template` });
+      this.draft.addNote("lost", { at, what: `"${name}" has no place in a template` });
     }
     for (const item of itemsOf(get(own, "include"))) {
       for (const { name, at } of entriesOf(item)) {
-        if (name !== "path") this.draft.say("lost", { at, what: `${name} of an included file` });
+        if (name !== "path") {
+          this.draft.addNote("lost", { at, what: `${name} of an included file` });
+        }
       }
       for (const target of itemsOf(item.kind === "map" ? item.get("path") : item)) {
         const file = this.#inside(path, target, "the included file");
         if (file === undefined) continue;
         if (above.includes(file) || file === path) {
-          this.draft.say("lost", { at: target, what: `"${file}" includes itself` });
+          this.draft.addNote("lost", { at: target, what: `"${file}" includes itself` });
         } else root = overlay(await this.#file(file, [...above, path]), root, []);
       }
     }
@@ -110,7 +118,7 @@ class ProjectReader {
     const base = file && !above.includes(key) && get(await this.#root(file), "services", target);
     if (!base) {
       if (file) {
-        this.draft.say("lost", {
+        this.draft.addNote("lost", {
           at: extending,
           service: name,
           what: `it extends "${target}", which ${
@@ -136,7 +144,7 @@ class ProjectReader {
     const home = this.files.absolute(this.folder || ".");
     const isInside = `${this.files.absolute(path)}/`.startsWith(`${home === "/" ? "" : home}/`);
     if (isInside && !/^\w+:|\$/.test(name)) return path;
-    this.draft.say("lost", {
+    this.draft.addNote("lost", {
       at: node,
       what: `${noun}, "${name}", was not read: only files in the folder of the compose file are`,
       fix: "Copy it there, and import again",

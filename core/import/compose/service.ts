@@ -8,14 +8,14 @@ import {
   literal,
   type NodeDraft,
   type NoteKind,
-  type Place,
   type SecretNames,
+  type TemplatePath,
 } from "../draft/mod.ts";
 import { textOf } from "./tree.ts";
 import type { Variables } from "./variables.ts";
 
 /** The state that all services of a project share during an import. */
-export interface Whole {
+export interface ProjectContext {
   readonly draft: Draft;
   readonly variables: Variables;
   readonly files: ImportFiles;
@@ -43,52 +43,52 @@ export interface Whole {
 }
 
 /** The conversion state of one compose service. */
-export class Service {
+export class ServiceImport {
   readonly #fileNames = new Map<string, string>();
 
   constructor(
-    readonly whole: Whole,
+    readonly context: ProjectContext,
     readonly name: string,
-    readonly written: YamlNode,
+    readonly definition: YamlNode,
     /** The `Container` node that is generated for the service. */
     readonly node: NodeDraft,
   ) {}
 
   /** The node that owns the network namespace: the service's pod, or else its container. */
-  get outside(): NodeDraft {
-    return this.whole.pods.get(this.name) ?? this.node;
+  get networkOwner(): NodeDraft {
+    return this.context.pods.get(this.name) ?? this.node;
   }
 
   /** Converts a scalar to a template value, turning variables into inputs. */
   text(node: YamlNode | undefined): Writable {
-    return node ? this.whole.variables.text(textOf(node) ?? "", node) : "";
+    return node ? this.context.variables.text(textOf(node) ?? "", node) : "";
   }
 
   /** Converts a name to a map key. Variables are substituted at import time, because keys cannot contain inputs. */
   key(name: string, at: YamlNode): string {
     if (!name.includes("$")) return name;
-    return literal(this.whole.variables.settledText(name, at, this.name) ?? name);
+    return literal(this.context.variables.resolveText(name, at, this.name) ?? name);
   }
 
   /** Sets a property of the container, and returns the property's path in the template. */
-  set(property: string, value: Writable): Place {
+  set(property: string, value: Writable): TemplatePath {
     this.node.properties.set(property, value);
     return this.node.at("properties", property);
   }
 
-  say(
+  addNote(
     kind: NoteKind,
     at: YamlNode,
     what: string,
-    more: { readonly fix?: string; readonly place?: Place; readonly item?: string } = {},
+    more: { readonly fix?: string; readonly place?: TemplatePath; readonly item?: string } = {},
   ): void {
-    this.whole.draft.say(kind, { at, what, service: this.name, ...more });
+    this.context.draft.addNote(kind, { at, what, service: this.name, ...more });
   }
 
   /** Resolves a path from a compose file to a path relative to the working directory. */
   path(name: string, at: YamlNode): string {
     const { file } = at.source;
-    const folder = this.whole.given.has(file) ? this.whole.folder : parentOf(file);
+    const folder = this.context.given.has(file) ? this.context.folder : parentOf(file);
     return normalPath(joinPath(folder, name)) || ".";
   }
 
@@ -96,7 +96,7 @@ export class Service {
    * Adds a file to the container as an artifact, and returns the artifact's name. Returns `undefined` if another
    * artifact has the same file name, because both would be stored in one folder on the host.
    */
-  bring(
+  addArtifact(
     path: string,
     type = "File",
     properties?: Record<string, Writable>,
@@ -106,8 +106,8 @@ export class Service {
     const before = this.#fileNames.get(fileName);
     if (before !== undefined && before !== path) return undefined;
     const { artifacts } = this.node;
-    const { absolute } = this.whole.files;
-    const file = relativePath(this.whole.options.folder, absolute(path));
+    const { absolute } = this.context.files;
+    const file = relativePath(this.context.options.folder, absolute(path));
     const known = [...artifacts].find(([, each]) => (each as { file: string }).file === file)?.[0];
     if (known !== undefined) return known;
     this.#fileNames.set(fileName, path);
@@ -122,6 +122,9 @@ export class Service {
 }
 
 /** Converts one key of a compose service. Returns the resulting path in the template, if there is a single one. */
-export type KeyImport = (it: Service, value: YamlNode) => Place | void | Promise<Place | void>;
+export type KeyImport = (
+  it: ServiceImport,
+  value: YamlNode,
+) => TemplatePath | void | Promise<TemplatePath | void>;
 
 export type KeyImports = Readonly<Record<string, KeyImport>>;

@@ -1,6 +1,6 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { type Draft, type InputDraft, literal, looksSecret } from "../draft/mod.ts";
-import { type Piece, piecesOf, splitOutside, type Use } from "./pieces.ts";
+import { parseSegments, type Segment, splitOutside, type VariableReference } from "./pieces.ts";
 import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
 
 /** Converts the variables of compose files to template inputs. */
@@ -8,7 +8,7 @@ export class Variables {
   /** Variables that are used as a port or replica count, and therefore become integer inputs. */
   readonly #integers = new Set<string>();
   /** Variables that were already reported as possible secrets. */
-  readonly told = new Set<string>();
+  readonly reported = new Set<string>();
 
   constructor(
     readonly draft: Draft,
@@ -18,7 +18,7 @@ export class Variables {
   ) {
     for (const { value } of entriesOf(services)) {
       for (const text of integerTexts(value)) {
-        const [use, ...more] = piecesOf(text);
+        const [use, ...more] = parseSegments(text);
         if (more.length > 0 || typeof use !== "object") continue;
         if (/^\d*$/.test(this.#valueOf(use) ?? "")) this.#integers.add(use.name);
       }
@@ -27,7 +27,7 @@ export class Variables {
 
   /** Converts a string to a template value: a literal, a `$get_input`, or a `$concat` of both. */
   text(text: string, at: YamlNode): Writable {
-    const pieces = piecesOf(text).map((piece) => this.#piece(piece, at));
+    const pieces = parseSegments(text).map((piece) => this.#piece(piece, at));
     const parts = pieces.reduce<Writable[]>((all, piece) => {
       const last = all.at(-1);
       const isJoined = typeof piece === "string" && typeof last === "string";
@@ -40,18 +40,18 @@ export class Variables {
 
   /** Converts a string to an integer or an integer input. Returns `undefined` if it is neither. */
   integer(text: string, at: YamlNode): Writable | undefined {
-    const [use, ...more] = piecesOf(text.trim());
+    const [use, ...more] = parseSegments(text.trim());
     if (typeof use === "object" && more.length === 0 && this.#integers.has(use.name)) {
       const piece = this.#piece(use, at);
       if (typeof piece !== "string") return (piece as { $text: Writable[] }).$text[0];
     }
-    const now = this.now(text)?.trim();
+    const now = this.evaluate(text)?.trim();
     return now !== undefined && /^\d+$/.test(now) ? Number(now) : undefined;
   }
 
   /** Substitutes the current values of variables into a string. Returns `undefined` if a variable has no value. */
-  now(text: string): string | undefined {
-    const values = piecesOf(text).map((piece) =>
+  evaluate(text: string): string | undefined {
+    const values = parseSegments(text).map((piece) =>
       typeof piece === "string" ? piece : this.#valueOf(piece)
     );
     return values.includes(undefined) ? undefined : values.join("");
@@ -61,17 +61,19 @@ export class Variables {
    * Substitutes variables at import time, for places where the template cannot use an input. Adds a note about the
    * substitution.
    */
-  settled(node: YamlNode | undefined, service: string): string | undefined {
+  resolve(node: YamlNode | undefined, service: string): string | undefined {
     const text = textOf(node);
-    return node && text !== undefined ? this.settledText(text, node, service) : undefined;
+    return node && text !== undefined ? this.resolveText(text, node, service) : undefined;
   }
 
   /** Like `resolve()`, for a string that is only part of the node `at`. */
-  settledText(text: string, at: YamlNode, service: string): string | undefined {
-    const value = this.now(text);
-    const names = piecesOf(text).flatMap((piece) => typeof piece === "string" ? [] : [piece.name]);
+  resolveText(text: string, at: YamlNode, service: string): string | undefined {
+    const value = this.evaluate(text);
+    const names = parseSegments(text).flatMap((piece) =>
+      typeof piece === "string" ? [] : [piece.name]
+    );
     if (names.length > 0 && value !== undefined) {
-      this.draft.say("differs", {
+      this.draft.addNote("differs", {
         at,
         service,
         what: `${names.join(", ")} was a variable, and is "${value}" now`,
@@ -80,7 +82,7 @@ export class Variables {
     return value;
   }
 
-  #piece(piece: Piece, at: YamlNode): Writable {
+  #piece(piece: Segment, at: YamlNode): Writable {
     if (typeof piece === "string") return piece;
     if (piece.operator?.endsWith("+")) return this.#alternative(piece, at);
     this.#input(piece, at);
@@ -89,44 +91,44 @@ export class Variables {
   }
 
   /** Evaluates `${NAME:+text}` at import time, and adds a note that the value is fixed. */
-  #alternative(use: Use, at: YamlNode): string {
+  #alternative(use: VariableReference, at: YamlNode): string {
     const value = this.#valueOf(use) ?? "";
-    this.draft.say("differs", {
+    this.draft.addNote("differs", {
       at,
       what: `\${${use.name}${use.operator}…} depended on ${use.name}, and is "${value}" now`,
     });
     return value;
   }
 
-  #valueOf({ name, operator, rest }: Use): string | undefined {
+  #valueOf({ name, operator, rest }: VariableReference): string | undefined {
     const value = this.known.get(name);
     const isThere = value !== undefined && (value !== "" || !operator?.startsWith(":"));
-    if (operator?.endsWith("+")) return isThere ? this.now(rest) : "";
-    return isThere ? value : operator?.endsWith("-") ? this.now(rest) : undefined;
+    if (operator?.endsWith("+")) return isThere ? this.evaluate(rest) : "";
+    return isThere ? value : operator?.endsWith("-") ? this.evaluate(rest) : undefined;
   }
 
-  #input(use: Use, at: YamlNode): void {
+  #input(use: VariableReference, at: YamlNode): void {
     const { name, operator, rest } = use;
     const value = this.#valueOf(use);
     const before = this.draft.inputs.get(name);
-    if (before) return this.#again(before, use, value, at);
+    if (before) return this.#reuse(before, use, value, at);
     const isInteger = this.#integers.has(name);
     const input: InputDraft = { type: isInteger ? "integer" : "string" };
     const isHidden = this.known.has(name) && looksSecret(name, value ?? "");
     if (value !== undefined && !isHidden && !(isInteger && value === "")) {
       input.default = isInteger ? Number(value) : literal(value);
     }
-    if (operator?.endsWith("?") && rest !== "") input.description = this.now(rest) ?? rest;
+    if (operator?.endsWith("?") && rest !== "") input.description = this.evaluate(rest) ?? rest;
     this.draft.inputs.set(name, input);
-    if (isHidden && !this.told.has(name)) {
-      this.draft.say("decide", {
+    if (isHidden && !this.reported.has(name)) {
+      this.draft.addNote("decide", {
         at,
         place: ["inputs", name],
         what: `${name} looks like a secret, and its value was left where it is`,
         fix: `Give it with --input ${name}=…, or keep it in a secret`,
       });
-    } else if (input.default === undefined && !operator && !this.told.has(name)) {
-      this.draft.say("decide", {
+    } else if (input.default === undefined && !operator && !this.reported.has(name)) {
+      this.draft.addNote("decide", {
         at,
         place: ["inputs", name],
         what: `${name} has no value. Compose would take an empty text`,
@@ -136,12 +138,12 @@ export class Variables {
   }
 
   /** Handles a repeated variable. Compose allows a different default at each use, but an input has only one. */
-  #again(input: InputDraft, use: Use, value: string | undefined, at: YamlNode): void {
+  #reuse(input: InputDraft, use: VariableReference, value: string | undefined, at: YamlNode): void {
     if (!use.operator?.endsWith("-") || value === undefined || this.known.has(use.name)) return;
     const given = input.type === "integer" ? Number(value) : literal(value);
     if (input.default === undefined) input.default = given;
     else if (input.default !== given) {
-      this.draft.say("differs", {
+      this.draft.addNote("differs", {
         at,
         what:
           `${use.name} is "${value}" here where it is not given, and "${input.default}" above: ` +

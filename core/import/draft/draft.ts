@@ -1,9 +1,9 @@
 import { positionOf, type Writable, type YamlNode } from "../../yaml/mod.ts";
-import type { NoteKind, Site, TakenNote } from "./notes.ts";
+import type { NoteKind, RawNote, SourceLine } from "./notes.ts";
 import type { Names } from "./values.ts";
 
 /** A path below `service_template`, as map keys and list indexes. */
-export type Place = readonly (string | number)[];
+export type TemplatePath = readonly (string | number)[];
 
 /** An input of the template. */
 export interface InputDraft {
@@ -25,7 +25,11 @@ export class NodeDraft {
   constructor(readonly name: string, readonly type: string) {}
 
   /** Adds a requirement unless it already exists, and returns its path. `properties` belong to the relationship. */
-  require(requirement: string, target: string, properties: Record<string, Writable> = {}): Place {
+  require(
+    requirement: string,
+    target: string,
+    properties: Record<string, Writable> = {},
+  ): TemplatePath {
     const value = Object.keys(properties).length === 0
       ? target
       : { node: target, relationship: { properties } };
@@ -36,7 +40,7 @@ export class NodeDraft {
   }
 
   /** Appends to the `podman_arguments` property, and returns the property's path. */
-  addArguments(...words: readonly Writable[]): Place {
+  addArguments(...words: readonly Writable[]): TemplatePath {
     const before = this.properties.get("podman_arguments") as Writable[] | undefined;
     this.properties.set("podman_arguments", [...before ?? [], ...words]);
     return this.at("properties", "podman_arguments");
@@ -49,16 +53,16 @@ export class NodeDraft {
     return map;
   }
 
-  at(...path: Place): Place {
+  at(...path: TemplatePath): TemplatePath {
     return ["node_templates", this.name, ...path];
   }
 }
 
 /** The fields of a new note about one line of an imported file. */
 export interface NoteParts {
-  readonly at: Site | YamlNode;
+  readonly at: SourceLine | YamlNode;
   /** Where the note appears in the template. Defaults to the part that was generated from the line. */
-  readonly place?: Place;
+  readonly place?: TemplatePath;
   readonly service?: string;
   /** See `RawNote.item`. */
   readonly item?: string;
@@ -71,11 +75,11 @@ export class Draft {
   readonly inputs = new Map<string, InputDraft>();
   readonly nodes = new Map<string, NodeDraft>();
   readonly policies = new Map<string, Writable>();
-  readonly notes: (TakenNote & { readonly place?: Place })[] = [];
+  readonly notes: (RawNote & { readonly place?: TemplatePath })[] = [];
   /** The template path generated from each source line, by file and line number. The first mapping wins. */
-  readonly origins = new Map<string, Map<number, Place>>();
+  readonly origins = new Map<string, Map<number, TemplatePath>>();
   /** Explanatory end-of-line comments for the generated template. */
-  readonly remarks: (readonly [Place, string])[] = [];
+  readonly remarks: (readonly [TemplatePath, string])[] = [];
   readonly #taken = new Set<string>();
 
   /** Reserves node names, so that `freeName()` does not return them. */
@@ -84,8 +88,8 @@ export class Draft {
   }
 
   /** Claims the first unused candidate name. If all are taken, appends a number to the last candidate. */
-  freeName(...wishes: readonly string[]): string {
-    const names = wishes.map(cleanName);
+  freeName(...candidates: readonly string[]): string {
+    const names = candidates.map(cleanName);
     let name = names.find((each) => !this.#taken.has(each)) ?? names.at(-1)!;
     for (let number = 2; this.#taken.has(name); number++) name = `${names.at(-1)}-${number}`;
     this.#taken.add(name);
@@ -106,15 +110,20 @@ export class Draft {
     return node;
   }
 
-  policy(wish: string, type: string, target: string, properties: Record<string, Writable>): Place {
-    let name = wish;
-    for (let number = 2; this.policies.has(name); number++) name = `${wish}-${number}`;
+  policy(
+    preferred: string,
+    type: string,
+    target: string,
+    properties: Record<string, Writable>,
+  ): TemplatePath {
+    let name = preferred;
+    for (let number = 2; this.policies.has(name); number++) name = `${preferred}-${number}`;
     this.policies.set(name, { type, targets: [target], properties });
     return ["policies", this.policies.size - 1];
   }
 
-  say(kind: NoteKind, { at, place, service, item, what, fix }: NoteParts): void {
-    const { file, line } = siteOf(at);
+  addNote(kind: NoteKind, { at, place, service, item, what, fix }: NoteParts): void {
+    const { file, line } = sourceLine(at);
     const services = service === undefined ? [] : [service];
     this.notes.push({
       kind,
@@ -129,15 +138,15 @@ export class Draft {
   }
 
   /** Records the template path generated from a source line, so that the line's comments can be moved there. */
-  became(at: Site | YamlNode, place: Place): void {
-    const { file, line } = siteOf(at);
+  recordOrigin(at: SourceLine | YamlNode, place: TemplatePath): void {
+    const { file, line } = sourceLine(at);
     let lines = this.origins.get(file);
     if (!lines) this.origins.set(file, lines = new Map());
     if (!lines.has(line)) lines.set(line, place);
   }
 }
 
-export function siteOf(at: Site | YamlNode): Site {
+export function sourceLine(at: SourceLine | YamlNode): SourceLine {
   return "line" in at ? at : positionOf(at);
 }
 

@@ -2,11 +2,18 @@
  * The output side of an import, shared by all formats. `Draft` collects nodes, inputs, policies and notes.
  * `writeTemplate()` turns a draft into YAML and carries over the comments of the imported files.
  */
-export { cleanName, Draft, type InputDraft, NodeDraft, type Place, siteOf } from "./draft.ts";
-export { gathered, type Note, type NoteKind, type Site } from "./notes.ts";
-export { type Commented, isSetting } from "./place_comments.ts";
 export {
-  type Drafted,
+  cleanName,
+  Draft,
+  type InputDraft,
+  NodeDraft,
+  sourceLine,
+  type TemplatePath,
+} from "./draft.ts";
+export { mergeNotes, type Note, type NoteKind, type SourceLine } from "./notes.ts";
+export { type CommentedFile, isSetting } from "./place_comments.ts";
+export {
+  type DraftResult,
   type ImportFiles,
   type ImportOptions,
   limits,

@@ -7,12 +7,12 @@ import { shellQuote } from "../../base/mod.ts";
 export type NoteKind = "decide" | "differs" | "lost";
 
 /** A line of a file that was imported. */
-export interface Site {
+export interface SourceLine {
   readonly file: string;
   readonly line: number;
 }
 
-export interface Note extends Site {
+export interface Note extends SourceLine {
   readonly kind: NoteKind;
   /** The services that the note concerns. Empty if the note concerns the whole file. */
   readonly services: readonly string[];
@@ -22,7 +22,7 @@ export interface Note extends Site {
 }
 
 /** A note before merging. Notes that differ only in `item` or `services` are merged into one. */
-export interface TakenNote extends Note {
+export interface RawNote extends Note {
   /** The subject of `what`, which then starts with a verb. It replaces `{}` in `fix`. */
   readonly item?: string;
 }
@@ -30,18 +30,18 @@ export interface TakenNote extends Note {
 const kinds: readonly NoteKind[] = ["decide", "differs", "lost"];
 
 /** Merges equivalent notes, and sorts them by kind with decisions first. */
-export function gathered(notes: readonly TakenNote[]): readonly Note[] {
-  const groups = new Map<string, TakenNote[]>();
+export function mergeNotes(notes: readonly RawNote[]): readonly Note[] {
+  const groups = new Map<string, RawNote[]>();
   for (const note of notes) {
     const key = JSON.stringify([note.kind, note.what, note.fix, note.item === undefined]);
     groups.set(key, [...groups.get(key) ?? [], note]);
   }
-  const found = [...groups.values()].map(told);
+  const found = [...groups.values()].map(mergeGroup);
   return kinds.flatMap((kind) => found.filter((note) => note.kind === kind));
 }
 
 /** Merges equivalent notes into one note that lists all their services and items. */
-export function told(notes: readonly TakenNote[]): Note {
+export function mergeGroup(notes: readonly RawNote[]): Note {
   const { kind, file, line, what, fix } = notes[0];
   const services = [...new Set(notes.flatMap((note) => note.services))];
   const items = [...new Set(notes.flatMap(({ item }) => item === undefined ? [] : [item]))];

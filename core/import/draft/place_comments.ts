@@ -1,9 +1,9 @@
 import { type Comment, commentsOf, type Layout, pathKey } from "../../yaml/mod.ts";
-import type { Draft, Place } from "./draft.ts";
-import { type TakenNote, told } from "./notes.ts";
+import type { Draft, TemplatePath } from "./draft.ts";
+import { mergeGroup, type RawNote } from "./notes.ts";
 
 /** An imported file whose comments are carried over to the template. */
-export interface Commented {
+export interface CommentedFile {
   /** The file name, as it appears in source positions. */
   readonly file: string;
   readonly text: string;
@@ -25,9 +25,9 @@ export function isSetting(comment: Comment): boolean {
 /** Assigns the imported comments and the notes to the template's header and to paths within the template. */
 export function placeComments(
   draft: Draft,
-  files: readonly Commented[],
+  files: readonly CommentedFile[],
   /** Resolves a path to its actual position in the template, or `undefined` if it does not exist. */
-  find: (place: Place) => Place | undefined,
+  find: (place: TemplatePath) => TemplatePath | undefined,
 ): {
   readonly head: readonly string[];
   readonly layout: ReadonlyMap<string, Layout>;
@@ -38,13 +38,13 @@ export function placeComments(
   const head: string[] = [];
   const above = new Map<string, string[]>();
   const beside = new Map<string, string>();
-  const add = (place: Place, lines: readonly string[]) => {
+  const add = (place: TemplatePath, lines: readonly string[]) => {
     const key = keyOf(place, find);
     const before = above.get(key) ?? [];
-    const isTold = `\n${before.join("\n")}\n`.includes(`\n${lines.join("\n")}\n`);
-    if (!isTold) above.set(key, [...before, ...lines]);
+    const isDuplicate = `\n${before.join("\n")}\n`.includes(`\n${lines.join("\n")}\n`);
+    if (!isDuplicate) above.set(key, [...before, ...lines]);
   };
-  const addBeside = (place: Place, text: string) => {
+  const addBeside = (place: TemplatePath, text: string) => {
     const key = keyOf(place, find);
     if (text.length > besideMax || beside.has(key)) add(place, [text]);
     else beside.set(key, text);
@@ -70,7 +70,7 @@ export function placeComments(
   }
   const origins = new Map([...draft.origins].map(([file, lines]) => [file, sorted(lines)]));
   for (const note of draft.notes) {
-    const { kind, file, line, what, fix } = told([note]);
+    const { kind, file, line, what, fix } = mergeGroup([note]);
     // The fix may be a command, so it is not wrapped.
     const at = note.place ?? nearest(draft, note, placeOf(origins.get(file) ?? [], line));
     add(at, [...wrapped(`${kind}: ${what}`), ...(fix ? [fix] : [])]);
@@ -84,9 +84,9 @@ export function placeComments(
   return { head, layout: new Map(layout), settings: count };
 }
 
-type Origins = readonly (readonly [line: number, place: Place])[];
+type Origins = readonly (readonly [line: number, place: TemplatePath])[];
 
-function sorted(lines: ReadonlyMap<number, Place>): Origins {
+function sorted(lines: ReadonlyMap<number, TemplatePath>): Origins {
   return [...lines].sort(([a], [b]) => a - b);
 }
 
@@ -99,7 +99,7 @@ function nextLine(rows: readonly string[], line: number): number {
 }
 
 /** Returns the template path generated from a source line, or from the nearest mapped line above it. */
-function placeOf(origins: Origins, line: number): Place | undefined {
+function placeOf(origins: Origins, line: number): TemplatePath | undefined {
   let low = 0;
   let high = origins.length;
   while (low < high) {
@@ -111,13 +111,20 @@ function placeOf(origins: Origins, line: number): Place | undefined {
 }
 
 /** If a note maps only to a top-level section, attaches the note to its first service instead. */
-function nearest({ nodes }: Draft, note: TakenNote, found: Place = ["node_templates"]): Place {
+function nearest(
+  { nodes }: Draft,
+  note: RawNote,
+  found: TemplatePath = ["node_templates"],
+): TemplatePath {
   const node = nodes.get(note.services[0] ?? "");
   return found.length === 1 && node ? node.at() : found;
 }
 
 /** Returns the layout key of a template path, or of its nearest existing ancestor. */
-function keyOf(place: Place, find: (place: Place) => Place | undefined): string {
+function keyOf(
+  place: TemplatePath,
+  find: (place: TemplatePath) => TemplatePath | undefined,
+): string {
   let at = place;
   while (at.length > 1 && !find(at)) at = at.slice(0, -1);
   return pathKey(["service_template", ...find(at) ?? at]);

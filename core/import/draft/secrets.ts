@@ -57,8 +57,8 @@ export class SecretNames {
     const known = this.#names.get(value);
     if (known) return known;
     const taken = new Set(this.#names.values());
-    const wishes = service === this.project ? [variable] : [service, variable];
-    const names = [...wishes, `${service}-${variable}`].map((each) =>
+    const candidates = service === this.project ? [variable] : [service, variable];
+    const names = [...candidates, `${service}-${variable}`].map((each) =>
       secretLabel(`${this.project}-${each}`)
     );
     const name = names.find((each) => !taken.has(each)) ?? `${names.at(-1)}-${taken.size}`;

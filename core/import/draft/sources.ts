@@ -1,6 +1,6 @@
 import { fail, formatBytes } from "../../base/mod.ts";
 import type { Draft } from "./draft.ts";
-import type { Commented } from "./place_comments.ts";
+import type { CommentedFile } from "./place_comments.ts";
 import { secretLabel, type SecretNames } from "./secrets.ts";
 
 /** Size limits for imported files. Hand-written files are far smaller. */
@@ -42,10 +42,10 @@ export interface ImportOptions {
 }
 
 /** The result of a format's importer, before the template is written. */
-export interface Drafted {
+export interface DraftResult {
   readonly project: string;
   readonly draft: Draft;
-  readonly texts: readonly Commented[];
+  readonly texts: readonly CommentedFile[];
   readonly secrets: SecretNames;
 }
 

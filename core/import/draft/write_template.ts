@@ -1,15 +1,15 @@
 import { type Layout, pathKey, type Writable, writeCommented } from "../../yaml/mod.ts";
-import { type Commented, placeComments } from "./place_comments.ts";
-import type { Draft, NodeDraft, Place } from "./draft.ts";
+import { type CommentedFile, placeComments } from "./place_comments.ts";
+import type { Draft, NodeDraft, TemplatePath } from "./draft.ts";
 import type { Names } from "./values.ts";
 
 /** Node types that are written in block style. Other nodes are short enough for flow style. */
-const tallTypes = new Set(["Container", "Process", "Pod"]);
+const blockStyleTypes = new Set(["Container", "Process", "Pod"]);
 
 /** Writes a draft as a YAML template. Imported comments and notes are placed next to the parts that they concern. */
 export function writeTemplate(
   draft: Draft,
-  files: readonly Commented[],
+  files: readonly CommentedFile[],
 ): { readonly template: string; readonly settings: number } {
   const nodes = [...draft.nodes.values()];
   const policies = [...draft.policies].map(([name, policy]) => new Map([[name, policy]]));
@@ -19,26 +19,26 @@ export function writeTemplate(
     policies: policies.length > 0 ? policies : undefined,
   };
   const { head, layout, settings } = placeComments(draft, files, (place) => {
-    const found = isThere(service, place) ? place : ofCopied(draft, place);
-    return isThere(service, found) ? found : undefined;
+    const found = hasPath(service, place) ? place : inCopySource(draft, place);
+    return hasPath(service, found) ? found : undefined;
   });
   const top = head.map((line) => `# ${line}`.trimEnd() + "\n").join("");
   const text = writeCommented({
     tosca_definitions_version: "tosca_2_0",
     imports: [{ profile: "org.khutulun:1.0" }],
     service_template: service as unknown as Writable,
-  }, withRows(layout, nodes, draft.inputs.size > 0));
+  }, withBlockLayout(layout, nodes, draft.inputs.size > 0));
   return { template: top === "" ? text : `${top}\n${text}`, settings };
 }
 
 /** Adds layout hints: block style and a preceding blank line for each major part of the template. */
-function withRows(
+function withBlockLayout(
   comments: ReadonlyMap<string, Layout>,
   nodes: readonly NodeDraft[],
   hasInputs: boolean,
 ): ReadonlyMap<string, Layout> {
   const layout = new Map(comments);
-  const add = (path: Place, more: Layout) => {
+  const add = (path: TemplatePath, more: Layout) => {
     const key = pathKey(path);
     layout.set(key, { ...layout.get(key), ...more });
   };
@@ -49,7 +49,7 @@ function withRows(
     add(["service_template", part], { isTall: true, isApart: !isFirst });
   }
   nodes.forEach(({ name, type }, at) => {
-    if (!tallTypes.has(type)) return;
+    if (!blockStyleTypes.has(type)) return;
     const path = ["service_template", "node_templates", name];
     add(path, { isTall: true, isApart: at > 0 });
     add([...path, "properties"], { isTall: true });
@@ -96,12 +96,12 @@ function nodeOf(node: NodeDraft, nodes: readonly NodeDraft[]): Writable {
 }
 
 /** Redirects a path in a node that uses `copy` to the source node, where the inherited value is written. */
-function ofCopied({ nodes }: Draft, place: Place): Place {
+function inCopySource({ nodes }: Draft, place: TemplatePath): TemplatePath {
   const copy = place[0] === "node_templates" ? nodes.get(String(place[1]))?.copy : undefined;
   return copy === undefined ? place : [place[0], copy, ...place.slice(2)];
 }
 
-function isThere(value: unknown, place: Place): boolean {
+function hasPath(value: unknown, place: TemplatePath): boolean {
   let at = value;
   for (const key of place) {
     if (typeof at !== "object" || at === null) return false;

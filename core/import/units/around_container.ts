@@ -6,7 +6,7 @@ import type { Setting, UnitFile, UnitReader } from "./unit_file.ts";
 const known = new Set(["Restart", "RestartSec", "TimeoutStopSec", "TimeoutStartSec", "Type"]);
 
 /** Converts a quadlet's [Unit] and [Service] sections, such as restart policy and dependencies, to compose keys. */
-export function aroundContainer(reader: UnitReader, unit: UnitFile): readonly Pair[] {
+export function unitSectionPairs(reader: UnitReader, unit: UnitFile): readonly Pair[] {
   const pairs: Pair[] = [];
   const add = (name: string, setting: Setting | undefined, value = setting?.value ?? "") => {
     if (setting) pairs.push({ name, at: setting.at, value: text(value, setting.at) });

@@ -1,5 +1,5 @@
 import { parseDurationMs } from "../../base/mod.ts";
-import { composeSpan } from "./words.ts";
+import { toComposeDuration } from "./words.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -9,7 +9,7 @@ const hourMs = 60 * minuteMs;
  * not evenly divide an hour or a day, and is not a week.
  */
 export function calendarOf(span: string): string | undefined {
-  const text = composeSpan(span);
+  const text = toComposeDuration(span);
   const length = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
   if (length === undefined || length < minuteMs) return undefined;
   if (hourMs % length === 0) return length === hourMs ? "hourly" : `*:0/${length / minuteMs}`;

@@ -1,8 +1,8 @@
 import { fail, joinPath, parentOf } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { importProject, mapOf, type Pair } from "../compose/mod.ts";
-import { Draft, type Drafted, type ImportFiles, type ImportOptions } from "../draft/mod.ts";
-import { aroundContainer } from "./around_container.ts";
+import { Draft, type DraftResult, type ImportFiles, type ImportOptions } from "../draft/mod.ts";
+import { unitSectionPairs } from "./around_container.ts";
 import { list, sectionPairs, text } from "./quadlet.ts";
 import { quadletKeys } from "./quadlet_keys.ts";
 import { imageOf } from "./quadlet_image.ts";
@@ -18,7 +18,7 @@ export async function importQuadlets(
   files: ImportFiles,
   paths: readonly string[],
   options: ImportOptions,
-): Promise<Drafted> {
+): Promise<DraftResult> {
   const draft = new Draft();
   const reader = new UnitReader(files, draft);
   const containers = await containersOf(reader, paths);
@@ -64,7 +64,7 @@ async function containersOf(
 }
 
 /** [Pod] keys that have no equivalent in a template and are ignored. */
-const ofPodAlone = new Set(["PodName", "ServiceName", "ExitPolicy"]);
+const ignoredPodKeys = new Set(["PodName", "ServiceName", "ExitPolicy"]);
 
 /** A set of quadlets that are imported together. */
 class QuadletSet {
@@ -98,7 +98,7 @@ class QuadletSet {
     const own = [
       ...sectionPairs(unit, "Container"),
       ...await imageOf(this.reader, unit),
-      ...aroundContainer(this.reader, unit),
+      ...unitSectionPairs(this.reader, unit),
     ];
     const pod = unit.last("Container", "Pod");
     if (!pod) {
@@ -119,7 +119,7 @@ class QuadletSet {
 
   /** Returns a pod's settings as keys for its first container, whose converters apply them to the pod. */
   async #ofPod(pod: UnitFile): Promise<readonly Pair[]> {
-    const own = sectionPairs(pod, "Pod").filter(({ name }) => !ofPodAlone.has(name));
+    const own = sectionPairs(pod, "Pod").filter(({ name }) => !ignoredPodKeys.has(name));
     return [
       ...await this.#networks.of(pod, "Pod"),
       ...own.map((pair) => pair.name === "PodmanArgs" ? { ...pair, name: "OfPod" } : pair),

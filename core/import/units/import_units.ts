@@ -1,7 +1,7 @@
 import { fail, parentOf } from "../../base/mod.ts";
 import {
   Draft,
-  type Drafted,
+  type DraftResult,
   type ImportFiles,
   type ImportOptions,
   literal,
@@ -16,7 +16,7 @@ import { importService } from "./process.ts";
 import { type Setting, type UnitFile, UnitReader } from "./unit_file.ts";
 
 /** [Unit] keys for documentation, ordering and start limits, which are converted separately or ignored. */
-const ofHost =
+const handledUnitKeys =
   /^(Description|Documentation|After|Before|Wants|Requires|BindsTo|PartOf|StartLimit\w+|DefaultDependencies|RequiresMountsFor|Conflicts)$/;
 
 /** Converts systemd services, and the timers that start them, to a template draft. */
@@ -24,7 +24,7 @@ export async function importUnits(
   files: ImportFiles,
   paths: readonly string[],
   options: ImportOptions,
-): Promise<Drafted> {
+): Promise<DraftResult> {
   const draft = new Draft();
   const reader = new UnitReader(files, draft);
   const units = new Map<string, UnitFile>();
@@ -73,23 +73,23 @@ function importUnit(
   }
   const node = draft.node(unit.name, "Process");
   const start = unit.settings[0]?.at;
-  if (start) draft.became(start, node.at());
+  if (start) draft.recordOrigin(start, node.at());
   const isJob = timer !== undefined || unit.last("Service", "Type")?.value === "oneshot";
-  const say = (kind: "decide" | "differs" | "lost", { at }: Setting, what: string) =>
-    draft.say(kind, { at, service: unit.name, what, place: node.at() });
+  const addNote = (kind: "decide" | "differs" | "lost", { at }: Setting, what: string) =>
+    draft.addNote(kind, { at, service: unit.name, what, place: node.at() });
   node.description = unit.last("Unit", "Description")?.value;
   if (timer) schedule(draft, node, timer);
   else if (isJob) unscheduled(draft, node, unit);
   importService({ draft, unit, node, secrets, isJob });
   for (const [name, setting] of neededUnits(unit)) {
-    if (names.has(name)) draft.became(setting.at, node.require("dependency", name));
-    else say("lost", setting, `it waits for "${name}", which was not imported`);
+    if (names.has(name)) draft.recordOrigin(setting.at, node.require("dependency", name));
+    else addNote("lost", setting, `it waits for "${name}", which was not imported`);
   }
   startLimit(draft, unit, node);
   for (const key of unit.keys("Unit")) {
     const last = unit.last("Unit", key);
-    if (last && !ofHost.test(key)) {
-      say("lost", last, `${key}=${last.value}: a process has no conditions`);
+    if (last && !handledUnitKeys.test(key)) {
+      addNote("lost", last, `${key}=${last.value}: a process has no conditions`);
     }
   }
   const path = reader.files.absolute(unit.path);
@@ -99,7 +99,7 @@ function importUnit(
 /** Sets `replaces`, because the installed unit would otherwise keep running alongside the imported process. */
 function replace(draft: Draft, node: NodeDraft, { name }: UnitFile, at: Setting["at"]): void {
   node.properties.set("replaces", name);
-  draft.say("decide", {
+  draft.addNote("decide", {
     at,
     service: name,
     place: node.at("properties", "replaces"),
@@ -119,7 +119,7 @@ function unscheduled(draft: Draft, node: NodeDraft, unit: UnitFile): void {
   const boot = unit.last("Install", "WantedBy");
   node.properties.set("schedule", boot ? "once" : "by-hand");
   if (!boot) return;
-  draft.say("differs", {
+  draft.addNote("differs", {
     at: boot.at,
     service: unit.name,
     place: node.at("properties", "schedule"),
@@ -133,12 +133,14 @@ function schedule(draft: Draft, node: NodeDraft, timer: UnitFile): void {
   node.properties.set("schedule", "by-hand");
   const calendars = timer.all("Timer", "OnCalendar");
   const [first, ...more] = calendars;
-  const say = (kind: "differs" | "lost", { at }: Setting, what: string) =>
-    draft.say(kind, { at, service: node.name, place, what });
+  const addNote = (kind: "differs" | "lost", { at }: Setting, what: string) =>
+    draft.addNote(kind, { at, service: node.name, place, what });
   if (first) {
     node.properties.set("schedule", literal(first.value));
-    draft.became(first.at, place);
-    for (const each of more) say("lost", each, `OnCalendar=${each.value}: a job has one calendar`);
+    draft.recordOrigin(first.at, place);
+    for (const each of more) {
+      addNote("lost", each, `OnCalendar=${each.value}: a job has one calendar`);
+    }
   }
   for (const key of timer.keys("Timer")) {
     const last = timer.last("Timer", key);
@@ -148,11 +150,11 @@ function schedule(draft: Draft, node: NodeDraft, timer: UnitFile): void {
       : undefined;
     if (calendar) {
       node.properties.set("schedule", calendar);
-      say(
+      addNote(
         "differs",
         last,
         `it runs by the clock, ${calendar}, and not ${last.value} after the last time`,
       );
-    } else say("lost", last, `${key}=${last.value}: a job runs by a calendar`);
+    } else addNote("lost", last, `${key}=${last.value}: a job runs by a calendar`);
   }
 }

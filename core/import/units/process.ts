@@ -6,14 +6,14 @@ import {
   literal,
   looksSecret,
   type NodeDraft,
-  type Place,
   type SecretNames,
   size,
+  type TemplatePath,
 } from "../draft/mod.ts";
 import { restartOf } from "./around_container.ts";
 import { execLine } from "./exec_line.ts";
 import type { Setting, UnitFile } from "./unit_file.ts";
-import { composeSpan, unitWords } from "./words.ts";
+import { toComposeDuration, unitWords } from "./words.ts";
 
 /** The conversion state of one systemd service. */
 export interface ProcessImport {
@@ -25,7 +25,11 @@ export interface ProcessImport {
   readonly isJob: boolean;
 }
 
-type KeyImport = (it: ProcessImport, last: Setting, all: readonly Setting[]) => Place | void;
+type KeyImport = (
+  context: ProcessImport,
+  last: Setting,
+  all: readonly Setting[],
+) => TemplatePath | void;
 
 /** Converters for the [Service] keys that map to `Process` properties. Other keys are copied to `settings`. */
 const keys: Readonly<Record<string, KeyImport>> = {
@@ -34,10 +38,10 @@ const keys: Readonly<Record<string, KeyImport>> = {
     const place = it.node.at("properties", "command");
     it.node.properties.set("command", words.map(literal));
     if (all.length > 1) {
-      say(it, "lost", last, `of ${all.length} commands only the last one is run`, place);
+      addNote(it, "lost", last, `of ${all.length} commands only the last one is run`, place);
     }
     if (/[-+!]/.test(prefix)) {
-      say(
+      addNote(
         it,
         "lost",
         last,
@@ -52,11 +56,18 @@ const keys: Readonly<Record<string, KeyImport>> = {
     if (/^(simple|exec|idle|oneshot)$/.test(last.value)) return;
     if (last.value === "forking") {
       const fix = "Add the option that keeps it in the foreground";
-      say(it, "decide", last, "it goes to the background, where it is not watched", undefined, fix);
+      addNote(
+        it,
+        "decide",
+        last,
+        "it goes to the background, where it is not watched",
+        undefined,
+        fix,
+      );
       return;
     }
     const what = "it is ready as soon as it runs, and not when it says so";
-    say(it, "differs", last, what, undefined, "For more, write a HealthCheck policy");
+    addNote(it, "differs", last, what, undefined, "For more, write a HealthCheck policy");
   },
 
   Environment(it, _last, all) {
@@ -65,7 +76,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
         const equals = word.indexOf("=");
         const name = word.slice(0, equals);
         if (!/^[A-Za-z_]\w*$/.test(name)) continue;
-        it.draft.became(at, setVariable(it, name, word.slice(equals + 1), at));
+        it.draft.recordOrigin(at, setVariable(it, name, word.slice(equals + 1), at));
       }
     }
     return it.node.at("properties", "environment");
@@ -78,7 +89,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
       all.map(({ value }) => literal(value.replace(/^-/, ""))),
     );
     for (const { value } of all.filter(({ value }) => value.startsWith("-"))) {
-      it.draft.say("differs", {
+      it.draft.addNote("differs", {
         at: last.at,
         service: it.unit.name,
         place,
@@ -92,7 +103,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
   WorkingDirectory(it, last) {
     const path = last.value.replace(/^-/, "");
     if (path.startsWith("/")) return set(it, "working_directory", literal(path));
-    say(it, "lost", last, `WorkingDirectory=${last.value}: it takes an absolute path`);
+    addNote(it, "lost", last, `WorkingDirectory=${last.value}: it takes an absolute path`);
   },
 
   User: (it, last) => set(it, "user", literal(last.value)),
@@ -102,7 +113,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
     if (!it.isJob) return set(it, "restart", restartOf(last.value));
     if (last.value === "no") return;
     const place = set(it, "retries", 3);
-    say(
+    addNote(
       it,
       "differs",
       last,
@@ -123,7 +134,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
   CPUQuota(it, last) {
     const percent = /^(\d+(?:\.\d+)?)%$/.exec(last.value);
     if (percent) return set(it, "cpu_limit", new Float(Number(percent[1]) / 100));
-    say(it, "lost", last, `CPUQuota=${last.value}`);
+    addNote(it, "lost", last, `CPUQuota=${last.value}`);
   },
 
   // Ignored, because the process is supervised in the foreground and Khutulun keeps the unit after the process exits.
@@ -132,7 +143,12 @@ const keys: Readonly<Record<string, KeyImport>> = {
   BusName: () => {},
 };
 
-function setVariable(it: ProcessImport, name: string, value: string, at: Setting["at"]): Place {
+function setVariable(
+  it: ProcessImport,
+  name: string,
+  value: string,
+  at: Setting["at"],
+): TemplatePath {
   const use = it.secrets.useFor(name);
   if (use) {
     it.node.map(use.property).set(use.variable, use.secret);
@@ -141,7 +157,7 @@ function setVariable(it: ProcessImport, name: string, value: string, at: Setting
   const place = it.node.at("properties", "environment", name);
   it.node.map("environment").set(name, literal(value));
   if (looksSecret(name, value)) {
-    it.draft.say("decide", {
+    it.draft.addNote("decide", {
       at,
       place,
       service: it.unit.name,
@@ -153,7 +169,7 @@ function setVariable(it: ProcessImport, name: string, value: string, at: Setting
 }
 
 /** Keys that may be repeated in a unit, and whose values can be joined with spaces. */
-const joined =
+const joinableKeys =
   /^(.*Paths|.*Directories|.*Directory|CapabilityBoundingSet|AmbientCapabilities|SystemCallFilter|RestrictAddressFamilies|SupplementaryGroups|DeviceAllow|UnsetEnvironment|PassEnvironment|.*Preserve)$/;
 
 /** Converts a unit's [Service] section to properties of a `Process` node. */
@@ -162,20 +178,20 @@ export function importService(it: ProcessImport): void {
     const all = it.unit.all("Service", key);
     const last = all.at(-1);
     if (!last) continue;
-    const place = keys[key] ? keys[key](it, last, all) : further(it, key, all);
-    it.draft.became(last.at, place ?? it.node.at());
+    const place = keys[key] ? keys[key](it, last, all) : copyToSettings(it, key, all);
+    it.draft.recordOrigin(last.at, place ?? it.node.at());
   }
 }
 
 /** Copies a key to the `settings` property, which holds one value per key. */
-function further(it: ProcessImport, key: string, all: readonly Setting[]): Place {
+function copyToSettings(it: ProcessImport, key: string, all: readonly Setting[]): TemplatePath {
   const place = it.node.at("properties", "settings", key);
-  const between = key.startsWith("Exec") ? " ; " : joined.test(key) ? " " : undefined;
+  const between = key.startsWith("Exec") ? " ; " : joinableKeys.test(key) ? " " : undefined;
   const last = all.at(-1)!;
   const value = between === undefined ? last.value : all.map((each) => each.value).join(between);
   it.node.map("settings").set(key, literal(value));
   if (between === undefined && all.length > 1) {
-    say(
+    addNote(
       it,
       "lost",
       last,
@@ -186,7 +202,7 @@ function further(it: ProcessImport, key: string, all: readonly Setting[]): Place
   return place;
 }
 
-function set(it: ProcessImport, property: string, value: Writable): Place {
+function set(it: ProcessImport, property: string, value: Writable): TemplatePath {
   it.node.properties.set(property, value);
   return it.node.at("properties", property);
 }
@@ -194,28 +210,34 @@ function set(it: ProcessImport, property: string, value: Writable): Place {
 function span(propertyOf: (it: ProcessImport) => string | undefined): KeyImport {
   return (it, last) => {
     const property = propertyOf(it);
-    const text = composeSpan(last.value);
+    const text = toComposeDuration(last.value);
     const milliseconds = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
     if (property !== undefined && milliseconds) return set(it, property, duration(milliseconds));
-    if (property === undefined && milliseconds) return further(it, last.key, [last]);
+    if (property === undefined && milliseconds) return copyToSettings(it, last.key, [last]);
   };
 }
 
-function memory(it: ProcessImport, last: Setting): Place | void {
+function memory(it: ProcessImport, last: Setting): TemplatePath | void {
   const amount = size(last.value);
   if (amount !== undefined) return set(it, "memory_limit", amount);
   if (last.value !== "infinity") {
-    say(it, "lost", last, `${last.key}=${last.value}: it takes an amount`);
+    addNote(it, "lost", last, `${last.key}=${last.value}: it takes an amount`);
   }
 }
 
-function say(
+function addNote(
   { draft, unit }: ProcessImport,
   kind: "decide" | "differs" | "lost",
   { at }: Setting,
   what: string,
-  place?: Place,
+  place?: TemplatePath,
   fix?: string,
 ): void {
-  draft.say(kind, { at, service: unit.name, what, ...(place && { place }), ...(fix && { fix }) });
+  draft.addNote(kind, {
+    at,
+    service: unit.name,
+    what,
+    ...(place && { place }),
+    ...(fix && { fix }),
+  });
 }

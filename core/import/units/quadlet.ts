@@ -1,7 +1,7 @@
 import { YamlList, type YamlNode } from "../../yaml/mod.ts";
 import { mapOf, type Pair, scalar } from "../compose/mod.ts";
 import type { Setting, UnitFile } from "./unit_file.ts";
-import { composeSpan, unitWords } from "./words.ts";
+import { toComposeDuration, unitWords } from "./words.ts";
 
 /** How to read a key: its last value, each line, each word of each line, or a duration. */
 type Form = "one" | "lines" | "words" | "span";
@@ -67,7 +67,7 @@ const podmanFlags: Readonly<Record<string, readonly string[]>> = {
 /**
  * Keys that are converted elsewhere, or are irrelevant because logs go to the journal and images are pulled in advance.
  */
-const passedOver = new Set(
+const skippedKeys = new Set(
   [
     "Image",
     "Group",
@@ -99,7 +99,7 @@ export function sectionPairs(unit: UnitFile, section: string): readonly Pair[] {
   for (const key of unit.keys(section)) {
     const settings = unit.all(section, key);
     const last = settings.at(-1);
-    if (!last || passedOver.has(key)) continue;
+    if (!last || skippedKeys.has(key)) continue;
     const same = sameAsCompose[key];
     if (same) pairs.push({ name: same[0], at: last.at, value: valueOf(settings, same[1]) });
     else if (podmanOptions[key]) podman.push(...settings.flatMap((each) => optionOf(key, each)));
@@ -162,7 +162,7 @@ export function isYes(value: string): boolean {
 function valueOf(settings: readonly Setting[], form: Form): YamlNode {
   const last = settings.at(-1)!;
   if (form === "one") return text(last.value, last.at);
-  if (form === "span") return text(composeSpan(last.value), last.at);
+  if (form === "span") return text(toComposeDuration(last.value), last.at);
   return list(listOf(settings, form), last.at);
 }
 
@@ -208,7 +208,7 @@ function healthcheck(unit: UnitFile, section: string, command: Setting): YamlNod
   ].flatMap(([name, key]): Pair[] => {
     const setting = unit.last(section, key);
     return setting
-      ? [{ name, at: setting.at, value: text(composeSpan(setting.value), setting.at) }]
+      ? [{ name, at: setting.at, value: text(toComposeDuration(setting.value), setting.at) }]
       : [];
   });
   const action = unit.last(section, "HealthOnFailure");

@@ -47,7 +47,7 @@ export class QuadletVolumes {
    */
   #stored(file: UnitFile, stem: string, at: YamlNode): readonly Pair[] {
     if (!this.inPlace) {
-      this.reader.draft.say("differs", {
+      this.reader.draft.addNote("differs", {
         at,
         item: stem,
         what: "begins empty, without what podman has in its volume; --in-place keeps the old place",

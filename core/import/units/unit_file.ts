@@ -1,6 +1,6 @@
 import { joinPath, parentOf } from "../../base/mod.ts";
 import { type Comment, SourceText, YamlScalar } from "../../yaml/mod.ts";
-import { type Commented, type Draft, type ImportFiles, readText } from "../draft/mod.ts";
+import { type CommentedFile, type Draft, type ImportFiles, readText } from "../draft/mod.ts";
 
 /** One assignment in a unit file, such as `Image=nginx`. */
 export interface Setting {
@@ -40,7 +40,7 @@ export class UnitFile {
 
 /** Reads and caches unit files, and keeps their text so that comments can be carried over. */
 export class UnitReader {
-  readonly texts: Commented[] = [];
+  readonly texts: CommentedFile[] = [];
   readonly #known = new Map<string, UnitFile>();
 
   constructor(readonly files: ImportFiles, readonly draft: Draft) {}
@@ -90,7 +90,10 @@ export class UnitReader {
     };
     return value.replaceAll(/%([%A-Za-z])/g, (specifier, letter) => {
       if (known[letter] === undefined) {
-        this.draft.say("lost", { at, what: `${specifier}, which systemd replaces in units alone` });
+        this.draft.addNote("lost", {
+          at,
+          what: `${specifier}, which systemd replaces in units alone`,
+        });
       }
       return known[letter] ?? specifier;
     });

@@ -52,7 +52,7 @@ const units: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Converts a systemd time span to compose syntax: `5min 20s` becomes `5m20s`. */
-export function composeSpan(text: string): string {
+export function toComposeDuration(text: string): string {
   const plain = units.reduce((all, [unit, short]) => all.replaceAll(unit, short), text.trim());
   return plain.replaceAll(/\s+/g, "").replace(/^(\d+)w$/, (_, weeks) => `${Number(weeks) * 7}d`);
 }
