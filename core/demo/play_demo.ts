@@ -1,6 +1,6 @@
 import { playContainers } from "./play_containers.ts";
-import { say } from "./say.ts";
-import { bold, type Program, Session } from "./session.ts";
+import { bold, say } from "./say.ts";
+import { type Program, Session } from "./session.ts";
 
 /** Chosen to avoid a clash with a real service on the host, which shares the systemd unit directory. */
 const service = "hello-demo";

@@ -1,4 +1,5 @@
-import { shellWords } from "./shell_words.ts";
+import { shellLine } from "../base/mod.ts";
+import { abbreviate, bold, formatCommand } from "./say.ts";
 
 const waitMsMax = 60_000;
 /** How many times `close()` checks for remaining services before it stops the agent anyway. */
@@ -62,8 +63,7 @@ export class Session {
   }
 
   async #start(words: readonly string[]): Promise<void> {
-    const shown = words.map((word) => word.length > 60 ? `${word.slice(0, 12)}…` : word);
-    this.#echo(["khutulun", ...shown], ` >${this.agentLog} 2>&1 &`);
+    this.#echo(["khutulun", ...words.map(abbreviate)], ` >${this.agentLog} 2>&1 &`);
     const command = [...this.program.argv, ...words];
     this.#agent = new Deno.Command("sh", {
       args: ["-c", `exec "$@" >"$0" 2>&1`, this.agentLog, ...command],
@@ -93,7 +93,7 @@ export class Session {
       stdin: "null",
     }).spawn().status;
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`khutulun ${shellWords(args)} ended with ${code}`);
+    if (code !== 0) throw new Error(`khutulun ${shellLine(args)} ended with ${code}`);
   }
 
   /** Prints and runs any other command. Throws if the command fails. */
@@ -108,7 +108,7 @@ export class Session {
     await Deno.stdout.write(stdout);
     await Deno.stdout.write(stderr);
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`${shellWords(argv)} ended with ${code}`);
+    if (code !== 0) throw new Error(`${shellLine(argv)} ended with ${code}`);
     return new TextDecoder().decode(stdout);
   }
 
@@ -117,7 +117,7 @@ export class Session {
   async ask(...args: string[]): Promise<any> {
     const { code, stdout, stderr } = await this.#run([...args, "-o", "json"]);
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`khutulun ${shellWords(args)} ended with ${code}:\n${stderr}`);
+    if (code !== 0) throw new Error(`khutulun ${shellLine(args)} ended with ${code}:\n${stderr}`);
     return JSON.parse(stdout);
   }
 
@@ -135,7 +135,7 @@ export class Session {
   async read(...args: string[]): Promise<string> {
     const { code, stdout, stderr } = await this.#run(args);
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`khutulun ${shellWords(args)} ended with ${code}:\n${stderr}`);
+    if (code !== 0) throw new Error(`khutulun ${shellLine(args)} ended with ${code}:\n${stderr}`);
     return stdout;
   }
 
@@ -212,7 +212,7 @@ export class Session {
   }
 
   #echo(argv: readonly string[], after = ""): void {
-    if (this.isShown) console.log(`\n${bold(`$ ${shellWords(argv)}${after}`)}`);
+    if (this.isShown) console.log(`\n${bold(formatCommand(argv, after))}`);
   }
 }
 
@@ -232,9 +232,4 @@ function listOrEmpty(path: string): Deno.DirEntry[] {
   } catch {
     return [];
   }
-}
-
-/** Makes text bold if stdout is a terminal and NO_COLOR is not set. */
-export function bold(text: string): string {
-  return Deno.stdout.isTerminal() && !Deno.env.get("NO_COLOR") ? `\x1b[1m${text}\x1b[0m` : text;
 }
