@@ -1,26 +1,14 @@
 import { command } from "./command.ts";
-import { type OutputFlags, parseLabel, timeoutFlag, waitFlag, type WaitFlags } from "./flags.ts";
+import type { AdoptFlags } from "./commands/adopt.ts";
+import type { EjectFlags } from "./commands/eject.ts";
+import { parseLabel, switchFlag, textFlag, timeoutFlag, waitFlag } from "./flags.ts";
 import {
   dryRunFlag,
-  type ServiceFlags,
   serviceFlags,
   serviceName,
   serviceOutputAliases,
   serviceOutputFlags,
 } from "./service_flags.ts";
-
-export type AdoptFlags = ServiceFlags & {
-  readonly name?: string;
-  readonly to?: string;
-  readonly yes?: boolean;
-  readonly dryRun?: boolean;
-  readonly timeout: number;
-};
-
-export type EjectFlags = ServiceFlags & OutputFlags & WaitFlags & {
-  readonly confirm?: boolean;
-  readonly dryRun?: boolean;
-};
 
 export const adoptCommand = command<AdoptFlags, [string]>({
   brief: "Take over a systemd unit or podman container of this host, without a restart",
@@ -39,14 +27,8 @@ export const adoptCommand = command<AdoptFlags, [string]>({
         placeholder: "SERVICE",
         brief: "Name the service (default: the name of the unit or container)",
       },
-      to: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "FILE",
-        brief: "Write the template to this file (default: SERVICE.yaml)",
-      },
-      yes: { kind: "boolean", optional: true, withNegated: false, brief: "Do not ask" },
+      to: textFlag("FILE", "Write the template to this file (default: SERVICE.yaml)"),
+      yes: switchFlag("Do not ask"),
       dryRun: dryRunFlag,
       timeout: timeoutFlag,
     },
@@ -72,12 +54,7 @@ export const ejectCommand = command<EjectFlags, [string]>({
   parameters: {
     flags: {
       ...serviceOutputFlags,
-      confirm: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Eject it though other services connect to it",
-      },
+      confirm: switchFlag("Eject it though other services connect to it"),
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,

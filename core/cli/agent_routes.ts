@@ -1,6 +1,8 @@
 import { command } from "./command.ts";
-import { parseLabel, rootFlag } from "./flags.ts";
+import type { JoinFlags } from "./commands/join.ts";
+import { argument, parseLabel, rootFlag, switchFlag, textFlag } from "./flags.ts";
 import type { SeedOptions } from "./surroundings.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 const modeFlag = {
   kind: "enum",
@@ -25,13 +27,7 @@ export const seedCommand = command<SeedFlags, []>({
   parameters: {
     flags: {
       root: rootFlag,
-      state: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "DIR",
-        brief: "State directory that all hosts share",
-      },
+      state: textFlag("DIR", "State directory that all hosts share"),
       name: {
         kind: "parsed",
         parse: parseLabel,
@@ -39,20 +35,9 @@ export const seedCommand = command<SeedFlags, []>({
         placeholder: "NAME",
         brief: "Name of the cluster",
       },
-      address: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "ADDRESS",
-        brief: "Address at which other hosts reach this host",
-      },
+      address: textFlag("ADDRESS", "Address at which other hosts reach this host"),
       mode: modeFlag,
-      install: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Install the agent as a systemd unit that starts at boot",
-      },
+      install: switchFlag("Install the agent as a systemd unit that starts at boot"),
     },
   },
 });
@@ -88,12 +73,37 @@ export const demoCommand = command<{ readonly keep?: boolean }, []>({
   load: () => Promise.resolve((it, { keep = false }) => it.demo({ keep })),
   parameters: {
     flags: {
-      keep: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Keep the cluster running, and show what to try next",
-      },
+      keep: switchFlag("Keep the cluster running, and show what to try next"),
     },
   },
+});
+
+export const joinCommand = command<JoinFlags, [string]>({
+  brief: "Join a cluster, and run the agent of this host",
+  details: [
+    "Create the token on a host of the cluster: khutulun cluster token create. Both hosts must see the",
+    "same state directory. To read the token from a file: khutulun join @FILE",
+  ].join(" "),
+  load: async () => (await import("./commands/join.ts")).join,
+  parameters: {
+    flags: {
+      root: rootFlag,
+      state: textFlag("DIR", "State directory that all hosts share, as mounted on this host"),
+      address: textFlag("ADDRESS", "Address at which other hosts reach this host"),
+      mode: modeFlag,
+      install: {
+        kind: "boolean",
+        optional: true,
+        brief:
+          "Install the agent as a systemd unit that starts at boot (default if systemd is available)",
+      },
+    },
+    positional: argument("TOKEN", "Token from khutulun cluster token create"),
+  },
+});
+
+export const leaveCommand = command<AgentFlags, []>({
+  brief: "Leave the cluster; the host must have no instances",
+  load: async () => (await import("./commands/join.ts")).leave,
+  parameters: { flags: { root: rootFlag } },
 });

@@ -1,15 +1,8 @@
 import type { Receiver } from "../api/mod.ts";
 import { command, group } from "./command.ts";
-import {
-  type AgentFlags,
-  outputFlag,
-  type OutputFlags,
-  parseLabel,
-  rootFlag,
-  textFlag,
-} from "./flags.ts";
-
-export type AddAlertFlags = AgentFlags & OutputFlags & Omit<Receiver, "name">;
+import type { AddAlertFlags } from "./commands/alerts.ts";
+import { outputFlag, type OutputFlags, parseLabel, rootFlag, textFlag } from "./flags.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 const listParameters = {
   flags: { root: rootFlag, output: outputFlag },

@@ -1,26 +1,7 @@
 import { command } from "./command.ts";
-import {
-  type AgentFlags,
-  outputFlag,
-  type OutputFlags,
-  parseTimeout,
-  rootFlag,
-  switchFlag,
-  timeoutFlag,
-} from "./flags.ts";
+import type { ApplyFlags } from "./commands/apply.ts";
+import { outputFlag, parseTimeout, rootFlag, switchFlag, timeoutFlag } from "./flags.ts";
 import { dryRunFlag } from "./service_flags.ts";
-
-export type ApplyFlags = AgentFlags & OutputFlags & {
-  readonly dryRun?: boolean;
-  readonly check?: boolean;
-  readonly yes?: boolean;
-  readonly prune?: boolean;
-  readonly confirm?: boolean;
-  readonly release?: boolean;
-  readonly watch?: boolean;
-  readonly every: number;
-  readonly timeout: number;
-};
 
 export const applyCommand = command<ApplyFlags, [string]>({
   brief: "Make services as the files services.yaml in a folder describe them",

@@ -1,6 +1,6 @@
 import { shellLine } from "../base/mod.ts";
-import type { AgentFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 /**
  * Formats a follow-up command for a hint. It keeps `--context` and `--root`, so that a destructive command cannot reach

@@ -1,4 +1,5 @@
-import { command, group } from "./command.ts";
+import type { Application, RouteMap } from "@stricli/core";
+import { type CliContext, command, group } from "./command.ts";
 import type { Shell } from "./completion/scripts.ts";
 
 type NoFlags = Record<never, never>;
@@ -10,23 +11,27 @@ const scriptOf = (shell: Shell) =>
     parameters: {},
   });
 
-export const completionRoutes = group({
-  brief: "Print shell scripts that complete commands, options and names",
-  hidden: { words: true },
-  routes: {
-    bash: scriptOf("bash"),
-    zsh: scriptOf("zsh"),
-    fish: scriptOf("fish"),
-    words: command<NoFlags, string[]>({
-      brief: "Print proposals for the last word, for completion scripts",
-      usage: ["-- WORD..."],
-      load: async () => (await import("./commands/completion.ts")).printCompletions,
-      parameters: {
-        positional: {
-          kind: "array",
-          parameter: { parse: String, placeholder: "WORD", brief: "The line as typed so far" },
+/** Declares `khutulun completion`. The parser is passed in, because the parser itself contains these commands. */
+export function completionRoutes(buildParser: () => Application<CliContext>): RouteMap<CliContext> {
+  return group({
+    brief: "Print shell scripts that complete commands, options and names",
+    hidden: { words: true },
+    routes: {
+      bash: scriptOf("bash"),
+      zsh: scriptOf("zsh"),
+      fish: scriptOf("fish"),
+      words: command<NoFlags, string[]>({
+        brief: "Print proposals for the last word, for completion scripts",
+        usage: ["-- WORD..."],
+        load: async () =>
+          (await import("./commands/completion.ts")).printCompletions(buildParser()),
+        parameters: {
+          positional: {
+            kind: "array",
+            parameter: { parse: String, placeholder: "WORD", brief: "The line as typed so far" },
+          },
         },
-      },
-    }),
-  },
-});
+      }),
+    },
+  });
+}

@@ -1,12 +1,6 @@
 import { command } from "./command.ts";
-import { type AgentFlags, parseCount, rootFlag } from "./flags.ts";
-
-export interface DashboardFlags extends AgentFlags {
-  readonly port?: number;
-  readonly open: boolean;
-  readonly listen?: string;
-  readonly behindProxy?: string;
-}
+import type { DashboardFlags } from "./commands/dashboard.ts";
+import { parseCount, rootFlag, textFlag } from "./flags.ts";
 
 export const dashboardCommand = command<DashboardFlags, []>({
   brief: "Open the dashboard in a browser, until Ctrl-C",
@@ -30,13 +24,10 @@ export const dashboardCommand = command<DashboardFlags, []>({
         default: true,
         brief: "Open the browser of this desktop",
       },
-      listen: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "ADDRESS",
-        brief: "Listen at this address of the host, for a TLS proxy (default port: 8321)",
-      },
+      listen: textFlag(
+        "ADDRESS",
+        "Listen at this address of the host, for a TLS proxy (default port: 8321)",
+      ),
       behindProxy: {
         kind: "parsed",
         parse: parseProxy,

@@ -1,4 +1,7 @@
 import { command, group } from "./command.ts";
+import type { BackupFlags, RestoreFlags } from "./commands/backups.ts";
+import type { DataFlags, PurgeFlags } from "./commands/data.ts";
+import type { ExportFlags } from "./commands/export.ts";
 import {
   copiedDirectoryNames,
   copyNames,
@@ -7,11 +10,8 @@ import {
   usedDirectoryNames,
 } from "./completion/live_names.ts";
 import {
-  type AgentFlags,
   namespaceFlag,
-  type NamespaceFlags,
   outputFlag,
-  type OutputFlags,
   parseDurationText,
   rootFlag,
   switchFlag,
@@ -21,37 +21,6 @@ import {
   watchFlag,
   type WatchFlags,
 } from "./flags.ts";
-import type { ChangeFlags } from "./service_flags.ts";
-
-export type DataFlags = AgentFlags & NamespaceFlags & OutputFlags;
-
-export type RestoreFlags = ChangeFlags & {
-  readonly copy?: string;
-  readonly from?: string;
-  readonly backup?: string;
-  readonly policy?: string;
-  readonly trial?: boolean;
-  readonly empty?: boolean;
-  readonly to?: string;
-  readonly confirm?: boolean;
-};
-
-export type BackupFlags = DataFlags & {
-  readonly policy?: string;
-  readonly newRepository?: boolean;
-};
-
-export type ExportFlags = AgentFlags & NamespaceFlags & {
-  readonly to: string;
-  readonly running?: boolean;
-};
-
-export type PurgeFlags = DataFlags & {
-  readonly copy?: string;
-  /** The duration as typed, such as `7d`. */
-  readonly olderThan?: string;
-  readonly confirm?: boolean;
-};
 
 const flags = { root: rootFlag, namespace: namespaceFlag, output: outputFlag } as const;
 const aliases = { n: "namespace", o: "output" } as const;
@@ -96,19 +65,8 @@ const restore = command<RestoreFlags, [string, string?]>({
       backup: textFlag("NAME", "Restore this backup of a policy, or latest; needs --confirm"),
       policy: textFlag("POLICY", "With --backup: read from this policy (default: the first)"),
       trial: switchFlag("Only restore the backup beside the running service, and check it"),
-      from: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "BACKUP",
-        brief: "Folder or tar file to restore; needs DIRECTORY and --confirm",
-      },
-      empty: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Start without data; needs DIRECTORY and --confirm",
-      },
+      from: textFlag("BACKUP", "Folder or tar file to restore; needs DIRECTORY and --confirm"),
+      empty: switchFlag("Start without data; needs DIRECTORY and --confirm"),
       to: {
         kind: "parsed",
         parse: String,
@@ -117,12 +75,7 @@ const restore = command<RestoreFlags, [string, string?]>({
         placeholder: "HOST",
         brief: "With --empty, --backup or --from: restore to this host",
       },
-      confirm: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Confirm that the current data is replaced",
-      },
+      confirm: switchFlag("Confirm that the current data is replaced"),
       wait: waitFlag,
       timeout: timeoutFlag,
     },
@@ -150,12 +103,7 @@ const exportCommand = command<ExportFlags, [string, string]>({
         placeholder: "FILE",
         brief: "Write to this file, as backup.tar; - for standard output",
       },
-      running: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Export without stopping instances",
-      },
+      running: switchFlag("Export without stopping instances"),
     },
     aliases: { n: "namespace" },
     positional: {
@@ -225,12 +173,7 @@ const purge = command<PurgeFlags, [string?, string?]>({
         placeholder: "DURATION",
         brief: "Delete only data that was set aside at least this long ago, as 7d",
       },
-      confirm: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Delete the data instead of listing it",
-      },
+      confirm: switchFlag("Delete the data instead of listing it"),
     },
     aliases,
     positional: {

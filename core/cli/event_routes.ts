@@ -1,24 +1,20 @@
 import { command, group } from "./command.ts";
-import { serviceNames } from "./completion/live_names.ts";
+import type { EventFlags } from "./commands/events.ts";
 import {
-  type AgentFlags,
   namespaceFlag,
   type NamespaceFlags,
   outputFlag,
   type OutputFlags,
   parseCount,
   rootFlag,
+  switchFlag,
+  textFlag,
   watchFlag,
   type WatchFlags,
 } from "./flags.ts";
 import { sinceForms } from "./point_in_time.ts";
-
-/** The options of `event list`. */
-export interface EventFlags {
-  readonly limit?: number;
-  readonly since?: string;
-  readonly summary?: boolean;
-}
+import { optionalService } from "./service_flags.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 const eventList = command<
   AgentFlags & OutputFlags & WatchFlags & NamespaceFlags & EventFlags,
@@ -39,31 +35,11 @@ const eventList = command<
         placeholder: "COUNT",
         brief: "Show this many of the newest events (default: 50; with --watch: 0)",
       },
-      since: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "TIME",
-        brief: `Show only events since this time, as ${sinceForms}`,
-      },
-      summary: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Summarize events: those with one cause are one line",
-      },
+      since: textFlag("TIME", `Show only events since this time, as ${sinceForms}`),
+      summary: switchFlag("Summarize events: those with one cause are one line"),
     },
     aliases: { o: "output", w: "watch", n: "namespace" },
-    positional: {
-      kind: "tuple",
-      parameters: [{
-        parse: String,
-        proposeCompletions: serviceNames,
-        optional: true,
-        placeholder: "SERVICE",
-        brief: "Show only this service",
-      }],
-    },
+    positional: optionalService,
   },
 });
 

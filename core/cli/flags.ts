@@ -1,17 +1,7 @@
-import {
-  defaultNamespace,
-  fail,
-  isDnsLabel,
-  parseDurationMs,
-  type ServiceRef,
-} from "../base/mod.ts";
+import { isDnsLabel, parseDurationMs } from "../base/mod.ts";
 import { namespaceNames } from "./completion/live_names.ts";
 import { type OutputFormat, outputFormats } from "./render/output.ts";
-
-/** Options that select the agent to connect to. */
-export interface AgentFlags {
-  readonly root?: string;
-}
+import type { AgentFlags } from "./with_agent.ts";
 
 export interface NamespaceFlags {
   readonly namespace?: string;
@@ -156,22 +146,10 @@ export function parseLabel(text: string): string {
   return text;
 }
 
-/** Parses a service reference: `NAME` or `NAMESPACE/NAME`. `namespace` is the value of `--namespace`. */
-export function parseRef(text: string, namespace: string | undefined): ServiceRef {
-  const [first, second, ...rest] = text.split("/");
-  const ref = second === undefined
-    ? { namespace: namespace ?? defaultNamespace, service: first }
-    : { namespace: first, service: second };
-  const isNamed = isDnsLabel(ref.namespace) && isDnsLabel(ref.service);
-  const isTwice = second !== undefined && namespace !== undefined && namespace !== first;
-  if (rest.length > 0 || !isNamed || isTwice) {
-    fail("CLI_USAGE", {
-      what: isTwice
-        ? `The namespaces of "${text}" and --namespace ${namespace} differ`
-        : `Invalid service name "${text}"`,
-      why: "A name has lower-case letters, digits and dashes; a namespace goes before a slash",
-      fix: `Use a name such as "shop" or "team-a/shop"`,
-    });
-  }
-  return ref;
+/** The options of a command that calls the agent and prints a result. */
+export type QueryFlags = AgentFlags & OutputFlags;
+
+/** Declares a command's only positional argument. */
+export function argument(placeholder: string, brief: string) {
+  return { kind: "tuple", parameters: [{ parse: String, placeholder, brief }] } as const;
 }

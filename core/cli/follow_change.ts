@@ -9,10 +9,12 @@ import {
   type ServiceRef,
 } from "../base/mod.ts";
 import type { WaitFlags } from "./flags.ts";
+import { type Attempt, connectionReporter, withReconnect } from "./past_restarts.ts";
 import { printProblems } from "./render/problems.ts";
+import { ProgressView } from "./render/progress.ts";
 import type { ServiceFlags } from "./service_flags.ts";
-import { showProgress } from "./show_progress.ts";
 import type { Surroundings } from "./surroundings.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 /**
  * Shows progress until a generation has settled, or until the remaining work waits for a host or a stopped instance.
@@ -67,4 +69,33 @@ function notReady(ref: ServiceRef, progress: Progress): ProblemError {
       fix: `See: khutulun why ${formatServiceRef(ref)}${progress.item ? `/${progress.item}` : ""}`,
     }),
   );
+}
+
+/**
+ * Runs `follow` with a progress view until it returns, Ctrl-C is pressed or `--timeout` expires. Reconnects if the
+ * agent restarts.
+ */
+export async function showProgress(
+  env: Surroundings,
+  flags: AgentFlags & WaitFlags,
+  follow: (attempt: Attempt, view: ProgressView) => Promise<void>,
+): Promise<"done" | "interrupted" | "timeout"> {
+  const controller = new AbortController();
+  const { signal } = controller;
+  const unsubscribe = env.onInterrupt(() => controller.abort("interrupted"));
+  const timer = setTimeout(() => controller.abort("timeout"), flags.timeout);
+  const view = new ProgressView(env);
+  try {
+    await withReconnect(env, flags, signal, (attempt) => follow(attempt, view), (why) => {
+      view.clear();
+      connectionReporter(env)(why);
+    });
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    clearTimeout(timer);
+    unsubscribe();
+    view.clear();
+  }
+  return signal.aborted ? signal.reason : "done";
 }

@@ -1,41 +1,18 @@
 import { command, group } from "./command.ts";
+import type { DrainFlags, HostChangeFlags, HostFlags, LostFlags } from "./commands/hosts.ts";
+import type { RebootFlags } from "./commands/reboot.ts";
 import { hostNames } from "./completion/live_names.ts";
 import {
-  type AgentFlags,
   outputFlag,
-  type OutputFlags,
   rootFlag,
   switchFlag,
   textFlag,
   timeoutFlag,
   waitFlag,
-  type WaitFlags,
   watchFlag,
   type WatchFlags,
 } from "./flags.ts";
-
 import { dryRunFlag } from "./service_flags.ts";
-
-/** The options of every command about one host. */
-export type HostFlags = AgentFlags & OutputFlags;
-
-export type HostChangeFlags = HostFlags & { readonly dryRun?: boolean };
-
-export type DrainFlags = HostChangeFlags & WaitFlags & {
-  readonly withData?: boolean;
-  readonly leaveData?: boolean;
-};
-
-export type LostFlags = HostFlags & { readonly confirm?: boolean };
-
-export type RebootFlags = HostChangeFlags & WaitFlags & {
-  readonly needed?: boolean;
-  readonly withData?: boolean;
-  readonly run?: string;
-  readonly yes?: boolean;
-  readonly status?: boolean;
-  readonly cancel?: boolean;
-};
 
 const flags = { root: rootFlag, output: outputFlag } as const;
 const changeFlags = { ...flags, dryRun: dryRunFlag } as const;
@@ -75,18 +52,8 @@ const drain = command<DrainFlags, [string]>({
   parameters: {
     flags: {
       ...flags,
-      withData: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Move instances with data too, and copy their data",
-      },
-      leaveData: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Leave instances with data on the host",
-      },
+      withData: switchFlag("Move instances with data too, and copy their data"),
+      leaveData: switchFlag("Leave instances with data on the host"),
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
@@ -104,12 +71,7 @@ const lost = command<LostFlags, [string]>({
   parameters: {
     flags: {
       ...flags,
-      confirm: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Confirm that nothing runs on the host any more",
-      },
+      confirm: switchFlag("Confirm that nothing runs on the host any more"),
     },
     aliases,
     positional: host,

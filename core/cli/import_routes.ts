@@ -1,16 +1,7 @@
 import { fail } from "../base/mod.ts";
 import { command } from "./command.ts";
-
-export interface ImportFlags {
-  readonly to?: string;
-  readonly env?: string;
-  readonly project?: string;
-  readonly secret?: readonly (readonly [variable: string, secret: string])[];
-  readonly inPlace?: boolean;
-  readonly replace?: boolean;
-  readonly strict?: boolean;
-  readonly output: "text" | "json" | "yaml";
-}
+import type { ImportFlags } from "./commands/import.ts";
+import { switchFlag, textFlag } from "./flags.ts";
 
 /** `khutulun import`, which works without an agent. */
 export const importCommand = command<ImportFlags, string[]>({
@@ -21,28 +12,15 @@ export const importCommand = command<ImportFlags, string[]>({
   load: async () => (await import("./commands/import.ts")).importTemplate,
   parameters: {
     flags: {
-      to: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "FILE",
-        brief:
-          "Write the template to this file, or to standard output with - (default: PROJECT.yaml)",
-      },
-      env: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "FILE",
-        brief: "Read values of variables from this file (default: .env beside the compose file)",
-      },
-      project: {
-        kind: "parsed",
-        parse: String,
-        optional: true,
-        placeholder: "NAME",
-        brief: "Name the service (default: the name in the file, or its folder)",
-      },
+      to: textFlag(
+        "FILE",
+        "Write the template to this file, or to standard output with - (default: PROJECT.yaml)",
+      ),
+      env: textFlag(
+        "FILE",
+        "Read values of variables from this file (default: .env beside the compose file)",
+      ),
+      project: textFlag("NAME", "Name the service (default: the name in the file, or its folder)"),
       secret: {
         kind: "parsed",
         parse: parseSecret,
@@ -52,24 +30,9 @@ export const importCommand = command<ImportFlags, string[]>({
         brief:
           "Take the value of a variable from a secret; VARIABLE_FILE gets the path of a file with it",
       },
-      inPlace: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Keep directories beside the compose file where they are",
-      },
-      replace: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Replace the template if it exists; your changes to it are lost",
-      },
-      strict: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Write nothing and exit with 3 if something would be lost",
-      },
+      inPlace: switchFlag("Keep directories beside the compose file where they are"),
+      replace: switchFlag("Replace the template if it exists; your changes to it are lost"),
+      strict: switchFlag("Write nothing and exit with 3 if something would be lost"),
       output: {
         kind: "enum",
         values: ["text", "json", "yaml"],

@@ -1,20 +1,15 @@
 import { command, group } from "./command.ts";
-import { jobNames, serviceNames } from "./completion/live_names.ts";
-import { type AgentFlags, type NamespaceFlags, type OutputFlags, timeoutFlag } from "./flags.ts";
-import type { WatchFlags } from "./flags.ts";
+import type { JobListFlags, RunJobFlags } from "./commands/jobs.ts";
+import { jobNames } from "./completion/live_names.ts";
+import { type OutputFlags, switchFlag, timeoutFlag, type WatchFlags } from "./flags.ts";
 import {
+  optionalService,
   type ServiceFlags,
   serviceOutputAliases,
   serviceOutputFlags,
   serviceParameter,
   watchedService,
 } from "./service_flags.ts";
-
-export type JobListFlags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
-export type RunJobFlags = ServiceFlags & OutputFlags & {
-  readonly wait?: boolean;
-  readonly timeout: number;
-};
 
 const actions = () => import("./commands/jobs.ts");
 
@@ -36,16 +31,7 @@ export const jobRoutes = group({
       load: async () => (await actions()).listJobs,
       parameters: {
         ...watchedService,
-        positional: {
-          kind: "tuple",
-          parameters: [{
-            parse: String,
-            proposeCompletions: serviceNames,
-            optional: true,
-            placeholder: "SERVICE",
-            brief: "Show only this service",
-          }],
-        },
+        positional: optionalService,
       },
     }),
     run: command<RunJobFlags, [string, string]>({
@@ -58,12 +44,7 @@ export const jobRoutes = group({
       parameters: {
         flags: {
           ...serviceOutputFlags,
-          wait: {
-            kind: "boolean",
-            optional: true,
-            withNegated: false,
-            brief: "Wait until the run has ended",
-          },
+          wait: switchFlag("Wait until the run has ended"),
           timeout: { ...timeoutFlag, default: "1d" },
         },
         aliases: serviceOutputAliases,

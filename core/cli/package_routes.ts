@@ -1,20 +1,17 @@
 import { command, group } from "./command.ts";
+import type { PackageFlags, PackageKind, RegisterFlags } from "./commands/packages.ts";
 import { packageNames } from "./completion/live_names.ts";
-import { authorRoutes } from "./plugin_routes.ts";
 import {
-  type AgentFlags,
   namespaceFlag,
   type NamespaceFlags,
   outputFlag,
-  type OutputFlags,
   rootFlag,
+  textFlag,
   watchFlag,
   type WatchFlags,
 } from "./flags.ts";
-
-export type PackageKind = "template" | "profile" | "plugin";
-export type PackageFlags = AgentFlags & NamespaceFlags & OutputFlags;
-export type RegisterFlags = PackageFlags & { readonly name?: string };
+import { authorRoutes } from "./plugin_routes.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 const briefs = {
   template: "Manage registered templates",
@@ -45,13 +42,10 @@ export function packageRoutes(kind: PackageKind) {
         parameters: {
           flags: {
             ...flags,
-            name: {
-              kind: "parsed",
-              parse: String,
-              optional: true,
-              placeholder: "NAME",
-              brief: `Name of the ${kind} (default: its own name, or that of its file)`,
-            },
+            name: textFlag(
+              "NAME",
+              `Name of the ${kind} (default: its own name, or that of its file)`,
+            ),
           },
           aliases,
           positional: {

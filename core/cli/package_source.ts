@@ -1,10 +1,12 @@
-import type { Outcome } from "../base/mod.ts";
+import { fail, formatBytes, joinPath, normalPath, type Outcome } from "../base/mod.ts";
 import { ProblemsError } from "../api/mod.ts";
 import type { ArchiveSource, OpenedArchive } from "../tosca/mod.ts";
-import { joinPath, normalPath } from "./paths.ts";
 import { isUrl, type RemoteFiles } from "./remote_files.ts";
 import type { Surroundings } from "./surroundings.ts";
-import { noSuchPath, readFolder } from "./upload.ts";
+import { noSuchPath, readFile } from "./user_files.ts";
+
+/** Maximum total size of an archive, or of a folder that is uploaded whole. */
+export const archiveBytesMax = 64 * 1024 * 1024;
 
 /** The size of the read-ahead buffer for archives. */
 const windowBytes = 256 * 1024;
@@ -69,4 +71,34 @@ function bufferedSource(env: Surroundings, path: string, length: number): Archiv
 function unwrap<T>({ value, problems }: Outcome<T | undefined>): T {
   if (value === undefined) throw new ProblemsError(problems);
   return value;
+}
+
+/** Recursively reads all files of a folder except hidden ones, keyed by local path. */
+export async function readFolder(
+  env: Surroundings,
+  path: string,
+): Promise<Map<string, Uint8Array>> {
+  const found = new Map<string, Uint8Array>();
+  const waiting = [path];
+  while (waiting.length > 0) {
+    const folder = waiting.pop()!;
+    for (const name of await env.files.list(folder)) {
+      if (name.startsWith(".")) continue;
+      const child = normalPath(joinPath(folder, name));
+      const kind = (await env.files.stat(child))?.kind;
+      if (kind === "directory") waiting.push(child);
+      if (kind === "file") found.set(child, await readFile(env, child));
+      checkFolder(path, [...found.values()].map((each) => each.length));
+    }
+  }
+  return found;
+}
+
+function checkFolder(path: string, sizes: readonly number[]): void {
+  const bytes = sizes.reduce((sum, each) => sum + each, 0);
+  if (bytes <= archiveBytesMax) return;
+  fail("CLI_FILE", {
+    what: `Cannot upload the folder "${path}": it holds more than ${formatBytes(archiveBytesMax)}`,
+    fix: "Give the path of the file that it begins with: then only what that names is uploaded",
+  });
 }

@@ -1,8 +1,7 @@
 import { type Client, problemKind, toProblems } from "../api/mod.ts";
 import type { Problem } from "../base/mod.ts";
-import type { AgentFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
-import { withAgent, withAgentNow } from "./with_agent.ts";
+import { type AgentFlags, withAgent, withAgentNow } from "./with_agent.ts";
 
 /** The delay before reconnecting to an unreachable agent. */
 const retryDelayMs = 1_000;

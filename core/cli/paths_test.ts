@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { joinPath, normalPath, parentOf } from "./paths.ts";
+import { joinPath, normalPath, parentOf } from "../base/mod.ts";
 
 Deno.test("normalPath() resolves . and .., and keeps leading .. in a relative path", () => {
   const check = (path: string, expected: string) => assert.equal(normalPath(path), expected);

@@ -1,9 +1,7 @@
 import { command } from "./command.ts";
-
-export interface TestFlags {
-  readonly cases?: readonly string[];
-  readonly record?: boolean;
-}
+import type { NewFlags } from "./commands/plugin_new.ts";
+import type { TestFlags } from "./commands/test_plugin.ts";
+import { switchFlag } from "./flags.ts";
 
 const folderArgument = {
   kind: "tuple",
@@ -15,14 +13,8 @@ const folderArgument = {
   }],
 } as const;
 
-export interface NewFlags {
-  readonly language?: PluginLanguage;
-  readonly update?: boolean;
-}
-
 /** The languages that have a plugin kit. */
-export const pluginLanguages = ["assemblyscript", "go", "javascript", "rust"] as const;
-export type PluginLanguage = typeof pluginLanguages[number];
+const pluginLanguages = ["assemblyscript", "go", "javascript", "rust"] as const;
 
 /** Commands for plugin authors. They work without an agent. */
 export const authorRoutes = {
@@ -37,12 +29,7 @@ export const authorRoutes = {
           optional: true,
           brief: `Language of the plugin: ${pluginLanguages.join(", ")}`,
         },
-        update: {
-          kind: "boolean",
-          optional: true,
-          withNegated: false,
-          brief: "Replace only the kit in an existing plugin",
-        },
+        update: switchFlag("Replace only the kit in an existing plugin"),
       },
       aliases: { l: "language" },
       positional: {
@@ -57,7 +44,7 @@ export const authorRoutes = {
   }),
   build: command<Record<never, never>, [string?]>({
     brief: "Compile a plugin to WebAssembly, with the tools of its language",
-    load: async () => (await import("./commands/plugin_build.ts")).compilePlugin,
+    load: async () => (await import("./commands/plugin_new.ts")).compilePlugin,
     parameters: { flags: {}, positional: folderArgument },
   }),
   test: command<TestFlags, [string?]>({
@@ -75,12 +62,9 @@ export const authorRoutes = {
           placeholder: "FILE",
           brief: "Play these cases instead (repeatable)",
         },
-        record: {
-          kind: "boolean",
-          optional: true,
-          withNegated: false,
-          brief: "First write into cases that have no host what the plugin finds on this machine",
-        },
+        record: switchFlag(
+          "First write into cases that have no host what the plugin finds on this machine",
+        ),
       },
       positional: folderArgument,
     },

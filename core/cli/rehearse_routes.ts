@@ -1,32 +1,18 @@
 import { isDnsLabel } from "../base/mod.ts";
 import type { AddedHost } from "../api/mod.ts";
 import { command } from "./command.ts";
+import type { RehearseFlags } from "./commands/rehearse.ts";
 import { hostNames, packageNames } from "./completion/live_names.ts";
 import {
-  type AgentFlags,
   inputFlag,
-  type InputFlags,
   inputsFlag,
   namespaceFlag,
-  type NamespaceFlags,
   outputFlag,
-  type OutputFlags,
   parseBytes,
   parseLabel,
   rootFlag,
+  switchFlag,
 } from "./flags.ts";
-
-export type RehearseFlags = AgentFlags & NamespaceFlags & OutputFlags & InputFlags & {
-  readonly lose?: readonly string[];
-  readonly drain?: readonly string[];
-  readonly add?: readonly AddedHost[];
-  readonly template?: string;
-  readonly memory?: boolean;
-  readonly ask?: boolean;
-};
-
-/** The value of `--lose` that simulates the loss of every host, one at a time. */
-export const everyHost = "each";
 
 const hostFlag = {
   kind: "parsed",
@@ -75,25 +61,17 @@ export const rehearseCommand = command<RehearseFlags, []>({
       },
       input: inputFlag,
       inputs: inputsFlag,
-      memory: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Count the memory that programs have used at most, if their template sets none",
-      },
-      ask: {
-        kind: "boolean",
-        optional: true,
-        withNegated: false,
-        brief: "Ask each host for what it lacks, such as commands",
-      },
+      memory: switchFlag(
+        "Count the memory that programs have used at most, if their template sets none",
+      ),
+      ask: switchFlag("Ask each host for what it lacks, such as commands"),
     },
     aliases: { n: "namespace", o: "output", i: "input" },
   },
 });
 
 /** Parses the value of `--add`: `NAME:cpus=8,memory=32GiB,LABEL=VALUE`. */
-export function parseAdded(text: string): AddedHost {
+function parseAdded(text: string): AddedHost {
   const at = text.indexOf(":");
   const name = at < 0 ? text : text.slice(0, at);
   if (!isDnsLabel(name)) throw new SyntaxError(`"${name}" is not a name for a host: ${form}`);

@@ -4,7 +4,7 @@ import type { YamlMap, YamlNode } from "../yaml/mod.ts";
 import type { InputFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "./upload.ts";
-import { readYamlFile } from "./yaml_file.ts";
+import { readYamlFile } from "./user_files.ts";
 
 /** A deploy request, with the local files that it uploads. */
 export interface SourcedRequest {

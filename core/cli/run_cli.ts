@@ -8,15 +8,14 @@ import {
 } from "@stricli/core";
 import { nearest, problem, toProblem } from "../base/mod.ts";
 import { toProblems } from "../api/mod.ts";
-import { buildKhutulun } from "./application.ts";
 import type { CliContext } from "./command.ts";
 import { exitCodes } from "./exit_codes.ts";
-import { painter } from "./render/colour.ts";
 import { findCommand } from "./find_command.ts";
-import { formatProblem } from "./render/problems.ts";
-import { lineWidth } from "./render/columns.ts";
-import { wrapText } from "./render/wrap.ts";
+import { lineWidth, painter } from "./render/colour.ts";
 import { guardedOutput } from "./render/guarded_output.ts";
+import { formatProblem } from "./render/problems.ts";
+import { wrapText } from "./render/wrap.ts";
+import { buildKhutulun } from "./routes.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 /** Help is wrapped at this width even on wider terminals, for readability. */

@@ -1,8 +1,6 @@
 import { packageNames, serviceNames } from "./completion/live_names.ts";
 import {
-  type AgentFlags,
   inputFlag,
-  type InputFlags,
   inputsFlag,
   namespaceFlag,
   type NamespaceFlags,
@@ -17,11 +15,10 @@ import {
   type WaitFlags,
   watchFlag,
 } from "./flags.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 /** The options of every command about one service. */
 export type ServiceFlags = AgentFlags & NamespaceFlags;
-
-export type PlanFlags = ServiceFlags & InputFlags & OutputFlags & { readonly save?: string };
 
 /** Options that control a rolling update. */
 export interface RolloutFlags {
@@ -31,46 +28,11 @@ export interface RolloutFlags {
   readonly rollback?: boolean;
 }
 
-export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & RolloutFlags & {
-  readonly confirm?: boolean;
-  readonly dryRun?: boolean;
-  readonly plan?: string;
-};
-
 /** The options of commands that change a service and wait for the change. */
 export type ChangeFlags = ServiceFlags & OutputFlags & WaitFlags;
 
 /** The options of service changes that support `--dry-run`. */
 export type PlannedFlags = ChangeFlags & { readonly dryRun?: boolean };
-
-export type UpdateFlags = PlannedFlags & InputFlags & RolloutFlags & { readonly confirm?: boolean };
-
-export type DeleteFlags = PlannedFlags & {
-  readonly forget?: readonly string[];
-  readonly purge?: boolean;
-  readonly confirm?: boolean;
-};
-
-export type MoveFlags = ChangeFlags & {
-  readonly to?: string;
-  /** Bandwidth limit in bytes per second. */
-  readonly limit?: number;
-  readonly verify?: boolean;
-};
-
-export type RollbackFlags = PlannedFlags & { readonly to?: number; readonly confirm?: boolean };
-
-export type ExecFlags = ServiceFlags & { readonly interactive?: boolean; readonly tty?: boolean };
-
-export type LogFlags = ServiceFlags & {
-  readonly follow?: boolean;
-  readonly lines?: number;
-  /** The time as typed, such as `10m`. */
-  readonly since?: string;
-  readonly times?: boolean;
-  /** The number of a job's run. */
-  readonly run?: number;
-};
 
 export const serviceFlags = { root: rootFlag, namespace: namespaceFlag } as const;
 export const serviceOutputFlags = { ...serviceFlags, output: outputFlag } as const;
@@ -96,12 +58,7 @@ export const nameAndTemplate = {
     brief: "Registered template, or a file or folder to upload (default: the current template)",
   }],
 } as const;
-export const dryRunFlag = {
-  kind: "boolean",
-  optional: true,
-  withNegated: false,
-  brief: "Show the plan, and change nothing",
-} as const;
+export const dryRunFlag = switchFlag("Show the plan, and change nothing");
 export const confirmEmptyFlag = switchFlag(
   "Confirm a change that leaves an instance without its data",
 );
@@ -146,3 +103,14 @@ export const watchedService = {
   aliases: { ...serviceOutputAliases, w: "watch" },
 } as const;
 export const templateAliases = { ...serviceOutputAliases, i: "input" } as const;
+
+/** The optional argument that limits a list to one service. */
+export const optionalService = {
+  kind: "tuple",
+  parameters: [{
+    ...serviceParameter,
+    optional: true,
+    placeholder: "SERVICE",
+    brief: "Show only this service",
+  }],
+} as const;

@@ -1,13 +1,13 @@
 import type { Client } from "../api/mod.ts";
-import type { AgentFlags, OutputFlags, WatchFlags } from "./flags.ts";
+import type { OutputFlags, WatchFlags } from "./flags.ts";
 import { pause, withReconnect } from "./past_restarts.ts";
 import { ChangedRows } from "./render/changed_rows.ts";
-import { lineWidth } from "./render/columns.ts";
-import { wrapText } from "./render/wrap.ts";
+import { lineWidth } from "./render/colour.ts";
 import { LiveText } from "./render/live_text.ts";
 import { formatListing, type Listing, printRows } from "./render/output.ts";
+import { wrapText } from "./render/wrap.ts";
 import type { Surroundings } from "./surroundings.ts";
-import { untilInterrupted, withAgent } from "./with_agent.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "./with_agent.ts";
 
 /**
  * The poll interval for `--watch`. With a slow agent the interval grows, so that requests take at most 10% of the time.

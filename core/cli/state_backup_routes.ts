@@ -1,19 +1,11 @@
 import { command, group } from "./command.ts";
-import { type AgentFlags, outputFlag, type OutputFlags, rootFlag, textFlag } from "./flags.ts";
-
-export type ScheduleFlags = AgentFlags & OutputFlags & {
-  readonly at?: string;
-  readonly keep?: number;
-};
-export type RestoreStateFlags = AgentFlags & { readonly state?: string };
+import type { RestoreStateFlags, ScheduleFlags } from "./commands/state_backups.ts";
+import { argument, outputFlag, type OutputFlags, rootFlag, textFlag } from "./flags.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 const keepMax = 10_000;
 
 const listed = { flags: { root: rootFlag, output: outputFlag }, aliases: { o: "output" } } as const;
-
-function argument(placeholder: string, brief: string) {
-  return { kind: "tuple", parameters: [{ parse: String, placeholder, brief }] } as const;
-}
 
 const directory = argument("DIR", "Directory for the backups, on the host that answers");
 

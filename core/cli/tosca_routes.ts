@@ -1,10 +1,6 @@
 import { command, group } from "./command.ts";
-import { inputFlag, type InputFlags, inputsFlag } from "./flags.ts";
-
-export type CompileFlags = InputFlags & {
-  readonly output: "json" | "yaml";
-  readonly format: "clout" | "puccini";
-};
+import type { CompileFlags, GraphFlags, ValidateFlags } from "./commands/tosca.ts";
+import { inputFlag, type InputFlags, inputsFlag, switchFlag } from "./flags.ts";
 
 const path = {
   kind: "tuple",
@@ -14,14 +10,6 @@ const path = {
     brief: "Template or archive: a file, folder or URL, or - for standard input",
   }],
 } as const;
-
-export interface ValidateFlags {
-  readonly output: "text" | "json" | "yaml";
-}
-
-export interface GraphFlags extends InputFlags {
-  readonly format: "dot" | "mermaid" | "svg";
-}
 
 /** `khutulun tosca`: template commands that work without an agent. */
 export const toscaRoutes = group({
@@ -51,12 +39,9 @@ export const toscaRoutes = group({
       load: async () => (await import("./commands/lsp.ts")).runLanguageServer,
       parameters: {
         flags: {
-          stdio: {
-            kind: "boolean",
-            optional: true,
-            withNegated: false,
-            brief: "Speak over standard input and output: the default, which some editors ask for",
-          },
+          stdio: switchFlag(
+            "Speak over standard input and output: the default, which some editors ask for",
+          ),
         },
       },
     }),

@@ -1,25 +1,33 @@
 import { command, group } from "./command.ts";
+import type { ContextCreateFlags } from "./commands/contexts.ts";
+import type { SecretFlags, SecretSetFlags, SecretShowFlags } from "./commands/secrets.ts";
+import type { TokenFlags } from "./commands/tokens.ts";
 import {
-  type AgentFlags,
+  argument,
   namespaceFlag,
+  type NamespaceFlags,
   outputFlag,
   type OutputFlags,
   parseCount,
   parseTimeout,
+  type QueryFlags,
   rootFlag,
   switchFlag,
+  textFlag,
+  timeoutFlag,
+  waitFlag,
   watchFlag,
   type WatchFlags,
 } from "./flags.ts";
-import type {
-  ContextCreateFlags,
-  JoinFlags,
-  SecretFlags,
-  SecretSetFlags,
-  SecretShowFlags,
-  TokenFlags,
-  TrustFlags,
-} from "./trust_flags.ts";
+import {
+  type ChangeFlags,
+  optionalService,
+  serviceOutputAliases,
+  serviceOutputFlags,
+  serviceParameter,
+  watchedService,
+} from "./service_flags.ts";
+import type { AgentFlags } from "./with_agent.ts";
 
 const flags = { root: rootFlag, output: outputFlag } as const;
 const aliases = { o: "output" } as const;
@@ -33,18 +41,6 @@ const named = {
   aliases: { ...aliases, n: "namespace" },
 } as const;
 
-function argument(placeholder: string, brief: string) {
-  return { kind: "tuple", parameters: [{ parse: String, placeholder, brief }] } as const;
-}
-
-function text(placeholder: string, brief: string) {
-  return { kind: "parsed", parse: String, optional: true, placeholder, brief } as const;
-}
-
-function yes(brief: string) {
-  return { kind: "boolean", optional: true, withNegated: false, brief } as const;
-}
-
 function ttl(defaultValue: string, brief: string) {
   return {
     kind: "parsed",
@@ -54,42 +50,6 @@ function ttl(defaultValue: string, brief: string) {
     brief,
   } as const;
 }
-
-export const joinCommand = command<JoinFlags, [string]>({
-  brief: "Join a cluster, and run the agent of this host",
-  details: [
-    "Create the token on a host of the cluster: khutulun cluster token create. Both hosts must see the",
-    "same state directory. To read the token from a file: khutulun join @FILE",
-  ].join(" "),
-  load: async () => (await import("./commands/join.ts")).join,
-  parameters: {
-    flags: {
-      root: rootFlag,
-      state: text("DIR", "State directory that all hosts share, as mounted on this host"),
-      address: text("ADDRESS", "Address at which other hosts reach this host"),
-      mode: {
-        kind: "enum",
-        values: ["system", "user"],
-        optional: true,
-        placeholder: "MODE",
-        brief: "Use this systemd manager (default: system for root, user for others)",
-      },
-      install: {
-        kind: "boolean",
-        optional: true,
-        brief:
-          "Install the agent as a systemd unit that starts at boot (default if systemd is available)",
-      },
-    },
-    positional: argument("TOKEN", "Token from khutulun cluster token create"),
-  },
-});
-
-export const leaveCommand = command<AgentFlags, []>({
-  brief: "Leave the cluster; the host must have no instances",
-  load: async () => (await import("./commands/join.ts")).leave,
-  parameters: { flags: { root: rootFlag } },
-});
 
 export const tokenRoutes = group({
   brief: "Manage join tokens for new hosts",
@@ -101,17 +61,17 @@ export const tokenRoutes = group({
         flags: {
           ...flags,
           ttl: ttl("1h", "Let the token expire after this time"),
-          singleUse: yes("Let only one host join with the token"),
+          singleUse: switchFlag("Let only one host join with the token"),
         },
         aliases,
       },
     }),
-    list: command<TrustFlags & WatchFlags, []>({
+    list: command<QueryFlags & WatchFlags, []>({
       brief: "List join tokens, without their values",
       load: async () => (await import("./commands/tokens.ts")).listTokens,
       parameters: watched,
     }),
-    revoke: command<TrustFlags, [string]>({
+    revoke: command<QueryFlags, [string]>({
       brief: "Revoke a join token; hosts that have joined stay",
       load: async () => (await import("./commands/tokens.ts")).revokeToken,
       parameters: { ...plain, positional: argument("ID", "ID of the token (see token list)") },
@@ -122,12 +82,12 @@ export const tokenRoutes = group({
 export const keyRoutes = group({
   brief: "Manage the keys that encrypt gossip between hosts",
   routes: {
-    list: command<TrustFlags & WatchFlags, []>({
+    list: command<QueryFlags & WatchFlags, []>({
       brief: "List the keys of each host, without their values",
       load: async () => (await import("./commands/keys.ts")).listKeys,
       parameters: watched,
     }),
-    rotate: command<TrustFlags, []>({
+    rotate: command<QueryFlags, []>({
       brief: "Replace the key on all hosts, or resume an interrupted rotation",
       load: async () => (await import("./commands/keys.ts")).rotateKeys,
       parameters: plain,
@@ -138,7 +98,7 @@ export const keyRoutes = group({
 export const authorityRoutes = group({
   brief: "Manage the certificate authority by which hosts and contexts know each other",
   routes: {
-    rotate: command<TrustFlags & { readonly confirm?: boolean }, []>({
+    rotate: command<QueryFlags & { readonly confirm?: boolean }, []>({
       brief: "Replace the authority on all hosts, or resume an interrupted rotation",
       details: "All hosts have to be up. Services do not notice.",
       load: async () => (await import("./commands/keys.ts")).rotateAuthority,
@@ -167,9 +127,12 @@ export const contextRoutes = group({
         flags: {
           root: rootFlag,
           ttl: ttl("90d", "Let the certificate expire after this time"),
-          to: text("FILE", "Write the context to a file, for another machine"),
-          pem: text("DIRECTORY", "Write ca.pem, cert.pem and key.pem there, for another program"),
-          readOnly: yes("Let the context see services and hosts, and change nothing"),
+          to: textFlag("FILE", "Write the context to a file, for another machine"),
+          pem: textFlag(
+            "DIRECTORY",
+            "Write ca.pem, cert.pem and key.pem there, for another program",
+          ),
+          readOnly: switchFlag("Let the context see services and hosts, and change nothing"),
         },
         positional: argument("NAME", "Name of the context, also shown in the audit log"),
       },
@@ -189,7 +152,7 @@ export const contextRoutes = group({
       load: async () => (await import("./commands/contexts.ts")).useContext,
       parameters: { positional: argument("NAME", 'Name of the context, or "none"') },
     }),
-    revoke: command<TrustFlags, [string]>({
+    revoke: command<QueryFlags, [string]>({
       brief: "Revoke all contexts with this name, on all machines",
       details: "Contexts that you create with this name afterwards are valid.",
       load: async () => (await import("./commands/contexts.ts")).revokeContext,
@@ -216,7 +179,7 @@ export const secretRoutes = group({
       parameters: {
         flags: {
           ...named.flags,
-          file: text("FILE", "Read the value from a file"),
+          file: textFlag("FILE", "Read the value from a file"),
           host: {
             kind: "parsed",
             parse: String,
@@ -242,7 +205,10 @@ export const secretRoutes = group({
       brief: "Show a secret, and its value with --reveal",
       load: async () => (await import("./commands/secrets.ts")).showSecret,
       parameters: {
-        flags: { ...named.flags, reveal: yes("Print the value; the audit log records this") },
+        flags: {
+          ...named.flags,
+          reveal: switchFlag("Print the value; the audit log records this"),
+        },
         aliases: named.aliases,
         positional: secretName,
       },
@@ -255,7 +221,7 @@ export const secretRoutes = group({
   },
 });
 
-export const auditCommand = command<TrustFlags & WatchFlags & { readonly limit: number }, []>({
+export const auditCommand = command<QueryFlags & WatchFlags & { readonly limit: number }, []>({
   brief: "Show the audit log of requests, including refused ones",
   load: async () => (await import("./commands/audit.ts")).showAudit,
   parameters: {
@@ -270,5 +236,41 @@ export const auditCommand = command<TrustFlags & WatchFlags & { readonly limit: 
       },
     },
     aliases: watched.aliases,
+  },
+});
+
+const certificateRenew = command<ChangeFlags, [string, string?]>({
+  brief: "Replace certificates and their keys now, or retry a failed order",
+  load: async () => (await import("./commands/certificates.ts")).renewCertificates,
+  parameters: {
+    flags: { ...serviceOutputFlags, wait: waitFlag, timeout: timeoutFlag },
+    aliases: serviceOutputAliases,
+    positional: {
+      kind: "tuple",
+      parameters: [serviceParameter, {
+        parse: String,
+        optional: true,
+        placeholder: "NODE",
+        brief: "Certificate node (default: all of the service)",
+      }],
+    },
+  },
+});
+
+export const certificateRoutes = group({
+  brief: "Show and renew the TLS certificates of services",
+  details: "To give a program one: khutulun type show Certificate",
+  routes: {
+    list: command<QueryFlags & WatchFlags & NamespaceFlags, [string?]>({
+      brief: "List certificates with their names, end and next renewal",
+      load: async () => (await import("./commands/certificates.ts")).listCertificates,
+      parameters: { ...watchedService, positional: optionalService },
+    }),
+    renew: certificateRenew,
+    authority: command<AgentFlags, []>({
+      brief: "Print the certificate of the cluster's own authority, for clients to trust",
+      load: async () => (await import("./commands/certificates.ts")).printAuthority,
+      parameters: { flags: { root: rootFlag } },
+    }),
   },
 });

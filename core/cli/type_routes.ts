@@ -1,18 +1,8 @@
-import { type TypeKind, typeKinds } from "../api/mod.ts";
+import { typeKinds } from "../api/mod.ts";
 import { command, group } from "./command.ts";
+import type { TypeFlags } from "./commands/types.ts";
 import { typeNames } from "./completion/live_names.ts";
-import {
-  type AgentFlags,
-  namespaceFlag,
-  type NamespaceFlags,
-  outputFlag,
-  type OutputFlags,
-  rootFlag,
-  watchFlag,
-  type WatchFlags,
-} from "./flags.ts";
-
-export type TypeFlags = AgentFlags & NamespaceFlags & OutputFlags & { readonly kind?: TypeKind };
+import { namespaceFlag, outputFlag, rootFlag, watchFlag, type WatchFlags } from "./flags.ts";
 
 const flags = {
   root: rootFlag,

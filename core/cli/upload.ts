@@ -2,6 +2,9 @@ import {
   fail,
   fetchedPath,
   formatBytes,
+  joinPath,
+  normalPath,
+  parentOf,
   privateFilesName,
   type Problem,
   shellQuote,
@@ -15,14 +18,16 @@ import {
   packFiles,
   type PreUpload,
 } from "./pack_upload.ts";
-import { joinPath, normalPath, parentOf } from "./paths.ts";
-import { isPackage, openPackage, unpackPackage } from "./package_source.ts";
+import {
+  archiveBytesMax,
+  isPackage,
+  openPackage,
+  readFolder,
+  unpackPackage,
+} from "./package_source.ts";
 import { isUrl, RemoteFiles } from "./remote_files.ts";
 import type { Surroundings } from "./surroundings.ts";
-import { readFile } from "./user_files.ts";
-
-/** Maximum total size of an archive, or of a folder that is uploaded whole. */
-const archiveBytesMax = 64 * 1024 * 1024;
+import { noSuchPath, readFile } from "./user_files.ts";
 
 /** Files prepared for upload to the agent. */
 export interface SourceUpload {
@@ -165,15 +170,6 @@ function checkArchive(sizes: readonly number[]): void {
   });
 }
 
-function checkFolder(path: string, sizes: readonly number[]): void {
-  const bytes = sizes.reduce((sum, each) => sum + each, 0);
-  if (bytes <= archiveBytesMax) return;
-  fail("CLI_FILE", {
-    what: `Cannot upload the folder "${path}": it holds more than ${formatBytes(archiveBytesMax)}`,
-    fix: "Give the path of the file that it begins with: then only what that names is uploaded",
-  });
-}
-
 /** Collects a profile's whole folder for upload, except hidden files. A single file is handled like a template. */
 export async function uploadFolder(env: Surroundings, path: string): Promise<SourceUpload> {
   const info = await env.files.stat(path);
@@ -184,27 +180,6 @@ export async function uploadFolder(env: Surroundings, path: string): Promise<Sou
     fail("CLI_FILE", { what: `Cannot upload "${path}": it contains no files` });
   }
   return await packFolder(env, found, undefined, normalPath(path));
-}
-
-/** Recursively reads all files of a folder except hidden ones, keyed by local path. */
-export async function readFolder(
-  env: Surroundings,
-  path: string,
-): Promise<Map<string, Uint8Array>> {
-  const found = new Map<string, Uint8Array>();
-  const waiting = [path];
-  while (waiting.length > 0) {
-    const folder = waiting.pop()!;
-    for (const name of await env.files.list(folder)) {
-      if (name.startsWith(".")) continue;
-      const child = normalPath(joinPath(folder, name));
-      const kind = (await env.files.stat(child))?.kind;
-      if (kind === "directory") waiting.push(child);
-      if (kind === "file") found.set(child, await readFile(env, child));
-      checkFolder(path, [...found.values()].map((each) => each.length));
-    }
-  }
-  return found;
 }
 
 /** Resolves a path to a template: the file itself, or the only template in the folder. */
@@ -233,14 +208,6 @@ export async function findTemplate(env: Surroundings, path: string): Promise<str
     fix: templates.length === 0 && compose !== undefined
       ? `Make a template of the compose file: khutulun import ${shellQuote(compose)}`
       : "Give the path of the file",
-  });
-}
-
-/** Fails because a path is missing, or is neither a file nor a folder. */
-export function noSuchPath(path: string): never {
-  fail("CLI_FILE", {
-    what: `Cannot read "${path}": there is no such file or folder`,
-    fix: "Check the path; the name of a registered template has no slash and no file extension",
   });
 }
 
@@ -338,4 +305,27 @@ function commonFolder(paths: readonly string[]): string {
     });
   }
   return common;
+}
+
+/** The files of a built plugin. Sources and build output in the same folder are not uploaded. */
+const pluginFiles = ["plugin.yaml", "plugin.wasm"] as const;
+
+/** Collects a plugin's two files for upload. `path` is the plugin's folder or one of the two files. */
+export async function uploadPlugin(env: Surroundings, path: string): Promise<SourceUpload> {
+  const info = await env.files.stat(path) ?? noSuchPath(path);
+  const named = normalPath(path);
+  const isPart = pluginFiles.some((name) => `/${named}`.endsWith(`/${name}`));
+  if (info.kind === "file" && !isPart) return await uploadFolder(env, path);
+  const folder = info.kind === "file" ? parentOf(named) : named;
+  const found = new Map<string, Content>();
+  for (const name of pluginFiles) {
+    const file = joinPath(folder, name);
+    if ((await env.files.stat(file))?.kind === "file") found.set(file, await contentOf(env, file));
+  }
+  if (found.size > 0) return await packFolder(env, found, undefined, folder);
+  fail("CLI_FILE", {
+    what: `Cannot register "${path}" as a plugin`,
+    why: `It has neither a file "${pluginFiles[0]}" nor "${pluginFiles[1]}"`,
+    fix: "Give the folder that contains both",
+  });
 }

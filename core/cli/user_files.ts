@@ -1,4 +1,5 @@
-import { fail } from "../base/mod.ts";
+import { fail, ProblemError } from "../base/mod.ts";
+import type { YamlNode } from "../yaml/mod.ts";
 import type { Surroundings } from "./surroundings.ts";
 
 /** Overrides for the error message about a file that cannot be read or written. */
@@ -44,4 +45,37 @@ function failFile(
     EROFS: "Its file system is read-only",
   };
   fail("CLI_FILE", { why: reasons[code] ?? error.message, ...words });
+}
+
+/**
+ * Parses a YAML file that the user named. Returns `undefined` if the file is empty. `words` is the message for a read
+ * error.
+ */
+export async function readYamlFile(
+  env: Surroundings,
+  path: string,
+  words: { readonly what: string },
+): Promise<YamlNode | undefined> {
+  const bytes = await readFile(env, path, words);
+  let text: string;
+  try {
+    text = new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    const [first, second] = bytes;
+    const isWide = first === 0xff && second === 0xfe || first === 0xfe && second === 0xff;
+    const why = isWide ? "It is UTF-16, not UTF-8" : "It is not UTF-8";
+    fail("CLI_FILE", { ...words, why, fix: "Save it as UTF-8" });
+  }
+  const { parseYaml } = await import("../yaml/mod.ts");
+  const { value, problems } = parseYaml(text, path);
+  if (problems.length > 0) throw new ProblemError(problems[0]);
+  return value?.kind === "scalar" && value.value === null ? undefined : value;
+}
+
+/** Fails because a path is missing, or is neither a file nor a folder. */
+export function noSuchPath(path: string): never {
+  fail("CLI_FILE", {
+    what: `Cannot read "${path}": there is no such file or folder`,
+    fix: "Check the path; the name of a registered template has no slash and no file extension",
+  });
 }

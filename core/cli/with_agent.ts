@@ -1,7 +1,11 @@
-import { Client } from "../api/mod.ts";
+import { Client, ProblemsError } from "../api/mod.ts";
 import { fail, formatServiceRef, problem, ProblemError, type ServiceRef } from "../base/mod.ts";
-import type { AgentFlags } from "./flags.ts";
 import type { Surroundings } from "./surroundings.ts";
+
+/** Options that select the agent to connect to. */
+export interface AgentFlags {
+  readonly root?: string;
+}
 
 /** Maximum time to wait for an agent that is starting. */
 const startTimeoutMs = 30_000;
@@ -92,4 +96,23 @@ export async function untilInterrupted(
   } finally {
     unsubscribe();
   }
+}
+
+/**
+ * Returns an error handler that turns an older agent's rejection of an unknown operation or field into advice to
+ * upgrade. Other errors are rethrown.
+ */
+export function explainOldAgent(action: string): (error: unknown) => never {
+  return (error) => {
+    const [problem] = error instanceof ProblemsError ? error.problems : [];
+    // A validation error on the whole body or query means that the request has a field that the agent does not know.
+    const isWhole = problem?.where?.path === "body" || problem?.where?.path === "query";
+    const isUnknown = problem?.code === "API_BAD_REQUEST" && isWhole;
+    if (!isUnknown && problem?.code !== "API_NOT_FOUND") throw error;
+    fail("API_NOT_FOUND", {
+      what: `The agent cannot ${action}`,
+      why: "It has an older version",
+      fix: "Upgrade it: khutulun install",
+    });
+  };
 }

@@ -1,10 +1,9 @@
 import { fail, formatBytes } from "../base/mod.ts";
 import { type Client, ProblemsError, toProblems } from "../api/mod.ts";
-import type { AgentFlags } from "./flags.ts";
 import { chunkBytes, type PreUpload } from "./pack_upload.ts";
 import type { Surroundings } from "./surroundings.ts";
 import type { SourceUpload } from "./upload.ts";
-import { withAgent } from "./with_agent.ts";
+import { type AgentFlags, withAgent } from "./with_agent.ts";
 
 /**
  * Like `withAgent()`, for a request with an upload: sends large files first, and maps problems to the user's local

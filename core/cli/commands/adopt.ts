@@ -1,14 +1,22 @@
 import type { FoundService, InstanceView } from "../../api/mod.ts";
 import { fail, formatServiceRef, ProblemError, type ServiceRef } from "../../base/mod.ts";
-import type { AdoptFlags } from "../adopt_routes.ts";
 import { deriveServiceName, generateTemplate, namedPorts } from "../adopted_template.ts";
 import { askToConfirm } from "../ask.ts";
-import { exitCodes } from "../exit_codes.ts";
-import { parseRef } from "../flags.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
 import { deployService } from "./deploy.ts";
 import { writeNew } from "./import.ts";
+import { exitCodes } from "../exit_codes.ts";
+import type { ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { withAgent } from "../with_agent.ts";
+
+export type AdoptFlags = ServiceFlags & {
+  readonly name?: string;
+  readonly to?: string;
+  readonly yes?: boolean;
+  readonly dryRun?: boolean;
+  readonly timeout: number;
+};
 
 /** Turns a running systemd unit or container into a service, without restarting it. */
 export async function adopt(env: Surroundings, flags: AdoptFlags, name: string): Promise<number> {

@@ -1,13 +1,13 @@
 import type { Receiver } from "../../api/mod.ts";
-import type { AddAlertFlags } from "../alert_routes.ts";
 import { commandLine } from "../command_line.ts";
-import type { AgentFlags, OutputFlags } from "../flags.ts";
-import { explainOldAgent } from "../older_agent.ts";
+import type { OutputFlags } from "../flags.ts";
 import { printData } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
+import { type AgentFlags, explainOldAgent, withAgent } from "../with_agent.ts";
+
+export type AddAlertFlags = AgentFlags & OutputFlags & Omit<Receiver, "name">;
 
 export async function addReceiver(
   env: Surroundings,

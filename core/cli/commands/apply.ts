@@ -1,20 +1,31 @@
 import { type Client, exitCodeOf, toProblems } from "../../api/mod.ts";
 import { fail, formatServiceRef, hasErrors, type Json, stableJson } from "../../base/mod.ts";
-import type { ApplyFlags } from "../apply_routes.ts";
 import { askToConfirm } from "../ask.ts";
 import { exitCodes } from "../exit_codes.ts";
+import type { OutputFlags } from "../flags.ts";
 import { applyPlan, type ApplyResult } from "../folder/apply_plan.ts";
 import { withConfirmations } from "../folder/confirm_plan.ts";
 import { formatFolder, type RemovalMode } from "../folder/format_folder.ts";
 import { type FolderPlan, planFolder, serviceKey } from "../folder/plan_folder.ts";
 import { readDesiredFolder } from "../folder/read_folder.ts";
-import { explainOldAgent } from "../older_agent.ts";
 import { pause } from "../past_restarts.ts";
 import { painter } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
+import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
+
+export type ApplyFlags = AgentFlags & OutputFlags & {
+  readonly dryRun?: boolean;
+  readonly check?: boolean;
+  readonly yes?: boolean;
+  readonly prune?: boolean;
+  readonly confirm?: boolean;
+  readonly release?: boolean;
+  readonly watch?: boolean;
+  readonly every: number;
+  readonly timeout: number;
+};
 
 export async function apply(env: Surroundings, flags: ApplyFlags, path: string): Promise<number> {
   checkFlags(flags);

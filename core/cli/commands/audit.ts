@@ -1,12 +1,12 @@
 import type { AuditEntry } from "../../api/mod.ts";
+import type { QueryFlags } from "../flags.ts";
 import type { Listing } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import type { TrustFlags } from "../trust_flags.ts";
 
 export async function showAudit(
   env: Surroundings,
-  { limit, ...flags }: TrustFlags & { readonly limit: number },
+  { limit, ...flags }: QueryFlags & { readonly limit: number },
 ): Promise<void> {
   const query = { limit };
   await showRows(env, flags, (client) => client.call("audit", { query }), listing);

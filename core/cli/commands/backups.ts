@@ -13,18 +13,34 @@ import {
   type ServiceRef,
 } from "../../base/mod.ts";
 import { commandLine } from "../command_line.ts";
-import type { BackupFlags, DataFlags, RestoreFlags } from "../data_routes.ts";
+import type { DataFlags } from "./data.ts";
+import { awaitChange } from "./deploy.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { parseRef, type WatchFlags } from "../flags.ts";
-import { explainOldAgent } from "../older_agent.ts";
+import type { WatchFlags } from "../flags.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { ago, soon } from "../render/times.ts";
+import type { ChangeFlags } from "../service_flags.ts";
+import { listScope, parseRef } from "../service_ref.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { awaitChange } from "./deploy.ts";
-import { listScope } from "./inventory.ts";
+import { explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
+
+export type RestoreFlags = ChangeFlags & {
+  readonly copy?: string;
+  readonly from?: string;
+  readonly backup?: string;
+  readonly policy?: string;
+  readonly trial?: boolean;
+  readonly empty?: boolean;
+  readonly to?: string;
+  readonly confirm?: boolean;
+};
+
+export type BackupFlags = DataFlags & {
+  readonly policy?: string;
+  readonly newRepository?: boolean;
+};
 
 /** The messages shown while each command runs, and after Ctrl-C. */
 const progressMessages = {

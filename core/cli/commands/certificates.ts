@@ -1,20 +1,13 @@
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
-import {
-  type AgentFlags,
-  type NamespaceFlags,
-  type OutputFlags,
-  parseRef,
-  type WatchFlags,
-} from "../flags.ts";
-import { explainOldAgent } from "../older_agent.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
 import { pause } from "../past_restarts.ts";
 import { printData } from "../render/output.ts";
 import { soon } from "../render/times.ts";
 import type { ChangeFlags } from "../service_flags.ts";
+import { listScope, parseRef } from "../service_ref.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { listScope } from "./inventory.ts";
+import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
 
 const pollIntervalMs = 500;
 

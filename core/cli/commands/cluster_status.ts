@@ -1,15 +1,14 @@
 import { formatServiceRef } from "../../base/mod.ts";
 import type { CauseView, ClusterStatus } from "../../api/mod.ts";
-import type { HostFlags } from "../host_routes.ts";
-import { painter, styleOf } from "../render/colour.ts";
-import { lineWidth } from "../render/columns.ts";
+import type { HostFlags } from "./hosts.ts";
+import { hostListing } from "./inventory.ts";
+import { serviceListing } from "./services.ts";
+import { lineWidth, painter, styleOf } from "../render/colour.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import { wrapText } from "../render/wrap.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
-import { hostListing } from "./inventory.ts";
-import { serviceListing } from "./services.ts";
 
 /** Limits for the default output; `-o wide` shows everything. */
 const causesMax = 5;

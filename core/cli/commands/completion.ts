@@ -1,5 +1,4 @@
-import { proposeCompletions } from "@stricli/core";
-import { buildKhutulun } from "../application.ts";
+import { type Application, proposeCompletions } from "@stricli/core";
 import type { CliContext } from "../command.ts";
 import { completionScript, type Shell } from "../completion/scripts.ts";
 import type { Surroundings } from "../surroundings.ts";
@@ -13,20 +12,22 @@ export function printScript(shell: Shell) {
 }
 
 /**
- * Prints completions for the last word, one per line, each followed by a tab and a description. Options are proposed
+ * Returns the action that prints completions for the last word, one per line, each followed by a tab and a description. Options are proposed
  * only after a dash. If the output is empty, the shell completes file names.
  */
-export async function printCompletions(
-  env: Surroundings,
-  _flags: Record<never, never>,
-  ...words: string[]
-): Promise<void> {
-  const partial = words.at(-1) ?? "";
-  const typed = words.slice(0, -1);
-  const process = { stdout: env.stdout, stderr: env.stderr };
-  const context: CliContext = { process, env, typed };
-  const found = await proposeCompletions(buildKhutulun(), [...typed, partial], context)
-    .catch(() => []); // the words so far do not parse
-  const shown = found.filter(({ kind }) => kind !== "argument:flag" || partial.startsWith("-"));
-  env.stdout.write(shown.map((each) => `${each.completion}\t${each.brief}\n`).join(""));
+export function printCompletions(parser: Application<CliContext>) {
+  return async (
+    env: Surroundings,
+    _flags: Record<never, never>,
+    ...words: string[]
+  ): Promise<void> => {
+    const partial = words.at(-1) ?? "";
+    const typed = words.slice(0, -1);
+    const process = { stdout: env.stdout, stderr: env.stderr };
+    const context: CliContext = { process, env, typed };
+    const found = await proposeCompletions(parser, [...typed, partial], context)
+      .catch(() => []); // the words so far do not parse
+    const shown = found.filter(({ kind }) => kind !== "argument:flag" || partial.startsWith("-"));
+    env.stdout.write(shown.map((each) => `${each.completion}\t${each.brief}\n`).join(""));
+  };
 }

@@ -1,12 +1,18 @@
 import { didYouMean, fail, formatDurationMs } from "../../base/mod.ts";
-import type { OutputFlags, WatchFlags } from "../flags.ts";
+import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
+import type { OutputFlags, QueryFlags, WatchFlags } from "../flags.ts";
 import { type Listing, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitWrite, readFile } from "../user_files.ts";
-import type { ContextCreateFlags, TrustFlags } from "../trust_flags.ts";
-import { withAgent } from "../with_agent.ts";
-import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
+
+export type ContextCreateFlags = AgentFlags & {
+  readonly ttl: number;
+  readonly to?: string;
+  readonly readOnly?: boolean;
+  readonly pem?: string;
+};
 
 /** A context, with the access level and expiry from its certificate. */
 interface Row {
@@ -129,7 +135,7 @@ export async function removeContext(
 
 export async function revokeContext(
   env: Surroundings,
-  flags: TrustFlags,
+  flags: QueryFlags,
   name: string,
 ): Promise<void> {
   checkName(name);

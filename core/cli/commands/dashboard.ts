@@ -1,9 +1,15 @@
 import type { Connection } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
 import { commandLine } from "../command_line.ts";
-import type { DashboardFlags } from "../dashboard_routes.ts";
 import type { DashboardOptions, SshSession, Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../with_agent.ts";
+
+export interface DashboardFlags extends AgentFlags {
+  readonly port?: number;
+  readonly open: boolean;
+  readonly listen?: string;
+  readonly behindProxy?: string;
+}
 
 /** The default port behind a proxy or an SSH tunnel. */
 const defaultPort = 8_321;

@@ -1,17 +1,25 @@
 import { fail, formatBytes, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
 import { type DataView, exitCodeOf, type PurgeDataFilter, toProblems } from "../../api/mod.ts";
 import { commandLine } from "../command_line.ts";
-import type { DataFlags, PurgeFlags } from "../data_routes.ts";
-import { type AgentFlags, parseTimeout } from "../flags.ts";
-import { wrapList } from "../render/filled.ts";
+import { type NamespaceFlags, type OutputFlags, parseTimeout } from "../flags.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import type { Column } from "../render/table.ts";
 import { formatDay } from "../render/times.ts";
+import { wrapList } from "../render/wrap.ts";
+import { listScope } from "../service_ref.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
-import { listScope } from "./inventory.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
+
+export type DataFlags = AgentFlags & NamespaceFlags & OutputFlags;
+
+export type PurgeFlags = DataFlags & {
+  readonly copy?: string;
+  /** The duration as typed, such as `7d`. */
+  readonly olderThan?: string;
+  readonly confirm?: boolean;
+};
 
 /** Maximum number of directories to list after a delete; `data list` shows all. */
 const namedMax = 20;

@@ -1,27 +1,34 @@
 import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
 import type { DeployAnswer, SavedPlan } from "../../api/mod.ts";
-import { exitCodes } from "../exit_codes.ts";
-import { type OutputFlags, parseRef, type WaitFlags } from "../flags.ts";
-import { followChange } from "../follow_change.ts";
-import { printData } from "../render/output.ts";
-import { printProblems } from "../render/problems.ts";
-import { buildRequest, type SourcedRequest } from "../request.ts";
-import type {
-  DeleteFlags,
-  DeployFlags,
-  PlannedFlags,
-  RolloutFlags,
-  ServiceFlags,
-  UpdateFlags,
-} from "../service_flags.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { readFile } from "../user_files.ts";
-import { withSources } from "../with_sources.ts";
-import { awaitResponse, withAgent } from "../with_agent.ts";
 import { reportSetAsideData } from "./data.ts";
 import { printDryRun } from "./dry_run.ts";
 import { fetchPlan, printPlan } from "./plan.ts";
-import { formatValue } from "./services.ts";
+import { exitCodes } from "../exit_codes.ts";
+import type { InputFlags, OutputFlags, WaitFlags } from "../flags.ts";
+import { followChange } from "../follow_change.ts";
+import { formatValue, printData } from "../render/output.ts";
+import { printProblems } from "../render/problems.ts";
+import { buildRequest, type SourcedRequest } from "../request.ts";
+import type { PlannedFlags, RolloutFlags, ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { readFile } from "../user_files.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
+import { withSources } from "../with_sources.ts";
+
+export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & RolloutFlags & {
+  readonly confirm?: boolean;
+  readonly dryRun?: boolean;
+  readonly plan?: string;
+};
+
+export type UpdateFlags = PlannedFlags & InputFlags & RolloutFlags & { readonly confirm?: boolean };
+
+export type DeleteFlags = PlannedFlags & {
+  readonly forget?: readonly string[];
+  readonly purge?: boolean;
+  readonly confirm?: boolean;
+};
 
 export async function deployService(
   env: Surroundings,

@@ -1,8 +1,8 @@
 import { exitCodes } from "../exit_codes.ts";
-import type { AgentFlags, OutputFlags } from "../flags.ts";
+import type { OutputFlags } from "../flags.ts";
 import { printRows } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
 
 /** Runs the agent's diagnostic checks. Exits with 1 if a check failed, for use in scripts. */
 export async function doctor(env: Surroundings, flags: AgentFlags & OutputFlags): Promise<number> {

@@ -1,13 +1,13 @@
 import { type DeployAnswer, exitCodeOf, type HostAnswer, type PlanView } from "../../api/mod.ts";
 import type { ServiceRef } from "../../base/mod.ts";
+import { printPlan } from "./plan.ts";
 import type { OutputFlags } from "../flags.ts";
 import { painter } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
 import { formatPlan } from "../render/plan.ts";
 import { printProblems } from "../render/problems.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { explainOldAgent } from "../older_agent.ts";
-import { printPlan } from "./plan.ts";
+import { explainOldAgent } from "../with_agent.ts";
 
 const dryRunAction = "show this change before it is made";
 

@@ -1,12 +1,18 @@
 import type { EjectAnswer } from "../../api/mod.ts";
 import { formatServiceRef } from "../../base/mod.ts";
-import type { EjectFlags } from "../adopt_routes.ts";
+import { reportChange } from "./deploy.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { parseRef } from "../flags.ts";
+import type { OutputFlags, WaitFlags } from "../flags.ts";
 import { printData } from "../render/output.ts";
+import type { ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitResponse, withAgent } from "../with_agent.ts";
-import { reportChange } from "./deploy.ts";
+
+export type EjectFlags = ServiceFlags & OutputFlags & WaitFlags & {
+  readonly confirm?: boolean;
+  readonly dryRun?: boolean;
+};
 
 /** Stops managing a service, and lists the units, directories and ports that remain on its hosts. */
 export async function eject(env: Surroundings, flags: EjectFlags, name: string): Promise<number> {

@@ -1,16 +1,22 @@
 import { formatServiceRef } from "../../base/mod.ts";
-import { type AnswerOf, exitCodeOf, toProblems } from "../../api/mod.ts";
+import { type AnswerOf, exitCodeOf, type StoryView, toProblems } from "../../api/mod.ts";
+import { isCountAsNamespace } from "./inventory.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { isCountAsNamespace } from "../count_as_namespace.ts";
-import type { EventFlags } from "../event_routes.ts";
-import type { AgentFlags, NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
 import { withReconnect } from "../past_restarts.ts";
 import { parseSince } from "../point_in_time.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
+import { listScope } from "../service_ref.ts";
+import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { listScope } from "./inventory.ts";
-import { listEventSummaries } from "./stories.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../with_agent.ts";
+
+/** The options of `event list`. */
+export interface EventFlags {
+  readonly limit?: number;
+  readonly since?: string;
+  readonly summary?: boolean;
+}
 
 type Event = AnswerOf<"watchEvents">;
 type Flags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags & EventFlags;
@@ -151,3 +157,35 @@ function serviceOf(event: Event): string {
     ? formatServiceRef({ namespace: event.namespace, service: event.service })
     : "";
 }
+
+/** Implements `event list --summary`: one row per group of related events, oldest first. */
+async function listEventSummaries(
+  env: Surroundings,
+  flags: Flags,
+  service: string | undefined,
+  range: { readonly limit: number; readonly after?: string },
+): Promise<void> {
+  const query = { ...listScope(flags, service), ...range };
+  await showRows(
+    env,
+    flags,
+    async (client) => (await client.call("stories", { query })).toReversed(),
+    summaryListing,
+  );
+}
+
+const summaryListing: Listing<StoryView> = {
+  plural: "events",
+  name: (row) => row.id,
+  isLog: true,
+  columns: [
+    { title: "AT", of: (row) => row.at },
+    { title: "UNTIL", wide: true, of: (row) => row.until ?? "" },
+    { title: "STATE", of: (row) => row.state },
+    { title: "WHAT", of: (row) => row.title },
+    { title: "MORE", of: (row) => row.more.join("; ") },
+    { title: "SERVICE", wide: true, of: (row) => row.ref ? formatServiceRef(row.ref) : "" },
+    { title: "HOST", wide: true, of: (row) => row.host ?? "" },
+    { title: "BY", wide: true, of: (row) => row.by ?? "" },
+  ],
+};

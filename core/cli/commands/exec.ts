@@ -1,9 +1,11 @@
 import type { ExecStreams } from "../../api/mod.ts";
-import { parseRef } from "../flags.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { ExecFlags } from "../service_flags.ts";
+import type { ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { withAgent } from "../with_agent.ts";
+
+export type ExecFlags = ServiceFlags & { readonly interactive?: boolean; readonly tty?: boolean };
 
 /** The remote terminal's size if stdin is not a terminal. */
 const defaultSize = { rows: 24, columns: 80 };

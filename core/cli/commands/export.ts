@@ -1,10 +1,15 @@
 import { fail, formatBytes } from "../../base/mod.ts";
-import type { ExportFlags } from "../data_routes.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { parseRef } from "../flags.ts";
+import type { NamespaceFlags } from "../flags.ts";
+import { parseRef } from "../service_ref.ts";
 import type { PendingFile, Surroundings } from "../surroundings.ts";
 import { awaitWrite } from "../user_files.ts";
-import { withAgent } from "../with_agent.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
+
+export type ExportFlags = AgentFlags & NamespaceFlags & {
+  readonly to: string;
+  readonly running?: boolean;
+};
 
 /** Exports a service's directory as a tar file. An existing file is replaced only after the export succeeds. */
 export async function exportData(

@@ -1,14 +1,17 @@
 import type { GenerationView } from "../../api/mod.ts";
-import { type OutputFlags, parseRef, type WatchFlags } from "../flags.ts";
-import { printRows } from "../render/output.ts";
-import { ago } from "../render/times.ts";
-import type { RollbackFlags, ServiceFlags } from "../service_flags.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { awaitResponse, withAgent } from "../with_agent.ts";
 import { confirmField, reportChange, undoCommand } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 import { runListing } from "./run.ts";
+import type { OutputFlags, WatchFlags } from "../flags.ts";
+import { printRows } from "../render/output.ts";
+import { ago } from "../render/times.ts";
+import type { PlannedFlags, ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
+import { showRows } from "../show_rows.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
+
+export type RollbackFlags = PlannedFlags & { readonly to?: number; readonly confirm?: boolean };
 
 const digestShown = 12;
 

@@ -1,18 +1,28 @@
 import { fail, formatDurationMs, formatServiceRef, livenessText } from "../../base/mod.ts";
 import type { HostAnswer, HostChange, HostDetail } from "../../api/mod.ts";
+import { printHostDryRun } from "./dry_run.ts";
+import { formatFacts, instanceListing, percent } from "./inventory.ts";
+import { printPreview } from "./rehearse.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { AgentFlags, OutputFlags } from "../flags.ts";
-import type { DrainFlags, HostChangeFlags, HostFlags, LostFlags } from "../host_routes.ts";
-import { painter, styleOf } from "../render/colour.ts";
-import { tableColumnsMax } from "../render/columns.ts";
+import type { OutputFlags, WaitFlags } from "../flags.ts";
+import { painter, styleOf, tableColumnsMax } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { table } from "../render/table.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
-import { printHostDryRun } from "./dry_run.ts";
-import { formatFacts, instanceListing, percent } from "./inventory.ts";
-import { printPreview } from "./rehearse.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
+
+/** The options of every command about one host. */
+export type HostFlags = AgentFlags & OutputFlags;
+
+export type HostChangeFlags = HostFlags & { readonly dryRun?: boolean };
+
+export type DrainFlags = HostChangeFlags & WaitFlags & {
+  readonly withData?: boolean;
+  readonly leaveData?: boolean;
+};
+
+export type LostFlags = HostFlags & { readonly confirm?: boolean };
 
 const pollIntervalMs = 500;
 

@@ -1,11 +1,21 @@
 import { fail, normalPath, parentOf, shellQuote } from "../../base/mod.ts";
 import type { ImportFiles, ImportResult, Note } from "../../import/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { ImportFlags } from "../import_routes.ts";
 import { type Paint, painter } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitWrite } from "../user_files.ts";
+
+export interface ImportFlags {
+  readonly to?: string;
+  readonly env?: string;
+  readonly project?: string;
+  readonly secret?: readonly (readonly [variable: string, secret: string])[];
+  readonly inPlace?: boolean;
+  readonly replace?: boolean;
+  readonly strict?: boolean;
+  readonly output: "text" | "json" | "yaml";
+}
 
 /** The path that means standard output. */
 const standardOutput = "-";

@@ -1,12 +1,10 @@
 import type { ServiceOptions } from "../../api/mod.ts";
-import { type Listing, printData, printRows } from "../render/output.ts";
 import type { OutputFlags } from "../flags.ts";
-import { parseRef } from "../flags.ts";
-import { explainOldAgent } from "../older_agent.ts";
+import { formatValue, type Listing, printData, printRows } from "../render/output.ts";
 import type { ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
-import { formatValue } from "./services.ts";
+import { explainOldAgent, withAgent } from "../with_agent.ts";
 
 /** Shows the settings that can change without a new template: the service's inputs and instance counts. */
 export async function showInputs(

@@ -1,16 +1,12 @@
 import { formatServiceRef, type JsonObject, livenessText } from "../../base/mod.ts";
 import type { ConnectionView, HostView, InstanceView, NamespaceView } from "../../api/mod.ts";
-import {
-  type AgentFlags,
-  type NamespaceFlags,
-  type OutputFlags,
-  parseRef,
-  type WatchFlags,
-} from "../flags.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
 import type { Listing } from "../render/output.ts";
 import { ago } from "../render/times.ts";
+import { listScope } from "../service_ref.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
 
 type Flags = AgentFlags & OutputFlags & WatchFlags;
 
@@ -141,12 +137,15 @@ export function shortType(type: string): string {
   return type.split("::").at(-1)!;
 }
 
-/** Returns the namespace and service filter for a list request. */
-export function listScope(
-  flags: NamespaceFlags,
-  service: string | undefined,
-): { namespace?: string; service?: string } {
-  return service === undefined
-    ? { namespace: flags.namespace }
-    : parseRef(service, flags.namespace);
+/**
+ * Detects `-n 5` meant as a line count, as in `journalctl` or `tail`. Here `-n` means `--namespace`, so this is true if
+ * the value is a number and no such namespace exists.
+ */
+export async function isCountAsNamespace(
+  env: Surroundings,
+  flags: AgentFlags & NamespaceFlags,
+): Promise<boolean> {
+  if (!/^\d+$/.test(flags.namespace ?? "")) return false;
+  const all = await withAgent(env, flags, (client) => client.call("namespaces", {}));
+  return !all.some(({ name }) => name === flags.namespace);
 }

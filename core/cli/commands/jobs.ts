@@ -1,14 +1,20 @@
 import type { Client, JobRunView, JobView } from "../../api/mod.ts";
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
-import { type OutputFlags, parseRef, type WatchFlags } from "../flags.ts";
-import type { JobListFlags, RunJobFlags } from "../job_routes.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
 import { printData } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import type { ServiceFlags } from "../service_flags.ts";
+import { listScope, parseRef } from "../service_ref.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { listScope } from "./inventory.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../with_agent.ts";
+
+export type JobListFlags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
+
+export type RunJobFlags = ServiceFlags & OutputFlags & {
+  readonly wait?: boolean;
+  readonly timeout: number;
+};
 
 const pollIntervalMs = 500;
 

@@ -1,9 +1,9 @@
 import { type Problem, ProblemError } from "../../base/mod.ts";
-import type { AgentFlags } from "../flags.ts";
-import type { Surroundings } from "../surroundings.ts";
-import type { JoinFlags } from "../trust_flags.ts";
+import type { JoinOptions, Surroundings } from "../surroundings.ts";
 import { readFile } from "../user_files.ts";
-import { withAgent } from "../with_agent.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
+
+export type JoinFlags = Omit<JoinOptions, "token" | "mayBeMember"> & { readonly install?: boolean };
 
 /** Joins a cluster, then installs the agent as a systemd unit. Without systemd, runs the agent in the foreground. */
 export async function join(

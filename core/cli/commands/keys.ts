@@ -1,15 +1,13 @@
 import type { KeysView } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
 import { commandLine } from "../command_line.ts";
-import type { WatchFlags } from "../flags.ts";
-import { explainOldAgent } from "../older_agent.ts";
+import type { QueryFlags, WatchFlags } from "../flags.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import type { TrustFlags } from "../trust_flags.ts";
-import { withAgent } from "../with_agent.ts";
+import { explainOldAgent, withAgent } from "../with_agent.ts";
 
-export async function listKeys(env: Surroundings, flags: TrustFlags & WatchFlags): Promise<void> {
+export async function listKeys(env: Surroundings, flags: QueryFlags & WatchFlags): Promise<void> {
   if (flags.watch) {
     return await showRows(
       env,
@@ -21,13 +19,13 @@ export async function listKeys(env: Surroundings, flags: TrustFlags & WatchFlags
   await print(env, flags, await withAgent(env, flags, (client) => client.call("keys", {})));
 }
 
-export async function rotateKeys(env: Surroundings, flags: TrustFlags): Promise<void> {
+export async function rotateKeys(env: Surroundings, flags: QueryFlags): Promise<void> {
   await print(env, flags, await withAgent(env, flags, (client) => client.call("rotateKeys", {})));
 }
 
 export async function rotateAuthority(
   env: Surroundings,
-  flags: TrustFlags & { readonly confirm?: boolean },
+  flags: QueryFlags & { readonly confirm?: boolean },
 ): Promise<void> {
   if (!flags.confirm) {
     fail("CLI_USAGE", {
@@ -48,7 +46,7 @@ export async function rotateAuthority(
   );
 }
 
-async function print(env: Surroundings, flags: TrustFlags, view: KeysView): Promise<void> {
+async function print(env: Surroundings, flags: QueryFlags, view: KeysView): Promise<void> {
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, view);
   }

@@ -1,14 +1,24 @@
 import { hasPlaceOf, isLogPlace, type LogLine, LogMemory } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
 import { commandLine } from "../command_line.ts";
-import { isCountAsNamespace } from "../count_as_namespace.ts";
-import { parseRef } from "../flags.ts";
+import { isCountAsNamespace } from "./inventory.ts";
 import { withReconnect } from "../past_restarts.ts";
 import { parseSince } from "../point_in_time.ts";
 import { painter } from "../render/colour.ts";
-import type { LogFlags } from "../service_flags.ts";
+import type { ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { untilInterrupted, withAgent } from "../with_agent.ts";
+
+export type LogFlags = ServiceFlags & {
+  readonly follow?: boolean;
+  readonly lines?: number;
+  /** The time as typed, such as `10m`. */
+  readonly since?: string;
+  readonly times?: boolean;
+  /** The number of a job's run. */
+  readonly run?: number;
+};
 
 /** Prints a service's logs. Lines are prefixed with time and instance, unless a single instance's log is piped. */
 export async function showLogs(

@@ -1,12 +1,19 @@
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
 import type { DeployAnswer, EventType } from "../../api/mod.ts";
+import { reportChange } from "./deploy.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { parseRef } from "../flags.ts";
 import { printProblems } from "../render/problems.ts";
-import type { MoveFlags } from "../service_flags.ts";
+import type { ChangeFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitResponse, withAgent } from "../with_agent.ts";
-import { reportChange } from "./deploy.ts";
+
+export type MoveFlags = ChangeFlags & {
+  readonly to?: string;
+  /** Bandwidth limit in bytes per second. */
+  readonly limit?: number;
+  readonly verify?: boolean;
+};
 
 /** Moves an instance to another host, and reports the progress of its data transfer. */
 export async function moveInstance(

@@ -1,19 +1,22 @@
 import { commonNamespace, defaultNamespace } from "../../base/mod.ts";
 import type { PackageView } from "../../api/mod.ts";
-import type { AgentFlags, NamespaceFlags } from "../flags.ts";
-import type { PackageFlags, PackageKind, RegisterFlags } from "../package_routes.ts";
-import { painter } from "../render/colour.ts";
-import { tableColumnsMax } from "../render/columns.ts";
+import type { NamespaceFlags, OutputFlags } from "../flags.ts";
+import { painter, tableColumnsMax } from "../render/colour.ts";
 import { type Listing, printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { table } from "../render/table.ts";
 import { ago } from "../render/times.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { uploadFolder, uploadTemplate } from "../upload.ts";
-import { uploadPlugin } from "../upload_plugin.ts";
-import { withAgent } from "../with_agent.ts";
+import { uploadFolder, uploadPlugin, uploadTemplate } from "../upload.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
 import { withSources } from "../with_sources.ts";
+
+export type PackageKind = "template" | "profile" | "plugin";
+
+export type PackageFlags = AgentFlags & NamespaceFlags & OutputFlags;
+
+export type RegisterFlags = PackageFlags & { readonly name?: string };
 
 /**
  * Without `--namespace`, templates go to the default namespace, and profiles and plugins are shared by all namespaces.

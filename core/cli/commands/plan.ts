@@ -1,15 +1,18 @@
 import { hasErrors } from "../../base/mod.ts";
 import { exitCodeOf, type PlanView } from "../../api/mod.ts";
-import { type InputFlags, type OutputFlags, parseRef } from "../flags.ts";
+import type { InputFlags, OutputFlags } from "../flags.ts";
 import { painter } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
 import { formatPlan } from "../render/plan.ts";
 import { printProblems } from "../render/problems.ts";
 import { buildRequest, type SourcedRequest } from "../request.ts";
-import type { PlanFlags, ServiceFlags } from "../service_flags.ts";
+import type { ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withSources } from "../with_sources.ts";
 import { awaitWrite } from "../user_files.ts";
+import { withSources } from "../with_sources.ts";
+
+export type PlanFlags = ServiceFlags & InputFlags & OutputFlags & { readonly save?: string };
 
 export async function planService(
   env: Surroundings,

@@ -1,9 +1,12 @@
-import { type FileTree, kitFiles, languageOf, newProject } from "../../author/mod.ts";
-import { fail } from "../../base/mod.ts";
-import { joinPath, normalPath, parentOf } from "../paths.ts";
-import type { NewFlags } from "../plugin_routes.ts";
+import { buildPlugin, type FileTree, kitFiles, languageOf, newProject } from "../../author/mod.ts";
+import { fail, formatBytes, joinPath, normalPath, parentOf } from "../../base/mod.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitWrite } from "../user_files.ts";
+
+export interface NewFlags {
+  readonly language?: "assemblyscript" | "go" | "javascript" | "rust";
+  readonly update?: boolean;
+}
 
 /** `plugin new`: scaffolds a working example plugin. With `--update`, only updates the kit of an existing plugin. */
 export async function newPlugin(env: Surroundings, flags: NewFlags, path: string): Promise<void> {
@@ -70,4 +73,17 @@ async function writeFiles(env: Surroundings, folder: string, files: FileTree): P
       });
     await awaitWrite(joinPath(folder, path), writing);
   }
+}
+
+/** `plugin build`: compiles the plugin in a folder with its language's toolchain. */
+export async function compilePlugin(
+  env: Surroundings,
+  _flags: object,
+  folder = ".",
+): Promise<void> {
+  const place = normalPath(joinPath(env.directory(), folder));
+  const say = (command: string) => env.stderr.write(`${command}\n`);
+  const { name, bytes } = await buildPlugin(place, await env.workbench(), say);
+  const dist = normalPath(`${folder}/dist`);
+  env.stdout.write(`Built plugin "${name}" (${formatBytes(bytes)}) in "${dist}"\n`);
 }

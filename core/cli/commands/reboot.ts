@@ -2,14 +2,23 @@ import type { RebootView } from "../../api/mod.ts";
 import { fail, formatServiceRef } from "../../base/mod.ts";
 import { askToConfirm } from "../ask.ts";
 import { commandLine } from "../command_line.ts";
+import type { HostChangeFlags } from "./hosts.ts";
+import { printPreview } from "./rehearse.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { RebootFlags } from "../host_routes.ts";
-import { explainOldAgent } from "../older_agent.ts";
+import type { WaitFlags } from "../flags.ts";
 import { pause, withReconnect } from "../past_restarts.ts";
 import { printData } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
-import { printPreview } from "./rehearse.ts";
+import { explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
+
+export type RebootFlags = HostChangeFlags & WaitFlags & {
+  readonly needed?: boolean;
+  readonly withData?: boolean;
+  readonly run?: string;
+  readonly yes?: boolean;
+  readonly status?: boolean;
+  readonly cancel?: boolean;
+};
 
 const pollIntervalMs = 1_000;
 

@@ -1,5 +1,6 @@
 import { defaultNamespace, fail, formatServiceRef, hasErrors, isDnsLabel } from "../../base/mod.ts";
 import {
+  type AddedHost,
   exitCodeOf,
   type HostView,
   ProblemsError,
@@ -7,10 +8,8 @@ import {
   type RehearsalView,
 } from "../../api/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { AgentFlags } from "../flags.ts";
-import { everyHost, type RehearseFlags } from "../rehearse_routes.ts";
-import { painter } from "../render/colour.ts";
-import { lineWidth, tableColumnsMax } from "../render/columns.ts";
+import type { InputFlags, NamespaceFlags, OutputFlags } from "../flags.ts";
+import { lineWidth, painter, tableColumnsMax } from "../render/colour.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import {
@@ -19,11 +18,22 @@ import {
   isUnplaced,
   rehearsalTitle,
 } from "../render/rehearsal.ts";
-import { explainOldAgent } from "../older_agent.ts";
 import { buildRequest, type SourcedRequest } from "../request.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
+import { type AgentFlags, explainOldAgent, withAgent } from "../with_agent.ts";
 import { withSources } from "../with_sources.ts";
+
+/** The value of `--lose` that simulates the loss of every host, one at a time. */
+const everyHost = "each";
+
+export type RehearseFlags = AgentFlags & NamespaceFlags & OutputFlags & InputFlags & {
+  readonly lose?: readonly string[];
+  readonly drain?: readonly string[];
+  readonly add?: readonly AddedHost[];
+  readonly template?: string;
+  readonly memory?: boolean;
+  readonly ask?: boolean;
+};
 
 export async function rehearse(env: Surroundings, flags: RehearseFlags): Promise<number> {
   const { lose = [], drain = [], add = [], template, memory, ask } = flags;

@@ -1,14 +1,13 @@
 import type { DeployAnswer, InputOf } from "../../api/mod.ts";
 import { fail, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
 import { commandLine } from "../command_line.ts";
-import type { RestoreFlags } from "../data_routes.ts";
+import { restoreBackup, type RestoreFlags } from "./backups.ts";
+import { awaitChange } from "./deploy.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { parseRef } from "../flags.ts";
 import { printProblems } from "../render/problems.ts";
+import { parseRef } from "../service_ref.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitResponse, withAgent } from "../with_agent.ts";
-import { restoreBackup } from "./backups.ts";
-import { awaitChange } from "./deploy.ts";
 
 /** Restores data from a set-aside copy or a backup, or starts a service with an empty directory. */
 export async function restoreData(

@@ -1,17 +1,28 @@
 import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
 import type { RunView } from "../../api/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import { parseRef } from "../flags.ts";
-import { type Listing, printData, printRows } from "../render/output.ts";
+import type { InputFlags, WatchFlags } from "../flags.ts";
+import { showProgress } from "../follow_change.ts";
+import { formatValue, type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { ago } from "../render/times.ts";
 import { readInputs } from "../request.ts";
-import type { RunFlags, RunsFlags } from "../run_routes.ts";
-import { showProgress } from "../show_progress.ts";
+import type { ChangeFlags, ServiceFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitResponse, withAgent } from "../with_agent.ts";
-import { formatValue } from "./services.ts";
+
+export type RunFlags = ChangeFlags & InputFlags & {
+  readonly parallel?: number;
+  readonly forget?: readonly string[];
+  readonly dryRun?: boolean;
+};
+
+export type RunsFlags = ServiceFlags & Pick<ChangeFlags, "output"> & WatchFlags & {
+  readonly cancel?: boolean;
+  readonly forget?: readonly string[];
+};
 
 /** Runs an operation or a workflow once, and waits for it to finish. */
 export async function runOperation(

@@ -2,12 +2,21 @@ import { defaultNamespace, fail, formatServiceRef } from "../../base/mod.ts";
 import type { SecretView } from "../../api/mod.ts";
 import { askHidden } from "../ask.ts";
 import { commandLine } from "../command_line.ts";
+import type { NamespaceFlags, QueryFlags } from "../flags.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { readFile } from "../user_files.ts";
-import type { SecretFlags, SecretSetFlags, SecretShowFlags } from "../trust_flags.ts";
 import { withAgent } from "../with_agent.ts";
+
+export type SecretFlags = QueryFlags & NamespaceFlags;
+
+export type SecretSetFlags = SecretFlags & {
+  readonly file?: string;
+  readonly host?: readonly string[];
+};
+
+export type SecretShowFlags = SecretFlags & { readonly reveal?: boolean };
 
 /** Above the agent's size limit for secrets. Stops reading early if a huge file is piped in by mistake. */
 const valueBytesMax = 64 * 1_024;

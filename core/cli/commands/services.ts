@@ -1,16 +1,16 @@
 import { fail, formatServiceRef, type Json } from "../../base/mod.ts";
 import type { ServiceDetail, ServiceView } from "../../api/mod.ts";
-import { type AgentFlags, type NamespaceFlags, type OutputFlags, parseRef } from "../flags.ts";
-import { painter, styleOf } from "../render/colour.ts";
-import { tableColumnsMax } from "../render/columns.ts";
-import { type Listing, printData, printRows } from "../render/output.ts";
+import { connectionListing, instanceListing } from "./inventory.ts";
+import type { NamespaceFlags, OutputFlags } from "../flags.ts";
+import { painter, styleOf, tableColumnsMax } from "../render/colour.ts";
+import { formatValue, type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { table } from "../render/table.ts";
 import { ago } from "../render/times.ts";
+import { parseRef } from "../service_ref.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
-import { connectionListing, instanceListing } from "./inventory.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
 
 type Flags = AgentFlags & NamespaceFlags & OutputFlags;
 
@@ -154,9 +154,4 @@ function formatDetail(env: Surroundings, detail: ServiceDetail, isWide: boolean)
       ],
     }),
   ].join("");
-}
-
-/** Formats a value for display: strings without quotes, other values as JSON. */
-export function formatValue(value: Json): string {
-  return typeof value === "string" ? value : JSON.stringify(value);
 }

@@ -1,14 +1,19 @@
 import type { StateBackupOutcome } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { AgentFlags, OutputFlags } from "../flags.ts";
-import { explainOldAgent } from "../older_agent.ts";
+import type { OutputFlags } from "../flags.ts";
 import { printData } from "../render/output.ts";
 import { ago, soon } from "../render/times.ts";
 import { showRows } from "../show_rows.ts";
-import type { RestoreStateFlags, ScheduleFlags } from "../state_backup_routes.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
+import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
+
+export type ScheduleFlags = AgentFlags & OutputFlags & {
+  readonly at?: string;
+  readonly keep?: number;
+};
+
+export type RestoreStateFlags = AgentFlags & { readonly state?: string };
 
 const refuseOlder = explainOldAgent("back up the state");
 

@@ -1,10 +1,10 @@
 import { formatServiceRef } from "../../base/mod.ts";
-import { parseRef } from "../flags.ts";
-import type { PlannedFlags } from "../service_flags.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { awaitResponse, withAgent } from "../with_agent.ts";
 import { reportChange } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
+import type { PlannedFlags } from "../service_flags.ts";
+import { parseRef } from "../service_ref.ts";
+import type { Surroundings } from "../surroundings.ts";
+import { awaitResponse, withAgent } from "../with_agent.ts";
 
 /** Stops instances of a service. They stay stopped until `service start`. */
 export function stopService(

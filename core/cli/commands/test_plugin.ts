@@ -2,11 +2,15 @@ import { Bench, type CaseResult, loadPlugin, readCases, recordInto } from "../..
 import { fail, type Json } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { TestFlags } from "../plugin_routes.ts";
 import { painter } from "../render/colour.ts";
 import { formatProblem } from "../render/problems.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { awaitWrite, readFile } from "../user_files.ts";
+
+export interface TestFlags {
+  readonly cases?: readonly string[];
+  readonly record?: boolean;
+}
 
 const casesSuffix = ".test.yaml";
 

@@ -1,9 +1,11 @@
 import type { TokenView } from "../../api/mod.ts";
+import type { QueryFlags } from "../flags.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import type { TokenFlags, TrustFlags } from "../trust_flags.ts";
 import { withAgent } from "../with_agent.ts";
+
+export type TokenFlags = QueryFlags & { readonly ttl: number; readonly singleUse?: boolean };
 
 /** Creates a join token. Only the token goes to stdout, so that scripts can capture it. */
 export async function createToken(
@@ -28,11 +30,11 @@ export async function createToken(
   );
 }
 
-export async function listTokens(env: Surroundings, flags: TrustFlags): Promise<void> {
+export async function listTokens(env: Surroundings, flags: QueryFlags): Promise<void> {
   await showRows(env, flags, (client) => client.call("tokens", {}), listing);
 }
 
-export async function revokeToken(env: Surroundings, flags: TrustFlags, id: string): Promise<void> {
+export async function revokeToken(env: Surroundings, flags: QueryFlags, id: string): Promise<void> {
   const view = await withAgent(
     env,
     flags,

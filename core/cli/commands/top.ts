@@ -1,8 +1,6 @@
 import type { BoardView, Client } from "../../api/mod.ts";
-import type { AgentFlags } from "../flags.ts";
 import { withReconnect } from "../past_restarts.ts";
-import { painter } from "../render/colour.ts";
-import { tableColumnsMax } from "../render/columns.ts";
+import { painter, tableColumnsMax } from "../render/colour.ts";
 import type { Surroundings, UserTerminal } from "../surroundings.ts";
 import { fetchDetail } from "../top/detail.ts";
 import { drawAll } from "../top/frame.ts";
@@ -10,7 +8,7 @@ import { keysIn } from "../top/keys.ts";
 import { RefreshScheduler } from "../top/look.ts";
 import { TopScreen } from "../top/screen.ts";
 import { initialView } from "../top/view.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../with_agent.ts";
 
 /**
  * Debounces refreshes after events. With a slow agent the delay grows, so that requests take at most 10% of the time.

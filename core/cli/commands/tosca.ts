@@ -1,17 +1,35 @@
 import { exitCodeOf } from "../../api/mod.ts";
-import { joinPath, normalPath, parentOf } from "../paths.ts";
+import {
+  didYouMean,
+  fail,
+  formatPosition,
+  joinPath,
+  normalPath,
+  parentOf,
+} from "../../base/mod.ts";
+import type { ArtifactFile, SourceFiles } from "../../tosca/mod.ts";
+import type { InputFlags } from "../flags.ts";
+import { isPackage, openPackage } from "../package_source.ts";
+import { withProfiles } from "../registered_profiles.ts";
+import { isUrl, RemoteFiles } from "../remote_files.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
-import { withProfiles } from "../registered_profiles.ts";
 import { readLocatedInputs } from "../request.ts";
 import type { Surroundings } from "../surroundings.ts";
-import type { InputFlags } from "../flags.ts";
-import type { ArtifactFile, SourceFiles } from "../../tosca/mod.ts";
-import type { CompileFlags, GraphFlags, ValidateFlags } from "../tosca_routes.ts";
-import { didYouMean, fail, formatPosition } from "../../base/mod.ts";
-import { isUrl, RemoteFiles } from "../remote_files.ts";
-import { isPackage, openPackage } from "../package_source.ts";
 import { findTemplate } from "../upload.ts";
+
+export type CompileFlags = InputFlags & {
+  readonly output: "json" | "yaml";
+  readonly format: "clout" | "puccini";
+};
+
+export interface ValidateFlags {
+  readonly output: "text" | "json" | "yaml";
+}
+
+export interface GraphFlags extends InputFlags {
+  readonly format: "dot" | "mermaid" | "svg";
+}
 
 export async function validateTemplate(
   env: Surroundings,

@@ -1,13 +1,14 @@
-import type { TypeSummary } from "../../api/mod.ts";
-import { painter } from "../render/colour.ts";
-import { lineWidth } from "../render/columns.ts";
+import type { TypeKind, TypeSummary } from "../../api/mod.ts";
+import type { NamespaceFlags, OutputFlags } from "../flags.ts";
+import { lineWidth, painter } from "../render/colour.ts";
 import { type Listing, printData } from "../render/output.ts";
 import { formatType } from "../render/type.ts";
 import { wrapText } from "../render/wrap.ts";
 import { showRows } from "../show_rows.ts";
 import type { Surroundings } from "../surroundings.ts";
-import type { TypeFlags } from "../type_routes.ts";
-import { withAgent } from "../with_agent.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
+
+export type TypeFlags = AgentFlags & NamespaceFlags & OutputFlags & { readonly kind?: TypeKind };
 
 export async function listTypes(env: Surroundings, flags: TypeFlags): Promise<void> {
   const { namespace, kind = "node" } = flags;

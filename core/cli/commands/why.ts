@@ -1,10 +1,10 @@
 import { defaultNamespace } from "../../base/mod.ts";
 import { type Client, type Explanation, toProblems } from "../../api/mod.ts";
-import type { AgentFlags, NamespaceFlags, OutputFlags } from "../flags.ts";
+import type { NamespaceFlags, OutputFlags } from "../flags.ts";
 import { type Paint, painter, styleOf } from "../render/colour.ts";
 import { printData } from "../render/output.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
+import { type AgentFlags, withAgent } from "../with_agent.ts";
 
 export async function why(
   env: Surroundings,

@@ -1,7 +1,7 @@
 import { formatServiceRef } from "../../base/mod.ts";
 import { type Client, type DataView, typeKinds } from "../../api/mod.ts";
 import type { CliContext } from "../command.ts";
-import { parseRef } from "../flags.ts";
+import { parseRef } from "../service_ref.ts";
 import { withAgentNow } from "../with_agent.ts";
 
 /** Completion must feel instant, so a slower agent is treated as unreachable. */

@@ -1,10 +1,10 @@
 import { type Client, type DeployAnswer, ProblemsError, toProblems } from "../../api/mod.ts";
 import { formatServiceRef, hasErrors, type Problem, type ServiceRef } from "../../base/mod.ts";
-import type { AgentFlags } from "../flags.ts";
-import { followChange } from "../follow_change.ts";
-import type { Surroundings } from "../surroundings.ts";
 import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
+import { followChange } from "../follow_change.ts";
+import type { Surroundings } from "../surroundings.ts";
+import type { AgentFlags } from "../with_agent.ts";
 
 export interface ApplyOptions extends AgentFlags {
   readonly leaving: RemovalMode;

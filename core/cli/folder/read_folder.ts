@@ -6,17 +6,19 @@ import {
   formatPosition,
   formatServiceRef,
   isDnsLabel,
+  joinPath,
   type JsonObject,
+  normalPath,
+  parentOf,
   type Problem,
   problem,
   type ServiceRef,
   type SourcePosition,
 } from "../../base/mod.ts";
 import { positionOf, stringOf, toJson, type YamlMap, type YamlNode } from "../../yaml/mod.ts";
-import { joinPath, normalPath, parentOf } from "../paths.ts";
 import { isUrl } from "../remote_files.ts";
 import type { Surroundings } from "../surroundings.ts";
-import { readYamlFile } from "../yaml_file.ts";
+import { readYamlFile } from "../user_files.ts";
 
 /** The desired state of one service, as described in a `services.yaml`. */
 export interface DesiredService {

@@ -1,6 +1,6 @@
-import type { Surroundings } from "../surroundings.ts";
-import { lineWidth } from "./columns.ts";
+import { lineWidth } from "./colour.ts";
 import { widthOf } from "./fit_widths.ts";
+import type { Surroundings } from "../surroundings.ts";
 
 // deno-lint-ignore no-control-regex -- colours begin with one
 const colour = /\x1b\[[\d;]*m/g;

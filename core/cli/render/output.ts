@@ -1,8 +1,7 @@
 import type { Json } from "../../base/mod.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { painter } from "./colour.ts";
-import { tableColumnsMax } from "./columns.ts";
+import { painter, tableColumnsMax } from "./colour.ts";
 import { type Column, table } from "./table.ts";
+import type { Surroundings } from "../surroundings.ts";
 
 /** The values of `-o`. */
 export const outputFormats = ["table", "wide", "json", "yaml", "name"] as const;
@@ -66,4 +65,9 @@ export async function printData(
   if (format === "json") return env.stdout.write(`${JSON.stringify(value, null, 2)}\n`);
   const { writeYaml } = await import("../../yaml/mod.ts");
   env.stdout.write(writeYaml(JSON.parse(JSON.stringify(value)) as Json));
+}
+
+/** Formats a value for display: strings without quotes, other values as JSON. */
+export function formatValue(value: Json): string {
+  return typeof value === "string" ? value : JSON.stringify(value);
 }

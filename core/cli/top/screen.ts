@@ -1,6 +1,5 @@
 import type { BoardView } from "../../api/mod.ts";
-import { lineWidth } from "../render/columns.ts";
-import { type Paint, painter } from "../render/colour.ts";
+import { lineWidth, type Paint, painter } from "../render/colour.ts";
 import type { Surroundings } from "../surroundings.ts";
 import { aboveMax, drawFrame, type Size } from "./frame.ts";
 import type { Key } from "./keys.ts";

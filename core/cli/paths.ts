@@ -1,1 +1,0 @@
-export { joinPath, normalPath, parentOf } from "../base/mod.ts";
